@@ -24,23 +24,23 @@ static const struct daemon_agent_info {
 	[DAEMON_IPVS] = {"ocf:quorate:ipvs", "ipvs-", "", "status json"},
 };
 
-enum daemon_agent daemon_agent_of(const char *agent)
+enum agent_with_daemon daemon_agent_of(const char *agent)
 {
-	for (enum daemon_agent known = DAEMON_MYSQL; known < DAEMON_NONE; known++)
+	for (enum agent_with_daemon known = DAEMON_MYSQL; known < DAEMON_NONE; known++)
 		if (!strcmp(daemon_agents[known].agent, agent))
 			return known;
 	return DAEMON_NONE;
 }
 
-const char *daemon_agent_type(enum daemon_agent agent)
+const char *daemon_agent_short_name(enum agent_with_daemon agent)
 {
 	return strrchr(daemon_agents[agent].agent, ':') + 1;
 }
 
-int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons)
+int daemon_list_local(enum agent_with_daemon agent, struct local_daemons *ret_daemons)
 {
-	const struct daemon_kind kind = {.file_prefix = daemon_agents[agent].run_file_prefix,
-					 .file_suffix = daemon_agents[agent].run_file_suffix};
+	const struct daemon_kind kind = {.run_file_prefix = daemon_agents[agent].run_file_prefix,
+					 .run_file_suffix = daemon_agents[agent].run_file_suffix};
 
 	return lookup_all_daemons(&kind, ret_daemons);
 }
@@ -60,7 +60,7 @@ const struct local_daemon *daemon_find(const struct local_daemons *daemons, cons
 	return found;
 }
 
-static int daemon_query(enum daemon_agent agent, const char *resource, long long timeout_ms,
+static int daemon_query(enum agent_with_daemon agent, const char *resource, long long timeout_ms,
 			struct fault *fault, json_t **ret_status)
 {
 	const struct deadline deadline = deadline_in(timeout_ms);
@@ -84,7 +84,7 @@ static int daemon_query(enum daemon_agent agent, const char *resource, long long
 	return fault_set(fault, FAULT_GENERIC, -EBADMSG, "the status is not a JSON object");
 }
 
-int daemon_status_read(enum daemon_agent agent, const char *resource, struct fault *fault,
+int daemon_status_read(enum agent_with_daemon agent, const char *resource, struct fault *fault,
 		       json_t **ret_status)
 {
 	return daemon_query(agent, resource, DAEMON_QUERY_TIMEOUT_MS, fault, ret_status);
@@ -103,21 +103,22 @@ const json_t *node_report_by_name(const json_t *status, const char *node)
 	return find_node_report(status, "node", node);
 }
 
-const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *status)
+const json_t *primary_node_report(enum agent_with_daemon agent, const json_t *status)
 {
 	return find_node_report(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
 }
 
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
-bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status, const json_t *node)
+bool daemon_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
+				  const json_t *node)
 {
 	const char *role = json_string_or_empty(node, "role");
 
 	if (agent == DAEMON_MYSQL)
-		return daemon_primary_report(agent, status) &&
+		return primary_node_report(agent, status) &&
 		       (!strcmp(role, "following") || !strcmp(role, "writer")) &&
 		       json_is_number(json_object_get(node, "lag"));
-	return daemon_primary_report(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
+	return primary_node_report(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
 	       !json_get_bool(node, "held") && !json_get_bool(node, "sick");
 }
 
@@ -131,14 +132,14 @@ static const char *mysql_replica_problem(const json_t *status, const json_t *nod
 		return "it has errant transactions";
 	/* A switchover is the way to leave a primary that its replicas cannot reach. */
 	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node) &&
-	    !*json_string_or_empty(daemon_primary_report(DAEMON_MYSQL, status), "problem"))
+	    !*json_string_or_empty(primary_node_report(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }
 
 static const char *rsync_target_problem(const json_t *status, const json_t *node)
 {
-	const json_t *source = daemon_primary_report(DAEMON_RSYNC, status);
+	const json_t *source = primary_node_report(DAEMON_RSYNC, status);
 
 	if (json_get_bool(node, "stale"))
 		return "its daemon is not responding";
@@ -152,7 +153,7 @@ static const char *rsync_target_problem(const json_t *status, const json_t *node
 	return NULL;
 }
 
-const char *daemon_status_replica_problem(enum daemon_agent agent, const json_t *status,
+const char *daemon_status_replica_problem(enum agent_with_daemon agent, const json_t *status,
 					  const json_t *node)
 {
 	if (!node)
@@ -176,26 +177,27 @@ bool real_server_is_available(const json_t *server)
 }
 
 /* Returns the daemon's status, or a JSON string with the error. */
-static json_t *query_daemon_health(const struct state_instance *instance, enum daemon_agent agent)
+static json_t *query_daemon_health(const struct instance_state *instance,
+				   enum agent_with_daemon agent)
 {
 	struct fault fault = FAULT_INIT;
 	json_t *status = NULL;
 	const int r = daemon_query(agent, instance->id, HEALTH_QUERY_TIMEOUT_MS, &fault, &status);
 
 	if (r == -ETIMEDOUT)
-		status = json_sprintf("quorate-%s timed out", daemon_agent_type(agent));
+		status = json_sprintf("quorate-%s timed out", daemon_agent_short_name(agent));
 	else if (r)
-		status = json_sprintf("quorate-%s: %s%s", daemon_agent_type(agent),
+		status = json_sprintf("quorate-%s: %s%s", daemon_agent_short_name(agent),
 				      fault.kind ? fault.reason : strerror(-r),
 				      run_as_root_hint(r));
-	return check_allocation(status);
+	return exit_if_alloc_failed(status);
 }
 
-void daemon_statuses_query(struct daemon_statuses *reports, const struct state_resource *resource,
+void daemon_statuses_query(struct daemon_statuses *reports, const struct resource_state *resource,
 			   const struct deadline *deadline)
 {
 	STATE_EACH_INSTANCE(instance, resource) {
-		const enum daemon_agent agent = daemon_agent_of(instance->agent);
+		const enum agent_with_daemon agent = daemon_agent_of(instance->agent);
 
 		if (!instance->running || agent == DAEMON_NONE ||
 		    json_object_get(reports->by_instance_id, instance->id))
@@ -221,35 +223,36 @@ const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *nod
 	return node_report_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
-#define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
+#define append_health_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
 /* The local mysql or rsync daemon collects the reports of all nodes. */
-static void add_node_problems(const struct state_resource *resource, const char *id,
-			      enum daemon_agent agent, const json_t *status, json_t *problems)
+static void add_replication_problems(const struct resource_state *resource, const char *id,
+				     enum agent_with_daemon agent, const json_t *status,
+				     json_t *problems)
 {
 	const json_t *reports = json_object_get(status, "nodes");
-	const json_t *primary = daemon_primary_report(agent, status);
+	const json_t *primary = primary_node_report(agent, status);
 
 	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
 	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))
-		add_problem(problems, "quorum is not confirmed on this node");
+		append_health_problem(problems, "quorum is not confirmed on this node");
 	STATE_EACH_INSTANCE(instance, reports ? resource : NULL)
 		if (instance->running && !strcmp(instance->id, id) &&
 		    !node_report_by_id_or_name(status, xml_child(instance->element, "node")))
-			add_problem(problems, "no status report from %s", instance->node);
+			append_health_problem(problems, "no status report from %s", instance->node);
 	JSON_EACH(report, reports) {
 		const char *node = json_string_or_empty(report, "node");
 
 		if (json_get_number(report, "errant") > 0)
-			add_problem(problems, "errant transactions on %s", node);
+			append_health_problem(problems, "errant transactions on %s", node);
 		if (*json_string_or_empty(report, "problem"))
-			add_problem(problems, "%s: %s", node,
-				    json_string_or_empty(report, "problem"));
+			append_health_problem(problems, "%s: %s", node,
+					      json_string_or_empty(report, "problem"));
 		if (json_get_bool(report, "stale"))
-			add_problem(problems, "not responding on %s", node);
+			append_health_problem(problems, "not responding on %s", node);
 		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
 			 !daemon_status_is_replicating(agent, status, report))
-			add_problem(problems, "not replicating on %s", node);
+			append_health_problem(problems, "not replicating on %s", node);
 	}
 }
 
@@ -265,29 +268,30 @@ static bool has_enough_live_servers(const json_t *service)
 static void add_balancer_problems(const json_t *status, json_t *problems)
 {
 	if (json_get_bool(status, "cut_off"))
-		add_problem(problems, "this node cannot reach any real server");
+		append_health_problem(problems, "this node cannot reach any real server");
 	JSON_EACH(service, json_object_get(status, "services"))
 		if (!has_enough_live_servers(service))
-			add_problem(problems, "too few real servers for %s",
-				    json_string_or_empty(service, "service"));
+			append_health_problem(problems, "too few real servers for %s",
+					      json_string_or_empty(service, "service"));
 }
 
-json_t *daemon_health_problems(const struct state_resource *resource, const char *id,
+json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
 			       const json_t *status)
 {
-	const enum daemon_agent agent = daemon_agent_of(resource->instances->agent);
+	const enum agent_with_daemon agent = daemon_agent_of(resource->instances->agent);
 	json_t *problems = json_array();
 
 	if (json_is_string(status))
-		add_problem(problems, "cannot determine its state on this node: %s",
-			    json_string_value(status));
+		append_health_problem(problems, "cannot determine its state on this node: %s",
+				      json_string_value(status));
 	if (agent == DAEMON_IPVS)
 		add_balancer_problems(status, problems);
 	else
-		add_node_problems(resource, id, agent, status, problems);
+		add_replication_problems(resource, id, agent, status, problems);
 	if (agent == DAEMON_MYSQL && *json_string_or_empty(status, "error"))
-		add_problem(problems, "local server: %s", json_string_or_empty(status, "error"));
+		append_health_problem(problems, "local server: %s",
+				      json_string_or_empty(status, "error"));
 	if (agent == DAEMON_MYSQL && json_get_bool(status, "fenced"))
-		add_problem(problems, "writes are blocked on this node");
+		append_health_problem(problems, "writes are blocked on this node");
 	return problems;
 }

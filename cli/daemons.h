@@ -11,7 +11,7 @@
 #include "cli/cluster/state.h"
 #include "command/lookup.h"
 
-enum daemon_agent {
+enum agent_with_daemon {
 	DAEMON_MYSQL,
 	DAEMON_RSYNC,
 	DAEMON_IPVS,
@@ -19,36 +19,36 @@ enum daemon_agent {
 };
 
 /* Identifies an agent such as "ocf:quorate:mysql". */
-enum daemon_agent daemon_agent_of(const char *agent);
+enum agent_with_daemon daemon_agent_of(const char *agent);
 
 /* Returns "mysql", "rsync" or "ipvs". */
-const char *daemon_agent_type(enum daemon_agent agent);
+const char *daemon_agent_short_name(enum agent_with_daemon agent);
 
 /* Lists the agent's daemons on this node. Returns 0 or -errno. */
-int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons);
+int daemon_list_local(enum agent_with_daemon agent, struct local_daemons *ret_daemons);
 
 /* Returns the daemon of that resource or, failing that, of one that only adds or omits ":N"; or NULL. */
 const struct local_daemon *daemon_find(const struct local_daemons *daemons, const char *resource);
 
 /* Queries the daemon of a resource. Returns 0 with a new reference, or -errno with the fault set. */
-int daemon_status_read(enum daemon_agent agent, const char *resource, struct fault *fault,
+int daemon_status_read(enum agent_with_daemon agent, const char *resource, struct fault *fault,
 		       json_t **ret_status);
 
 /* Returns the first element of the status's "nodes" with that name, or NULL. */
 const json_t *node_report_by_name(const json_t *status, const char *node);
 
 /* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
-const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *status);
+const json_t *primary_node_report(enum agent_with_daemon agent, const json_t *status);
 
 /*
  * Returns why an element of "nodes" (NULL: the node does not report) is not a working, in-sync replica of the
  * current primary or source, or NULL if it is. Lag is not considered. Only for mysql and rsync.
  */
-const char *daemon_status_replica_problem(enum daemon_agent agent, const json_t *status,
+const char *daemon_status_replica_problem(enum agent_with_daemon agent, const json_t *status,
 					  const json_t *node);
 
 /* Returns whether the node receives and applies changes from a primary or source, in sync or not. */
-bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status,
+bool daemon_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				  const json_t *node);
 
 /* Returns whether an ipvs real server is drained or in maintenance. */
@@ -64,7 +64,7 @@ struct daemon_statuses {
 };
 
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
-void daemon_statuses_query(struct daemon_statuses *reports, const struct state_resource *resource,
+void daemon_statuses_query(struct daemon_statuses *reports, const struct resource_state *resource,
 			   const struct deadline *deadline);
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */
@@ -74,5 +74,5 @@ const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *nod
  * Returns a new array with one string for each problem that a value of by_instance_id (which may be NULL) reveals
  * about the resource's instances with that id.
  */
-json_t *daemon_health_problems(const struct state_resource *resource, const char *id,
+json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
 			       const json_t *status);

@@ -44,12 +44,12 @@ static inline bool json_member_equals(const json_t *object, const char *key, con
 /* These take over a new value. They exit if it is NULL, so that no output is silently incomplete. */
 static inline void json_put(json_t *object, const char *key, json_t *value)
 {
-	(void)json_object_set_new_nocheck(object, key, check_allocation(value));
+	(void)json_object_set_new_nocheck(object, key, exit_if_alloc_failed(value));
 }
 
 static inline void json_append(json_t *array, json_t *value)
 {
-	(void)json_array_append_new(array, check_allocation(value));
+	(void)json_array_append_new(array, exit_if_alloc_failed(value));
 }
 
 /* Appends the strings of an array: the first after `before`, and the others after the separator. */

@@ -22,8 +22,8 @@ static inline _Noreturn void memory_exhausted(void)
 	exit(CLI_EXIT_CLUSTER_UNREADABLE);
 }
 
-/* Returns the result of an allocation, as in check_allocation(strndup(...)), or exits if it is NULL. */
-static inline void *check_allocation(void *allocated)
+/* Returns the result of an allocation, as in exit_if_alloc_failed(strndup(...)), or exits if it is NULL. */
+static inline void *exit_if_alloc_failed(void *allocated)
 {
 	if (!allocated)
 		memory_exhausted();
@@ -32,26 +32,26 @@ static inline void *check_allocation(void *allocated)
 
 static inline char *buf_text_or_exit(const struct buf *buf)
 {
-	return check_allocation(buf_error(buf) ? NULL : buf->data);
+	return exit_if_alloc_failed(buf_error(buf) ? NULL : buf->data);
 }
 
 static inline void *xcalloc(size_t count, size_t size)
 {
-	return check_allocation(calloc(count ? count : 1, size));
+	return exit_if_alloc_failed(calloc(count ? count : 1, size));
 }
 
 static inline char *xstrdup(const char *text)
 {
-	return check_allocation(strdup(text));
+	return exit_if_alloc_failed(strdup(text));
 }
 
 PRINTF_LIKE(1, 0) static inline char *xvasprintf(const char *format, va_list arguments)
 {
 	char *text;
 
-	return check_allocation(vasprintf(&text, format, arguments) < 0 ? NULL : text);
+	return exit_if_alloc_failed(vasprintf(&text, format, arguments) < 0 ? NULL : text);
 }
 
 /* Appends a value, which must not depend on count, to an array that only ARRAY_APPEND() allocates. */
 #define ARRAY_PUSH(items, count, ...)                                                              \
-	(check_allocation(ARRAY_APPEND(items, count)), (items)[(count)-1] = (__VA_ARGS__))
+	(exit_if_alloc_failed(ARRAY_APPEND(items, count)), (items)[(count)-1] = (__VA_ARGS__))

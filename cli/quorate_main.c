@@ -39,22 +39,22 @@ static const struct command *const commands[] = {
 	NULL,
 };
 
-static const struct command_program program = {
+static const struct command_program quorate_program = {
 	.name = "quorate",
 	.summary = "Inspect and operate a Pacemaker cluster.",
-	.details = "Exit status: 0 success, 1 a problem was found or the operation failed,\n"
-		   "2 invalid command line, 3 the cluster or an input file cannot be read.",
+	.help_details = "Exit status: 0 success, 1 a problem was found or the operation failed,\n"
+			"2 invalid command line, 3 the cluster or an input file cannot be read.",
 	.commands = commands,
 	.on_usage_error = status_usage_error,
 };
 
 static void *json_allocate(size_t size)
 {
-	return check_allocation(malloc(size));
+	return exit_if_alloc_failed(malloc(size));
 }
 
 int main(int argc, char **argv)
 {
 	json_set_alloc_funcs(json_allocate, free);
-	return dispatch_main(&program, argc, argv);
+	return command_main(&quorate_program, argc, argv);
 }

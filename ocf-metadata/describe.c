@@ -13,7 +13,7 @@ const struct param *resolve_alias(const struct agent *agent, const struct param 
 	return param->support == PARAM_ALIAS ? params_find(agent, param->alias_or_reason) : param;
 }
 
-static const char *const type_names[] = {
+static const char *const param_type_names[] = {
 	[PARAM_STRING] = "string",
 	[PARAM_INTEGER] = "integer",
 	[PARAM_BOOLEAN] = "boolean",
@@ -54,7 +54,7 @@ static void describe_unique_group(const struct agent *agent, const struct param 
 
 void describe_type_and_flags(const struct agent *agent, const struct param *param, struct buf *text)
 {
-	buf_adds(text, type_names[param->type]);
+	buf_adds(text, param_type_names[param->type]);
 	if (param->required)
 		buf_adds(text, ", required");
 	else if (param->default_value && *param->default_value)
@@ -88,7 +88,7 @@ static void describe_range_bound(const struct param *param, const char *prefix, 
 /* Appends the syntax of the value, unless the type makes it obvious. */
 static void describe_value_syntax(const struct param *param, struct buf *text)
 {
-	static const char *const hints[ARRAY_SIZE(type_names)] = {
+	static const char *const hints[ARRAY_SIZE(param_type_names)] = {
 		[PARAM_CHOICE] = "One of:",
 		[PARAM_DURATION] = "Units: ms, s (the default), min, h. ",
 		[PARAM_ADDRESS] = "An IPv4 or IPv6 address, optionally with /PREFIX.",

@@ -181,7 +181,7 @@ static void print_actions(const struct agent *agent, struct buf *page)
 	}
 }
 
-static bool example_needs_operation(const struct action *action, bool clone)
+static bool example_includes_action(const struct action *action, bool clone)
 {
 	static const char *const always[] = {"start", "stop", "monitor"};
 	static const char *const clone_only[] = {"promote", "demote", "notify"};
@@ -205,7 +205,7 @@ static void print_crmsh_example(const struct agent *agent, const char *options, 
 		 agent->example_params);
 	/* Unlike pcs, crmsh does not take the operations from the metadata. */
 	for (const struct action *a = agent->actions; a->name; a++) {
-		if (!example_needs_operation(a, options != NULL))
+		if (!example_includes_action(a, options != NULL))
 			continue;
 		buf_addf(lines, " \\\n    op %s timeout=%s", a->name, a->timeout);
 		if (a->interval)

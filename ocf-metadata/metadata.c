@@ -28,7 +28,7 @@ struct xml_builder {
 };
 
 #define DESCRIPTION_COLUMNS 78
-#define ATTRIBUTES(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define XML_ATTRIBUTE_LIST(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static const xmlChar *validate_utf8(struct xml_builder *document, const char *text)
 {
@@ -38,8 +38,9 @@ static const xmlChar *validate_utf8(struct xml_builder *document, const char *te
 	return (const xmlChar *)text;
 }
 
-/* Adds ATTRIBUTES(NAME, VALUE, ...), except those whose value is NULL. */
-static void add_attributes(struct xml_builder *document, xmlNodePtr node, const char *const *pairs)
+/* Adds XML_ATTRIBUTE_LIST(NAME, VALUE, ...), except those whose value is NULL. */
+static void add_xml_attributes(struct xml_builder *document, xmlNodePtr node,
+			       const char *const *pairs)
 {
 	for (; pairs && *pairs; pairs += 2)
 		if (validate_utf8(document, pairs[1]) && !document->error &&
@@ -48,8 +49,8 @@ static void add_attributes(struct xml_builder *document, xmlNodePtr node, const 
 }
 
 /* Adds a child element; text and attributes may be NULL. Returns the element, or NULL after an error. */
-static xmlNodePtr add_element(struct xml_builder *document, xmlNodePtr parent, const char *name,
-			      const char *text, const char *const *attributes)
+static xmlNodePtr add_xml_element(struct xml_builder *document, xmlNodePtr parent, const char *name,
+				  const char *text, const char *const *attributes)
 {
 	const xmlChar *content = validate_utf8(document, text);
 	xmlNodePtr node;
@@ -59,20 +60,20 @@ static xmlNodePtr add_element(struct xml_builder *document, xmlNodePtr parent, c
 	node = xmlNewTextChild(parent, NULL, (const xmlChar *)name, content);
 	if (!node)
 		document->error = -ENOMEM;
-	add_attributes(document, node, attributes);
+	add_xml_attributes(document, node, attributes);
 	return node;
 }
 
 /* Adds an element with wrapped text, because crmsh prints a longdesc unchanged. */
-static void add_description(struct xml_builder *document, xmlNodePtr parent, const char *name,
-			    const char *text)
+static void add_description_element(struct xml_builder *document, xmlNodePtr parent,
+				    const char *name, const char *text)
 {
 	AUTO_BUF struct buf lines = BUF_INIT;
 
 	usage_wrap(&lines, text, 0, DESCRIPTION_COLUMNS);
 	document->error = document->error ?: buf_error(&lines);
-	add_element(document, parent, name, lines.data,
-		    ATTRIBUTES("lang", document->agent->fence_ops ? NULL : "en"));
+	add_xml_element(document, parent, name, lines.data,
+			XML_ATTRIBUTE_LIST("lang", document->agent->fence_ops ? NULL : "en"));
 }
 
 static int serialize_xml(xmlNodePtr root, const char *prolog, struct buf *xml)
@@ -108,13 +109,13 @@ static void add_deprecated_element(struct xml_builder *document, xmlNodePtr pare
 
 	if (param->support == PARAM_SUPPORTED)
 		return;
-	node = add_element(document, parent, "deprecated", NULL, NULL);
+	node = add_xml_element(document, parent, "deprecated", NULL, NULL);
 	describe_deprecation(param, &why);
 	if (param->support == PARAM_ALIAS)
-		add_element(document, node, "replaced-with", NULL,
-			    ATTRIBUTES("name", param->alias_or_reason));
+		add_xml_element(document, node, "replaced-with", NULL,
+				XML_ATTRIBUTE_LIST("name", param->alias_or_reason));
 	else
-		add_description(document, node, "desc", why.data);
+		add_description_element(document, node, "desc", why.data);
 }
 
 /* Adds <content>. An alias has the type and the choices of its target. */
@@ -132,10 +133,11 @@ static void add_content_element(struct xml_builder *document, xmlNodePtr parent,
 		type = "select";
 	else if (target->type == PARAM_DURATION && document->agent->fence_ops)
 		type = "second";
-	node = add_element(document, parent, "content", NULL,
-			   ATTRIBUTES("type", type, "default", default_value));
+	node = add_xml_element(document, parent, "content", NULL,
+			       XML_ATTRIBUTE_LIST("type", type, "default", default_value));
 	for (const char *const *choice = target->choices; choice && *choice; choice++)
-		add_element(document, node, "option", NULL, ATTRIBUTES("value", *choice));
+		add_xml_element(document, node, "option", NULL,
+				XML_ATTRIBUTE_LIST("value", *choice));
 }
 
 static void add_ocf_parameter(struct xml_builder *document, xmlNodePtr parent,
@@ -143,17 +145,18 @@ static void add_ocf_parameter(struct xml_builder *document, xmlNodePtr parent,
 {
 	const struct param *target = resolve_alias(document->agent, param);
 	AUTO_BUF struct buf text = BUF_INIT;
-	xmlNodePtr node = add_element(
+	xmlNodePtr node = add_xml_element(
 		document, parent, "parameter", NULL,
-		ATTRIBUTES("name", param->name, "unique-group", param->unique_group, "unique",
-			   param->unique_group ? "1" : "0", "required", param->required ? "1" : "0",
-			   "reloadable", target->reloadable ? "1" : "0"));
+		XML_ATTRIBUTE_LIST("name", param->name, "unique-group", param->unique_group,
+				   "unique", param->unique_group ? "1" : "0", "required",
+				   param->required ? "1" : "0", "reloadable",
+				   target->reloadable ? "1" : "0"));
 
 	add_deprecated_element(document, node, param);
 	describe_longdesc(document->agent, param, &text);
 	document->error = document->error ?: buf_error(&text);
-	add_description(document, node, "longdesc", text.data);
-	add_description(document, node, "shortdesc", describe_shortdesc(param));
+	add_description_element(document, node, "longdesc", text.data);
+	add_description_element(document, node, "shortdesc", describe_shortdesc(param));
 	add_content_element(document, node, target, param->default_value);
 }
 
@@ -162,19 +165,20 @@ static void add_resource_agent(struct xml_builder *document, xmlNodePtr root)
 	const struct agent *a = document->agent;
 	xmlNodePtr list;
 
-	add_attributes(document, root, ATTRIBUTES("name", a->name, "version", VERSION_PLACEHOLDER));
-	add_element(document, root, "version", "1.1", NULL);
-	add_description(document, root, "longdesc", a->help);
-	add_description(document, root, "shortdesc", a->brief);
-	list = add_element(document, root, "parameters", NULL, NULL);
+	add_xml_attributes(document, root,
+			   XML_ATTRIBUTE_LIST("name", a->name, "version", VERSION_PLACEHOLDER));
+	add_xml_element(document, root, "version", "1.1", NULL);
+	add_description_element(document, root, "longdesc", a->help);
+	add_description_element(document, root, "shortdesc", a->brief);
+	list = add_xml_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
 		add_ocf_parameter(document, list, p);
-	list = add_element(document, root, "actions", NULL, NULL);
+	list = add_xml_element(document, root, "actions", NULL, NULL);
 	for (const struct action *action = a->actions; action->name; action++)
-		add_element(document, list, "action", NULL,
-			    ATTRIBUTES("name", action->name, "timeout", action->timeout, "interval",
-				       action->interval, "role", action->role, "depth",
-				       action->depth));
+		add_xml_element(document, list, "action", NULL,
+				XML_ATTRIBUTE_LIST("name", action->name, "timeout", action->timeout,
+						   "interval", action->interval, "role",
+						   action->role, "depth", action->depth));
 }
 
 /* Returns the first alias of a parameter, or NULL. "obsoletes" can name only one. */
@@ -191,15 +195,16 @@ static void add_fence_parameter(struct xml_builder *document, xmlNodePtr parent,
 {
 	const struct param *target = resolve_alias(document->agent, param);
 	AUTO_BUF struct buf words = BUF_INIT;
-	xmlNodePtr node = add_element(document, parent, "parameter", NULL,
-				      ATTRIBUTES("name", param->name, "unique", "0", "required",
-						 param->required ? "1" : "0", "deprecated",
-						 param->support != PARAM_SUPPORTED ? "1" : NULL,
-						 "obsoletes", first_alias(document->agent, param)));
+	xmlNodePtr node = add_xml_element(
+		document, parent, "parameter", NULL,
+		XML_ATTRIBUTE_LIST("name", param->name, "unique", "0", "required",
+				   param->required ? "1" : "0", "deprecated",
+				   param->support != PARAM_SUPPORTED ? "1" : NULL, "obsoletes",
+				   first_alias(document->agent, param)));
 	char option[128];
 
 	fence_format_option(target, option);
-	add_element(document, node, "getopt", NULL, ATTRIBUTES("mixed", option));
+	add_xml_element(document, node, "getopt", NULL, XML_ATTRIBUTE_LIST("mixed", option));
 	add_content_element(document, node, target, target->default_value);
 	/* This format has no longdesc, so shortdesc contains the whole description. */
 	if (target->support == PARAM_SUPPORTED)
@@ -207,11 +212,11 @@ static void add_fence_parameter(struct xml_builder *document, xmlNodePtr parent,
 			 target->brief + 1, target->help);
 	else
 		describe_deprecation(target, &words);
-	add_element(document, node, "shortdesc", words.data, ATTRIBUTES("lang", "en"));
+	add_xml_element(document, node, "shortdesc", words.data, XML_ATTRIBUTE_LIST("lang", "en"));
 }
 
 /* Sorts alphabetically, with the names fence_quorate_* last. */
-static int compare_fence_names(const char *one, const char *two)
+static int compare_fence_agent_names(const char *one, const char *two)
 {
 	const int difference =
 		(strstr(one, "_quorate_") != NULL) - (strstr(two, "_quorate_") != NULL);
@@ -220,15 +225,16 @@ static int compare_fence_names(const char *one, const char *two)
 }
 
 /* Finds the variant that sorts next after name. Returns false if there is none. */
-static bool next_sorted_variant(const struct agent *agent, const char *name,
-				struct agent_variant *ret_next)
+static bool next_agent_variant_by_name(const struct agent *agent, const char *name,
+				       struct agent_variant *ret_next)
 {
 	struct agent_variant variant;
 	bool found = false;
 
 	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++) {
-		if (compare_fence_names(variant.agent.name, name) <= 0 ||
-		    (found && compare_fence_names(variant.agent.name, ret_next->agent.name) >= 0))
+		if (compare_fence_agent_names(variant.agent.name, name) <= 0 ||
+		    (found &&
+		     compare_fence_agent_names(variant.agent.name, ret_next->agent.name) >= 0))
 			continue;
 		found = agent->get_variant(n, ret_next);
 	}
@@ -242,20 +248,23 @@ static void add_fence_agent(struct xml_builder *document, xmlNodePtr root)
 	const char *action;
 	xmlNodePtr list;
 
-	add_attributes(document, root, ATTRIBUTES("name", a->name, "shortdesc", a->brief));
-	for (const char *name = ""; next_sorted_variant(a, name, &link); name = link.agent.name)
-		add_element(document, root, "symlink", NULL,
-			    ATTRIBUTES("name", link.agent.name, "shortdesc", link.agent.brief));
-	add_description(document, root, "longdesc", a->help);
-	add_element(document, root, "vendor-url", a->vendor_url, NULL);
-	list = add_element(document, root, "parameters", NULL, NULL);
+	add_xml_attributes(document, root,
+			   XML_ATTRIBUTE_LIST("name", a->name, "shortdesc", a->brief));
+	for (const char *name = ""; next_agent_variant_by_name(a, name, &link);
+	     name = link.agent.name)
+		add_xml_element(document, root, "symlink", NULL,
+				XML_ATTRIBUTE_LIST("name", link.agent.name, "shortdesc",
+						   link.agent.brief));
+	add_description_element(document, root, "longdesc", a->help);
+	add_xml_element(document, root, "vendor-url", a->vendor_url, NULL);
+	list = add_xml_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
 		add_fence_parameter(document, list, p);
-	list = add_element(document, root, "actions", NULL, NULL);
+	list = add_xml_element(document, root, "actions", NULL, NULL);
 	for (size_t n = 0; (action = fence_action_name(a->fence_ops, n)); n++)
-		add_element(document, list, "action", NULL,
-			    ATTRIBUTES("name", action, "automatic",
-				       strcmp(action, "on") ? NULL : "0"));
+		add_xml_element(document, list, "action", NULL,
+				XML_ATTRIBUTE_LIST("name", action, "automatic",
+						   strcmp(action, "on") ? NULL : "0"));
 }
 
 int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fault)

@@ -15,7 +15,8 @@
 #include "ocf/params.h"
 #include "render.h"
 
-static int table_error(struct fault *fault, const char *what, const char *name, const char *why)
+static int agent_table_error(struct fault *fault, const char *what, const char *name,
+			     const char *why)
 {
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s %s: %s", what, name, why);
 }
@@ -30,7 +31,7 @@ static bool is_valid_longdesc(const char *text)
 	return text && *text && strchr(".!?", text[strlen(text) - 1]);
 }
 
-static bool is_valid_name(const char *name, bool allow_hyphens)
+static bool is_valid_agent_or_param_name(const char *name, bool allow_hyphens)
 {
 	return strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_-") == strlen(name) &&
 	       strspn(name, "0123456789_-") == 0 && (allow_hyphens || !strchr(name, '-'));
@@ -77,22 +78,23 @@ static bool short_option_is_taken(const struct agent *agent, const struct param 
 	return param->short_option && strchr("hV", param->short_option);
 }
 
-static int table_check_params(const struct agent *agent, struct fault *fault)
+static int agent_table_check_params(const struct agent *agent, struct fault *fault)
 {
 	if (!agent->params->name)
-		return table_error(fault, "agent", agent->name, "no parameters are defined");
+		return agent_table_error(fault, "agent", agent->name, "no parameters are defined");
 	for (const struct param *p = agent->params; p->name; p++) {
 		const char *why = p->support == PARAM_SUPPORTED ? supported_param_error(agent, p) :
 								  deprecated_param_error(agent, p);
 
 		if (short_option_is_taken(agent, p))
 			why = "duplicate short option";
-		if (!is_valid_name(p->name, agent->fence_ops && p->support == PARAM_ALIAS))
+		if (!is_valid_agent_or_param_name(p->name,
+						  agent->fence_ops && p->support == PARAM_ALIAS))
 			why = "use only lowercase letters, digits and underscores";
 		if (params_find(agent, p->name) != p)
 			why = "duplicate name";
 		if (why)
-			return table_error(fault, "parameter", p->name, why);
+			return agent_table_error(fault, "parameter", p->name, why);
 	}
 	return 0;
 }
@@ -123,7 +125,7 @@ static bool same_name_and_interval(const struct action *a, const struct action *
 	       !num_parse_duration(b->interval, &second) && first == second;
 }
 
-static int table_check_promotable(const struct agent *agent, struct fault *fault)
+static int agent_table_check_promotable(const struct agent *agent, struct fault *fault)
 {
 	bool promote = agent_find_action(agent, "promote"),
 	     demote = agent_find_action(agent, "demote");
@@ -136,17 +138,18 @@ static int table_check_promotable(const struct agent *agent, struct fault *fault
 		promoted = promoted || (a->role && !strcmp(a->role, "Promoted"));
 	}
 	if (!plain)
-		return table_error(fault, "action", "monitor",
-				   "a monitor without a role is required");
+		return agent_table_error(fault, "action", "monitor",
+					 "a monitor without a role is required");
 	if (promote != demote)
-		return table_error(fault, "agent", agent->name, "define both promote and demote");
+		return agent_table_error(fault, "agent", agent->name,
+					 "define both promote and demote");
 	if (promote != promoted)
-		return table_error(fault, "action", "monitor",
-				   "define both promote and a monitor for the Promoted role");
+		return agent_table_error(fault, "action", "monitor",
+					 "define both promote and a monitor for the Promoted role");
 	return 0;
 }
 
-static int table_check_actions(const struct agent *agent, struct fault *fault)
+static int agent_table_check_actions(const struct agent *agent, struct fault *fault)
 {
 	static const char *const needed[] = {"start", "stop", "monitor", "meta-data",
 					     "validate-all"};
@@ -158,15 +161,16 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 			if (same_name_and_interval(a, b))
 				why = "two rows have the same interval";
 		if (why)
-			return table_error(fault, "action", a->name, why);
+			return agent_table_error(fault, "action", a->name, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!agent_find_action(agent, needed[i]))
-			return table_error(fault, "action", needed[i], "this action is required");
-	return table_check_promotable(agent, fault);
+			return agent_table_error(fault, "action", needed[i],
+						 "this action is required");
+	return agent_table_check_promotable(agent, fault);
 }
 
-/* A param_source whose context is the words of an example, each with its "=" replaced by a NUL. */
+/* A param_lookup_fn whose context is the words of an example, each with its "=" replaced by a NUL. */
 static const char *example_param_value(const char *name, const void *context)
 {
 	const wordexp_t *words = context;
@@ -178,14 +182,14 @@ static const char *example_param_value(const char *name, const void *context)
 }
 
 /* Parses the example, which has shell syntax, as a configuration. That also validates every default. */
-static int table_check_example(const struct agent *agent, struct fault *fault)
+static int agent_table_check_example(const struct agent *agent, struct fault *fault)
 {
 	CLEANUP(wordfree) wordexp_t words = {0};
 	void *config = NULL;
 	int r;
 
 	if (!agent->example_params)
-		return table_error(fault, "agent", agent->name, ".example_params is missing");
+		return agent_table_error(fault, "agent", agent->name, ".example_params is missing");
 	if (wordexp(agent->example_params, &words, WRDE_NOCMD | WRDE_UNDEF))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "example: expected NAME=VALUE words");
@@ -197,7 +201,7 @@ static int table_check_example(const struct agent *agent, struct fault *fault)
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "example: expected NAME=VALUE words");
 		if (!params_find(agent, name))
-			return table_error(fault, "example", name, "no such parameter");
+			return agent_table_error(fault, "example", name, "no such parameter");
 	}
 	r = params_read(agent, example_param_value, &words, &config, fault);
 	params_release(agent, config);
@@ -208,21 +212,21 @@ int agent_table_check(const struct agent *agent, struct fault *fault)
 {
 	int r;
 
-	if (!agent->name || !is_valid_name(agent->name, false))
-		return table_error(fault, "agent", "name",
-				   "use only lowercase letters, digits and underscores");
+	if (!agent->name || !is_valid_agent_or_param_name(agent->name, false))
+		return agent_table_error(fault, "agent", "name",
+					 "use only lowercase letters, digits and underscores");
 	if (!is_valid_shortdesc(agent->brief))
-		return table_error(fault, "agent", agent->name,
-				   ".brief must be a phrase without a full stop");
+		return agent_table_error(fault, "agent", agent->name,
+					 ".brief must be a phrase without a full stop");
 	if (!is_valid_longdesc(agent->help))
-		return table_error(fault, "agent", agent->name,
-				   ".help must consist of complete sentences");
-	r = table_check_params(agent, fault);
+		return agent_table_error(fault, "agent", agent->name,
+					 ".help must consist of complete sentences");
+	r = agent_table_check_params(agent, fault);
 	if (!r && agent->fence_ops && !agent->vendor_url)
-		r = table_error(fault, "agent", agent->name, ".vendor_url is missing");
+		r = agent_table_error(fault, "agent", agent->name, ".vendor_url is missing");
 	if (!r && !agent->fence_ops)
-		r = table_check_actions(agent, fault);
+		r = agent_table_check_actions(agent, fault);
 	if (!r)
-		r = table_check_example(agent, fault);
+		r = agent_table_check_example(agent, fault);
 	return r;
 }

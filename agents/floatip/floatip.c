@@ -29,14 +29,14 @@
 #include "ocf/role.h"
 
 /*
- * Keys of the resource's run record. RECORD_KEY_OWNER holds the owner that the API last reported and
+ * Keys of the resource's run record. RECORD_KEY_IP_OWNER holds the owner that the API last reported and
  * the time of that response in seconds since boot: "ours 86400" or "other 86400". It is "asked
  * 86400" while an assignment is unconfirmed. RECORD_KEY_IP_ID holds the provider's ID of the address.
  *
  * The address is appended to both keys, because stop handles the old and the new address after the
  * `ip` parameter has changed.
  */
-#define RECORD_KEY_OWNER "api"
+#define RECORD_KEY_IP_OWNER "api"
 #define RECORD_KEY_IP_ID "ip_id"
 #define RECORD_KEY_SIZE (INET_TEXT_MAX + 8)
 #define DEADLINE_MARGIN_MS 250		  /* reserved for the work after the last API request */
@@ -107,7 +107,7 @@ static int local_interface_check_up(struct call *call, const struct floatip_conf
 	int r = local_interface_get(call, config, &netlink, &call->fault, &link);
 
 	if (r)
-		fault_prefix(&call->fault, "interface: ");
+		fault_prepend(&call->fault, "interface: ");
 	else if (link.index && !(link.flags & IFF_UP))
 		r = fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
 			      "interface %s is down, so traffic for the address cannot arrive",
@@ -290,7 +290,7 @@ static int floatip_metadata_timeout_ms(const struct call *call)
 {
 	if (action_is_either(call, "stop", "demote"))
 		return METADATA_RETRY_UNTIL_DEADLINE;
-	return call->probe ? METADATA_SHORT_TIMEOUT_MS : FLOATIP_METADATA_TIMEOUT_MS;
+	return call->is_probe ? METADATA_SHORT_TIMEOUT_MS : FLOATIP_METADATA_TIMEOUT_MS;
 }
 
 static int floatip_session_open(struct floatip_session *f, struct call *call,
@@ -298,7 +298,7 @@ static int floatip_session_open(struct floatip_session *f, struct call *call,
 {
 	int r;
 
-	f->deadline = deadline_before(&call->deadline, DEADLINE_MARGIN_MS);
+	f->deadline = deadline_minus_ms(&call->deadline, DEADLINE_MARGIN_MS);
 	f->cloud_config = floatip_cloud_config(config);
 	if (!config->cloud.nic && !record_get(&call->run_record, "server"))
 		f->cloud_config.mac = local_interface_mac(call, config, f->mac);
@@ -322,7 +322,7 @@ static int floatip_resolve_ids(struct floatip_session *f, struct call *call,
 {
 	char key[RECORD_KEY_SIZE];
 	bool known;
-	int r = metadata_resolve_server_ids(&f->cloud, &call->fault);
+	int r = metadata_identify_this_server(&f->cloud, &call->fault);
 
 	if (!f->cloud_config.ip_id)
 		f->cloud_config.ip_id = floatip_record_get(call, config, RECORD_KEY_IP_ID);
@@ -331,7 +331,7 @@ static int floatip_resolve_ids(struct floatip_session *f, struct call *call,
 		r = address_resolve_id(&f->cloud, &call->fault);
 	/* If a probe created a run record, the resource would count as started. */
 	if (!r && !known && *f->cloud.variables.ip_id &&
-	    (!call->probe || record_get(&call->run_record, "role")))
+	    (!call->is_probe || record_get(&call->run_record, "role")))
 		call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_ID, key),
 				     f->cloud.variables.ip_id);
 	if (!r && record_get(&call->run_record, "role"))
@@ -347,13 +347,13 @@ static void floatip_save_owner(struct call *call, const struct floatip_config *c
 	if (strcmp(owner, "other") != 0 || !strcmp(call->action, "stop"))
 		unassigned_marker_remove(call, config);
 	(void)snprintf(text, sizeof(text), "%s %lld", owner, clock_sec(CLOCK_MONOTONIC));
-	call_store_in_record(call, floatip_record_key(config, RECORD_KEY_OWNER, key), text);
+	call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_OWNER, key), text);
 }
 
 static void floatip_load_owner(const struct call *call, const struct floatip_config *config,
 			       struct health_observation *observed)
 {
-	const char *text = floatip_record_get(call, config, RECORD_KEY_OWNER);
+	const char *text = floatip_record_get(call, config, RECORD_KEY_IP_OWNER);
 	const char *space = text ? strchr(text, ' ') : NULL;
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long when;
@@ -385,7 +385,7 @@ static bool ignore_deleted_address_error(struct call *call, int result)
  */
 static bool floatip_known_not_here(const struct call *call, const struct floatip_config *config)
 {
-	const char *last = floatip_record_get(call, config, RECORD_KEY_OWNER);
+	const char *last = floatip_record_get(call, config, RECORD_KEY_IP_OWNER);
 
 	if (unassigned_marker_exists(call, config))
 		return true;
@@ -428,7 +428,7 @@ static int floatip_query_owner(struct floatip_session *f, struct call *call,
 	bool unassigned = stopped || (stopping && floatip_known_not_here(call, config));
 	int r = open_result;
 
-	if (unassigned && address_query_metadata(&f->cloud, query) != METADATA_LISTS_IP)
+	if (unassigned && address_find_in_metadata_once(&f->cloud, query) != METADATA_LISTS_IP)
 		f->deadline =
 			deadline_in(MIN(deadline_left_ms(&outer) / 3, STOP_API_QUERY_TIMEOUT_MS));
 	if (!r)
@@ -444,10 +444,10 @@ static int floatip_query_owner(struct floatip_session *f, struct call *call,
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
 	}
-	if (!floatip_record_get(call, config, RECORD_KEY_OWNER))
+	if (!floatip_record_get(call, config, RECORD_KEY_IP_OWNER))
 		unassigned = unassigned || open_result || call->fault.kind == FAULT_ARGS ||
 			     call->fault.kind == FAULT_CONFIGURED;
-	if (!unassigned || address_query_metadata(&f->cloud, query) == METADATA_LISTS_IP)
+	if (!unassigned || address_find_in_metadata_once(&f->cloud, query) == METADATA_LISTS_IP)
 		return r;
 	log_line(
 		&call->log, LOG_WARNING,
@@ -480,7 +480,7 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
-static enum role_state state_of_assigned_address(const struct floatip_session *f, struct call *call)
+static enum role_state role_state_of_assigned_ip(const struct floatip_session *f, struct call *call)
 {
 	const struct cloud *cloud = &f->cloud;
 
@@ -508,13 +508,13 @@ static enum role_state state_of_assigned_address(const struct floatip_session *f
 
 static int owner_unknown_error(struct call *call)
 {
-	fault_prefix(&call->fault, "the owner of the address is unknown: ");
+	fault_prepend(&call->fault, "the owner of the address is unknown: ");
 	/*
 	 * In a probe, report an unusable API as a missing prerequisite ("not installed"; see
 	 * ocf/exit.h). A probe that reported "active and failed" would cause a stop on each node,
 	 * which fails for the same reason, and Pacemaker would fence them all.
 	 */
-	if (call->probe && !record_get(&call->run_record, "role"))
+	if (call->is_probe && !record_get(&call->run_record, "role"))
 		call->fault.kind = FAULT_INSTALLED;
 	return -EIO;
 }
@@ -524,31 +524,31 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	struct health_observation observed = {.api_grace_ms = config->api_grace_ms,
-					      .metadata_result = METADATA_UNKNOWN};
-	const bool recurring = !strcmp(call->action, "monitor") && !call->probe;
+					      .metadata_result = METADATA_INCONCLUSIVE};
+	const bool recurring = !strcmp(call->action, "monitor") && !call->is_probe;
 	int r = floatip_session_open(&f, call, config);
 
 	if (r && recurring)
 		return owner_unknown_error(call);
 	floatip_load_owner(call, config, &observed);
 	if (recurring)
-		observed.metadata_result =
-			address_query_metadata(&f.cloud, &f.cloud.address_api->ip_metadata_query);
-	if (!recurring || health_needs_api(&observed, config->api_interval_ms))
+		observed.metadata_result = address_find_in_metadata_once(
+			&f.cloud, &f.cloud.address_api->ip_metadata_query);
+	if (!recurring || health_needs_api_query(&observed, config->api_interval_ms))
 		floatip_query_api(&f, call, config, r, &observed);
 	if (r && observed.api_result == HEALTH_API_FAILED)
 		return owner_unknown_error(call);
-	r = health_state(&observed, ret_state);
+	r = floatip_decide_role_state(&observed, ret_state);
 	if (observed.api_result == HEALTH_API_ASSIGNED_HERE)
-		*ret_state = state_of_assigned_address(&f, call);
-	return r == HEALTH_UNKNOWN ? owner_unknown_error(call) : 0;
+		*ret_state = role_state_of_assigned_ip(&f, call);
+	return r == HEALTH_IP_OWNER_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 
 /* Returns whether stop leaves the address assigned until another server takes it over. */
-static bool stop_leaves_assigned(const struct floatip_config *config)
+static bool stop_leaves_ip_assigned(const struct floatip_config *config)
 {
 	return config->stop_mode == FLOATIP_STOP_LEAVE_ASSIGNED ||
-	       !address_can_release(floatip_address_api(config));
+	       !address_api_can_unassign(floatip_address_api(config));
 }
 
 /*
@@ -561,7 +561,7 @@ static bool floatip_counts_as_stopped(const struct call *call, const struct floa
 {
 	const char *role = record_get(&call->run_record, "role");
 
-	return stop_leaves_assigned(config) &&
+	return stop_leaves_ip_assigned(config) &&
 	       (action_is_either(call, "stop", "demote") ||
 		(role ? !strcmp(role, "standby") : !(floatip_interface(config) && present)));
 }
@@ -570,7 +570,7 @@ static bool floatip_counts_as_stopped(const struct call *call, const struct floa
  * Returns whether the state needs no API query, because another step of this action makes one. A slow
  * API leaves no time to read the owner twice.
  */
-static bool floatip_can_skip_query(const struct call *call, const struct floatip_config *config)
+static bool floatip_can_skip_api_query(const struct call *call, const struct floatip_config *config)
 {
 	struct health_observation observed = {.was_assigned_here = false};
 
@@ -597,7 +597,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	stopped = floatip_counts_as_stopped(call, c, present);
 	if (stopped)
 		*ret_state = interface && present ? ROLE_FAILED : ROLE_ABSENT;
-	else if (floatip_can_skip_query(call, c))
+	else if (floatip_can_skip_api_query(call, c))
 		*ret_state = ROLE_ABSENT;
 	else
 		r = floatip_observe_cloud(call, c, ret_state);
@@ -630,8 +630,8 @@ static int floatip_activate(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	const bool unassigned = !stop_leaves_assigned(c) && floatip_known_not_here(call, c);
-	const char *known = floatip_record_get(call, c, RECORD_KEY_OWNER);
+	const bool unassigned = !stop_leaves_ip_assigned(c) && floatip_known_not_here(call, c);
+	const char *known = floatip_record_get(call, c, RECORD_KEY_IP_OWNER);
 	AUTO_FREE char *before = known ? strdup(known) : NULL;
 	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
 	int r = local_interface_check_up(call, c);
@@ -644,7 +644,7 @@ static int floatip_activate(struct call *call, const void *config)
 		floatip_save_owner(call, c, "asked");
 		r = address_acquire(&f.cloud, &call->fault);
 		if (r && unassigned && !f.cloud.assign_request_sent) {
-			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_OWNER, key),
+			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_IP_OWNER, key),
 					     before);
 			unassigned_marker_create(call, c);
 		}
@@ -663,7 +663,7 @@ static int floatip_activate(struct call *call, const void *config)
 static int floatip_release(struct floatip_session *f, struct call *call,
 			   const struct floatip_config *config, bool ours)
 {
-	const int r = release_with_metadata_fallback(&f->cloud, ours, &call->fault);
+	const int r = unassign_with_metadata_fallback(&f->cloud, ours, &call->fault);
 
 	if (r < 0)
 		return r;
@@ -684,11 +684,11 @@ static int floatip_halt(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	struct health_observation observed = {.metadata_result = METADATA_UNKNOWN};
+	struct health_observation observed = {.metadata_result = METADATA_INCONCLUSIVE};
 	enum address_owner owner = ADDRESS_OURS;
 	int r = local_address_remove(call, c);
 
-	if (r || stop_leaves_assigned(c))
+	if (r || stop_leaves_ip_assigned(c))
 		return r;
 	floatip_load_owner(call, c, &observed);
 	r = floatip_query_owner(&f, call, c, floatip_session_open(&f, call, c),
@@ -729,7 +729,7 @@ static int floatip_make_standby(struct call *call, const void *config)
 	if (r)
 		return r;
 	floatip_save_owner(call, c, owner == ADDRESS_OURS ? "ours" : "other");
-	return owner == ADDRESS_OURS && !stop_leaves_assigned(c) ?
+	return owner == ADDRESS_OURS && !stop_leaves_ip_assigned(c) ?
 		       floatip_release(&f, call, c, true) :
 		       0;
 }
@@ -739,12 +739,12 @@ static int floatip_check_host(struct call *call, const void *config)
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	int r = local_interface_check_up(call, config);
 
-	if (!strcmp(call->action, "start") && !stop_leaves_assigned(config) &&
-	    !floatip_record_get(call, config, RECORD_KEY_OWNER))
+	if (!strcmp(call->action, "start") && !stop_leaves_ip_assigned(config) &&
+	    !floatip_record_get(call, config, RECORD_KEY_IP_OWNER))
 		unassigned_marker_create(call, config);
 	if (!r)
 		r = floatip_session_open(&f, call, config);
-	return r ? r : metadata_resolve_server_ids(&f.cloud, &call->fault);
+	return r ? r : metadata_identify_this_server(&f.cloud, &call->fault);
 }
 
 static const struct role_ops floatip_role_ops = {

@@ -2,9 +2,9 @@
 
 #include "floatip/health.h"
 
-bool health_needs_api(const struct health_observation *observed, long long interval)
+bool health_needs_api_query(const struct health_observation *observed, long long interval)
 {
-	if (observed->metadata_result != METADATA_UNKNOWN &&
+	if (observed->metadata_result != METADATA_INCONCLUSIVE &&
 	    (observed->metadata_result == METADATA_LISTS_IP) != observed->was_assigned_here)
 		return true;
 	return observed->api_response_age_ms < 0 || observed->api_response_age_ms >= interval;
@@ -12,12 +12,12 @@ bool health_needs_api(const struct health_observation *observed, long long inter
 
 bool health_expects_assigned_here(const struct health_observation *observed)
 {
-	if (observed->metadata_result != METADATA_UNKNOWN)
+	if (observed->metadata_result != METADATA_INCONCLUSIVE)
 		return observed->metadata_result == METADATA_LISTS_IP;
 	return observed->was_assigned_here;
 }
 
-int health_state(const struct health_observation *observed, enum role_state *ret_state)
+int floatip_decide_role_state(const struct health_observation *observed, enum role_state *ret_state)
 {
 	if (observed->api_result == HEALTH_API_NOT_QUERIED)
 		*ret_state = observed->was_assigned_here ? ROLE_ACTIVE : ROLE_ABSENT;
@@ -30,6 +30,6 @@ int health_state(const struct health_observation *observed, enum role_state *ret
 		 observed->api_response_age_ms <= observed->api_grace_ms)
 		*ret_state = observed->was_assigned_here ? ROLE_DEGRADED : ROLE_ABSENT;
 	else
-		return HEALTH_UNKNOWN;
+		return HEALTH_IP_OWNER_UNKNOWN;
 	return 0;
 }

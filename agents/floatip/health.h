@@ -17,7 +17,7 @@ enum health_api_result {
 };
 
 struct health_observation {
-	enum metadata_listing metadata_result;
+	enum metadata_ip_presence metadata_result;
 	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
@@ -29,7 +29,7 @@ struct health_observation {
  * Returns whether to query the API: its last response is older than the interval, or the metadata service
  * contradicts it.
  */
-bool health_needs_api(const struct health_observation *observed, long long interval);
+bool health_needs_api_query(const struct health_observation *observed, long long interval);
 
 /*
  * Returns whether the address is expected to be assigned to this server, according to the metadata
@@ -37,11 +37,12 @@ bool health_needs_api(const struct health_observation *observed, long long inter
  */
 bool health_expects_assigned_here(const struct health_observation *observed);
 
-#define HEALTH_UNKNOWN 1 /* the API has been failing for longer than api_grace */
+#define HEALTH_IP_OWNER_UNKNOWN 1 /* the API has been failing for longer than api_grace */
 
 /*
  * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_DEGRADED (the API is failing, but its last
- * response is within api_grace); or HEALTH_UNKNOWN. An API failure never turns an active address
+ * response is within api_grace); or HEALTH_IP_OWNER_UNKNOWN. An API failure never turns an active address
  * into ROLE_ABSENT.
  */
-int health_state(const struct health_observation *observed, enum role_state *ret_state);
+int floatip_decide_role_state(const struct health_observation *observed,
+			      enum role_state *ret_state);

@@ -284,12 +284,12 @@ enum cloud_address_mode floatip_mode(const struct floatip_config *config)
 	if (config->mode != PARAM_UNSET_CHOICE)
 		return (enum cloud_address_mode)config->mode;
 	if (config->routing_table || config->route_name || config->cloud.vpc_network)
-		return CLOUD_MODE_ROUTE;
+		return ADDRESS_MODE_ROUTE;
 	for (size_t i = 0; provider->private_ip_api && i < ARRAY_SIZE(private_ranges); i++)
 		if (!inet_parse(private_ranges[i], &net) &&
 		    inet_in_net(&config->ip, &net, net.prefix))
-			return CLOUD_MODE_PRIVATE;
-	return CLOUD_MODE_FLOATING;
+			return ADDRESS_MODE_PRIVATE;
+	return ADDRESS_MODE_FLOATING;
 }
 
 const struct cloud_address_api *floatip_address_api(const struct floatip_config *config)
@@ -297,8 +297,9 @@ const struct cloud_address_api *floatip_address_api(const struct floatip_config 
 	const struct cloud_provider *provider = floatip_provider(config);
 	const enum cloud_address_mode mode = floatip_mode(config);
 
-	if (mode != CLOUD_MODE_FLOATING)
-		return mode == CLOUD_MODE_PRIVATE ? provider->private_ip_api : provider->route_api;
+	if (mode != ADDRESS_MODE_FLOATING)
+		return mode == ADDRESS_MODE_PRIVATE ? provider->private_ip_api :
+						      provider->route_api;
 	return config->ip.family == AF_INET6 && provider->ipv6_api ? provider->ipv6_api :
 								     provider->floating_api;
 }
@@ -344,7 +345,7 @@ int floatip_check_config(const void *config, struct fault *fault)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip must be an IPv4 address: %s has no floating IPv6 addresses",
 				 provider->display_name);
-	if (c->ip.family == AF_INET6 && provider->ipv6_needs_id && !c->cloud.ip_id)
+	if (c->ip.family == AF_INET6 && provider->ipv6_needs_ip_id && !c->cloud.ip_id)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip_id must be given: the ID of the network that contains ip");
 	if (cloud.private_ip && !api->assign_to_private_ip.method && !api->find_nic)

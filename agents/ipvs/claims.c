@@ -17,13 +17,13 @@
 #include "ocf/record.h"
 #include "ocf/siblings.h"
 
-#define CLAIMS_LOCK_FILE "ipvs.lock"
+#define KERNEL_CLAIMS_LOCK_FILE "ipvs.lock"
 
-static void claim_read_timeouts(const struct ipvs_config *config, const struct record *record,
-				long ret_seconds[3])
+static void read_configured_ipvs_timeouts(const struct ipvs_config *config,
+					  const struct record *record, long ret_seconds[3])
 {
 	const char *stored =
-		record && config->config_file ? record_get(record, CLAIM_KEY_TIMEOUTS) : NULL;
+		record && config->config_file ? record_get(record, RECORD_KEY_IPVS_TIMEOUTS) : NULL;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 	const long configured[] = {config->timeout_tcp, config->timeout_fin, config->timeout_udp};
@@ -33,7 +33,7 @@ static void claim_read_timeouts(const struct ipvs_config *config, const struct r
 		/*
 		 * Ignore errors: the daemon reports an invalid configuration file when it reads it.
 		 */
-		if (config->config_file && configuration_read(config, &lb_config, &fault))
+		if (config->config_file && lb_config_from_params(config, &lb_config, &fault))
 			lb_config_release(&lb_config);
 		ret_seconds[0] = lb_config.timeout_tcp_s;
 		ret_seconds[1] = lb_config.timeout_fin_s;
@@ -43,59 +43,62 @@ static void claim_read_timeouts(const struct ipvs_config *config, const struct r
 		if (configured[i])
 			ret_seconds[i] = configured[i];
 		if (ret_seconds[i] <= 0)
-			ret_seconds[i] = CLAIM_ANY_VALUE;
+			ret_seconds[i] = SETTING_ANY_VALUE;
 	}
 }
 
-struct kernel_claim claim_from_params(const struct ipvs_config *config, const struct record *record,
-				      bool active)
+struct kernel_claim kernel_claim_from_params(const struct ipvs_config *config,
+					     const struct record *record, bool active)
 {
 	const long sysctls[] = {config->ip_forward, config->expire_nodest_conn,
 				config->expire_quiescent_template, config->conn_reuse_mode};
 	struct kernel_claim claim = {
 		.role_is_active = active,
 		.ignores_quorum = config->no_quorum != 0,
-		.sync = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
-			 .id = (uint32_t)config->sync_id,
-			 .max_packet_size = (uint16_t)config->sync_maxlen,
-			 .mcast_group = config->sync_group,
-			 .port = (uint16_t)config->sync_port,
-			 .ttl = (uint8_t)config->sync_ttl},
+		.sync_daemon = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
+				.sync_id = (uint32_t)config->sync_id,
+				.max_packet_size = (uint16_t)config->sync_maxlen,
+				.mcast_group = config->sync_group,
+				.port = (uint16_t)config->sync_port,
+				.ttl = (uint8_t)config->sync_ttl},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sysctls); i++)
-		claim.settings[i] = sysctls[i] == PARAM_UNSET ? CLAIM_ANY_VALUE : sysctls[i];
-	claim_read_timeouts(config, record, &claim.settings[CLAIM_TIMEOUT_TCP]);
+		claim.required_settings[i] = sysctls[i] == PARAM_UNSET ? SETTING_ANY_VALUE :
+									 sysctls[i];
+	read_configured_ipvs_timeouts(config, record,
+				      &claim.required_settings[SETTING_TCP_TIMEOUT]);
 	if (config->sync_interface)
-		(void)LINE_JOIN(claim.sync.interface, config->sync_interface);
+		(void)STR_CONCAT(claim.sync_daemon.interface, config->sync_interface);
 	return claim;
 }
 
-int claim_store(const struct kernel_claim *claim, struct record *record)
+int kernel_claim_store(const struct kernel_claim *claim, struct record *record)
 {
 	const char *role = !claim ? NULL : claim->role_is_active ? "active" : "standby";
 	char timeouts[72];
-	int r = record_set(record, CLAIM_KEY_ROLE, role);
+	int r = record_set(record, RECORD_KEY_IPVS_ROLE, role);
 
 	if (claim)
 		(void)snprintf(timeouts, sizeof(timeouts), "%ld %ld %ld",
-			       claim->settings[CLAIM_TIMEOUT_TCP],
-			       claim->settings[CLAIM_TIMEOUT_FIN],
-			       claim->settings[CLAIM_TIMEOUT_UDP]);
+			       claim->required_settings[SETTING_TCP_TIMEOUT],
+			       claim->required_settings[SETTING_FIN_TIMEOUT],
+			       claim->required_settings[SETTING_UDP_TIMEOUT]);
 	if (!r)
-		r = record_set(record, CLAIM_KEY_TIMEOUTS, claim ? timeouts : NULL);
+		r = record_set(record, RECORD_KEY_IPVS_TIMEOUTS, claim ? timeouts : NULL);
 	return r ? r :
-		   record_set(record, CLAIM_KEY_USES_SYNC,
-			      claim && claim->sync.interface[0] ? "yes" : NULL);
+		   record_set(record, RECORD_KEY_USES_SYNC_DAEMON,
+			      claim && claim->sync_daemon.interface[0] ? "yes" : NULL);
 }
 
-int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, struct fault *fault)
+int kernel_claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
+		       struct fault *fault)
 {
 	const char *slash = strrchr(path, '/');
 	char lock[PATH_MAX];
 	int r;
 
-	(void)snprintf(lock, sizeof(lock), "%.*s" CLAIMS_LOCK_FILE,
+	(void)snprintf(lock, sizeof(lock), "%.*s" KERNEL_CLAIMS_LOCK_FILE,
 		       slash ? (int)(slash + 1 - path) : 0, path);
 	r = lockfile_take(lock, deadline, ret_fd);
 	if (r == -ETIMEDOUT)
@@ -110,54 +113,54 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 {
 	char key[128];
 
-	(void)LINE_JOIN(key, "param.", name);
+	(void)STR_CONCAT(key, "param.", name);
 	return record_get(record, key);
 }
 
-static void claims_add_other_resource(struct kernel_claims *claims, const struct agent *agent,
-				      const struct sibling_resource *sibling)
+static void kernel_claims_add_resource(struct kernel_claims *claims, const struct agent *agent,
+				       const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = record_load(&record, sibling->file_path) ?
 				   NULL :
-				   record_get(&record, CLAIM_KEY_ROLE);
+				   record_get(&record, RECORD_KEY_IPVS_ROLE);
 	struct kernel_claim *claim = &claims->items[claims->count];
 	void *config = NULL;
 
 	if (!role || (params_read(agent, lookup_recorded_param, &record, &config, NULL) &&
 		      params_read_valid_subset(agent, lookup_recorded_param, &record, &config)))
 		return;
-	*claim = claim_from_params(config, &record, !strcmp(role, "active"));
-	(void)LINE_JOIN(claim->resource_name, sibling->name);
+	*claim = kernel_claim_from_params(config, &record, !strcmp(role, "active"));
+	(void)STR_CONCAT(claim->resource_name, sibling->name);
 	claims->count++;
 	params_release(agent, config);
 }
 
-int claims_read_others(const struct agent *agent, const char *record_path,
-		       struct kernel_claims *ret_claims, struct fault *fault)
+int kernel_claims_read_others(const struct agent *agent, const char *record_path,
+			      struct kernel_claims *ret_claims, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const int r = sibling_files_list(record_path, &records, fault);
 
-	*ret_claims = CLAIMS_INIT;
+	*ret_claims = KERNEL_CLAIMS_INIT;
 	if (r || !records.count)
 		return r;
 	ret_claims->items = calloc(records.count, sizeof(*ret_claims->items));
 	if (!ret_claims->items)
 		return fault_no_memory(fault);
 	for (size_t i = 0; i < records.count; i++)
-		claims_add_other_resource(ret_claims, agent, &records.items[i]);
+		kernel_claims_add_resource(ret_claims, agent, &records.items[i]);
 	return 0;
 }
 
-void claim_list_release(struct kernel_claims *claims)
+void kernel_claims_release(struct kernel_claims *claims)
 {
 	free(claims->items);
-	*claims = CLAIMS_INIT;
+	*claims = KERNEL_CLAIMS_INIT;
 }
 
-int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
-			       struct ipvs_table *foreign, struct fault *fault)
+int read_other_resources_services(const char *table_path, const struct ipvs_table *needed,
+				  struct ipvs_table *foreign, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources tables = SIBLING_RESOURCES_INIT;
 	char text[IPVS_KEY_TEXT_MAX];
@@ -168,7 +171,7 @@ int claims_read_other_services(const char *table_path, const struct ipvs_table *
 
 		/* If the file is damaged, use the services listed before the first invalid line. */
 		(void)ipvs_table_load(tables.items[i].file_path, &table);
-		for (size_t s = 0; !r && s < table.count; s++) {
+		for (size_t s = 0; !r && s < table.service_count; s++) {
 			const struct ipvs_service *service = &table.services[s];
 
 			if (ipvs_table_find(needed, &service->key))

@@ -4,7 +4,7 @@
  *
  * Claims are read from the files that every resource keeps in the run directory: its run record
  * (ipvs-NAME.state) and its list of virtual services (ipvs-NAME.table). There is no separate
- * counter that could get out of sync. Hold claims_lock() while changing a claim or the state that
+ * counter that could get out of sync. Hold kernel_claims_lock() while changing a claim or the state that
  * it covers.
  */
 #pragma once
@@ -21,39 +21,40 @@ struct fault;
 struct ipvs_config;
 struct record;
 
-/* Keys in the resource's run record. A resource has a claim while CLAIM_KEY_ROLE is set. */
+/* Keys in the resource's run record. A resource has a claim while RECORD_KEY_IPVS_ROLE is set. */
 
 /* "active" or "standby"; a demote updates this key before the record's "role" key */
-#define CLAIM_KEY_ROLE "side"
+#define RECORD_KEY_IPVS_ROLE "side"
 /*
  * IPVS connection timeouts as "TCP FIN UDP", in seconds. They are stored because they may come from
  * a configuration file, which can change later.
  */
-#define CLAIM_KEY_TIMEOUTS "timeouts"
-#define CLAIM_KEY_USES_SYNC "sync" /* set while the resource uses the sync daemon of its role */
+#define RECORD_KEY_IPVS_TIMEOUTS "timeouts"
+#define RECORD_KEY_USES_SYNC_DAEMON                                                                \
+	"sync" /* set while the resource uses the sync daemon of its role */
 
 #define CLAIM_RESOURCE_NAME_MAX 64
-#define CLAIM_ANY_VALUE (-1L)
+#define SETTING_ANY_VALUE (-1L)
 
-enum claim_setting {
-	CLAIM_IP_FORWARD,
-	CLAIM_EXPIRE_NODEST_CONN,
-	CLAIM_EXPIRE_QUIESCENT_TEMPLATE,
-	CLAIM_CONN_REUSE_MODE,
-	CLAIM_TIMEOUT_TCP,
-	CLAIM_TIMEOUT_FIN,
-	CLAIM_TIMEOUT_UDP,
-	CLAIM_SETTING_COUNT
+enum kernel_setting_id {
+	SETTING_IP_FORWARD,
+	SETTING_EXPIRE_NODEST_CONN,
+	SETTING_EXPIRE_QUIESCENT_TEMPLATE,
+	SETTING_CONN_REUSE_MODE,
+	SETTING_TCP_TIMEOUT,
+	SETTING_FIN_TIMEOUT,
+	SETTING_UDP_TIMEOUT,
+	KERNEL_SETTING_COUNT
 };
 
 struct kernel_claim {
 	char resource_name[CLAIM_RESOURCE_NAME_MAX]; /* the resource's name, for messages */
 	bool role_is_active;
 	bool ignores_quorum;
-	/* required values; CLAIM_ANY_VALUE if the resource accepts any value */
-	long settings[CLAIM_SETTING_COUNT];
+	/* required values; SETTING_ANY_VALUE if the resource accepts any value */
+	long required_settings[KERNEL_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
-	struct ipvs_sync_daemon sync;
+	struct ipvs_sync_daemon sync_daemon;
 };
 
 struct kernel_claims {
@@ -61,35 +62,35 @@ struct kernel_claims {
 	size_t count;
 };
 
-#define CLAIMS_INIT ((struct kernel_claims){.items = NULL})
+#define KERNEL_CLAIMS_INIT ((struct kernel_claims){.items = NULL})
 
 /*
  * Builds a claim from a resource's parameters. The timeouts come from the run record if `record` is
  * not NULL and contains them, and otherwise from the parameters and the configuration file.
  */
-struct kernel_claim claim_from_params(const struct ipvs_config *config, const struct record *record,
-				      bool active);
+struct kernel_claim kernel_claim_from_params(const struct ipvs_config *config,
+					     const struct record *record, bool active);
 
 /* Removes the claim from the run record if `claim` is NULL. Returns 0 or -ENOMEM. */
-int claim_store(const struct kernel_claim *claim, struct record *record);
+int kernel_claim_store(const struct kernel_claim *claim, struct record *record);
 
 /*
  * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
  * with a descriptor whose closing releases the lock, or -errno with the fault set.
  */
-int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
-		struct fault *fault);
+int kernel_claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
+		       struct fault *fault);
 
 /* Reads the claims of all other resources. Returns 0, or -errno with the fault set. */
-int claims_read_others(const struct agent *agent, const char *record_path,
-		       struct kernel_claims *ret_claims, struct fault *fault);
-void claim_list_release(struct kernel_claims *claims);
+int kernel_claims_read_others(const struct agent *agent, const char *record_path,
+			      struct kernel_claims *ret_claims, struct fault *fault);
+void kernel_claims_release(struct kernel_claims *claims);
 
 /*
  * Appends the virtual services of the other resources to `foreign`, unless that is NULL. Returns 0,
  * or -errno with the fault set: -EBUSY if one of them is in `needed`.
  */
-int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
-			       struct ipvs_table *foreign, struct fault *fault);
+int read_other_resources_services(const char *table_path, const struct ipvs_table *needed,
+				  struct ipvs_table *foreign, struct fault *fault);
 
-#define AUTO_CLAIMS CLEANUP(claim_list_release)
+#define AUTO_KERNEL_CLAIMS CLEANUP(kernel_claims_release)

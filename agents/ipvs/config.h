@@ -61,5 +61,5 @@ int ipvs_validate_params(const void *config, struct fault *fault);
  * Reads the configuration into a struct lb_config (balancer/lb_config.h), which the caller owns. Returns
  * 0; -EINVAL with the fault set; -ENOMEM; or another -errno if a file cannot be read.
  */
-int configuration_read(const struct ipvs_config *config, struct lb_config *ret_lb_config,
-		       struct fault *fault);
+int lb_config_from_params(const struct ipvs_config *config, struct lb_config *ret_lb_config,
+			  struct fault *fault);

@@ -32,7 +32,7 @@ static int read_password(const struct config_reader *at, const char *path, const
 		return 0;
 	r = secret_read_password(path, at->fault, &password);
 	if (r) {
-		fault_prefix(at->fault, "check_password_file: ");
+		fault_prepend(at->fault, "check_password_file: ");
 		return r;
 	}
 	warning = secret_password_warning(password.text);
@@ -90,13 +90,13 @@ static int health_check_from_params(const struct config_reader *at, const struct
 	check.interval_ms = c->check_interval;
 	check.timeout_ms = c->check_timeout;
 	check.retry_interval_ms = value_or_default(c->check_retry_interval, c->check_interval);
-	check.warmup_ms = value_or_default(c->check_warmup, c->check_interval);
+	check.stagger_period_ms = value_or_default(c->check_warmup, c->check_interval);
 	check.fall = 1 + (int)c->check_retries;
 	check.rise = (int)c->check_rise;
 	check.max_lag_ms = value_or_default(c->check_lag, -1);
 	check.weight_by_lag = c->check_lag_weight;
 	check.wanted_read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
-	check.external_style = EXTERNAL_MISC_DYNAMIC;
+	check.external_style = EXTERNAL_STYLE_MISC_DYNAMIC;
 	check.require_reply = check.reply_pattern != NULL;
 	r = read_password(at, c->check_password_file, &check.password);
 	command.param_name = "check_command";
@@ -235,7 +235,7 @@ static int ipvs_service_from_params(struct config_reader *at, const struct ipvs_
 		service->key.protocol = 0;
 	}
 	if (c->persistence) {
-		service->persistence_s = (uint32_t)c->persistence;
+		service->persistence_timeout_s = (uint32_t)c->persistence;
 		service->flags |= IP_VS_SVC_F_PERSISTENT;
 	}
 	if (c->engine)
@@ -305,7 +305,7 @@ static int services_from_params(struct config_reader *reader, const struct ipvs_
 /* The whole configuration ---------------------------------------------------------------------- */
 
 /* Parses the nodes parameter, for example "10.0.0.1=web1, 10.0.0.2=web2". */
-static int parse_nodes(const struct config_reader *at, const char *text)
+static int parse_server_node_mappings(const struct config_reader *at, const char *text)
 {
 	while (text && *(text += strspn(text, ", \n"))) {
 		const size_t length = strcspn(text, ", \n");
@@ -346,15 +346,15 @@ static int apply_common_params(const struct ipvs_config *config, struct config_r
 		lb_config->services[i].notify_on_stop |= config->omega;
 	at->file = NULL;
 	at->param_name = "nodes";
-	r = parse_nodes(at, config->nodes);
+	r = parse_server_node_mappings(at, config->nodes);
 	at->param_name = "notify";
 	if (!r && config->notify)
 		r = reader_parse_command(at, config->notify, &lb_config->notify_command);
 	return r;
 }
 
-int configuration_read(const struct ipvs_config *config, struct lb_config *ret_lb_config,
-		       struct fault *fault)
+int lb_config_from_params(const struct ipvs_config *config, struct lb_config *ret_lb_config,
+			  struct fault *fault)
 {
 	struct config_reader reader = {.lb_config = ret_lb_config, .fault = fault};
 	int r;
@@ -363,12 +363,12 @@ int configuration_read(const struct ipvs_config *config, struct lb_config *ret_l
 	if (config->config_file) {
 		r = lb_config_read_file(config->config_file, ret_lb_config, fault);
 		if (r)
-			fault_prefix(fault, "config: ");
+			fault_prepend(fault, "config: ");
 		ret_lb_config->autoreload |= config->autoreload;
 	} else {
 		r = services_from_params(&reader, config);
 		if (!r)
-			r = reader_finish(&reader);
+			r = reader_finish_config(&reader);
 	}
 	return r ? r : apply_common_params(config, &reader);
 }

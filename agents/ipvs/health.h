@@ -12,8 +12,8 @@
 
 struct fault;
 
-#define HEALTH_NEVER_RESTARTED (-1LL)
-#define HEALTH_RESTART_WINDOW_S 300 /* a second daemon failure within it fails the resource */
+#define DAEMON_NEVER_RESTARTED (-1LL)
+#define DAEMON_RESTART_WINDOW_S 300 /* a second daemon failure within it fails the resource */
 
 struct health_facts {
 	enum daemon_ctl_state daemon_state;
@@ -21,17 +21,17 @@ struct health_facts {
 	const char *daemon_down_reason;
 	const char *daemon_restart_error; /* from this monitor, or NULL */
 	bool daemon_restarted;		  /* this monitor has restarted the daemon */
-	long long seconds_since_restart;  /* or HEALTH_NEVER_RESTARTED */
+	long long seconds_since_restart;  /* or DAEMON_NEVER_RESTARTED */
 	size_t services_in_kernel; /* number of this resource's virtual services in the kernel */
 	size_t table_diff_count;
 	const char *first_table_diff; /* between the kernel's table and the desired one */
 	bool table_repaired;	      /* the daemon has corrected the differences */
 	bool table_repair_failed;
-	const char *sync_problem;	 /* why connection sync is not as configured, or NULL */
-	bool sync_restarted;		 /* this monitor has restarted the sync daemon */
-	const char *sync_restart_error;	 /* or NULL */
-	const char *kernel_setting_diff; /* which sysctl or timeout differs, or NULL */
-	bool setting_restored;		 /* this monitor has restored that sysctl or timeout */
+	const char *conn_sync_problem;	     /* why connection sync is not as configured, or NULL */
+	bool conn_sync_restarted;	     /* this monitor has restarted the sync daemon */
+	const char *conn_sync_restart_error; /* or NULL */
+	const char *kernel_setting_diff;     /* which sysctl or timeout differs, or NULL */
+	bool setting_restored;		     /* this monitor has restored that sysctl or timeout */
 	/* a virtual service that has no usable real server or fallback, or NULL */
 	const char *down_service;
 	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
@@ -60,4 +60,4 @@ bool health_should_restore_setting(const struct health_facts *facts);
 bool health_needs_repair(const struct health_facts *facts);
 
 /* Returns the resource's state. The fault is set if there is a problem to report. */
-enum role_state health_decide(const struct health_facts *facts, struct fault *fault);
+enum role_state health_decide_role_state(const struct health_facts *facts, struct fault *fault);

@@ -57,17 +57,17 @@ struct ipvs_paths {
 
 /* The repairs made by this monitor. They are reported even though their cause is gone. */
 struct ipvs_repairs {
-	bool repair_attempted, daemon_restarted, table_repaired, sync_restarted;
+	bool repair_attempted, daemon_restarted, table_repaired, conn_sync_restarted;
 	size_t table_diff_count;
-	char first_table_diff[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
-	struct fault daemon_restart_error, sync_restart_error;
+	char first_table_diff[IPVS_CHANGE_TEXT_MAX], conn_sync_problem[IPVS_CHANGE_TEXT_MAX];
+	struct fault daemon_restart_error, conn_sync_restart_error;
 	struct fault kernel_setting_diff; /* describes the sysctl or timeout that differed */
 };
 
-/* What a monitor has observed: the input for health_decide(), and the buffers for its strings. */
+/* What a monitor has observed: the input for health_decide_role_state(), and the buffers for its strings. */
 struct ipvs_observation {
 	struct health_facts facts;
-	char first_table_diff[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
+	char first_table_diff[IPVS_CHANGE_TEXT_MAX], conn_sync_problem[IPVS_CHANGE_TEXT_MAX];
 	struct fault daemon_fault, kernel_setting_diff;
 	struct buf daemon_reply, unresponsive_service;
 	struct ipvs_repairs repairs;
@@ -111,7 +111,7 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	int r = claims_read_other_services(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
+	int r = read_other_resources_services(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
 
 	/*
 	 * Read both the daemon's file and the configuration, so that all services are found even if
@@ -122,12 +122,12 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
 			&call->log, LOG_WARNING,
 			"the list of this resource's virtual services in %s is damaged; using the configuration to find them",
 			path);
-	if (configuration_read(config, &lb_config, &fault))
+	if (lb_config_from_params(config, &lb_config, &fault))
 		log_line(&call->log, LOG_DEBUG, "%s", fault.reason);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
 		r = ipvs_table_add(&listed, &lb_config.services[i].ipvs) ? 0 : -ENOMEM;
 	if (!r)
-		r = ipvs_table_add_missing(&owned, &listed, &foreign);
+		r = ipvs_table_add_missing_services(&owned, &listed, &foreign);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, have);
 	if (!r)
@@ -225,7 +225,7 @@ static void ipvs_enable_forwarding(struct call *call, const struct ipvs_config *
 	struct fault fault = FAULT_INIT;
 
 	if (config->ip_forward > 0 && (query_desired_table(call, paths, &want, &fault) ||
-				       forwarding_enable(&want, &call->deadline, &fault)))
+				       nat_forwarding_enable(&want, &call->deadline, &fault)))
 		log_line(&call->log, LOG_WARNING,
 			 "cannot enable forwarding for the NAT real servers: %s", fault.reason);
 }
@@ -263,13 +263,14 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 		facts->first_table_diff =
 			ipvs_change_text(&changes.items[0], findings->first_table_diff);
 	if (!r)
-		r = shared_state_check(call, ipvs, config, findings->sync_problem,
-				       &findings->kernel_setting_diff);
+		r = shared_kernel_state_check(call, ipvs, config, findings->conn_sync_problem,
+					      &findings->kernel_setting_diff);
 	if (r)
 		return r;
 	/* This takes precedence over a conflict between resources, which may last. */
-	forwarding_check(&want, &call->deadline, &findings->kernel_setting_diff);
-	facts->sync_problem = findings->sync_problem[0] ? findings->sync_problem : NULL;
+	nat_forwarding_check(&want, &call->deadline, &findings->kernel_setting_diff);
+	facts->conn_sync_problem = findings->conn_sync_problem[0] ? findings->conn_sync_problem :
+								    NULL;
 	facts->kernel_setting_diff =
 		findings->kernel_setting_diff.kind ? findings->kernel_setting_diff.reason : NULL;
 	/*
@@ -298,11 +299,12 @@ static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_r
 		facts->kernel_setting_diff = repairs->kernel_setting_diff.reason;
 		facts->setting_restored = true;
 	}
-	if (repairs->sync_problem[0]) {
-		facts->sync_problem = repairs->sync_problem;
-		facts->sync_restarted = repairs->sync_restarted;
-		facts->sync_restart_error =
-			repairs->sync_restarted ? NULL : repairs->sync_restart_error.reason;
+	if (repairs->conn_sync_problem[0]) {
+		facts->conn_sync_problem = repairs->conn_sync_problem;
+		facts->conn_sync_restarted = repairs->conn_sync_restarted;
+		facts->conn_sync_restart_error = repairs->conn_sync_restarted ?
+							 NULL :
+							 repairs->conn_sync_restart_error.reason;
 	}
 }
 
@@ -330,12 +332,12 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	if (r)
 		return r;
 	ipvs_release_observation(findings);
-	findings->sync_problem[0] = '\0';
+	findings->conn_sync_problem[0] = '\0';
 	*facts = (struct health_facts){.daemon_state =
 					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
 				       .daemon_down_reason = findings->daemon_fault.reason,
-				       .seconds_since_restart = HEALTH_NEVER_RESTARTED,
-				       .is_probe_action = call->probe,
+				       .seconds_since_restart = DAEMON_NEVER_RESTARTED,
+				       .is_probe_action = call->is_probe,
 				       .was_started = record_get(&call->run_record, "role"),
 				       .role_is_active = recorded_role_is_active(call)};
 	if (!record_get_number(&call->run_record, RECORD_KEY_RESTARTED_AT, 0, now, &restarted_at))
@@ -367,7 +369,7 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 {
 	const struct health_facts *facts = &((const struct ipvs_observation *)observation)->facts;
 
-	return (struct role_decision){.state = health_decide(facts, fault),
+	return (struct role_decision){.state = health_decide_role_state(facts, fault),
 				      .needs_repair = health_needs_repair(facts)};
 }
 
@@ -407,9 +409,9 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 }
 
 /* Restores the sysctls, IPVS timeouts and sync daemon. A failure leaves the resource degraded. */
-static int ipvs_repair_shared_state(struct call *call, const void *config,
-				    const struct ipvs_paths *paths,
-				    struct ipvs_observation *findings)
+static int ipvs_repair_settings_and_sync(struct call *call, const void *config,
+					 const struct ipvs_paths *paths,
+					 struct ipvs_observation *findings)
 {
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct ipvs_repairs *repairs = &findings->repairs;
@@ -418,15 +420,16 @@ static int ipvs_repair_shared_state(struct call *call, const void *config,
 
 	if (!r && health_should_restore_setting(&findings->facts)) {
 		repairs->kernel_setting_diff = findings->kernel_setting_diff;
-		if (shared_state_restore(call, &ipvs, config, &fault))
+		if (kernel_settings_restore(call, &ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
 		ipvs_enable_forwarding(call, config, paths);
 	}
 	if (r || !health_should_restart_sync(&findings->facts))
 		return r;
-	memcpy(repairs->sync_problem, findings->sync_problem, sizeof(repairs->sync_problem));
-	repairs->sync_restarted =
-		!shared_state_update_sync(call, &ipvs, config, false, &repairs->sync_restart_error);
+	memcpy(repairs->conn_sync_problem, findings->conn_sync_problem,
+	       sizeof(repairs->conn_sync_problem));
+	repairs->conn_sync_restarted = !sync_daemon_start_or_pause(
+		call, &ipvs, config, false, &repairs->conn_sync_restart_error);
 	return 0;
 }
 
@@ -451,7 +454,7 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 		repairs->table_repaired = ipvs_repair_table(call, &paths);
 	}
 	if (!r && (health_should_restart_sync(facts) || health_should_restore_setting(facts)))
-		r = ipvs_repair_shared_state(call, config, &paths, findings);
+		r = ipvs_repair_settings_and_sync(call, config, &paths, findings);
 	repairs->repair_attempted = true;
 	return r;
 }
@@ -490,7 +493,7 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	if (!r)
 		r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 	if (!r)
-		r = shared_state_claim(call, &ipvs, config, active);
+		r = shared_kernel_state_claim(call, &ipvs, config, active);
 	if (!r) /* the kernel keeps its table while the daemon is replaced */
 		r = daemon_ctl_start(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
 				     &call->deadline, &call->fault);
@@ -504,7 +507,7 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 		(void)ipvs_repair_table(call, &paths);
 	ipvs_enable_forwarding(call, config, &paths);
 	/* The services work without sync, and its interface may appear later; monitors retry. */
-	if (shared_state_update_sync(call, &ipvs, config, false, &fault))
+	if (sync_daemon_start_or_pause(call, &ipvs, config, false, &fault))
 		log_line(&call->log, LOG_WARNING, "connections are not synchronized: %s",
 			 fault.reason);
 	return 0;
@@ -550,7 +553,7 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 	AUTO_CLOSE int lock = -1;
 	int r;
 
-	if (claims_lock(paths->owned_services_file, &timeout, &lock, &fault))
+	if (kernel_claims_lock(paths->owned_services_file, &timeout, &lock, &fault))
 		log_line(
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
@@ -560,7 +563,7 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 	if (!r)
 		r = ipvs_apply_changes(ipvs, &removals, &call->fault);
 	if (!r)
-		r = shared_state_release(call, ipvs, config);
+		r = shared_kernel_state_release(call, ipvs, config);
 	if (!r)
 		file_remove(paths->owned_services_file);
 	return r;
@@ -600,7 +603,7 @@ static int ipvs_check_sync_interface(struct call *call, const struct ipvs_config
 	if (!r)
 		r = link_by_name(&netlink, config->sync_interface, &call->fault, &link);
 	if (r)
-		fault_prefix(&call->fault, "sync_interface: ");
+		fault_prepend(&call->fault, "sync_interface: ");
 	return r;
 }
 
@@ -630,7 +633,7 @@ static bool warn_if_cert_unreadable(struct call *call, const struct lb_server *s
 static int ipvs_check_config(struct call *call, const struct ipvs_config *config)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
-	int r = configuration_read(config, &lb_config, &call->fault);
+	int r = lb_config_from_params(config, &lb_config, &call->fault);
 
 	for (size_t i = 0; !r && i < lb_config.warning_count; i++)
 		log_line(&call->log, LOG_INFO, "%s", lb_config.warnings[i]);

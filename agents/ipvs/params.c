@@ -17,14 +17,14 @@ static const char *const no_quorum_actions[] = {"withdraw", "ignore", NULL};
 static const char *const read_only_choices[] = {"any", "yes", "no", NULL};
 
 /* A parameter that is named after its member of struct ipvs_config. */
-#define MEMBER_PARAM(kind, member, default_, brief_, text_, ...)                                   \
+#define CONFIG_MEMBER_PARAM(kind, member, default_, brief_, text_, ...)                            \
 	{                                                                                          \
 		PARAM_MEMBER(kind, struct ipvs_config, member),                                    \
 			.default_value = (default_), .brief = (brief_), .help = (text_),           \
 			__VA_ARGS__                                                                \
 	}
-#define SERVICE_KEY_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .unique_group = "service")
-#define RELOADABLE_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .reloadable = true)
+#define SERVICE_KEY_PARAM(...) CONFIG_MEMBER_PARAM(__VA_ARGS__, .unique_group = "service")
+#define RELOADABLE_PARAM(...) CONFIG_MEMBER_PARAM(__VA_ARGS__, .reloadable = true)
 #define TEXT_PARAM(...) RELOADABLE_PARAM(PARAM_STRING, __VA_ARGS__)
 #define BOOLEAN_PARAM(...) RELOADABLE_PARAM(PARAM_BOOLEAN, __VA_ARGS__)
 #define DURATION_PARAM(...) RELOADABLE_PARAM(PARAM_DURATION, __VA_ARGS__, .max = ONE_DAY_MS)
@@ -344,5 +344,5 @@ int ipvs_validate_params(const void *config, struct fault *fault)
 			c->sync_interface);
 	/* Configuration and password files are not read: this may run on a host that lacks them. */
 	without_files.check_password_file = NULL;
-	return c->config_file ? 0 : configuration_read(&without_files, &lb_config, fault);
+	return c->config_file ? 0 : lb_config_from_params(&without_files, &lb_config, fault);
 }

@@ -62,13 +62,13 @@ void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text)
 	ipvsadm_print_service_key(&service->key, text);
 	buf_addf(text, " -s %s", service->scheduler);
 	if (service->flags & IP_VS_SVC_F_PERSISTENT) {
-		const struct in_addr mask = {.s_addr = htonl(~service->client_host_mask)};
+		const struct in_addr mask = {.s_addr = htonl(~service->persistence_host_mask)};
 		char name[INET_ADDRSTRLEN];
 
-		buf_addf(text, " -p %u", service->persistence_s);
-		if (service->client_host_mask && service->key.family == AF_INET6)
-			buf_addf(text, " -M %u", 128 - service->client_host_mask);
-		else if (service->client_host_mask)
+		buf_addf(text, " -p %u", service->persistence_timeout_s);
+		if (service->persistence_host_mask && service->key.family == AF_INET6)
+			buf_addf(text, " -M %u", 128 - service->persistence_host_mask);
+		else if (service->persistence_host_mask)
 			buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
 		if (service->persistence_engine[0])
 			buf_addf(text, " --pe %s", service->persistence_engine);
@@ -124,7 +124,7 @@ void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *
  */
 
 /* Returns the assumed state of a server without check results: up, unless its check is "off". */
-static struct server_availability assumed_availability(const struct lb_server *server)
+static struct server_availability availability_without_checks(const struct lb_server *server)
 {
 	bool off = false;
 
@@ -167,8 +167,8 @@ static bool line_ends_with(const char *line, const char *name)
  * Returns whether the status line ends with the server's host name. If so, stores the resolved
  * address from that line in `server`.
  */
-static bool status_read_resolved_address(const char *line, const char *address,
-					 struct lb_server *server)
+static bool status_parse_resolved_address(const char *line, const char *address,
+					  struct lb_server *server)
 {
 	struct inet found;
 	const char *colon = strrchr(address, ':');
@@ -184,19 +184,19 @@ static bool status_read_resolved_address(const char *line, const char *address,
 	return true;
 }
 
-static void status_read_server(const char *service, struct lb_server *server,
-			       struct server_availability *available)
+static void status_parse_server(const char *service, struct lb_server *server,
+				struct server_availability *available)
 {
 	char text[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX], state[16];
 
-	*available = assumed_availability(server);
+	*available = availability_without_checks(server);
 	if (!service)
 		return;
 	for (const char *line = next_line(service); *line == ' '; line = next_line(line)) {
 		if (sscanf(line, " %*c %79s %15s", address, state) != 2)
 			continue;
 		if (strcmp(address, ipvs_server_text(&server->ipvs, text)) &&
-		    !status_read_resolved_address(line, address, server))
+		    !status_parse_resolved_address(line, address, server))
 			continue;
 		available->alive = !strcmp(state, "alive");
 		available->omit_from_table = !strcmp(state, "maint");
@@ -212,7 +212,7 @@ static void status_read_server(const char *service, struct lb_server *server,
 /*
  * Fills `available` (one entry per configured server) and `quorum` (one per service) from `status`,
  * which is the daemon's reply to "status", or "" if no daemon is running. Servers that the daemon
- * does not know get the state from assumed_availability(). Servers configured by name get the address
+ * does not know get the state from availability_without_checks(). Servers configured by name get the address
  * that the daemon has resolved.
  */
 static void parse_daemon_status(const char *status, struct lb_config *lb_config,
@@ -224,9 +224,9 @@ static void parse_daemon_status(const char *status, struct lb_config *lb_config,
 
 		quorum[i] = line && !line_ends_with(line, "no quorum");
 		for (size_t n = 0; n < s->server_count; n++)
-			status_read_server(line, &s->servers[n], &available[s->servers[n].id]);
+			status_parse_server(line, &s->servers[n], &available[s->servers[n].id]);
 		for (size_t n = 0; n < s->fallback_count; n++)
-			status_read_server(line, &s->fallbacks[n], &available[s->fallbacks[n].id]);
+			status_parse_server(line, &s->fallbacks[n], &available[s->fallbacks[n].id]);
 	}
 }
 
@@ -254,7 +254,8 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 	bool serves = false;
 
 	for (size_t i = 0; i < count; i++) {
-		const struct server_availability available = assumed_availability(&servers[i]);
+		const struct server_availability available =
+			availability_without_checks(&servers[i]);
 		struct lb_server server = servers[i];
 		struct ipvs_server entry;
 
@@ -290,8 +291,9 @@ int preview_table(const struct lb_config *lb_config, bool checks, struct buf *te
 	return buf_error(text);
 }
 
-static void preview_print_line(const struct ipvs_service *service, const struct ipvs_server *server,
-			       const char *sign, struct buf *text)
+static void preview_print_diff_line(const struct ipvs_service *service,
+				    const struct ipvs_server *server, const char *sign,
+				    struct buf *text)
 {
 	buf_adds(text, sign);
 	if (server)
@@ -309,15 +311,15 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 	const int command = change->command;
 
 	if (command == IPVS_CMD_SET_SERVICE || command == IPVS_CMD_DEL_SERVICE)
-		preview_print_line(old, NULL, "-", text);
+		preview_print_diff_line(old, NULL, "-", text);
 	for (size_t i = 0; command == IPVS_CMD_DEL_SERVICE && i < old->server_count; i++)
-		preview_print_line(old, &old->servers[i], "-", text);
+		preview_print_diff_line(old, &old->servers[i], "-", text);
 	if (command == IPVS_CMD_SET_DEST || command == IPVS_CMD_DEL_DEST)
-		preview_print_line(old,
-				   ipvs_service_find_server(old, &server->address, server->port),
-				   "-", text);
+		preview_print_diff_line(
+			old, ipvs_service_find_server(old, &server->address, server->port), "-",
+			text);
 	if (command != IPVS_CMD_DEL_SERVICE && command != IPVS_CMD_DEL_DEST)
-		preview_print_line(change->service, server, "+", text);
+		preview_print_diff_line(change->service, server, "+", text);
 }
 
 /* The daemon removes failed servers from a persistent service, and a reload does not add them back. */
@@ -340,8 +342,8 @@ static void omit_failed_servers(const struct lb_config *lb_config, const struct 
 	}
 }
 
-int preview_difference(struct lb_config *lb_config, const struct ipvs_table *have,
-		       const struct ipvs_table *owned, const char *status, struct buf *text)
+int preview_reload_diff(struct lb_config *lb_config, const struct ipvs_table *have,
+			const struct ipvs_table *owned, const char *status, struct buf *text)
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;

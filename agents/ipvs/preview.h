@@ -23,8 +23,8 @@ int preview_table(const struct lb_config *lb_config, bool checks, struct buf *te
  * kernel's table, `owned` lists the resource's current services, and `status` is the running
  * daemon's status output. Returns 0 or -ENOMEM.
  */
-int preview_difference(struct lb_config *lb_config, const struct ipvs_table *have,
-		       const struct ipvs_table *owned, const char *status, struct buf *text);
+int preview_reload_diff(struct lb_config *lb_config, const struct ipvs_table *have,
+			const struct ipvs_table *owned, const char *status, struct buf *text);
 
 /* Appends a line such as "-A -t 192.0.2.10:80 -s rr", without a newline. */
 void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text);

@@ -24,12 +24,12 @@
 
 /* The keyword reference, generated from the parsers' tables ------------------------------------ */
 
-struct keyword_page {
+struct keyword_doc_page {
 	struct buf *text;
 	const char *previous_block;
 };
 
-static const char keyword_page_intro[] =
+static const char keyword_doc_intro[] =
 	"# keepalived and ldirectord keywords\n"
 	"\n"
 	"These are the keywords that the [`config` parameter](../ipvs.md#use-a-keepalived-or-ldirectord-file) of\n"
@@ -51,7 +51,7 @@ static void print_keyword_row(const struct keyword_doc *keyword, void *data)
 		[KEYWORD_IGNORED] = "no effect",
 		[KEYWORD_REJECTED] = "refused",
 	};
-	struct keyword_page *keyword_page = data;
+	struct keyword_doc_page *keyword_page = data;
 	const char *use = uses[keyword->support], *block = keyword->parent_block;
 
 	if (!keyword_page->previous_block != !block ||
@@ -70,9 +70,9 @@ static void print_keyword_row(const struct keyword_doc *keyword, void *data)
 static int tool_print_keywords(const struct command_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct keyword_page keyword_page = {.text = &text, .previous_block = ""};
+	struct keyword_doc_page keyword_page = {.text = &text, .previous_block = ""};
 
-	buf_adds(&text, keyword_page_intro);
+	buf_adds(&text, keyword_doc_intro);
 	buf_adds(&text, "\n## keepalived\n");
 	keepalived_visit_keywords(print_keyword_row, &keyword_page);
 	keyword_page.previous_block = "";
@@ -94,7 +94,7 @@ static int tool_status_once(const struct command_line *line)
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, line->operands[0], &daemon);
 
-	return status ? status : query_print_status(line, &daemon);
+	return status ? status : print_daemon_status(line, &daemon);
 }
 
 static int tool_status(const struct command_line *line)
@@ -109,7 +109,7 @@ static int tool_send_request(const struct command_line *line, const char *resour
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, resource, &daemon);
 
-	return status ? status : query_and_print(line, &daemon, request, milliseconds);
+	return status ? status : query_daemon_and_print(line, &daemon, request, milliseconds);
 }
 
 static int tool_reload(const struct command_line *line)
@@ -201,7 +201,7 @@ static int tool_print_diff(const struct command_line *line, const struct local_d
 	if (!r && daemon)
 		r = tool_query_daemon(daemon, &owned, &status, &fault);
 	if (!r)
-		r = preview_difference(lb_config, &have, &owned, status.data, &text);
+		r = preview_reload_diff(lb_config, &have, &owned, status.data, &text);
 	return r ? command_fail(line, "%s", fault.kind ? fault.reason : strerror(-r)) :
 		   command_print(line, &text);
 }
@@ -244,7 +244,7 @@ static const struct command *const commands[] = {
 		.operand_usage = "[RESOURCE]",
 		.max_operands = 1,
 		.summary = "show virtual services, real servers, connections and health checks",
-		.options = query_status_options,
+		.options = daemon_status_options,
 		.complete_operand = complete_daemon_names,
 		.run = tool_status,
 	},
@@ -255,7 +255,7 @@ static const struct command *const commands[] = {
 		.max_operands = 2,
 		.summary =
 			"send no new connections to a real server, and remove it when it is idle",
-		.details = TOOL_SERVER_SYNTAX_HELP
+		.help_details = TOOL_SERVER_SYNTAX_HELP
 		"\nAfter LIMIT, such as 10min, it is removed even if connections remain.",
 		.run = tool_set_override,
 	},
@@ -265,7 +265,7 @@ static const struct command *const commands[] = {
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "remove a real server immediately",
-		.details = TOOL_SERVER_SYNTAX_HELP,
+		.help_details = TOOL_SERVER_SYNTAX_HELP,
 		.run = tool_set_override,
 	},
 	&(const struct command){
@@ -274,7 +274,7 @@ static const struct command *const commands[] = {
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "return a real server to service after drain or maint",
-		.details = TOOL_SERVER_SYNTAX_HELP,
+		.help_details = TOOL_SERVER_SYNTAX_HELP,
 		.run = tool_set_override,
 	},
 	&(const struct command){
@@ -291,7 +291,7 @@ static const struct command *const commands[] = {
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "print the IPVS table for a keepalived or ldirectord file",
-		.details = "FILE may be - for standard input.",
+		.help_details = "FILE may be - for standard input.",
 		.options = COMMAND_OPTIONS(
 			{"checks", NULL, "also list the health checks", NULL, 0},
 			{"diff", NULL, "print what would change in the kernel's table", NULL, 0}),
@@ -303,14 +303,14 @@ static const struct command *const commands[] = {
 		.summary = "list how each keepalived and ldirectord keyword is handled",
 		.run = tool_print_keywords,
 	},
-	&renewal_command,
+	&renew_daemon_command,
 	NULL,
 };
 
 static const struct daemon_kind ipvs_daemon_kind = {
 	.program = "quorate-ipvsd",
-	.file_prefix = "ipvs-",
-	.file_suffix = "",
+	.run_file_prefix = "ipvs-",
+	.run_file_suffix = "",
 	.ambiguous_name_exit_code = COMMAND_FAILED,
 	.json_status_request = "status json",
 	.json_dump_flags = JSON_INDENT(1),
@@ -322,10 +322,10 @@ static const struct command_program program = {
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
 	.daemon_kind = &ipvs_daemon_kind,
-	.print_versions = query_print_versions,
+	.print_extra_versions = print_all_daemon_versions,
 };
 
 int main(int argc, char **argv)
 {
-	return dispatch_main(&program, argc, argv);
+	return command_main(&program, argc, argv);
 }

@@ -23,7 +23,7 @@
 static int daemon_check_config(const char *base)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
-	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
+	AUTO_PROBE_PLAN struct probe_plan plan = PROBE_PLAN_INIT;
 	char table[DIRECTOR_PATH_MAX];
 	struct call call;
 	int r = call_init(&call, &agent, "daemon");
@@ -32,11 +32,11 @@ static int daemon_check_config(const char *base)
 	if (!r)
 		r = call_load_config(&call);
 	if (!r)
-		r = configuration_read(call.config, &lb_config, &call.fault);
+		r = lb_config_from_params(call.config, &lb_config, &call.fault);
 	if (!r)
 		r = table_check_conflicts(table, &lb_config, &call.fault);
 	if (!r)
-		r = plan_make(&lb_config, &call.fault, &plan);
+		r = probe_plan_build(&lb_config, &call.fault, &plan);
 	if (r)
 		(void)fprintf(stderr, "%s\n", call.fault.reason);
 	call_release(&call);
@@ -55,5 +55,5 @@ int main(int argc, char **argv)
 			"usage: quorate-ipvsd daemon|check BASE (started by the ipvs resource agent)\n");
 		return 2;
 	}
-	return director_run(argv[2], requests_answer);
+	return director_run(argv[2], director_answer_request);
 }

@@ -38,18 +38,18 @@
 static const struct kernel_setting {
 	const char *parameter;
 	const char *path; /* NULL for a timeout */
-} kernel_settings[CLAIM_SETTING_COUNT] = {
-	[CLAIM_IP_FORWARD] = {"ip_forward", "/proc/sys/net/ipv4/ip_forward"},
-	[CLAIM_EXPIRE_NODEST_CONN] = {"expire_nodest_conn", IPVS_SYSCTL_DIR "expire_nodest_conn"},
-	[CLAIM_EXPIRE_QUIESCENT_TEMPLATE] = {"expire_quiescent_template",
-					     IPVS_SYSCTL_DIR "expire_quiescent_template"},
-	[CLAIM_CONN_REUSE_MODE] = {"conn_reuse_mode", IPVS_SYSCTL_DIR "conn_reuse_mode"},
-	[CLAIM_TIMEOUT_TCP] = {"timeout_tcp", NULL},
-	[CLAIM_TIMEOUT_FIN] = {"timeout_fin", NULL},
-	[CLAIM_TIMEOUT_UDP] = {"timeout_udp", NULL},
+} kernel_settings[KERNEL_SETTING_COUNT] = {
+	[SETTING_IP_FORWARD] = {"ip_forward", "/proc/sys/net/ipv4/ip_forward"},
+	[SETTING_EXPIRE_NODEST_CONN] = {"expire_nodest_conn", IPVS_SYSCTL_DIR "expire_nodest_conn"},
+	[SETTING_EXPIRE_QUIESCENT_TEMPLATE] = {"expire_quiescent_template",
+					       IPVS_SYSCTL_DIR "expire_quiescent_template"},
+	[SETTING_CONN_REUSE_MODE] = {"conn_reuse_mode", IPVS_SYSCTL_DIR "conn_reuse_mode"},
+	[SETTING_TCP_TIMEOUT] = {"timeout_tcp", NULL},
+	[SETTING_FIN_TIMEOUT] = {"timeout_fin", NULL},
+	[SETTING_UDP_TIMEOUT] = {"timeout_udp", NULL},
 };
 
-static int setting_read_file(const char *path, long *ret_value)
+static int sysctl_file_read(const char *path, long *ret_value)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = file_read(path, 64, &text);
@@ -58,14 +58,14 @@ static int setting_read_file(const char *path, long *ret_value)
 	return r;
 }
 
-static uint32_t *timeout_field(struct ipvs_timeouts *timeouts, size_t id)
+static uint32_t *ipvs_timeout_field(struct ipvs_timeouts *timeouts, size_t id)
 {
-	if (id == CLAIM_TIMEOUT_TCP)
+	if (id == SETTING_TCP_TIMEOUT)
 		return &timeouts->tcp_s;
-	return id == CLAIM_TIMEOUT_FIN ? &timeouts->tcp_fin_s : &timeouts->udp_s;
+	return id == SETTING_FIN_TIMEOUT ? &timeouts->tcp_fin_s : &timeouts->udp_s;
 }
 
-static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fault *fault)
+static int kernel_setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fault *fault)
 {
 	const char *path = kernel_settings[id].path;
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -73,14 +73,14 @@ static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fa
 
 	if (!path) {
 		r = ipvs_get_timeouts(ipvs, &timeouts, fault);
-		*ret_value = (long)*timeout_field(&timeouts, id);
+		*ret_value = (long)*ipvs_timeout_field(&timeouts, id);
 		return r;
 	}
-	r = setting_read_file(path, ret_value);
+	r = sysctl_file_read(path, ret_value);
 	return fault_set_errno(fault, r, "cannot read %s", path);
 }
 
-static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault *fault)
+static int kernel_setting_write(struct ipvs *ipvs, size_t id, long value, struct fault *fault)
 {
 	const struct kernel_setting *setting = &kernel_settings[id];
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -88,7 +88,7 @@ static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault 
 	int r;
 
 	if (!setting->path) {
-		*timeout_field(&timeouts, id) = (uint32_t)value;
+		*ipvs_timeout_field(&timeouts, id) = (uint32_t)value;
 		return ipvs_set_timeouts(ipvs, &timeouts, fault);
 	}
 	(void)snprintf(text, sizeof(text), "%ld", value);
@@ -101,10 +101,12 @@ static int kernel_settings_conflict(const struct kernel_claim *own,
 				    const struct kernel_claims *others, struct fault *fault)
 {
 	for (size_t n = 0; n < others->count; n++)
-		for (size_t i = 0; i < CLAIM_SETTING_COUNT; i++) {
-			const long ours = own->settings[i], theirs = others->items[n].settings[i];
+		for (size_t i = 0; i < KERNEL_SETTING_COUNT; i++) {
+			const long ours = own->required_settings[i],
+				   theirs = others->items[n].required_settings[i];
 
-			if (ours != CLAIM_ANY_VALUE && theirs != CLAIM_ANY_VALUE && ours != theirs)
+			if (ours != SETTING_ANY_VALUE && theirs != SETTING_ANY_VALUE &&
+			    ours != theirs)
 				return fault_set(
 					fault, FAULT_GENERIC, -EBUSY,
 					"%s=%ld conflicts with the value %ld of resource %s: resources on a node must use the same value",
@@ -117,10 +119,10 @@ static int kernel_settings_conflict(const struct kernel_claim *own,
 static bool setting_value_is_claimed(const struct kernel_claims *claims, size_t id, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
-	if (id == CLAIM_IP_FORWARD && !value)
+	if (id == SETTING_IP_FORWARD && !value)
 		return false;
 	for (size_t i = 0; i < claims->count; i++)
-		if (claims->items[i].settings[id] == value)
+		if (claims->items[i].required_settings[id] == value)
 			return true;
 	return false;
 }
@@ -134,14 +136,15 @@ static int kernel_settings_apply(struct ipvs *ipvs, const struct kernel_claim *o
 {
 	int r = 0;
 
-	for (size_t i = 0; !r && i < CLAIM_SETTING_COUNT; i++) {
+	for (size_t i = 0; !r && i < KERNEL_SETTING_COUNT; i++) {
 		long value;
 
-		if (own->settings[i] == CLAIM_ANY_VALUE)
+		if (own->required_settings[i] == SETTING_ANY_VALUE)
 			continue;
-		r = setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->settings[i] && !setting_value_is_claimed(others, i, value))
-			r = setting_write(ipvs, i, own->settings[i], fault);
+		r = kernel_setting_read(ipvs, i, &value, fault);
+		if (!r && value != own->required_settings[i] &&
+		    !setting_value_is_claimed(others, i, value))
+			r = kernel_setting_write(ipvs, i, own->required_settings[i], fault);
 	}
 	return r;
 }
@@ -155,17 +158,17 @@ static int kernel_settings_check(struct ipvs *ipvs, const struct kernel_claim *o
 {
 	int r = 0;
 
-	for (size_t i = 0; !r && i < CLAIM_SETTING_COUNT; i++) {
+	for (size_t i = 0; !r && i < KERNEL_SETTING_COUNT; i++) {
 		long value;
 
-		if (own->settings[i] == CLAIM_ANY_VALUE)
+		if (own->required_settings[i] == SETTING_ANY_VALUE)
 			continue;
-		r = setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->settings[i])
+		r = kernel_setting_read(ipvs, i, &value, fault);
+		if (!r && value != own->required_settings[i])
 			r = fault_set(fault, FAULT_GENERIC, 1, "%s is %ld and should be %ld",
 				      kernel_settings[i].path ? kernel_settings[i].path :
 								kernel_settings[i].parameter,
-				      value, own->settings[i]);
+				      value, own->required_settings[i]);
 	}
 	return r;
 }
@@ -175,8 +178,8 @@ bool ipvs_sysctl_enabled(const char *name)
 	char path[128];
 	long value;
 
-	(void)LINE_JOIN(path, IPVS_SYSCTL_DIR, name);
-	return !setting_read_file(path, &value) && value;
+	(void)STR_CONCAT(path, IPVS_SYSCTL_DIR, name);
+	return !sysctl_file_read(path, &value) && value;
 }
 
 /* Sync daemons --------------------------------------------------------------------------------- */
@@ -192,12 +195,12 @@ bool ipvs_sysctl_enabled(const char *name)
  * interface was recreated or renumbered therefore looks healthy and transfers nothing. To detect
  * that, the file ipvs.sync-ROLE in the run directory records what the daemon was bound to.
  *
- * Functions return 0, or -errno with the fault set. Those that change a daemon need claims_lock().
+ * Functions return 0, or -errno with the fault set. Those that change a daemon need kernel_claims_lock().
  */
 
-#define SYNC_BINDING_TEXT_MAX 64
+#define SYNC_INTERFACE_ID_MAX 64
 
-static const char *sync_binding_path(enum ipvs_sync_role role, char path[PATH_MAX])
+static const char *sync_interface_file_path(enum ipvs_sync_role role, char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s/ipvs.sync-%s", call_run_directory(),
 		       ipvs_sync_role_text(role));
@@ -208,17 +211,17 @@ static const char *sync_binding_path(enum ipvs_sync_role role, char path[PATH_MA
  * Describes what a daemon would be bound to if it started now: the interface's index and, for the
  * master, its first IPv4 address. Either is 0 if it does not exist.
  */
-static void sync_format_binding(const struct ipvs_sync_daemon *sync,
-				char text[SYNC_BINDING_TEXT_MAX])
+static void sync_interface_format_id(const struct ipvs_sync_daemon *sync,
+				     char text[SYNC_INTERFACE_ID_MAX])
 {
 	AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_in source = {.sin_family = AF_INET};
 	struct ifreq request = {.ifr_ifindex = 0};
 
-	(void)LINE_JOIN(request.ifr_name, sync->interface);
+	(void)STR_CONCAT(request.ifr_name, sync->interface);
 	if (sync->role == IPVS_SYNC_MASTER && fd >= 0 && !ioctl(fd, SIOCGIFADDR, &request))
 		memcpy(&source, &request.ifr_addr, sizeof(source));
-	(void)snprintf(text, SYNC_BINDING_TEXT_MAX, "version=1 index=%u source=%08x\n",
+	(void)snprintf(text, SYNC_INTERFACE_ID_MAX, "version=1 index=%u source=%08x\n",
 		       if_nametoindex(sync->interface), ntohl(source.sin_addr.s_addr));
 }
 
@@ -226,76 +229,82 @@ static void sync_format_binding(const struct ipvs_sync_daemon *sync,
  * Returns whether the running daemon's interface has changed since it started. Without a record,
  * as for a daemon that an earlier release started, the current state is recorded.
  */
-static bool sync_binding_is_stale(const struct ipvs_sync_daemon *running)
+static bool sync_interface_has_changed(const struct ipvs_sync_daemon *running)
 {
-	char path[PATH_MAX], binding[SYNC_BINDING_TEXT_MAX];
+	char path[PATH_MAX], binding[SYNC_INTERFACE_ID_MAX];
 	AUTO_BUF struct buf recorded = BUF_INIT;
 
-	sync_format_binding(running, binding);
-	if (!file_read(sync_binding_path(running->role, path), SYNC_BINDING_TEXT_MAX, &recorded) &&
+	sync_interface_format_id(running, binding);
+	if (!file_read(sync_interface_file_path(running->role, path), SYNC_INTERFACE_ID_MAX,
+		       &recorded) &&
 	    recorded.length)
 		return strcmp(recorded.data, binding) != 0;
 	(void)file_replace(path, binding, strlen(binding));
 	return false;
 }
 
-static int sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
+static int sync_daemon_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
 {
 	char path[PATH_MAX];
 	const int r = ipvs_sync_stop(ipvs, role, fault);
 
 	if (!r)
-		file_remove(sync_binding_path(role, path));
+		file_remove(sync_interface_file_path(role, path));
 	return r;
 }
 
 /* Starts a daemon in place of any that runs in the same role. */
-static int sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, struct fault *fault)
+static int sync_daemon_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync,
+			     struct fault *fault)
 {
-	char path[PATH_MAX], binding[SYNC_BINDING_TEXT_MAX];
-	int r = sync_stop(ipvs, sync->role, fault);
+	char path[PATH_MAX], binding[SYNC_INTERFACE_ID_MAX];
+	int r = sync_daemon_stop(ipvs, sync->role, fault);
 
 	/* Read before the start: a change in between then causes a restart, and is not missed. */
-	sync_format_binding(sync, binding);
+	sync_interface_format_id(sync, binding);
 	if (!r)
 		r = ipvs_sync_start(ipvs, sync, fault);
 	if (!r)
-		(void)file_replace(sync_binding_path(sync->role, path), binding, strlen(binding));
+		(void)file_replace(sync_interface_file_path(sync->role, path), binding,
+				   strlen(binding));
 	return r;
 }
 
-static bool sync_satisfies_claim(const struct ipvs_sync_daemon *running,
-				 const struct kernel_claim *claim)
+static bool sync_daemon_meets_claim(const struct ipvs_sync_daemon *running,
+				    const struct kernel_claim *claim)
 {
-	return claim->sync.interface[0] && ipvs_sync_runs_as_wanted(running, &claim->sync);
+	return claim->sync_daemon.interface[0] &&
+	       ipvs_sync_runs_as_wanted(running, &claim->sync_daemon);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
-static const struct kernel_claim *sync_find_claim(const struct ipvs_sync_daemon *running,
-						  const struct kernel_claims *claims)
+static const struct kernel_claim *find_claim_on_sync_daemon(const struct ipvs_sync_daemon *running,
+							    const struct kernel_claims *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
-		if (sync_satisfies_claim(running, &claims->items[i]))
+		if (sync_daemon_meets_claim(running, &claims->items[i]))
 			return &claims->items[i];
 	return NULL;
 }
 
-static int sync_conflict_error(const struct kernel_claim *other, struct fault *fault)
+static int sync_params_conflict_error(const struct kernel_claim *other, struct fault *fault)
 {
 	return fault_set(fault, FAULT_GENERIC, -EBUSY,
 			 "sync_* conflicts with resource %s (%s, id %u); use the same values",
-			 other->resource_name, other->sync.interface, other->sync.id);
+			 other->resource_name, other->sync_daemon.interface,
+			 other->sync_daemon.sync_id);
 }
 
 /* Fails with -EBUSY if another resource uses different sync parameters. */
-static int sync_check_conflict(const struct kernel_claim *own, const struct kernel_claims *others,
-			       struct fault *fault)
+static int sync_params_check_conflict(const struct kernel_claim *own,
+				      const struct kernel_claims *others, struct fault *fault)
 {
-	for (size_t i = 0; own->sync.interface[0] && i < others->count; i++) {
+	for (size_t i = 0; own->sync_daemon.interface[0] && i < others->count; i++) {
 		const struct kernel_claim *other = &others->items[i];
 
-		if (other->sync.interface[0] && !ipvs_sync_same_settings(&own->sync, &other->sync))
-			return sync_conflict_error(other, fault);
+		if (other->sync_daemon.interface[0] &&
+		    !ipvs_sync_same_settings(&own->sync_daemon, &other->sync_daemon))
+			return sync_params_conflict_error(other, fault);
 	}
 	return 0;
 }
@@ -309,7 +318,8 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim
 
 	if (!ipvs_sysctl_enabled("backup_only"))
 		return 0;
-	for (size_t i = 0; !own->role_is_active && own->sync.interface[0] && i < others->count; i++)
+	for (size_t i = 0;
+	     !own->role_is_active && own->sync_daemon.interface[0] && i < others->count; i++)
 		if (others->items[i].role_is_active)
 			return fault_set(
 				fault, FAULT_GENERIC, -EBUSY,
@@ -320,8 +330,8 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim
 	r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
 	if (r || !backup.interface[0])
 		return r;
-	if (sync_find_claim(&backup, others))
-		return sync_stop(ipvs, IPVS_SYNC_BACKUP, fault);
+	if (find_claim_on_sync_daemon(&backup, others))
+		return sync_daemon_stop(ipvs, IPVS_SYNC_BACKUP, fault);
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
 		"a backup sync daemon that no ipvs resource uses disables load balancing; stop it, or set net.ipv4.vs.backup_only to 0");
@@ -332,22 +342,25 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim
  * resource. For an active resource it also stops a backup daemon that disables IPVS
  * (net.ipv4.vs.backup_only).
  */
-static int sync_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own,
-			       const struct kernel_claims *others, struct fault *fault)
+static int sync_daemon_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own,
+				      const struct kernel_claims *others, struct fault *fault)
 {
 	const struct kernel_claim *user;
 	struct ipvs_sync_daemon running;
 	int r = sync_respect_backup_only(ipvs, own, others, fault);
 
-	if (r || !own->sync.interface[0])
+	if (r || !own->sync_daemon.interface[0])
 		return r;
-	r = ipvs_sync_read_settings(ipvs, own->sync.role, &running, fault);
+	r = ipvs_sync_read_settings(ipvs, own->sync_daemon.role, &running, fault);
 	if (r)
 		return r;
-	if (sync_satisfies_claim(&running, own))
-		return sync_binding_is_stale(&running) ? sync_start(ipvs, &own->sync, fault) : 0;
-	user = sync_find_claim(&running, others);
-	return user ? sync_conflict_error(user, fault) : sync_start(ipvs, &own->sync, fault);
+	if (sync_daemon_meets_claim(&running, own))
+		return sync_interface_has_changed(&running) ?
+			       sync_daemon_start(ipvs, &own->sync_daemon, fault) :
+			       0;
+	user = find_claim_on_sync_daemon(&running, others);
+	return user ? sync_params_conflict_error(user, fault) :
+		      sync_daemon_start(ipvs, &own->sync_daemon, fault);
 }
 
 /*
@@ -355,45 +368,47 @@ static int sync_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own
  * differ from those in `own` is stopped only if `used` is set, which means that this resource
  * started it with earlier parameters.
  */
-static int sync_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own,
-			       enum ipvs_sync_role role, bool used,
-			       const struct kernel_claims *others, struct fault *fault)
+static int sync_daemon_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own,
+				      enum ipvs_sync_role role, bool used,
+				      const struct kernel_claims *others, struct fault *fault)
 {
 	struct kernel_claim in_role = *own;
 	struct ipvs_sync_daemon running;
 	int r;
 
-	if (!used && !own->sync.interface[0])
+	if (!used && !own->sync_daemon.interface[0])
 		return 0;
-	in_role.sync.role = role;
+	in_role.sync_daemon.role = role;
 	r = ipvs_sync_read_settings(ipvs, role, &running, fault);
-	if (r || !running.interface[0] || sync_find_claim(&running, others))
+	if (r || !running.interface[0] || find_claim_on_sync_daemon(&running, others))
 		return r;
-	return used || sync_satisfies_claim(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
+	return used || sync_daemon_meets_claim(&running, &in_role) ?
+		       sync_daemon_stop(ipvs, role, fault) :
+		       0;
 }
 
 /* Stops the master daemon after a loss of quorum, unless a resource with no_quorum=ignore needs it. */
-static int sync_pause(struct ipvs *ipvs, const struct kernel_claim *own,
-		      const struct kernel_claims *others, struct fault *fault)
+static int sync_daemon_pause(struct ipvs *ipvs, const struct kernel_claim *own,
+			     const struct kernel_claims *others, struct fault *fault)
 {
 	struct ipvs_sync_daemon master;
 	const int r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_MASTER, &master, fault);
 
-	if (r || !sync_satisfies_claim(&master, own))
+	if (r || !sync_daemon_meets_claim(&master, own))
 		return r;
 	for (size_t i = 0; i < others->count; i++)
 		if (others->items[i].ignores_quorum &&
-		    sync_satisfies_claim(&master, &others->items[i]))
+		    sync_daemon_meets_claim(&master, &others->items[i]))
 			return 0;
-	return sync_stop(ipvs, IPVS_SYNC_MASTER, fault);
+	return sync_daemon_stop(ipvs, IPVS_SYNC_MASTER, fault);
 }
 
 /*
  * Compares the running sync daemons with the one that the resource requires. `text` describes the
  * difference, or is empty.
  */
-static int sync_check(struct ipvs *ipvs, const struct kernel_claim *own,
-		      char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
+static int sync_daemon_check(struct ipvs *ipvs, const struct kernel_claim *own,
+			     char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
 {
 	struct ipvs_sync_daemon running = {.interface = ""};
 	int r = 0;
@@ -404,17 +419,17 @@ static int sync_check(struct ipvs *ipvs, const struct kernel_claim *own,
 	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "net.ipv4.vs.backup_only=1 and a backup sync daemon disable IPVS");
-	if (r || text[0] || !own->sync.interface[0])
+	if (r || text[0] || !own->sync_daemon.interface[0])
 		return r;
-	r = ipvs_sync_read_settings(ipvs, own->sync.role, &running, fault);
-	if (!r && !sync_satisfies_claim(&running, own))
+	r = ipvs_sync_read_settings(ipvs, own->sync_daemon.role, &running, fault);
+	if (!r && !sync_daemon_meets_claim(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
-			       ipvs_sync_role_text(own->sync.role), own->sync.interface,
-			       own->sync.id);
-	else if (!r && sync_binding_is_stale(&running))
+			       ipvs_sync_role_text(own->sync_daemon.role),
+			       own->sync_daemon.interface, own->sync_daemon.sync_id);
+	else if (!r && sync_interface_has_changed(&running))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
-			       own->sync.interface);
+			       own->sync_daemon.interface);
 	return r;
 }
 
@@ -422,7 +437,7 @@ static int sync_check(struct ipvs *ipvs, const struct kernel_claim *own,
 
 bool recorded_role_is_active(const struct call *call)
 {
-	const char *role = record_get(&call->run_record, CLAIM_KEY_ROLE);
+	const char *role = record_get(&call->run_record, RECORD_KEY_IPVS_ROLE);
 
 	return role ? !strcmp(role, "active") : !call->promotable;
 }
@@ -431,105 +446,106 @@ bool recorded_role_is_active(const struct call *call)
  * Releases the sync daemons that the resource may have used, except that of its new role if `keep_own_role`
  * is set.
  */
-static int shared_state_release_sync(struct call *call, struct ipvs *ipvs,
-				     const struct kernel_claim *own, bool keep_own_role,
-				     const struct kernel_claims *others)
+static int sync_daemons_release(struct call *call, struct ipvs *ipvs,
+				const struct kernel_claim *own, bool keep_own_role,
+				const struct kernel_claims *others)
 {
 	const enum ipvs_sync_role before = recorded_role_is_active(call) ? IPVS_SYNC_MASTER :
 									   IPVS_SYNC_BACKUP;
-	const bool synced = record_get(&call->run_record, CLAIM_KEY_USES_SYNC);
+	const bool synced = record_get(&call->run_record, RECORD_KEY_USES_SYNC_DAEMON);
 	int r = 0;
 
 	for (enum ipvs_sync_role role = IPVS_SYNC_MASTER; !r && role <= IPVS_SYNC_BACKUP; role++)
-		if (!keep_own_role || role != own->sync.role)
-			r = sync_stop_if_unused(ipvs, own, role, synced && role == before, others,
-						&call->fault);
+		if (!keep_own_role || role != own->sync_daemon.role)
+			r = sync_daemon_stop_if_unused(ipvs, own, role, synced && role == before,
+						       others, &call->fault);
 	return r;
 }
 
-static int shared_state_lock(const struct call *call, int *ret_lock,
-			     struct kernel_claims *ret_others, struct fault *fault)
+static int claims_lock_and_read_others(const struct call *call, int *ret_lock,
+				       struct kernel_claims *ret_others, struct fault *fault)
 {
-	const int r = claims_lock(call->record_path, &call->deadline, ret_lock, fault);
+	const int r = kernel_claims_lock(call->record_path, &call->deadline, ret_lock, fault);
 
-	return r ? r : claims_read_others(call->agent, call->record_path, ret_others, fault);
+	return r ? r : kernel_claims_read_others(call->agent, call->record_path, ret_others, fault);
 }
 
-int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		       bool active)
+int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
+			      const struct ipvs_config *config, bool active)
 {
-	const struct kernel_claim own = claim_from_params(config, NULL, active);
+	const struct kernel_claim own = kernel_claim_from_params(config, NULL, active);
 	struct fault conflict = FAULT_INIT;
-	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
+	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = shared_state_lock(call, &lock, &others, &call->fault);
+	int r = claims_lock_and_read_others(call, &lock, &others, &call->fault);
 
 	/*
 	 * A conflict is only logged, because the resource can work with the other's values and a
 	 * failed start would ban it from the node.
 	 */
 	if (!r && !strcmp(call->action, "start") &&
-	    !record_get(&call->run_record, CLAIM_KEY_ROLE)) {
+	    !record_get(&call->run_record, RECORD_KEY_IPVS_ROLE)) {
 		if (kernel_settings_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
-		if (sync_check_conflict(&own, &others, &conflict))
+		if (sync_params_check_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
 	}
 	if (!r)
 		r = kernel_settings_apply(ipvs, &own, &others, &call->fault);
 	if (!r)
-		r = shared_state_release_sync(call, ipvs, &own, own.sync.interface[0], &others);
+		r = sync_daemons_release(call, ipvs, &own, own.sync_daemon.interface[0], &others);
 	if (r)
 		return r;
-	r = claim_store(&own, &call->run_record);
+	r = kernel_claim_store(&own, &call->run_record);
 	if (!r)
 		r = record_save(&call->run_record, call->record_path);
 	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
-int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			 struct fault *fault)
+int kernel_settings_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
+			    struct fault *fault)
 {
 	const struct kernel_claim own =
-		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
+		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = shared_state_lock(call, &lock, &others, fault);
+	int r = claims_lock_and_read_others(call, &lock, &others, fault);
 
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
 
-int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			     bool paused, struct fault *fault)
+int sync_daemon_start_or_pause(struct call *call, struct ipvs *ipvs,
+			       const struct ipvs_config *config, bool paused, struct fault *fault)
 {
-	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
+	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	const char *role;
 	struct kernel_claim own;
-	int r = shared_state_lock(call, &lock, &others, fault);
+	int r = claims_lock_and_read_others(call, &lock, &others, fault);
 
 	if (r)
 		return r;
 	/* The daemon calls this without the instance lock, so the role may have just changed. */
 	(void)record_load(&record, call->record_path);
-	role = record_get(&record, CLAIM_KEY_ROLE);
-	own = claim_from_params(config, &record,
-				role ? !strcmp(role, "active") : recorded_role_is_active(call));
-	return paused ? sync_pause(ipvs, &own, &others, fault) :
-			sync_ensure_running(ipvs, &own, &others, fault);
+	role = record_get(&record, RECORD_KEY_IPVS_ROLE);
+	own = kernel_claim_from_params(
+		config, &record, role ? !strcmp(role, "active") : recorded_role_is_active(call));
+	return paused ? sync_daemon_pause(ipvs, &own, &others, fault) :
+			sync_daemon_ensure_running(ipvs, &own, &others, fault);
 }
 
-int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config)
+int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
+				const struct ipvs_config *config)
 {
 	const struct kernel_claim own =
-		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
-	int r = claims_read_others(call->agent, call->record_path, &others, &call->fault);
+		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
+	int r = kernel_claims_read_others(call->agent, call->record_path, &others, &call->fault);
 
 	if (!r)
-		r = shared_state_release_sync(call, ipvs, &own, false, &others);
-	if (r || !record_get(&call->run_record, CLAIM_KEY_ROLE))
+		r = sync_daemons_release(call, ipvs, &own, false, &others);
+	if (r || !record_get(&call->run_record, RECORD_KEY_IPVS_ROLE))
 		return r;
 	/*
 	 * Apply the other resources' settings that were blocked by a conflict with this one. If
@@ -540,17 +556,18 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 					     NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
-	if (!claim_store(NULL, &call->run_record))
+	if (!kernel_claim_store(NULL, &call->run_record))
 		(void)record_save(&call->run_record, call->record_path);
 	return 0;
 }
 
-int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		       char sync[IPVS_CHANGE_TEXT_MAX], struct fault *setting)
+int shared_kernel_state_check(struct call *call, struct ipvs *ipvs,
+			      const struct ipvs_config *config, char sync[IPVS_CHANGE_TEXT_MAX],
+			      struct fault *setting)
 {
 	const struct kernel_claim own =
-		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
+		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
 
 	*setting = FAULT_INIT;
 	/*
@@ -558,9 +575,9 @@ int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	 * conflict instead of the difference.
 	 */
 	if (kernel_settings_check(ipvs, &own, setting) > 0 &&
-	    !claims_read_others(call->agent, call->record_path, &others, NULL))
+	    !kernel_claims_read_others(call->agent, call->record_path, &others, NULL))
 		(void)kernel_settings_conflict(&own, &others, setting);
-	return sync_check(ipvs, &own, sync, &call->fault);
+	return sync_daemon_check(ipvs, &own, sync, &call->fault);
 }
 
 /* Forwarding on single interfaces -------------------------------------------------------------- */
@@ -596,7 +613,7 @@ static int collect_nat_server_links(const struct ipvs_table *table, const struct
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	const int r = netlink_open(&netlink, NETLINK_ROUTE, deadline, fault);
 
-	for (size_t i = 0; !r && i < table->count; i++)
+	for (size_t i = 0; !r && i < table->service_count; i++)
 		for (size_t n = 0; n < table->services[i].server_count; n++) {
 			const struct ipvs_server *server = &table->services[i].servers[n];
 
@@ -608,8 +625,8 @@ static int collect_nat_server_links(const struct ipvs_table *table, const struct
 	return r;
 }
 
-void forwarding_check(const struct ipvs_table *table, const struct deadline *deadline,
-		      struct fault *finding)
+void nat_forwarding_check(const struct ipvs_table *table, const struct deadline *deadline,
+			  struct fault *finding)
 {
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
 
@@ -626,8 +643,8 @@ void forwarding_check(const struct ipvs_table *table, const struct deadline *dea
 		}
 }
 
-int forwarding_enable(const struct ipvs_table *table, const struct deadline *deadline,
-		      struct fault *fault)
+int nat_forwarding_enable(const struct ipvs_table *table, const struct deadline *deadline,
+			  struct fault *fault)
 {
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
 	int r = collect_nat_server_links(table, deadline, &links, fault);

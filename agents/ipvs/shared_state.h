@@ -28,32 +28,34 @@ bool recorded_role_is_active(const struct call *call);
  * timeouts, and releases the sync daemon of the previous role. Values that another resource
  * requires stay in place, and the monitor reports the conflict.
  */
-int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		       bool active);
+int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
+			      const struct ipvs_config *config, bool active);
 
 /* Sets the resource's sysctls and timeouts again, except where another resource requires the current value. */
-int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			 struct fault *fault);
+int kernel_settings_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
+			    struct fault *fault);
 
 /*
  * Starts the sync daemon that the role in the run record needs. If `paused` is set, stops the
  * master sync daemon instead.
  */
-int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			     bool paused, struct fault *fault);
+int sync_daemon_start_or_pause(struct call *call, struct ipvs *ipvs,
+			       const struct ipvs_config *config, bool paused, struct fault *fault);
 
 /*
  * Removes the resource's claim (ipvs/claims.h) and stops unused sync daemons. The caller holds the
  * claims lock if it can.
  */
-int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config);
+int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
+				const struct ipvs_config *config);
 
 /*
  * Compares the kernel's shared state with what the resource requires. Describes a difference in the
  * sync daemon in `sync`, and one in the sysctls or timeouts in `setting`.
  */
-int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		       char sync[IPVS_CHANGE_TEXT_MAX], struct fault *setting);
+int shared_kernel_state_check(struct call *call, struct ipvs *ipvs,
+			      const struct ipvs_config *config, char sync[IPVS_CHANGE_TEXT_MAX],
+			      struct fault *setting);
 
 /*
  * The per-interface sysctl net.ipv4.conf.INTERFACE.forwarding, which overrides net.ipv4.ip_forward for
@@ -68,9 +70,9 @@ int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_c
  * Sets `finding` if net.ipv4.ip_forward is on, but an interface that leads to a NAT real server of the
  * table does not forward. Otherwise leaves it unchanged.
  */
-void forwarding_check(const struct ipvs_table *table, const struct deadline *deadline,
-		      struct fault *finding);
+void nat_forwarding_check(const struct ipvs_table *table, const struct deadline *deadline,
+			  struct fault *finding);
 
 /* Enables forwarding on those interfaces. Returns 0, or -errno with the fault set. */
-int forwarding_enable(const struct ipvs_table *table, const struct deadline *deadline,
-		      struct fault *fault);
+int nat_forwarding_enable(const struct ipvs_table *table, const struct deadline *deadline,
+			  struct fault *fault);

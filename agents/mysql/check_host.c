@@ -56,11 +56,11 @@ static int check_server_id_is_unique(struct context *ctx, const struct config_no
 
 	if (context_query_peer(ctx, node, PEER_QUERY_TIMEOUT_MS,
 			       "SELECT @@global.server_id AS number", &rows)) {
-		fault_prefix(ctx->fault, "cannot verify that server_id is unique: ");
+		fault_prepend(ctx->fault, "cannot verify that server_id is unique: ");
 		context_log_and_clear_fault(ctx, LOG_INFO);
 		return 0;
 	}
-	if (!own || strcmp(rows_text(&rows, 0, "number"), own) != 0)
+	if (!own || strcmp(rows_get_or_empty(&rows, 0, "number"), own) != 0)
 		return 0;
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -EINVAL,
@@ -74,19 +74,20 @@ static int log_warning_per_row(struct context *ctx, const char *query, const cha
 	const int r = context_query(ctx, &rows, "%s", query);
 
 	for (size_t i = 0; !r && i < rows_count(&rows); i++)
-		context_log(ctx, LOG_WARNING, "%s %s", rows_text(&rows, i, "name"), warning);
+		context_log(ctx, LOG_WARNING, "%s %s", rows_get_or_empty(&rows, i, "name"),
+			    warning);
 	return r;
 }
 
-static struct settings_check_scope make_settings_scope(const struct context *ctx,
-						       const struct dialect *dialect)
+static struct settings_check_scope make_settings_check_scope(const struct context *ctx,
+							     const struct dialect *dialect)
 {
-	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
+	const struct config_node *self = config_find_node(&ctx->nodes, ctx->local_node);
 
 	return (struct settings_check_scope){
 		.flavour = dialect->flavour,
 		.major_version = dialect->major_version,
-		.replicates = context_uses_replication(ctx),
+		.uses_replication = context_uses_replication(ctx),
 		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
 		.non_loopback_address = self && strncmp(self->address, "127.", 4) != 0,
 	};
@@ -94,7 +95,7 @@ static struct settings_check_scope make_settings_scope(const struct context *ctx
 
 static int check_server_variables(struct context *ctx, bool required_only, struct rows *variables)
 {
-	struct settings_check_scope scope = make_settings_scope(ctx, ctx->dialect);
+	struct settings_check_scope scope = make_settings_check_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.server_running = true;
@@ -132,7 +133,7 @@ static int check_running_server(struct context *ctx, pid_t server)
 			"WHERE engine = 'MEMORY' AND table_type = 'BASE TABLE' LIMIT 10",
 			"is a MEMORY table: a restart empties it on one node, which can stop replication; convert it to InnoDB");
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++)
-		if (strcmp(ctx->nodes.nodes[i].name, ctx->self) != 0)
+		if (strcmp(ctx->nodes.nodes[i].name, ctx->local_node) != 0)
 			r = check_server_id_is_unique(ctx, &ctx->nodes.nodes[i],
 						      settings_get(&variables, "server_id"));
 	return r;
@@ -146,18 +147,18 @@ static int check_node_is_listed(struct context *ctx)
 {
 	const struct repl_state *known = &ctx->datadir_state.repl;
 
-	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->self))
+	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->local_node))
 		return 0;
-	if (known->epoch && !node_names_has(&known->ack_nodes, ctx->self)) {
+	if (known->epoch && !node_names_has(&known->ack_nodes, ctx->local_node)) {
 		context_log(ctx, LOG_WARNING,
 			    "node_list does not include this node, '%s': it will never be promoted",
-			    ctx->self);
+			    ctx->local_node);
 		return 0;
 	}
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -ENOENT,
 		"node_list does not include this node, whose cluster name is '%s': '%.100s'",
-		ctx->self, ctx->config->node_list);
+		ctx->local_node, ctx->config->node_list);
 }
 
 /* Compares resync_port with that of the other resources on this node, from their run records. */
@@ -208,7 +209,7 @@ static int check_server_config(struct call *call, const struct mysql_config *con
 		r = settings_read(&options, config, &call->deadline, &call->fault);
 	if (r)
 		return r;
-	scope = make_settings_scope(&ctx, dialect);
+	scope = make_settings_check_scope(&ctx, dialect);
 	r = report_setting_violations(call, &options, &scope);
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (r)
@@ -281,7 +282,7 @@ static int check_host_datadir(struct call *call, const struct mysql_config *c)
 			"datadir: %s is in use by process %d, the server of the resource %s",
 			c->datadir, other, resource);
 	(void)snprintf(tables, sizeof(tables), "%s/mysql", c->datadir);
-	if ((!stat(tables, &st) && S_ISDIR(st.st_mode)) || staging_is_complete(c))
+	if ((!stat(tables, &st) && S_ISDIR(st.st_mode)) || staging_has_complete_copy(c))
 		return 0;
 	if (directory_is_empty(c->datadir)) /* a file system may be mounted later */
 		return fault_set(
@@ -292,7 +293,7 @@ static int check_host_datadir(struct call *call, const struct mysql_config *c)
 			 "datadir: %s contains no database; run mariadb-install-db", c->datadir);
 }
 
-int check_host(struct call *call, const void *config)
+int mysql_check_host(struct call *call, const void *config)
 {
 	const struct mysql_config *c = config;
 	const struct passwd *user = getpwnam(c->user);
@@ -377,7 +378,7 @@ static int set_default_socket_from_binary(struct call *call, const struct mysql_
 	return 0;
 }
 
-int find_default_paths(struct call *call, void *config)
+int set_default_paths_for_host(struct call *call, void *config)
 {
 	struct mysql_config *c = config;
 	const char *const binaries[] = {c->binary, "/usr/libexec/mariadbd", "/usr/sbin/mysqld",
@@ -390,7 +391,7 @@ int find_default_paths(struct call *call, void *config)
 	c->binary = call_set_param_default(call, "binary", first_existing_path(binaries));
 	c->option_file = call_set_param_default(call, "config", first_existing_path(files));
 	if (access(c->binary, X_OK) < 0 || access(c->option_file, R_OK) < 0)
-		return 0; /* check_host() reports that */
+		return 0; /* mysql_check_host() reports that */
 	/* RPM packages install an empty directory, wherever the data is. */
 	if (!call_has_param(call, "datadir") &&
 	    (path_is_missing(c->datadir) || (!debian && directory_is_empty(c->datadir)))) {

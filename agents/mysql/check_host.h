@@ -9,10 +9,10 @@ struct call;
 struct context;
 
 /*
- * The agent's check_host callback. Logs a warning for each risky setting. Returns 0, or -errno with
+ * The agent's mysql_check_host callback. Logs a warning for each risky setting. Returns 0, or -errno with
  * the fault set.
  */
-int check_host(struct call *call, const void *config);
+int mysql_check_host(struct call *call, const void *config);
 
 /*
  * Checks a newly started MySQL server for what its option file does not show: version defaults, and
@@ -24,4 +24,4 @@ int check_settings_after_start(struct context *ctx);
  * The agent's choose_host_defaults callback. The table's paths are Debian's; on other layouts, the server's
  * configuration decides. Nothing in /run affects the choice, so a reboot does not change it.
  */
-int find_default_paths(struct call *call, void *config);
+int set_default_paths_for_host(struct call *call, void *config);

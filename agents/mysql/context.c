@@ -16,9 +16,9 @@
 
 #define DEFAULT_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
-#define CONTEXT_TAINT_FILE "quorate.tainted"
+#define DATA_TAINTED_MARKER_FILE "quorate.tainted"
 #define MAKE_REPL_STORE(ctx)                                                                       \
-	(&(const struct repl_store){(ctx)->call->instance, (ctx)->self, &(ctx)->deadline,          \
+	(&(const struct repl_store){(ctx)->call->instance, (ctx)->local_node, &(ctx)->deadline,    \
 				    (ctx)->fault})
 
 int context_read_password(struct context *ctx)
@@ -53,7 +53,8 @@ void context_load_state(struct context *ctx)
 		ctx->datadir_state = (struct node_state){.server_state = STATE_DOWN};
 	if (!context_is_clustered(ctx))
 		return;
-	ctx->data_tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
+	ctx->data_tainted = dir >= 0 &&
+			    !fstatat(dir, DATA_TAINTED_MARKER_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
@@ -65,14 +66,14 @@ bool context_is_action(const struct context *ctx, const char *action)
 	return !strcmp(ctx->call->action, action);
 }
 
-const char *context_recorded_value(const struct context *ctx, const char *key)
+const char *run_record_value(const struct context *ctx, const char *key)
 {
 	return record_get(&ctx->call->run_record, key);
 }
 
 bool context_has_role(const struct context *ctx, const char *role)
 {
-	const char *recorded = context_recorded_value(ctx, "role");
+	const char *recorded = run_record_value(ctx, "role");
 
 	return recorded && !strcmp(recorded, role);
 }
@@ -84,20 +85,20 @@ bool context_is_repairing(const struct call *call)
 	return repair && strcmp(repair, "failed") != 0 && record_get(&call->run_record, "role");
 }
 
-void context_record_flag(struct context *ctx, const char *key, bool set)
+void run_record_set_flag(struct context *ctx, const char *key, bool set)
 {
-	if (set != !!context_recorded_value(ctx, key))
+	if (set != !!run_record_value(ctx, key))
 		call_store_in_record(ctx->call, key, set ? "yes" : NULL);
 }
 
-long long context_recorded_number(const struct call *call, const char *key)
+long long run_record_number(const struct call *call, const char *key)
 {
 	long long number;
 
 	return record_get_number(&call->run_record, key, 0, LLONG_MAX, &number) ? -1 : number;
 }
 
-void context_record_number(struct call *call, const char *key, long long number)
+void run_record_set_number(struct call *call, const char *key, long long number)
 {
 	char text[24];
 
@@ -118,20 +119,20 @@ void context_log_and_clear_fault(struct context *ctx, int priority)
 
 const struct config_node *context_remote_primary(const struct context *ctx)
 {
-	return strcmp(ctx->repl.primary, ctx->self) ?
+	return strcmp(ctx->repl.primary, ctx->local_node) ?
 		       config_find_node(&ctx->nodes, ctx->repl.primary) :
 		       NULL;
 }
 
 bool context_is_in_sync(const struct context *ctx)
 {
-	return node_names_has(&ctx->repl.sync_set, ctx->self);
+	return node_names_has(&ctx->repl.sync_set, ctx->local_node);
 }
 
 bool context_is_primary(const struct context *ctx)
 {
 	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
-	const bool named = !strcmp(ctx->repl.primary, ctx->self);
+	const bool named = !strcmp(ctx->repl.primary, ctx->local_node);
 
 	if (ctx->datadir_state.server_state != STATE_PRIMARY)
 		return false;
@@ -152,9 +153,9 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 	int r;
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
-	ctx->deadline = deadline_before(&call->deadline, CONTEXT_DEADLINE_MARGIN_MS);
+	ctx->deadline = deadline_minus_ms(&call->deadline, CONTEXT_DEADLINE_MARGIN_MS);
 	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
-	config_local_node_name(ctx->self);
+	config_local_node_name(ctx->local_node);
 	r = config->node_list ? config_parse_nodes(config, &ctx->nodes, ctx->fault) : 0;
 	if (!r) {
 		r = context_read_password(ctx);
@@ -193,7 +194,7 @@ bool context_uses_replication(const struct context *ctx)
 
 bool context_is_dual_primary(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && config_dual_primary_id(&ctx->nodes, ctx->self);
+	return context_is_clustered(ctx) && config_dual_primary_id(&ctx->nodes, ctx->local_node);
 }
 
 int context_connect(struct context *ctx, pid_t server)
@@ -236,14 +237,14 @@ static int context_query_status(struct context *ctx, struct server_status *statu
 	return status_exclude_errant(status) ? fault_no_memory(ctx->fault) : 0;
 }
 
-int context_set_tainted(struct context *ctx, bool tainted)
+int context_set_data_tainted(struct context *ctx, bool tainted)
 {
 	AUTO_CLOSE int dir = -1;
 	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
-		r = tainted ? untrusted_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
-			      untrusted_dir_remove(dir, CONTEXT_TAINT_FILE);
+		r = tainted ? untrusted_dir_replace_file(dir, DATA_TAINTED_MARKER_FILE, "", 0) :
+			      untrusted_dir_remove_entry(dir, DATA_TAINTED_MARKER_FILE);
 	if (!r)
 		ctx->data_tainted = tainted;
 	return fault_set_errno(ctx->fault, r,
@@ -268,9 +269,9 @@ int context_read_server_status(struct context *ctx)
 		return r;
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
-	if ((status_has_unlogged_statement(status) ||
-	     (status->has_filter && (status->applying || status->receiving))) &&
-	    !ctx->data_tainted && context_is_clustered(ctx) && context_set_tainted(ctx, true))
+	if ((status_applier_failed_to_binlog(status) ||
+	     (status->has_repl_filter && (status->applying || status->receiving))) &&
+	    !ctx->data_tainted && context_is_clustered(ctx) && context_set_data_tainted(ctx, true))
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	return 0;
 }
@@ -313,7 +314,7 @@ int context_reconnect_within(struct context *ctx, pid_t server, long long ms)
 	return r;
 }
 
-int context_execute_quoted(struct context *ctx, const char *statement, const char *text)
+int context_execute_with_string(struct context *ctx, const char *statement, const char *text)
 {
 	AUTO_BUF struct buf quoted = BUF_INIT;
 
@@ -344,37 +345,39 @@ int context_read_repl_state(struct context *ctx)
 			    context_is_primary(ctx);
 	struct repl_state_copies copies = {.datadir_copy = ctx->datadir_state.repl,
 					   .configured_nodes = ctx->nodes.names,
-					   .writable_node = writes ? ctx->self : NULL};
-	const int r = store_read_copies(MAKE_REPL_STORE(ctx), &copies);
+					   .writable_node = writes ? ctx->local_node : NULL};
+	const int r = repl_store_read_copies(MAKE_REPL_STORE(ctx), &copies);
 
 	if (r)
 		return r;
 	ctx->repl = repl_state_select_latest(&copies);
 	ctx->cib_option_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
-	ctx->state_confirmed_by = copies.nodes_with_disk_copy;
-	(void)node_names_add(&ctx->state_confirmed_by, ctx->self);
+	ctx->nodes_without_newer_state = copies.nodes_with_disk_copy;
+	(void)node_names_add(&ctx->nodes_without_newer_state, ctx->local_node);
 	ctx->latest_state_holders = copies.attrd_copy_holders;
 	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
 		ctx->latest_state_holders.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
-		return copies.disk_copy.epoch ?
-			       store_publish_local_copy(MAKE_REPL_STORE(ctx), &copies.disk_copy) :
-			       0;
+		return copies.disk_copy.epoch ? repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx),
+									     &copies.disk_copy) :
+						0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
-	    !ctx->latest_state_holders.count || ctx->call->probe || context_is_action(ctx, "start"))
-		return store_publish_local_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
+	    !ctx->latest_state_holders.count || ctx->call->is_probe ||
+	    context_is_action(ctx, "start"))
+		return repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	return 0;
 }
 
 int context_require_latest_state(struct context *ctx)
 {
-	const char *absent = repl_state_node_to_wait_for(&ctx->repl, &ctx->state_confirmed_by);
+	const char *absent =
+		repl_state_node_to_wait_for(&ctx->repl, &ctx->nodes_without_newer_state);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -387,13 +390,13 @@ int context_require_latest_state(struct context *ctx)
 
 int context_require_quorum(struct context *ctx)
 {
-	return store_read_partition_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names,
-					    &ctx->cluster_members);
+	return query_partition_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names,
+				       &ctx->cluster_members);
 }
 
 void context_unpublish_repl_state(struct context *ctx)
 {
-	if (store_publish_local_copy(MAKE_REPL_STORE(ctx), NULL))
+	if (repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), NULL))
 		context_log_and_clear_fault(ctx, LOG_INFO);
 }
 
@@ -429,8 +432,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    !node_names_has_all(&ctx->latest_state_holders, &ctx->cluster_members)) {
 		struct repl_state announced = *next;
 
-		r = store_announce_repl_state(MAKE_REPL_STORE(ctx), &ctx->cluster_members,
-					      &announced);
+		r = repl_store_announce(MAKE_REPL_STORE(ctx), &ctx->cluster_members, &announced);
 		if (r)
 			return r;
 		ctx->cib_option_stale |= !repl_state_same_topology(&announced, &ctx->repl);
@@ -438,10 +440,10 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 		ctx->latest_state_holders = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
-			r = store_publish_local_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
+			r = repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	}
 	if (!r && ctx->cib_option_stale)
-		r = store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
+		r = repl_store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
 	if (r)
 		return r;
 	ctx->cib_option_stale = false;
@@ -464,9 +466,9 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 					       dialect_mysql_9.auth_plugins,
 		.tls = ctx->config->replication_require_ssl,
 		.verify_host = ctx->config->ssl_verify == CONFIG_TRUE,
-		.ca = ctx->config->ssl_ca,
-		.certificate = ctx->config->ssl_cert,
-		.key = ctx->config->ssl_key,
+		.tls_ca_file = ctx->config->ssl_ca,
+		.tls_cert_file = ctx->config->ssl_cert,
+		.tls_key_file = ctx->config->ssl_key,
 	};
 	const int r = sql_open(&target, deadline, ctx->fault, ret_sql);
 	const char *warning = r == -EACCES ? secret_password_warning(ctx->repl_password) : NULL;
@@ -476,7 +478,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		(void)context_fail(ctx, r, "%s%s%s", refusal.reason, warning ? ": " : "",
 				   warning ? warning : "");
 	if (r == -ECONNREFUSED || r == -ECONNRESET || r == -ETIMEDOUT)
-		fault_prefix(ctx->fault, "port %d: ", node->port);
+		fault_prepend(ctx->fault, "port %d: ", node->port);
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 
@@ -489,19 +491,19 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
 
 	status_release(ret_status);
-	*ret_status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
+	*ret_status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
 	if (!r)
 		r = context_query_status(ctx, ret_status, dialect, sql, &deadline);
 	if (r)
-		fault_prefix(ctx->fault, "%s: ", node->name);
+		fault_prepend(ctx->fault, "%s: ", node->name);
 	return r;
 }
 
-bool context_peer_answers(struct context *ctx, const struct config_node *node,
-			  struct server_status *ret_status)
+bool context_try_query_peer_status(struct context *ctx, const struct config_node *node,
+				   struct server_status *ret_status)
 {
 	const bool answered =
-		strcmp(node->name, ctx->self) != 0 &&
+		strcmp(node->name, ctx->local_node) != 0 &&
 		!context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, ret_status);
 
 	*ctx->fault = FAULT_INIT;
@@ -511,13 +513,13 @@ bool context_peer_answers(struct context *ctx, const struct config_node *node,
 bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs)
 {
 	return status_has_received_gtid_text(theirs, ctx->repl.promotion_min_position) &&
-	       repl_state_min_position_reached(&ctx->repl, &theirs->received);
+	       repl_state_min_position_reached(&ctx->repl, &theirs->received_gtids);
 }
 
 bool context_primary_is_live(struct context *ctx)
 {
 	const struct config_node *primary = context_remote_primary(ctx);
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const int r =
 		primary ? context_query_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, &theirs) :
 			  -ENOENT;
@@ -538,7 +540,7 @@ int context_query_peer(struct context *ctx, const struct config_node *node, long
 	if (!r)
 		r = sql_query(sql, &deadline, ctx->fault, rows, "%s", statement);
 	if (r)
-		fault_prefix(ctx->fault, "%s: ", node->name);
+		fault_prepend(ctx->fault, "%s: ", node->name);
 	return r;
 }
 
@@ -571,7 +573,7 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 
 long long timer_elapsed_ms(const struct call *call, const char *key)
 {
-	const long long since = context_recorded_number(call, key);
+	const long long since = run_record_number(call, key);
 
 	return since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since;
 }
@@ -582,11 +584,11 @@ long long timer_track_condition(struct call *call, const char *key, bool holds)
 
 	if (holds == (elapsed >= 0))
 		return elapsed;
-	context_record_number(call, key, holds ? clock_ms(CLOCK_MONOTONIC) : -1);
+	run_record_set_number(call, key, holds ? clock_ms(CLOCK_MONOTONIC) : -1);
 	return holds ? 0 : -1;
 }
 
-void timer_restart(struct call *call, const char *key, bool holds)
+void timer_restart_or_clear(struct call *call, const char *key, bool holds)
 {
 	(void)timer_track_condition(call, key, false);
 	(void)timer_track_condition(call, key, holds);

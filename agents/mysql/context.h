@@ -22,7 +22,7 @@ struct context {
 	/* How long one wait for the applier may last. After that, it continues in the background. */
 	long long apply_timeout_ms;
 	bool promoting; /* clients that block the applier may be disconnected */
-	char self[NODE_NAME_MAX];
+	char local_node[NODE_NAME_MAX];
 	struct config_nodes nodes;
 	char repl_password[256];	   /* of the replication user */
 	long long peer_connect_timeout_ms; /* for other nodes; see struct sql_target */
@@ -30,28 +30,29 @@ struct context {
 	const struct dialect *dialect;
 	struct server_status status;	 /* from context_read_server_status() */
 	struct node_state datadir_state; /* read from the state file */
-	bool data_tainted;		 /* see context_set_tainted() */
+	bool data_tainted;		 /* see context_set_data_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct gtid_watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
 	struct node_names
 		latest_state_holders; /* their node attribute holds this version of `repl` */
-	struct node_names state_confirmed_by; /* known to have written no later version */
+	struct node_names nodes_without_newer_state; /* known to have written no later version */
 	bool cib_option_stale;		   /* the cluster option in the CIB differs from `repl` */
 	struct node_names login_denied_by; /* replicas that denied the login of the primary */
 	struct node_names cluster_members; /* cluster members, from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
-#define RECORD_UNPROMOTABLE "unelectable"    /* a promotion would fail */
-#define RECORD_RESYNC_REASON "resync"	     /* why the node waits for a full copy */
-#define RECORD_REINIT_REQUESTED "reinit"     /* the administrator has requested a full copy */
-#define RECORD_REPAIR_STATUS "repair"	     /* "yes" during repair_replica(), or "failed" */
-#define RECORD_PRIOR_FAIL_COUNT "fail_count" /* its value before the watcher reported a failure */
-#define RECORD_WRITE_FENCED "fenced"	     /* the write fence has made the primary read-only */
-#define RECORD_PRIMARY_CRASHED "crashed"     /* see dual_primary_needs_peer_vote() */
-#define RECORD_REPAIR_ERROR "problem"	     /* why the last repair failed */
+#define RECORD_UNPROMOTABLE "unelectable" /* a promotion would fail */
+#define RECORD_RESYNC_REASON "resync"	  /* why the node waits for a full copy */
+#define RECORD_REINIT_REQUESTED "reinit"  /* the administrator has requested a full copy */
+#define RECORD_REPAIR_STATUS "repair"	  /* "yes" during repair_replica(), or "failed" */
+#define RECORD_FAIL_COUNT_BEFORE_REPORT                                                            \
+	"fail_count"			 /* its value before the watcher reported a failure */
+#define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
+#define RECORD_PRIMARY_CRASHED "crashed" /* see dual_primary_needs_peer_vote() */
+#define RECORD_REPAIR_ERROR "problem"	 /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
@@ -79,15 +80,15 @@ bool context_has_role(const struct context *ctx, const char *role);
 bool context_is_repairing(const struct call *call);
 
 /* Returns a value of the run record, or NULL. */
-const char *context_recorded_value(const struct context *ctx, const char *key);
+const char *run_record_value(const struct context *ctx, const char *key);
 
-void context_record_flag(struct context *ctx, const char *key, bool set);
+void run_record_set_flag(struct context *ctx, const char *key, bool set);
 
 /* Returns a number from the run record, or -1 if it is missing or invalid. */
-long long context_recorded_number(const struct call *call, const char *key);
+long long run_record_number(const struct call *call, const char *key);
 
 /* Stores a number in the run record; a negative one removes the key. */
-void context_record_number(struct call *call, const char *key, long long number);
+void run_record_set_number(struct call *call, const char *key, long long number);
 
 /* Lets each wait for the applier last `ms`, but at most a quarter of the remaining time. */
 void context_set_apply_timeout(struct context *ctx, long long ms);
@@ -123,7 +124,7 @@ int context_connect(struct context *ctx, pid_t server);
  * differ from the GTID history: transactions were filtered, skipped or applied without being logged,
  * or a flashback was interrupted. Returns 0, or -errno with the fault set.
  */
-int context_set_tainted(struct context *ctx, bool tainted);
+int context_set_data_tainted(struct context *ctx, bool tainted);
 
 /* Logs the message, and stores it with data_loss_alert_save(). */
 void context_alert_data_loss(struct context *ctx, const char *message);
@@ -145,7 +146,7 @@ int context_reconnect_within(struct context *ctx, pid_t server, long long ms);
 #define context_execute(ctx, ...) context_query(ctx, NULL, __VA_ARGS__)
 
 /* Executes `statement` followed by `text` as an SQL string. NULL stands for a failed allocation. */
-int context_execute_quoted(struct context *ctx, const char *statement, const char *text);
+int context_execute_with_string(struct context *ctx, const char *statement, const char *text);
 
 /* Sets a generic fault, and evaluates to the error. */
 #define context_fail(ctx, error, ...) fault_set((ctx)->fault, FAULT_GENERIC, error, __VA_ARGS__)
@@ -156,7 +157,7 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
  */
 int context_read_repl_state(struct context *ctx);
 
-/* Returns -EAGAIN if a node outside ctx->state_confirmed_by may have written a later state. */
+/* Returns -EAGAIN if a node outside ctx->nodes_without_newer_state may have written a later state. */
 int context_require_latest_state(struct context *ctx);
 
 /* Reads ctx->cluster_members. Returns -EPERM if this partition has no quorum. */
@@ -188,8 +189,8 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
  * Like context_query_peer_status() within PEER_QUERY_TIMEOUT_MS, where no answer is not an error. Clears the fault,
  * and returns whether the node answered; false for this node.
  */
-bool context_peer_answers(struct context *ctx, const struct config_node *node,
-			  struct server_status *ret_status);
+bool context_try_query_peer_status(struct context *ctx, const struct config_node *node,
+				   struct server_status *ret_status);
 
 /* Returns whether another server holds the minimum position of ctx->repl. */
 bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs);
@@ -224,4 +225,4 @@ long long timer_elapsed_ms(const struct call *call, const char *key);
 long long timer_track_condition(struct call *call, const char *key, bool holds);
 
 /* If `holds`, restarts the timer from zero; otherwise clears it. */
-void timer_restart(struct call *call, const char *key, bool holds);
+void timer_restart_or_clear(struct call *call, const char *key, bool holds);

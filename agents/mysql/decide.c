@@ -12,7 +12,7 @@
 /* Sets the fault's message, and evaluates to true. */
 #define REPORT_FAULT(fault, ...) (fault_set(fault, FAULT_GENERIC, 1, __VA_ARGS__) > 0)
 #define DECISION(what, why) ((struct decision){.action = ACTION_##what, .reason = (why)})
-#define NO_ACTION DECISION(NONE, "")
+#define DECISION_NO_ACTION DECISION(NONE, "")
 
 bool action_was_run(const struct observation *o, enum decide_action action)
 {
@@ -34,12 +34,13 @@ static bool observed_pending_promotion(const struct observation *o)
 
 static bool lag_exceeds_limit(const struct context *ctx)
 {
-	return ctx->status.has_source && ctx->status.lag > ctx->config->max_slave_lag;
+	return ctx->status.has_source && ctx->status.lag_s > ctx->config->max_slave_lag;
 }
 
 static bool receives_from_primary(const struct context *ctx)
 {
-	return replication_is_configured(ctx) && ctx->status.receiving && !ctx->status.no_primary;
+	return replication_is_configured(ctx) && ctx->status.receiving &&
+	       !ctx->status.primary_not_writable;
 }
 
 static bool is_unexpectedly_writable(const struct observation *o)
@@ -54,7 +55,7 @@ static bool is_unexpectedly_writable(const struct observation *o)
 
 static enum role_state decide_unresponsive_state(const struct observation *o, struct fault *fault)
 {
-	if (o->recovering)
+	if (o->server_recovering)
 		return fault_set(fault, FAULT_GENERIC, ROLE_STANDBY_DEGRADED,
 				 "the server is being recovered after a crash");
 	if (!o->server_pid)
@@ -63,14 +64,14 @@ static enum role_state decide_unresponsive_state(const struct observation *o, st
 	if (o->query_error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
 		return ROLE_ABSENT; /* starting or shutting down */
 	/* A server without a free connection is overloaded, not down. */
-	if (!o->timeout_tolerated &&
-	    !(o->query_error == -EUSERS && context_recorded_value(&o->ctx, "role")))
+	if (!o->query_timeout_tolerated &&
+	    !(o->query_error == -EUSERS && run_record_value(&o->ctx, "role")))
 		return ROLE_FAILED;
 	return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 }
 
 /* Detects failures that apply to both roles and that only a restart fixes. */
-static bool decide_instance_failed(const struct observation *o, struct fault *fault)
+static bool detect_instance_failure(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 
@@ -78,16 +79,16 @@ static bool decide_instance_failed(const struct observation *o, struct fault *fa
 		return true;
 	if (!context_is_clustered(ctx) || !trigger_is_monitor(o))
 		return false;
-	if (!o->started_by_agent && ctx->repl.epoch && !context_recorded_value(ctx, "role"))
+	if (!o->started_by_agent && ctx->repl.epoch && !run_record_value(ctx, "role"))
 		return REPORT_FAULT(
 			fault,
 			"the server was started outside the cluster and must be restarted; disable its systemd service");
-	if (!config_find_node(&ctx->nodes, ctx->self))
-		return REPORT_FAULT(fault, "node %s is not in node_list", ctx->self);
+	if (!config_find_node(&ctx->nodes, ctx->local_node))
+		return REPORT_FAULT(fault, "node %s is not in node_list", ctx->local_node);
 	return false;
 }
 
-static bool decide_primary_failed(const struct observation *o, struct fault *fault)
+static bool detect_primary_failure(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 
@@ -111,13 +112,13 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	return false;
 }
 
-static bool decide_primary_degraded(const struct observation *o, struct fault *fault)
+static bool detect_primary_degraded(const struct observation *o, struct fault *fault)
 {
 	const struct server_status *status = &o->ctx.status;
 
 	if (status->has_source && status_has_data_error(status))
 		return REPORT_FAULT(fault, "write conflict with the other primary: %s",
-				    status->error_message);
+				    status->last_repl_error);
 	if (o->disk_full)
 		return REPORT_FAULT(
 			fault,
@@ -126,10 +127,10 @@ static bool decide_primary_degraded(const struct observation *o, struct fault *f
 	return o->watcher_fault.kind && REPORT_FAULT(fault, "%s", o->watcher_fault.reason);
 }
 
-static bool decide_primary_warning(const struct observation *o, struct fault *fault)
+static bool detect_primary_warning(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
-	const char *problem = context_recorded_value(ctx, RECORD_REPAIR_ERROR);
+	const char *problem = run_record_value(ctx, RECORD_REPAIR_ERROR);
 
 	if (!context_is_clustered(ctx))
 		return false;
@@ -139,7 +140,7 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 			"the server was found accepting writes and is not replicated; restart the resource");
 	if (ctx->status.has_source && ctx->status.sql_errno)
 		return REPORT_FAULT(fault, "the applier has stopped: %s",
-				    ctx->status.error_message);
+				    ctx->status.last_repl_error);
 	if (o->commits_stalled)
 		return REPORT_FAULT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)
@@ -152,7 +153,7 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 					    ctx->nodes.nodes[i].name);
 	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
-	if (ctx->status.connections_full)
+	if (ctx->status.max_connections_reached)
 		return REPORT_FAULT(fault,
 				    "max_connections is exhausted: clients are being refused");
 	return false;
@@ -160,17 +161,17 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 
 static struct role_decision decide_primary_state(const struct observation *o, struct fault *fault)
 {
-	if (decide_primary_failed(o, fault))
+	if (detect_primary_failure(o, fault))
 		return (struct role_decision){.state = ROLE_FAILED,
 					      .needs_repair = context_has_role(&o->ctx, "standby")};
 	struct role_decision health = {
 		.state = ROLE_DEGRADED,
 		.needs_repair = primary_needs_repair(&o->ctx) || o->data_verdict != DATA_VERIFIED ||
-				context_recorded_value(&o->ctx, RECORD_REPAIR_ERROR)};
+				run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
 
 	/* Exit code 191 would stay in the status after the problem has ended. */
 	if (*primary_problem_text(o->ctx.status.primary_problem)) {
-		const struct config_node *self = config_find_node(&o->ctx.nodes, o->ctx.self);
+		const struct config_node *self = config_find_node(&o->ctx.nodes, o->ctx.local_node);
 		char text[PROBLEM_TEXT_MAX];
 
 		health.warning_only = REPORT_FAULT(
@@ -178,10 +179,10 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 			primary_problem_text_with_port(o->ctx.status.primary_problem, self, text));
 		return health;
 	}
-	if (decide_primary_degraded(o, fault))
+	if (detect_primary_degraded(o, fault))
 		return health;
 	health.warning_only = true;
-	if (!decide_primary_warning(o, fault))
+	if (!detect_primary_warning(o, fault))
 		health.state = ROLE_ACTIVE;
 	return health;
 }
@@ -198,8 +199,8 @@ static bool applier_needs_restart(const struct observation *o)
 
 static bool decide_may_repair(const struct observation *o)
 {
-	return !context_recorded_value(&o->ctx, RECORD_REPAIR_STATUS) &&
-	       !action_was_run(o, ACTION_REPAIR);
+	return !run_record_value(&o->ctx, RECORD_REPAIR_STATUS) &&
+	       !action_was_run(o, ACTION_REQUEST_REPAIR);
 }
 
 /*
@@ -211,7 +212,7 @@ static bool decide_may_await_copy(const struct observation *o)
 	return o->watcher_answered || o->ctx.config->resync != RESYNC_NONE;
 }
 
-static bool decide_replica_failed(const struct observation *o, struct fault *fault)
+static bool detect_replica_failure(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
@@ -221,17 +222,17 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 	    !context_has_role(ctx, "standby"))
 		return REPORT_FAULT(fault, "the server is read-only");
 	if (status->errant_count || standby_waits_for_copy(ctx) ||
-	    context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
+	    run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return false;
 	if (status->gtids_inconsistent)
 		return REPORT_FAULT(fault,
 				    "the GTID positions of the server contradict each other");
 	if (applier_needs_restart(o) && !(o->watcher_answered && decide_may_repair(o)))
-		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error_message);
+		return REPORT_FAULT(fault, "the applier has stopped: %s", status->last_repl_error);
 	if (lag_exceeds_limit(ctx) && ctx->config->evict_outdated_slaves &&
 	    !observed_pending_promotion(o))
 		return REPORT_FAULT(fault, "replication lag is %lld s, more than max_slave_lag",
-				    status->lag);
+				    status->lag_s);
 	return false;
 }
 
@@ -242,20 +243,20 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 static bool replica_needs_repair(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
-	const char *problem = context_recorded_value(ctx, RECORD_REPAIR_ERROR);
+	const char *problem = run_record_value(ctx, RECORD_REPAIR_ERROR);
 	const struct server_status *status = &ctx->status;
 
 	if (standby_waits_for_copy(ctx) && ctx->config->resync == RESYNC_NONE)
 		return REPORT_FAULT(fault, "replication has stopped: %s",
-				    context_recorded_value(ctx, RECORD_RESYNC_REASON));
-	if (standby_waits_for_copy(ctx) || context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
+				    run_record_value(ctx, RECORD_RESYNC_REASON));
+	if (standby_waits_for_copy(ctx) || run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return *status->copy_error ?
 			       REPORT_FAULT(fault, "the full copy failed and will be retried: %s",
 					    status->copy_error) :
 			       REPORT_FAULT(fault,
 					    "waiting for a full copy; see quorate-mysql status");
 	if (replica_has_data_error(status, o->data_verdict) || applier_needs_restart(o))
-		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error_message);
+		return REPORT_FAULT(fault, "the applier has stopped: %s", status->last_repl_error);
 	if (replica_catch_up_pending(ctx) && status->applying)
 		return REPORT_FAULT(
 			fault,
@@ -264,12 +265,12 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 		return REPORT_FAULT(fault, "%s", problem);
 	if (o->data_verdict != DATA_VERIFIED)
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
-	if (!context_remote_primary(ctx) || status->no_primary)
+	if (!context_remote_primary(ctx) || status->primary_not_writable)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
 		return REPORT_FAULT(fault, "not replicating from primary %s, port %d%s%s",
 				    ctx->repl.primary, context_remote_primary(ctx)->port,
-				    *status->error_message ? ": " : "", status->error_message);
+				    *status->last_repl_error ? ": " : "", status->last_repl_error);
 	if (status->has_apply_delay)
 		return REPORT_FAULT(fault,
 				    "a replication delay is set, which would hold up a failover");
@@ -280,7 +281,7 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 	return false;
 }
 
-static bool decide_replica_warning(const struct observation *o, struct fault *fault)
+static bool detect_replica_warning(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 
@@ -302,7 +303,7 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 	const struct context *ctx = &o->ctx;
 	struct role_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
 
-	if (decide_replica_failed(o, fault))
+	if (detect_replica_failure(o, fault))
 		return (struct role_decision){.state = ROLE_FAILED};
 	if (!context_is_clustered(ctx))
 		return decision;
@@ -314,11 +315,11 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 					      .warning_only = true};
 	}
 	decision.needs_repair = replica_needs_repair(o, fault);
-	if (decision.needs_repair || decide_replica_warning(o, fault))
+	if (decision.needs_repair || detect_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
 	decision.needs_repair |=
 		ctx->status.repl_state_stale || ctx->status.may_vote != o->may_vote ||
-		context_recorded_value(ctx, RECORD_UNPROMOTABLE) || replica_catch_up_pending(ctx);
+		run_record_value(ctx, RECORD_UNPROMOTABLE) || replica_catch_up_pending(ctx);
 	return decision;
 }
 
@@ -326,13 +327,14 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 
 static struct decision decide_primary_action(const struct observation *o, enum role_state state)
 {
-	if (o->trigger == TRIGGER_POST_PROMOTE || o->instance_changes.starting_nodes.count ||
-	    o->instance_changes.stopped_nodes.count || o->instance_changes.broken_replicas.count)
+	if (o->trigger == TRIGGER_POST_PROMOTE || o->notified_node_changes.starting_nodes.count ||
+	    o->notified_node_changes.stopped_nodes.count ||
+	    o->notified_node_changes.broken_replicas.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
 	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
 	    action_was_run(o, ACTION_STOP_WRITES))
-		return NO_ACTION;
+		return DECISION_NO_ACTION;
 	if (is_unexpectedly_writable(o) && o->trigger == TRIGGER_MONITOR)
 		return DECISION(STOP_WRITES, "this replica accepts writes");
 	if (state == ROLE_FAILED || !o->ctx.repl.epoch)
@@ -367,8 +369,8 @@ static bool needs_relay_log_replay(const struct context *ctx)
 	const struct server_status *status = &ctx->status;
 
 	return !status->may_vote && status->has_source && !status->applying && !status->receiving &&
-	       !status->connecting &&
-	       repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl);
+	       !status->receiver_connecting &&
+	       repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl);
 }
 
 static struct decision decide_at_start(const struct observation *o)
@@ -378,22 +380,22 @@ static struct decision decide_at_start(const struct observation *o)
 	switch (o->follow_result) {
 	case FOLLOW_UNTRIED:
 		return context_remote_primary(ctx) ?
-			       DECISION(FOLLOW, "the server has started") :
-			       DECISION(PREPARE_CANDIDACY, "there is no primary");
+			       DECISION(FOLLOW_PRIMARY, "the server has started") :
+			       DECISION(PREPARE_FOR_ELECTION, "there is no primary");
 	case FOLLOW_OK:
 		if (context_is_dual_primary(ctx) || !context_is_in_sync(ctx) ||
 		    o->data_verdict != DATA_VERIFIED)
-			return DECISION(DENY_CANDIDACY, "the replica is not in sync yet");
-		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
+			return DECISION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
+		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	case FOLLOW_DIVERGED:
 		if (!decide_may_await_copy(o))
 			break;
 		return decide_may_discard_data(o) ?
 			       DECISION(REQUEST_COPY, "the replica cannot be repaired") :
-			       DECISION(PREPARE_CANDIDACY, "the primary may have lost data");
+			       DECISION(PREPARE_FOR_ELECTION, "the primary may have lost data");
 	case FOLLOW_NOT_READY:
 	case FOLLOW_NO_ANSWER:
-		return DECISION(PREPARE_CANDIDACY, "the primary is not available");
+		return DECISION(PREPARE_FOR_ELECTION, "the primary is not available");
 	case FOLLOW_PREEXISTING_DATA:
 	case FOLLOW_FAILED:
 		break;
@@ -406,7 +408,7 @@ static struct decision decide_at_notification(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 
 	if (o->trigger == TRIGGER_OTHER_NOTIFY || observed_pending_promotion(o))
-		return NO_ACTION;
+		return DECISION_NO_ACTION;
 	if (o->trigger != TRIGGER_POST_PROMOTE) {
 		/*
 		 * A running primary needs its replicas to acknowledge its last commits. In
@@ -414,15 +416,15 @@ static struct decision decide_at_notification(const struct observation *o)
 		 */
 		if (context_is_dual_primary(ctx) ||
 		    (o->trigger == TRIGGER_PRE_DEMOTE && ctx->status.receiving))
-			return NO_ACTION;
+			return DECISION_NO_ACTION;
 		return DECISION(PREPARE_VOTE, "an election follows");
 	}
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "a node was promoted");
 	if (!o->follow_result && context_remote_primary(ctx) && !standby_waits_for_copy(ctx))
-		return DECISION(FOLLOW, "another node was promoted");
+		return DECISION(FOLLOW_PRIMARY, "another node was promoted");
 	/* If either node is not ready yet, the next monitor retries. */
-	return o->follow_result <= FOLLOW_NOT_READY ? NO_ACTION :
+	return o->follow_result <= FOLLOW_NOT_READY ? DECISION_NO_ACTION :
 						      DECISION(FAIL, "the server cannot replicate");
 }
 
@@ -430,11 +432,11 @@ static struct decision decide_at_notification(const struct observation *o)
  * Nodes whose votes were missing may be back, so an unelectable node keeps checking. A refresh does
  * so only when the node has just become ready.
  */
-static struct decision decide_candidacy(const struct observation *o)
+static struct decision decide_promotability(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool applied = action_was_run(o, ACTION_APPLY_RELAY_LOG);
-	const bool replicates = !o->no_primary && replication_is_configured(ctx) &&
+	const bool replicates = !o->primary_not_writable && replication_is_configured(ctx) &&
 				ctx->status.receiving;
 
 	if (replica_catch_up_pending(ctx) && !ctx->status.receiving && !applied &&
@@ -442,19 +444,19 @@ static struct decision decide_candidacy(const struct observation *o)
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
 	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_is_in_sync(ctx) &&
 	    o->data_verdict == DATA_VERIFIED)
-		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
+		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
-		return NO_ACTION;
-	if (context_is_in_sync(ctx) && !context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
+		return DECISION_NO_ACTION;
+	if (context_is_in_sync(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
 	    !replica_catch_up_pending(ctx))
-		return DECISION(ALLOW_CANDIDACY, "the replica is still in the in-sync set");
-	return DECISION(CHECK_CANDIDACY, "a promotion may not be possible");
+		return DECISION(MARK_PROMOTABLE, "the replica is still in the in-sync set");
+	return DECISION(CHECK_PROMOTABLE, "a promotion may not be possible");
 }
 
 /* If a repair is impossible, the monitor fails, and the start that follows says what to do. */
-static struct decision decide_repair(const struct observation *o, const char *reason)
+static struct decision decide_repair_or_fail(const struct observation *o, const char *reason)
 {
-	return decide_may_repair(o) ? DECISION(REPAIR, reason) : DECISION(FAIL, reason);
+	return decide_may_repair(o) ? DECISION(REQUEST_REPAIR, reason) : DECISION(FAIL, reason);
 }
 
 static struct decision decide_after_follow(const struct observation *o)
@@ -466,8 +468,9 @@ static struct decision decide_after_follow(const struct observation *o)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow_result == FOLLOW_DIVERGED &&
 	    !replica_has_data_error(status, o->data_verdict)) {
-		if (status->io_errno != IO_ERROR_FATAL || status->errant_count)
-			return decide_repair(o, "the replica has diverged from the primary");
+		if (status->io_errno != IO_THREAD_SOURCE_FATAL || status->errant_count)
+			return decide_repair_or_fail(o,
+						     "the replica has diverged from the primary");
 		if (!decide_may_await_copy(o))
 			return DECISION(FAIL, "the replica needs a full copy");
 		if (decide_may_discard_data(o))
@@ -477,7 +480,7 @@ static struct decision decide_after_follow(const struct observation *o)
 	if (o->follow_result == FOLLOW_NOT_READY && needs_relay_log_replay(ctx) &&
 	    !action_was_run(o, ACTION_APPLY_RELAY_LOG))
 		return DECISION(APPLY_RELAY_LOG, "an election needs the commits in the relay log");
-	return decide_candidacy(o);
+	return decide_promotability(o);
 }
 
 /*
@@ -495,7 +498,7 @@ static struct decision decide_replica_action(const struct observation *o)
 		return decide_at_notification(o);
 	if (o->follow_result)
 		return decide_after_follow(o);
-	if (context_recorded_value(ctx, RECORD_IN_CRASH_RECOVERY) &&
+	if (run_record_value(ctx, RECORD_IN_CRASH_RECOVERY) &&
 	    !action_was_run(o, ACTION_FINISH_START))
 		return DECISION(FINISH_START, "crash recovery has finished");
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
@@ -504,34 +507,34 @@ static struct decision decide_replica_action(const struct observation *o)
 	if (observed_pending_promotion(o))
 		return o->trigger == TRIGGER_MONITOR ?
 			       DECISION(FINISH_PROMOTION, "Pacemaker has promoted this node") :
-			       NO_ACTION;
-	if (promoted && o->trigger == TRIGGER_PROBE &&
-	    context_recorded_value(ctx, RECORD_WRITE_FENCED) && context_is_primary(ctx))
+			       DECISION_NO_ACTION;
+	if (promoted && o->trigger == TRIGGER_PROBE && run_record_value(ctx, RECORD_WRITE_FENCED) &&
+	    context_is_primary(ctx))
 		return DECISION(LIFT_WRITE_FENCE, "the write fence has stopped this primary");
 	if (promoted && o->trigger != TRIGGER_WATCHER_MONITOR &&
 	    !action_was_run(o, ACTION_RECORD_DEMOTION))
 		return DECISION(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
-	if (context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
+	if (run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
 	if (o->full_copy_ready && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
-	    !o->no_primary && !ctx->repl.election_forced)
-		return decide_repair(o, "a full copy is ready to be installed");
+	    !o->primary_not_writable && !ctx->repl.election_forced)
+		return decide_repair_or_fail(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
-		return DECISION(AWAIT_COPY, "a full copy was requested");
+		return DECISION(KEEP_OR_CANCEL_COPY, "a full copy was requested");
 	/*
 	 * A replica with a data error keeps running, so that the administrator can repair it. A
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
 	if (replica_has_data_error(&ctx->status, o->data_verdict))
 		return context_is_in_sync(ctx) ?
-			       NO_ACTION :
+			       DECISION_NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
 	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
-		return decide_repair(o, "the applier has stopped with a temporary error");
+		return decide_repair_or_fail(o, "the applier has stopped with a temporary error");
 	if (o->trigger == TRIGGER_MONITOR && context_remote_primary(ctx) &&
 	    needs_to_follow_primary(o))
-		return DECISION(FOLLOW, "the replica is not in sync with the primary");
-	return decide_candidacy(o);
+		return DECISION(FOLLOW_PRIMARY, "the replica is not in sync with the primary");
+	return decide_promotability(o);
 }
 
 /*
@@ -545,13 +548,13 @@ static struct decision decide_next_action(const struct observation *o,
 
 	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
 	    o->done_action_mask >> ACTION_FIRST_TERMINAL)
-		return NO_ACTION;
+		return DECISION_NO_ACTION;
 	if (o->trigger == TRIGGER_MONITOR && !repairing) {
 		if ((!o->watcher_answered || o->watcher_config_stale) && !o->done_action_mask &&
 		    (health->state != ROLE_FAILED || health->needs_repair))
 			return DECISION(START_WATCHER, "the watcher is missing or outdated");
 		if (!health->needs_repair)
-			return NO_ACTION;
+			return DECISION_NO_ACTION;
 	}
 	return o->ctx.status.read_only ? decide_replica_action(o) :
 					 decide_primary_action(o, health->state);
@@ -573,7 +576,7 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 		normal.state == ROLE_ABSENT || normal.state == ROLE_FAILED ||
 		normal.action == ACTION_FAIL ||
 		(answers && !status->applying && status->sql_errno && !status->errant_count);
-	struct decision decision = NO_ACTION;
+	struct decision decision = DECISION_NO_ACTION;
 
 	if (answers ? promoted || !status->read_only || !needs_restart :
 		      !needs_restart && !promoted && o->storage_state == STORAGE_RECOVERED)
@@ -590,22 +593,23 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 	return decision;
 }
 
-struct decision decide(const struct observation *o, struct fault *problem)
+struct decision decide_state_and_action(const struct observation *o, struct fault *problem)
 {
 	struct role_decision health = {.state = ROLE_FAILED};
-	struct decision decision = NO_ACTION;
+	struct decision decision = DECISION_NO_ACTION;
 
 	if (context_is_repairing(o->ctx.call) && o->trigger != TRIGGER_START) {
 		(void)REPORT_FAULT(problem,
 				   "the replica is being repaired; see the log of this node");
 		health = (struct role_decision){.state = ROLE_STANDBY_DEGRADED,
 						.warning_only = true};
-		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->done_action_mask)
-			decision = DECISION(REPAIR, "the repair was postponed or interrupted");
+		if (o->trigger == TRIGGER_MONITOR && !o->server_recovering && !o->done_action_mask)
+			decision =
+				DECISION(REQUEST_REPAIR, "the repair was postponed or interrupted");
 	} else if (!o->server_pid || o->query_error) {
 		health.state = decide_unresponsive_state(o, problem);
 		health.warning_only = true;
-	} else if (!decide_instance_failed(o, problem)) {
+	} else if (!detect_instance_failure(o, problem)) {
 		health = o->ctx.status.read_only ? decide_replica_state(o, problem) :
 						   decide_primary_state(o, problem);
 		if (*o->data_loss_alert &&
@@ -629,7 +633,7 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct server_status *status = &ctx->status;
 
 	if (status->must_step_down ||
-	    (o->storage_state && (!o->server_pid || o->query_error) && !o->timeout_tolerated))
+	    (o->storage_state && (!o->server_pid || o->query_error) && !o->query_timeout_tolerated))
 		return SCORE_UNPROMOTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
@@ -644,18 +648,18 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
-	if (gtid_contains(&status->executed, &status->received))
+	if (gtid_contains(&status->executed_gtids, &status->received_gtids))
 		return SCORE_REPLICA;
 	if (status->applier_blocked || !status->applying)
 		return SCORE_APPLIER_BLOCKED;
-	if (status->lag >= LONG_BACKLOG_LAG_MIN_S)
+	if (status->lag_s >= LONG_BACKLOG_LAG_MIN_S)
 		return SCORE_LONG_BACKLOG;
 	/* The server reports no lag once the primary is gone. */
-	return status->lag >= BACKLOG_LAG_MIN_S || !status->receiving ? SCORE_BACKLOG :
-									SCORE_REPLICA;
+	return status->lag_s >= BACKLOG_LAG_MIN_S || !status->receiving ? SCORE_BACKLOG :
+									  SCORE_REPLICA;
 }
 
-enum decide_readable decide_readable(const struct observation *o, enum role_state state)
+enum read_eligibility decide_read_eligibility(const struct observation *o, enum role_state state)
 {
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
@@ -678,7 +682,8 @@ enum decide_readable decide_readable(const struct observation *o, enum role_stat
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;
 	/* Receiving the minimum position is enough to join the in-sync set, but not to serve reads. */
 	return receives_from_primary(ctx) && context_is_in_sync(ctx) &&
-			       repl_state_min_position_reached(&ctx->repl, &status->executed) ?
+			       repl_state_min_position_reached(&ctx->repl,
+							       &status->executed_gtids) ?
 		       READABLE_YES :
 		       READABLE_DURING_GRACE;
 }

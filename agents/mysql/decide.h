@@ -44,8 +44,8 @@ struct observation {
 	pid_t server_pid; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.status is invalid. */
 	int query_error;
-	bool recovering;	/* the server is starting, or the watcher is about to start it */
-	bool timeout_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
+	bool server_recovering; /* the server is starting, or the watcher is about to start it */
+	bool query_timeout_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
 	bool started_by_agent;
 	bool watcher_answered;
 	/*
@@ -62,10 +62,10 @@ struct observation {
 	bool may_vote;
 	char data_loss_alert
 		[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if there is none */
-	bool no_primary; /* according to the watchers, the recorded primary accepts no writes */
+	bool primary_not_writable; /* according to the watchers, the recorded primary accepts no writes */
 	bool primary_is_live; /* according to them it does, whether or not this node can connect to it */
 	struct sync_set_facts
-		instance_changes; /* notifications: instances that start or have stopped */
+		notified_node_changes; /* notifications: instances that start or have stopped */
 	struct node_names nodes_to_promote; /* notifications: the nodes that are being promoted */
 
 	/* Set by monitor.c. */
@@ -86,7 +86,7 @@ enum decide_score {
 	SCORE_UNPROMOTABLE = -1000000,
 };
 
-enum decide_readable {
+enum read_eligibility {
 	READABLE_NO,
 	READABLE_YES,
 	/*
@@ -104,9 +104,9 @@ enum decide_action {
 	ACTION_FINISH_START,
 	ACTION_READ_REPL_STATE, /* read the cluster's replication state, and update the local copy */
 	ACTION_RECORD_DEMOTION,
-	ACTION_FOLLOW,
+	ACTION_FOLLOW_PRIMARY,
 	ACTION_APPLY_RELAY_LOG,
-	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
+	ACTION_REQUEST_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
 	ACTION_KILL_AND_DEFER_START, /* see recovery_kill_and_defer_start() */
@@ -116,12 +116,12 @@ enum decide_action {
 	ACTION_LIFT_WRITE_FENCE,
 	ACTION_STOP_RECEIVER,
 	ACTION_PREPARE_VOTE,
-	ACTION_PREPARE_CANDIDACY,
+	ACTION_PREPARE_FOR_ELECTION,
 	ACTION_REQUEST_COPY,
-	ACTION_AWAIT_COPY,
-	ACTION_CHECK_CANDIDACY,
-	ACTION_ALLOW_CANDIDACY,
-	ACTION_DENY_CANDIDACY,
+	ACTION_KEEP_OR_CANCEL_COPY,
+	ACTION_CHECK_PROMOTABLE,
+	ACTION_MARK_PROMOTABLE,
+	ACTION_MARK_UNPROMOTABLE,
 };
 
 #define ACTION_FIRST_TERMINAL ACTION_FAIL
@@ -137,14 +137,16 @@ struct decision {
  * Returns the instance's state and the next action. `problem` explains a state that is not healthy.
  * No action is returned twice in a run, so every run ends with ACTION_NONE.
  */
-struct decision decide(const struct observation *observation, struct fault *problem);
+struct decision decide_state_and_action(const struct observation *observation,
+					struct fault *problem);
 
 bool action_was_run(const struct observation *observation, enum decide_action action);
 
 /* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNPROMOTABLE. */
 enum decide_score decide_score(const struct observation *observation, enum role_state state);
 
-enum decide_readable decide_readable(const struct observation *observation, enum role_state state);
+enum read_eligibility decide_read_eligibility(const struct observation *observation,
+					      enum role_state state);
 
 /*
  * Returns whether the data may be replaced automatically. A verified in-sync replica keeps its data

@@ -4,7 +4,7 @@
  *
  * 1. observe_instance() collects the facts. It does not change the server, but may mark the data as
  *    tainted (see context_read_server_status()) and keeps its timers in the run record.
- * 2. If decide() asks for an action, reconcile_instance() executes one after the other under the instance
+ * 2. If decide_state_and_action() asks for an action, reconcile_instance() executes one after the other under the instance
  *    lock. Starts and notifications use the same loop, decide_and_act().
  * 3. publish_monitor_result() sets the reader attribute, the promotion score and the watermark.
  */
@@ -68,7 +68,7 @@ void observation_release(void *observation)
 static long long server_query_timeout_ms(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
-	const bool unresponsive = context_recorded_value(ctx, RECORD_UNRESPONSIVE_SINCE);
+	const bool unresponsive = run_record_value(ctx, RECORD_UNRESPONSIVE_SINCE);
 
 	if (o->trigger == TRIGGER_OTHER_ACTION)
 		return unresponsive && context_is_action(ctx, "demote") ?
@@ -125,14 +125,14 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 	if (!strcmp(text, record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY)))
 		return timer_track_condition(call, RECORD_STARTUP_IDLE_SINCE, true) <
 		       STARTUP_IDLE_TIMEOUT_MS;
-	timer_restart(call, RECORD_STARTUP_IDLE_SINCE, false);
+	timer_restart_or_clear(call, RECORD_STARTUP_IDLE_SINCE, false);
 	call_store_in_record(call, RECORD_IN_CRASH_RECOVERY, text);
 	return true;
 }
 
 static enum storage_state observe_storage(const struct observation *o)
 {
-	return o->trigger != TRIGGER_OTHER_ACTION && context_recorded_value(&o->ctx, "role") ?
+	return o->trigger != TRIGGER_OTHER_ACTION && run_record_value(&o->ctx, "role") ?
 		       watcher_client_query_storage(o->ctx.call) :
 		       STORAGE_OK;
 }
@@ -147,27 +147,28 @@ static void observe_unresponsive(struct observation *o)
 	struct call *call = ctx->call;
 
 	if (o->server_pid && record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
-		o->recovering = (o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
-				(o->trigger == TRIGGER_OTHER_ACTION ||
-				 startup_makes_progress(call, o->server_pid));
+		o->server_recovering =
+			(o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
+			(o->trigger == TRIGGER_OTHER_ACTION ||
+			 startup_makes_progress(call, o->server_pid));
 	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
-		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
+		o->server_recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
 	if (o->query_error != -EUSERS)
 		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
 	    !context_is_clustered(ctx))
 		return;
 	if (o->storage_state == STORAGE_FAILING_NO_SUCCESSOR)
-		timer_restart(call, RECORD_UNRESPONSIVE_SINCE, true);
+		timer_restart_or_clear(call, RECORD_UNRESPONSIVE_SINCE, true);
 	if (context_has_role(ctx, "standby"))
-		o->timeout_tolerated = !deadline_passed(&ctx->deadline) &&
-				       timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) +
-						       UNRESPONSIVE_QUERY_TIMEOUT_MS <
-					       deadline_left_ms(&ctx->deadline);
+		o->query_timeout_tolerated = !deadline_passed(&ctx->deadline) &&
+					     timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) +
+							     UNRESPONSIVE_QUERY_TIMEOUT_MS <
+						     deadline_left_ms(&ctx->deadline);
 	else if (context_has_role(ctx, "active") && o->storage_state != STORAGE_FAILING)
-		o->timeout_tolerated = o->storage_state == STORAGE_FAILING_NO_SUCCESSOR ||
-				       deadline_left_ms(&ctx->deadline) >
-					       UNRESPONSIVE_QUERY_TIMEOUT_MS;
+		o->query_timeout_tolerated = o->storage_state == STORAGE_FAILING_NO_SUCCESSOR ||
+					     deadline_left_ms(&ctx->deadline) >
+						     UNRESPONSIVE_QUERY_TIMEOUT_MS;
 }
 
 int observe_instance(struct call *call, const void *config, void *observation)
@@ -181,12 +182,12 @@ int observe_instance(struct call *call, const void *config, void *observation)
 				  .server_pid = process_find(config),
 				  .watcher_fault = o->watcher_fault};
 	if (context_is_action(ctx, "monitor"))
-		o->trigger = call->probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
+		o->trigger = call->is_probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
 	else if (context_is_action(ctx, WATCHER_MONITOR_ACTION))
 		o->trigger = TRIGGER_WATCHER_MONITOR;
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
-		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
+		o->server_recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
 		o->storage_state = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
@@ -206,18 +207,19 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		return o->storage_state && !o->server_pid ? context_open(ctx, call, config) : 0;
 	}
 	o->watcher_config_stale = o->watcher_answered && call->config &&
-				  ctx->status.config_hash != config_replication_hash(config);
-	o->no_primary = ctx->status.no_primary;
+				  ctx->status.watcher_config_hash !=
+					  config_replication_hash(config);
+	o->primary_not_writable = ctx->status.primary_not_writable;
 	o->primary_is_live = ctx->status.primary_is_live;
 	o->full_copy_ready = record_get(&call->run_record, RECORD_RESYNC_REASON) &&
-			     staging_is_complete(config);
+			     staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
 	if (o->disk_full || ctx->status.sql_errno ||
 	    record_get(&call->run_record, RECORD_REPAIR_STATUS))
 		o->storage_state = observe_storage(o);
 	o->commits_stalled = primary_commit_stall_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
-	o->data_verdict = eligibility_verdict(ctx);
+	o->data_verdict = eligibility_data_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));
 	o->test_table_failed = test_table_is_unreadable(o);
@@ -241,7 +243,7 @@ static int act_start_watcher(struct observation *o)
 {
 	struct call *call = o->ctx.call;
 
-	if (o->watcher_config_stale ? watcher_client_renew(call) :
+	if (o->watcher_config_stale ? watcher_client_replace_daemon(call) :
 				      watcher_client_ensure_running(call))
 		o->watcher_fault = call->fault;
 	call->fault = FAULT_INIT;
@@ -262,7 +264,7 @@ static int act_finish_start(struct context *ctx)
 
 	if (!r)
 		r = standby_finish_start(ctx);
-	context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, r != 0);
+	run_record_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r != 0);
 	return r;
 }
 
@@ -320,7 +322,7 @@ static int act_lift_write_fence(struct context *ctx)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, QUORUM_WAIT_TIMEOUT_MS);
 	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
-	int r = watcher_client_renew(ctx->call);
+	int r = watcher_client_replace_daemon(ctx->call);
 
 	while (!r && !watcher_client_query_bool(ctx->call, QUERY_NODE_QUORATE) &&
 	       !deadline_passed(&wait))
@@ -338,17 +340,17 @@ static int act_lift_write_fence(struct context *ctx)
 static bool candidate_needs_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	bool needed = node_names_has(&o->nodes_to_promote, ctx->self);
+	bool needed = node_names_has(&o->nodes_to_promote, ctx->local_node);
 
-	if (gtid_contains(&ctx->status.executed, &ctx->status.received))
+	if (gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
 		return false;
 	for (size_t i = 0; !needed && i < o->nodes_to_promote.count; i++) {
-		AUTO_STATUS struct server_status theirs = {.lag = 0};
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
 		needed = !context_query_peer_status(
 				 ctx, config_find_node(&ctx->nodes, o->nodes_to_promote.names[i]),
 				 PEER_QUERY_TIMEOUT_MS, &theirs) &&
-			 !gtid_contains(&theirs.received, &ctx->status.received);
+			 !gtid_contains(&theirs.received_gtids, &ctx->status.received_gtids);
 	}
 	*ctx->fault = FAULT_INIT;
 	return needed;
@@ -367,7 +369,7 @@ static int act_prepare_vote(struct observation *o)
 		return r;
 	r = sessions_unblock_applier(ctx);
 	if (r || !ctx->status.applying || ctx->status.has_apply_delay ||
-	    !node_names_has(&o->nodes_to_promote, ctx->self))
+	    !node_names_has(&o->nodes_to_promote, ctx->local_node))
 		return r;
 	/* The promote action would wait for the applier anyway, but could no longer decline. */
 	ctx->promoting = true;
@@ -375,7 +377,7 @@ static int act_prepare_vote(struct observation *o)
 	r = replica_catch_up(ctx);
 	if (r != -EINPROGRESS)
 		return r;
-	fault_prefix(ctx->fault, "declining the promotion for now: ");
+	fault_prepend(ctx->fault, "declining the promotion for now: ");
 	context_log_and_clear_fault(ctx, LOG_WARNING);
 	/* The new score aborts the transition before the promote action, unless it arrives too late. */
 	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == ATTRIBUTE_RESULT_SENT)
@@ -389,7 +391,7 @@ static int act_prepare_vote(struct observation *o)
  */
 static void save_repair_error(struct context *ctx)
 {
-	const char *last = context_recorded_value(ctx, RECORD_REPAIR_ERROR);
+	const char *last = run_record_value(ctx, RECORD_REPAIR_ERROR);
 
 	if (strcmp(last ? last : "", ctx->fault->reason) != 0)
 		call_store_in_record(ctx->call, RECORD_REPAIR_ERROR,
@@ -399,31 +401,31 @@ static void save_repair_error(struct context *ctx)
 
 static bool is_promotion_candidate(struct context *ctx)
 {
-	return (ctx->repl.epoch || bootstrap_rank(ctx) == BOOTSTRAP_MOST_ADVANCED) &&
+	return (ctx->repl.epoch || bootstrap_compare_with_peers(ctx) == BOOTSTRAP_MOST_ADVANCED) &&
 	       promote_is_possible(ctx);
 }
 
 /* Without a primary: applies the relay log, and finds out whether this node can be elected. */
-static int act_prepare_candidacy(struct context *ctx)
+static int act_prepare_for_election(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 	int r;
 
 	*ctx->fault = FAULT_INIT;
 	r = context_read_server_status(ctx);
-	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl))
+	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl))
 		r = replica_apply_relay_log(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
 	if (r && r != -ESTALE && r != -EINPROGRESS &&
-	    !replica_has_data_error(&ctx->status, eligibility_verdict(ctx)))
+	    !replica_has_data_error(&ctx->status, eligibility_data_verdict(ctx)))
 		return r;
 	/*
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
 	 * unelectable until its next monitor, so that the first is promoted first.
 	 */
-	context_record_flag(ctx, RECORD_UNPROMOTABLE,
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
 			    r || dual_primary_is_second_node(ctx) || !is_promotion_candidate(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
 		const struct fault election = *ctx->fault;
@@ -455,9 +457,9 @@ static int act_request_copy(struct observation *o, const char *reason)
 		r = replica_set_semisync(ctx, false);
 	if (r)
 		return r;
-	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	call_store_in_record(ctx->call, RECORD_RESYNC_REASON, why);
-	context_record_flag(ctx, RECORD_REINIT_REQUESTED, false);
+	run_record_set_flag(ctx, RECORD_REINIT_REQUESTED, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
 		standby_start_or_cancel_copy(ctx);
 	return 0;
@@ -467,13 +469,14 @@ static int act_request_copy(struct observation *o, const char *reason)
  * Cancels the full copy after a forced election, and if this node is in sync (the copy was
  * requested with reinit) and the primary is gone, so that the node can take part in the failover.
  */
-static int act_await_copy(struct observation *o)
+static int act_keep_or_cancel_copy(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 
 	if (ctx->repl.election_forced ||
-	    (!decide_may_discard_data(o) && (o->no_primary || !context_primary_is_live(ctx)))) {
-		context_record_flag(ctx, RECORD_RESYNC_REASON, false);
+	    (!decide_may_discard_data(o) &&
+	     (o->primary_not_writable || !context_primary_is_live(ctx)))) {
+		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
 		standby_start_or_cancel_copy(ctx);
@@ -485,7 +488,7 @@ static int act_await_copy(struct observation *o)
  * While a primary is running, the replication error is kept, because it is more useful than the
  * reason why an election would fail.
  */
-static int act_check_candidacy(struct context *ctx, bool live_primary)
+static int act_check_promotable(struct context *ctx, bool live_primary)
 {
 	const struct fault replication = *ctx->fault;
 
@@ -496,14 +499,14 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 	*ctx->fault = FAULT_INIT;
 	if (replica_catch_up_pending(ctx))
 		return sessions_unblock_applier(ctx);
-	context_record_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
 	if (live_primary)
 		*ctx->fault = replication;
 	return 0;
 }
 
 /* After a refusal, the fault still says why the replica needs a repair. */
-static int act_repair(struct context *ctx, const char *reason)
+static int act_request_repair(struct context *ctx, const char *reason)
 {
 	const struct fault cause = *ctx->fault;
 	int r = call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
@@ -520,7 +523,7 @@ static int act_repair(struct context *ctx, const char *reason)
 	context_log(ctx, LOG_WARNING, "repairing this replica: %s",
 		    cause.kind ? cause.reason : reason);
 	*ctx->fault = FAULT_INIT;
-	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	return 0;
 }
 
@@ -541,15 +544,15 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_read_repl_state(o);
 	case ACTION_RECORD_DEMOTION:
 		call_store_in_record(ctx->call, "role", "standby");
-		context_record_flag(ctx, RECORD_WRITE_FENCED, false);
+		run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
 		break;
-	case ACTION_FOLLOW:
+	case ACTION_FOLLOW_PRIMARY:
 		o->follow_result = act_follow_primary(ctx);
 		break;
 	case ACTION_APPLY_RELAY_LOG:
 		return act_apply_relay_log(ctx);
-	case ACTION_REPAIR:
-		return act_repair(ctx, decision->reason);
+	case ACTION_REQUEST_REPAIR:
+		return act_request_repair(ctx, decision->reason);
 	case ACTION_FAIL:
 		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
 	case ACTION_KILL_AND_DEFER_START:
@@ -557,7 +560,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
-		return primary_update_after_notify(ctx, o->instance_changes);
+		return primary_update_after_notify(ctx, o->notified_node_changes);
 	case ACTION_FINISH_PROMOTION:
 		return promote_or_defer(ctx);
 	case ACTION_LIFT_WRITE_FENCE:
@@ -566,20 +569,20 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return replica_stop_receiver(ctx);
 	case ACTION_PREPARE_VOTE:
 		return act_prepare_vote(o);
-	case ACTION_PREPARE_CANDIDACY:
-		return act_prepare_candidacy(ctx);
+	case ACTION_PREPARE_FOR_ELECTION:
+		return act_prepare_for_election(ctx);
 	case ACTION_REQUEST_COPY:
 		return act_request_copy(o, decision->reason);
-	case ACTION_AWAIT_COPY:
-		return act_await_copy(o);
-	case ACTION_CHECK_CANDIDACY:
-		return act_check_candidacy(ctx, o->primary_is_live);
-	case ACTION_ALLOW_CANDIDACY:
-	case ACTION_DENY_CANDIDACY:
-		context_record_flag(ctx, RECORD_UNPROMOTABLE,
-				    decision->action == ACTION_DENY_CANDIDACY);
+	case ACTION_KEEP_OR_CANCEL_COPY:
+		return act_keep_or_cancel_copy(o);
+	case ACTION_CHECK_PROMOTABLE:
+		return act_check_promotable(ctx, o->primary_is_live);
+	case ACTION_MARK_PROMOTABLE:
+	case ACTION_MARK_UNPROMOTABLE:
+		run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
+				    decision->action == ACTION_MARK_UNPROMOTABLE);
 		if (o->trigger != TRIGGER_START)
-			context_record_flag(ctx, RECORD_REPAIR_STATUS, false);
+			run_record_set_flag(ctx, RECORD_REPAIR_STATUS, false);
 		break;
 	}
 	return 0;
@@ -593,8 +596,8 @@ int decide_and_act(struct observation *o)
 		struct fault problem = FAULT_INIT;
 		struct decision decision;
 
-		o->data_verdict = eligibility_verdict(&o->ctx);
-		decision = decide(o, &problem);
+		o->data_verdict = eligibility_data_verdict(&o->ctx);
+		decision = decide_state_and_action(o, &problem);
 		if (decision.action == ACTION_NONE)
 			break;
 		context_log(&o->ctx, LOG_DEBUG, "next step: %s", decision.reason);
@@ -644,7 +647,7 @@ void reset_reader_attribute(struct call *call, const struct mysql_config *config
 		publish_reader_attribute(call, config, false);
 }
 
-static bool should_serve_reads(struct call *call, enum decide_readable readers)
+static bool should_serve_reads(struct call *call, enum read_eligibility readers)
 {
 	const long long grace = timer_track_condition(call, RECORD_READER_GRACE_SINCE,
 						      readers == READABLE_DURING_GRACE);
@@ -672,7 +675,7 @@ static void keep_first_failover_warning(struct call *call)
 /* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
 static bool watcher_may_set_attributes(const struct observation *o, enum role_state state)
 {
-	if (o->ctx.call->lock_fd < 0 && !o->timeout_tolerated &&
+	if (o->ctx.call->lock_fd < 0 && !o->query_timeout_tolerated &&
 	    (!o->storage_state || (o->server_pid && !o->query_error)))
 		return false;
 	return context_has_role(
@@ -696,7 +699,7 @@ int publish_monitor_result(struct call *call, const void *config, const void *ob
 		    ATTRIBUTE_RESEND_INTERVAL_MS) {
 		char name[sizeof(call->instance) + 8];
 
-		timer_restart(call, RECORD_ATTRIBUTES_SENT_AT, true);
+		timer_restart_or_clear(call, RECORD_ATTRIBUTES_SENT_AT, true);
 		(void)snprintf(name, sizeof(name), "master-%s", call->instance);
 		cached_attribute_invalidate(call, name);
 		if (o->ctx.config->reader_attribute)
@@ -705,7 +708,8 @@ int publish_monitor_result(struct call *call, const void *config, const void *ob
 	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->query_error == -ETIMEDOUT);
 	if (o->server_pid && !o->query_error && !o->watcher_answered)
 		watermark_advance(&o->ctx);
-	publish_reader_attribute(call, config, should_serve_reads(call, decide_readable(o, state)));
+	publish_reader_attribute(call, config,
+				 should_serve_reads(call, decide_read_eligibility(o, state)));
 	if (o->ctx.repl.epoch)
 		keep_first_failover_warning(call);
 	(void)record_set_number(&call->run_record, RECORD_PENDING_SCORE, decide_score(o, state));

@@ -66,9 +66,9 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 
 	if (!start && context_is_repairing(call))
 		return 0;
-	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_record_flag(ctx, RECORD_PENDING_PROMOTION, false);
-	context_record_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
+	run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
+	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION, false);
+	run_record_set_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
 		r = mysql_start_and_join(o, standby_start);
@@ -157,7 +157,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	if (answers && ctx->status.read_only && !replica_stop_receiver(ctx)) {
 		if (!dual_primary_needs_peer_vote(ctx)) /* the next start must know of the crash */
-			watermark_save_exact(ctx);
+			watermark_save_final_position(ctx);
 		if (demote_publish_final_position(ctx))
 			context_log_and_clear_fault(ctx, LOG_INFO);
 	}
@@ -193,7 +193,7 @@ static int mysql_halt(struct call *call, const void *config)
  * Rejects a reload that changes the order of node_list in dual-primary mode. The order selects the
  * GTID domain and auto-increment offset, which open sessions would keep.
  */
-static int mysql_check_node_order(struct call *call, const struct mysql_config *config)
+static int mysql_check_node_order_unchanged(struct call *call, const struct mysql_config *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
@@ -204,7 +204,8 @@ static int mysql_check_node_order(struct call *call, const struct mysql_config *
 	r = context_connect(&ctx, process_find(config));
 	if (!r)
 		r = context_query(&ctx, &rows, "SELECT @@global.auto_increment_offset AS number");
-	if (r || rows_number(&rows, 0, "number", 0) == config_dual_primary_id(&ctx.nodes, ctx.self))
+	if (r || rows_number(&rows, 0, "number", 0) ==
+			 config_dual_primary_id(&ctx.nodes, ctx.local_node))
 		return r;
 	return context_fail(&ctx, -EINVAL,
 			    "changing the order of node_list in dual-primary mode needs a restart");
@@ -221,8 +222,8 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 	/* The next monitor finds out whether a copy is still needed. */
 	if (c->resync == RESYNC_NONE)
 		call_store_in_record(call, RECORD_RESYNC_REASON, NULL);
-	r = watcher_client_renew(call);
-	return r ? r : mysql_check_node_order(call, c);
+	r = watcher_client_replace_daemon(call);
+	return r ? r : mysql_check_node_order_unchanged(call, c);
 }
 
 /* Notifications -------------------------------------------------------------------------------- */
@@ -259,7 +260,7 @@ static bool notify_node_is_stopped(const struct context *ctx, const char *node)
 {
 	if (notify_list_contains("notify_stop_uname", node))
 		return notification_matches("post", "stop");
-	return notify_list_contains("notify_master_uname", ctx->self) &&
+	return notify_list_contains("notify_master_uname", ctx->local_node) &&
 	       !notify_list_contains("notify_master_uname", node) &&
 	       !notify_list_contains("notify_slave_uname", node) &&
 	       !notify_list_contains("notify_start_uname", node);
@@ -289,17 +290,17 @@ static void notify_read_node_lists(struct observation *o)
 
 		if (notify_list_contains("notify_promote_uname", node))
 			(void)node_names_add(&o->nodes_to_promote, node);
-		if (!strcmp(node, ctx->self) || !notify_concerns_primary())
+		if (!strcmp(node, ctx->local_node) || !notify_concerns_primary())
 			continue;
 		if (notification_matches("pre", "start") &&
 		    notify_list_contains("notify_start_uname", node))
-			(void)node_names_add(&o->instance_changes.starting_nodes, node);
+			(void)node_names_add(&o->notified_node_changes.starting_nodes, node);
 		else if (notify_node_is_stopped(ctx, node))
-			(void)node_names_add(&o->instance_changes.stopped_nodes, node);
+			(void)node_names_add(&o->notified_node_changes.stopped_nodes, node);
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->instance_changes.broken_replicas, node);
+			(void)node_names_add(&o->notified_node_changes.broken_replicas, node);
 	}
 }
 
@@ -317,12 +318,12 @@ static bool notify_await_recovery(const struct context *ctx)
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
 
-		if (strcmp(node, ctx->self) != 0 &&
+		if (strcmp(node, ctx->local_node) != 0 &&
 		    notify_list_contains("notify_slave_uname", node) &&
 		    !notify_list_contains("notify_promote_uname", node))
 			wait = deadline_in(0);
 	}
-	while (context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
+	while (run_record_value(ctx, RECORD_UNPROMOTABLE) &&
 	       watcher_client_query_bool(ctx->call, QUERY_SERVER_RECOVERING)) {
 		if (deadline_passed(&wait))
 			return false;
@@ -337,7 +338,7 @@ static bool notify_await_recovery(const struct context *ctx)
  */
 static int notify_connect(struct context *ctx, pid_t server)
 {
-	const bool unresponsive = context_recorded_value(ctx, RECORD_UNRESPONSIVE_SINCE);
+	const bool unresponsive = run_record_value(ctx, RECORD_UNRESPONSIVE_SINCE);
 	int r;
 
 	if (context_has_role(ctx, "active"))
@@ -380,17 +381,17 @@ static int mysql_notify(struct call *call)
 		r = notify_connect(ctx, o.server_pid);
 	notify_read_node_lists(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
-	    node_names_has(&o.nodes_to_promote, ctx->self))
+	    node_names_has(&o.nodes_to_promote, ctx->local_node))
 		(void)set_promotion_score(call, SCORE_PRIMARY);
 	if (!r)
 		r = decide_and_act(&o);
 	if (!r && o.follow_result) {
 		context_log_and_clear_fault(ctx, LOG_INFO);
-		context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
+		run_record_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	}
 	if (r)
-		fault_prefix(&call->fault, "%s-%s: ", call_get_meta("notify_type"),
-			     call_get_meta("notify_operation"));
+		fault_prepend(&call->fault, "%s-%s: ", call_get_meta("notify_type"),
+			      call_get_meta("notify_operation"));
 	return r;
 }
 
@@ -399,7 +400,7 @@ static int mysql_notify(struct call *call)
 static struct role_decision mysql_decide(const void *config, const void *observation,
 					 struct fault *fault)
 {
-	const struct decision decision = decide(observation, fault);
+	const struct decision decision = decide_state_and_action(observation, fault);
 
 	return (struct role_decision){.state = decision.state,
 				      .needs_repair = decision.action != ACTION_NONE,
@@ -412,7 +413,7 @@ static const struct role_ops mysql_role_ops = {
 	.observe = observe_instance,
 	.decide = mysql_decide,
 	.reconcile = reconcile_instance,
-	.publish = publish_monitor_result,
+	.publish_state = publish_monitor_result,
 	.activate = mysql_activate,
 	.make_standby = mysql_make_standby,
 	.halt = mysql_halt,
@@ -466,6 +467,6 @@ const struct agent agent = {
 	.config_size = sizeof(struct mysql_config),
 	.role_ops = &mysql_role_ops,
 	.check_config = config_check,
-	.check_host = check_host,
-	.choose_host_defaults = find_default_paths,
+	.check_host = mysql_check_host,
+	.choose_host_defaults = set_default_paths_for_host,
 };

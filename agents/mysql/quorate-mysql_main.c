@@ -139,7 +139,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 static int force_election_read_state(const struct repl_store *store, struct repl_state *ret_repl)
 {
 	struct repl_state_copies copies = {.writable_node = NULL};
-	const int r = store_read_copies(store, &copies);
+	const int r = repl_store_read_copies(store, &copies);
 
 	copies.configured_nodes = copies.cib_option.ack_nodes;
 	*ret_repl = repl_state_select_latest(&copies);
@@ -155,7 +155,7 @@ static int force_election_write_state(const struct repl_store *store,
 {
 	struct node_names members;
 	struct repl_state now;
-	int r = store_read_partition_members(store, &next->ack_nodes, &members);
+	int r = query_partition_members(store, &next->ack_nodes, &members);
 
 	if (!r)
 		r = force_election_read_state(store, &now);
@@ -169,8 +169,8 @@ static int force_election_write_state(const struct repl_store *store,
 	if (before->freshness != FRESHNESS_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
 	if (!r)
-		r = store_announce_repl_state(store, &members, next);
-	return r ? r : store_write_cib_option(store, next);
+		r = repl_store_announce(store, &members, next);
+	return r ? r : repl_store_write_cib_option(store, next);
 }
 
 static int force_election_run(const struct command_line *line)
@@ -220,9 +220,9 @@ static const struct command status_command = {
 	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "show the role, position and replication lag of every node",
-	.options = query_status_options,
+	.options = daemon_status_options,
 	.complete_operand = complete_daemon_names,
-	.run = query_status_command,
+	.run = run_daemon_status_command,
 };
 
 static const struct command reinit_command = {
@@ -230,7 +230,7 @@ static const struct command reinit_command = {
 	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "replace the data of this replica with a copy of another node",
-	.details =
+	.help_details =
 		"The previous data is kept in DATADIR.before-TIME, or below DATADIR/.quorate if that is a mount point.",
 	.complete_operand = complete_daemon_names,
 	.run = reinit_run,
@@ -242,7 +242,7 @@ static const struct command force_election_command = {
 	.min_operands = 1,
 	.max_operands = 1,
 	.summary = "elect a primary without the missing nodes; may lose commits",
-	.details = "Lists what may be lost and reads a confirmation from standard input.",
+	.help_details = "Lists what may be lost and reads a confirmation from standard input.",
 	.complete_operand = complete_daemon_names,
 	.run = force_election_run,
 };
@@ -254,13 +254,13 @@ static const struct command *const commands[] = {
 	&status_command,
 	&reinit_command,
 	&force_election_command,
-	&renewal_command,
+	&renew_daemon_command,
 	&(const struct command){.name = "daemon",
 				.operand_usage = "BASE",
 				.min_operands = 1,
 				.max_operands = 1,
 				.run = watcher_run},
-	COPY_PROCESS_COMMAND("donate", donor_listen),
+	COPY_PROCESS_COMMAND("donate", donor_listen_and_serve),
 	COPY_PROCESS_COMMAND("receive", joiner_receive_copy),
 	COPY_PROCESS_COMMAND("request", joiner_request_reinit),
 	COPY_PROCESS_COMMAND("repair", repair_replica),
@@ -276,8 +276,8 @@ static const struct command *const commands[] = {
 
 static const struct daemon_kind mysql_daemon_kind = {
 	.program = "quorate-mysql",
-	.file_prefix = "mysql-",
-	.file_suffix = ".state",
+	.run_file_prefix = "mysql-",
+	.run_file_suffix = ".state",
 	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,
 	.json_status_request = "status --json",
 	.json_dump_flags = JSON_COMPACT,
@@ -289,10 +289,10 @@ static const struct command_program program = {
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
 	.daemon_kind = &mysql_daemon_kind,
-	.print_versions = query_print_versions,
+	.print_extra_versions = print_all_daemon_versions,
 };
 
 int main(int argc, char **argv)
 {
-	return dispatch_main(&program, argc, argv);
+	return command_main(&program, argc, argv);
 }

@@ -47,7 +47,7 @@ static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) 
 		(void)setenv("OCF_RESKEY_replication_passwd", config->replication_passwd, 1);
 	r = start(&daemon_ctl, WATCHER_PROGRAM, call->record_path, &call->deadline, &call->fault);
 	call_unsetenv_secrets(call);
-	fault_prefix(&call->fault, "cannot start the watcher: ");
+	fault_prepend(&call->fault, "cannot start the watcher: ");
 	return r;
 }
 
@@ -56,7 +56,7 @@ int watcher_client_ensure_running(struct call *call)
 	return watcher_client_start(call, daemon_ctl_start);
 }
 
-int watcher_client_renew(struct call *call)
+int watcher_client_replace_daemon(struct call *call)
 {
 	return watcher_client_start(call, daemon_ctl_replace);
 }
@@ -125,7 +125,7 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 
 	if (left <= 0)
 		return -ESRCH;
-	(void)LINE_JOIN(request, "look ", num_format((unsigned)left, number));
+	(void)STR_CONCAT(request, "look ", num_format((unsigned)left, number));
 	r = watcher_client_query(call, request, *deadline, &answer, &call->fault);
 	if (r == -ETIMEDOUT) /* the watcher has just answered a ping */
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
@@ -133,7 +133,7 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 	if (r)
 		return r == -EPROTO || r == -EPERM || r == -EBUSY ? -ESRCH : r;
 	status_release(status);
-	*status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
+	*status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
 	return status_parse(status, answer.data, &seen) || seen != server ? -ESRCH : 0;
 }
 
@@ -170,7 +170,7 @@ size_t watcher_client_query_votes(const struct call *call, const struct deadline
 void watcher_client_correct_fail_count(struct call *call)
 {
 	const struct deadline wait = deadline_capped(&call->deadline, FAIL_COUNT_UPDATE_TIMEOUT_MS);
-	const long long before = context_recorded_number(call, RECORD_PRIOR_FAIL_COUNT);
+	const long long before = run_record_number(call, RECORD_FAIL_COUNT_BEFORE_REPORT);
 	AUTO_BUF struct buf count = BUF_INIT;
 	char name[300], text[24];
 	long long now;

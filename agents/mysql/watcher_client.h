@@ -21,7 +21,7 @@ bool watcher_is_installed(void);
 int watcher_client_ensure_running(struct call *call);
 
 /* Like watcher_client_ensure_running(), but replaces a running daemon without a gap. */
-int watcher_client_renew(struct call *call);
+int watcher_client_replace_daemon(struct call *call);
 
 /* Stops the daemon. Returns 0, or -errno with the call's fault set. */
 int watcher_client_stop(struct call *call);

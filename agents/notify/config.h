@@ -23,7 +23,7 @@ struct notify_script {
 struct notify_config {
 	const char *name;
 	int type; /* index into notify_types */
-	struct notify_script on_any_state, on_state[NOTIFY_STATE_COUNT];
+	struct notify_script any_state_script, state_scripts[NOTIFY_STATE_COUNT];
 	const char *track, *priority, *nodes;
 	long long wait; /* milliseconds */
 };

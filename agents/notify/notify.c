@@ -18,7 +18,8 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 
-#define STATE_RECORD_KEY "state" /* in the run record: the last one reported to the scripts */
+#define RECORD_LAST_NOTIFIED_STATE                                                                 \
+	"state" /* in the run record: the last one reported to the scripts */
 /* Part of the operation's timeout that is reserved for the steps after a script. */
 #define NOTIFY_DEADLINE_MARGIN_MS 2000
 #define ATTRIBUTE_QUERY_TIMEOUT_MS 3000
@@ -38,7 +39,7 @@ static const char *notify_local_node_name(void)
 
 static enum notify_state notify_recorded_state(const struct call *call)
 {
-	const char *text = record_get(&call->run_record, STATE_RECORD_KEY);
+	const char *text = record_get(&call->run_record, RECORD_LAST_NOTIFIED_STATE);
 
 	for (int state = 0; text && state < NOTIFY_STATE_COUNT; state++)
 		if (!strcmp(text, notify_state_names[state]))
@@ -80,9 +81,9 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 static int notify_launch_script(const struct call *call, const char *command, const char *user,
 				long long wait, struct fault *fault)
 {
-	const struct deadline end = deadline_before(&call->deadline, NOTIFY_DEADLINE_MARGIN_MS);
+	const struct deadline end = deadline_minus_ms(&call->deadline, NOTIFY_DEADLINE_MARGIN_MS);
 	const struct deadline deadline = deadline_capped(&end, wait);
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	struct script_command script;
 	AUTO_CLOSE int child = -1;
 	int status = 0, r = script_prepare_shell_command(command, user, &script, fault);
@@ -94,7 +95,7 @@ static int notify_launch_script(const struct call *call, const char *command, co
 	launch.new_session = true;
 	launch.user = script.user;
 	launch.group = script.group;
-	r = launch_start(&launch, &pid, &child);
+	r = launch_process(&launch, &pid, &child);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
 	(void)deadline_poll_fd(&deadline, child, POLLIN);
@@ -142,19 +143,20 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
 		return;
 	if (notify_runs_on_node(config->nodes, notify_local_node_name())) {
 		log_line(&call->log, LOG_INFO, "entering the %s state", notify_state_names[state]);
-		if (config->on_any_state.command && config->name) {
-			buf_adds(&command, config->on_any_state.command);
+		if (config->any_state_script.command && config->name) {
+			buf_adds(&command, config->any_state_script.command);
 			shell_format(&command, " %s %s %s %d",
 				     notify_types[config->type == NOTIFY_TYPE_GROUP], config->name,
 				     notify_state_names[state],
 				     notify_effective_priority(call, config));
 		}
-		notify_run_script(call, config, config->on_state[state].command,
-				  config->on_state[state].user);
+		notify_run_script(call, config, config->state_scripts[state].command,
+				  config->state_scripts[state].user);
 		if (command.length && !buf_error(&command))
-			notify_run_script(call, config, command.data, config->on_any_state.user);
+			notify_run_script(call, config, command.data,
+					  config->any_state_script.user);
 	}
-	call_store_in_record(call, STATE_RECORD_KEY, notify_state_names[state]);
+	call_store_in_record(call, RECORD_LAST_NOTIFIED_STATE, notify_state_names[state]);
 }
 
 /*

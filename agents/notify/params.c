@@ -26,7 +26,7 @@
 			" where that account exists, and otherwise as root.",                      \
 	}
 #define STATE_SCRIPT_PARAMS(parameter, state, when)                                                \
-	SCRIPT_PARAMS(parameter, on_state[state].command, on_state[state].user, when,              \
+	SCRIPT_PARAMS(parameter, state_scripts[state].command, state_scripts[state].user, when,    \
 		      "No arguments are appended.")
 
 const char *const notify_types[] = {"INSTANCE", "GROUP", NULL};
@@ -46,7 +46,7 @@ const struct param notify_params[] = {
 		.help = "The first argument of the notify script.",
 	},
 	SCRIPT_PARAMS(
-		notify, on_any_state.command, on_any_state.user, "at every state change",
+		notify, any_state_script.command, any_state_script.user, "at every state change",
 		"It runs after the script of the new state, with four appended arguments: type, "
 		"name, the state (MASTER, BACKUP, FAULT or STOP) and the effective priority."),
 	STATE_SCRIPT_PARAMS(notify_master, NOTIFY_MASTER, "after a promotion"),

@@ -340,7 +340,7 @@ const struct param rsync_params[] = {
 
 /* Hooks ---------------------------------------------------------------------------------------- */
 
-#define HOOK_SEPARATOR "=>"
+#define HOOK_PATTERN_SEPARATOR "=>"
 
 /* Returns a copy without leading and trailing blanks. */
 static char *strndup_trimmed(const char *text, size_t length)
@@ -356,7 +356,8 @@ static char *strndup_trimmed(const char *text, size_t length)
 
 static int hook_add(struct hook_list *list, const char *entry, size_t length, struct fault *fault)
 {
-	const char *arrow = memmem(entry, length, HOOK_SEPARATOR, strlen(HOOK_SEPARATOR));
+	const char *arrow =
+		memmem(entry, length, HOOK_PATTERN_SEPARATOR, strlen(HOOK_PATTERN_SEPARATOR));
 	AUTO_FREE char *pattern = NULL, *command = NULL;
 	struct hook *hook;
 
@@ -364,7 +365,7 @@ static int hook_add(struct hook_list *list, const char *entry, size_t length, st
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "hooks: '%.60s' is not of the form PATTERN => COMMAND", entry);
 	pattern = strndup_trimmed(entry, (size_t)(arrow - entry));
-	arrow += strlen(HOOK_SEPARATOR);
+	arrow += strlen(HOOK_PATTERN_SEPARATOR);
 	command = strndup_trimmed(arrow, length - (size_t)(arrow - entry));
 	if (!pattern || !command)
 		return -ENOMEM;
@@ -375,7 +376,7 @@ static int hook_add(struct hook_list *list, const char *entry, size_t length, st
 	hook = ARRAY_APPEND(list->items, list->count);
 	if (!hook)
 		return -ENOMEM;
-	*hook = (struct hook){.pattern = TAKE(pattern), .command = TAKE(command)};
+	*hook = (struct hook){.pattern = TAKE_PTR(pattern), .command = TAKE_PTR(command)};
 	return 0;
 }
 
@@ -520,7 +521,7 @@ int rsync_check_config(const void *config, struct fault *fault)
 }
 
 /* A reduced agent description, with which the daemon parses the parameters. It needs no actions. */
-static const struct agent rsync_params_only_agent = {
+static const struct agent agent_for_param_parsing = {
 	.name = "rsync",
 	.params = rsync_params,
 	.config_size = sizeof(struct rsync_config),
@@ -538,7 +539,7 @@ static const char *config_get_recorded_param(const char *name, const void *conte
 int config_read(const struct record *record, struct rsync_config **ret_config, struct fault *fault)
 {
 	void *config = NULL;
-	int r = params_read(&rsync_params_only_agent, config_get_recorded_param, record, &config,
+	int r = params_read(&agent_for_param_parsing, config_get_recorded_param, record, &config,
 			    fault);
 
 	if (!r)
@@ -549,6 +550,6 @@ int config_read(const struct record *record, struct rsync_config **ret_config, s
 void config_free(struct rsync_config **config)
 {
 	if (*config)
-		params_release(&rsync_params_only_agent, *config);
+		params_release(&agent_for_param_parsing, *config);
 	*config = NULL;
 }

@@ -66,7 +66,7 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	if (!r)
 		r = daemon_ctl_stop(daemon_ctl, deadline, fault);
 	if (!r && source)
-		(void)setenv(HANDOVER_ENV_VAR, "sequence=0", 1);
+		(void)setenv(REEXEC_ENV_VAR, "sequence=0", 1);
 	return r ? r :
 		   daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline, fault);
 }
@@ -133,9 +133,9 @@ static int cli_send_request(const struct command_line *line)
 	(void)fflush(stdout);
 	pid = isatty(STDERR_FILENO) ? fork() : -1;
 	if (pid < 0)
-		return query_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		return query_daemon_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
 	if (!pid) {
-		status = query_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		status = query_daemon_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
 		(void)fflush(stdout);
 		_exit(status);
 	}
@@ -166,11 +166,11 @@ static void cli_print_sanitized(FILE *stream, const char *prefix, const char *pa
 }
 
 /* Moves an entry to its original path below the destination. Never overwrites. */
-static int cli_conflicts_restore_entry(int store, const struct entry *saved, int destination)
+static int cli_conflicts_restore_entry(int store, const struct fs_entry *saved, int destination)
 {
 	const char *path = strchr(saved->path, '/') + 1;
 	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
-	AUTO_ENTRY struct entry to = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry to = FS_ENTRY_INIT;
 	AUTO_BUF struct buf inside = BUF_INIT;
 	AUTO_CLOSE int set = -1;
 	int r = name ? entry_open_directory(store, name, &set) : -ENOMEM;
@@ -211,14 +211,14 @@ static bool cli_path_matches(const char *path, const char *name)
 }
 
 /* Detects a write through another name of the file. A time from the source's clock may be ahead. */
-static bool cli_trash_entry_was_modified(const struct entry *e)
+static bool cli_trash_entry_was_modified(const struct fs_entry *e)
 {
-	return e->st.stx_mtime.tv_sec > conflicts_time_of_set(e->path) + 1 &&
+	return e->st.stx_mtime.tv_sec > conflict_set_creation_time(e->path) + 1 &&
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
 static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store,
-				      const struct entry *e)
+				      const struct fs_entry *e)
 {
 	const char *path = strchr(e->path, '/') + 1;
 	const bool directory = entry_is_directory(e);
@@ -251,14 +251,14 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 /* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
 static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store, bool replaced)
 {
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	int r = sets.count < 0 ? sets.count : 0;
 
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
 
-		if (conflicts_set_is_legacy(set) != replaced ||
+		if (conflict_set_is_legacy(set) != replaced ||
 		    (v->since && strcmp(set, v->since) < 0))
 			continue;
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
@@ -302,7 +302,7 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 		v->restore_path);
 }
 
-static int cli_require_source(const struct local_daemon *daemon, struct fault *fault)
+static int cli_require_source_role(const struct local_daemon *daemon, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf status = BUF_INIT;
@@ -356,7 +356,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	if (!r)
 		r = config_read(&record, &config, &fault);
 	if (!r && conflict && !v.to_directory)
-		r = cli_require_source(&daemon, &fault);
+		r = cli_require_source_role(&daemon, &fault);
 	if (!r)
 		r = cli_conflicts_list_or_restore(config, &v);
 	changes_clear(&v.restored_paths);
@@ -398,7 +398,7 @@ static const struct command restore_command = {
 	.min_operands = 1,
 	.max_operands = 2,
 	.summary = "move saved files out of the conflict store or the trash",
-	.details =
+	.help_details =
 		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
 		"With --since it is an original path, or . for all; the oldest version is restored.",
 	.options = restore_options,
@@ -406,9 +406,9 @@ static const struct command restore_command = {
 };
 
 static const struct command *const commands[] = {
-	RESOURCE_COMMAND("status", query_status_command,
+	RESOURCE_COMMAND("status", run_daemon_status_command,
 			 "show the role, generation, lag, pending paths and error of each node",
-			 query_status_options),
+			 daemon_status_options),
 	RESOURCE_COMMAND("sync", cli_send_request, "run a full pass and wait for it",
 			 ignored_options),
 	RESOURCE_COMMAND("allow", cli_send_request,
@@ -423,7 +423,7 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("conflicts", cli_run_conflicts_or_restore,
 			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
-	&renewal_command,
+	&renew_daemon_command,
 	&(const struct command){.name = "daemon",
 				.operand_usage = "RECORD",
 				.min_operands = 1,
@@ -434,8 +434,8 @@ static const struct command *const commands[] = {
 
 static const struct daemon_kind rsync_daemon_kind = {
 	.program = CLI_PROGRAM,
-	.file_prefix = "rsync-",
-	.file_suffix = ".state",
+	.run_file_prefix = "rsync-",
+	.run_file_suffix = ".state",
 	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,
 	.json_status_request = "status --json",
 	.json_dump_flags = JSON_COMPACT,
@@ -448,10 +448,10 @@ static const struct command_program program = {
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
 	.daemon_kind = &rsync_daemon_kind,
-	.print_versions = query_print_versions,
+	.print_extra_versions = print_all_daemon_versions,
 };
 
 int main(int argc, char **argv)
 {
-	return dispatch_main(&program, argc, argv);
+	return command_main(&program, argc, argv);
 }

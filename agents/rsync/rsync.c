@@ -91,7 +91,7 @@ static bool rsync_is_unexpected_state(const struct call *call, enum role_state s
 {
 	const char *role = record_get(&call->run_record, "role");
 
-	return role && !call->probe && !strcmp(call->action, "monitor") &&
+	return role && !call->is_probe && !strcmp(call->action, "monitor") &&
 	       (state == ROLE_FAILED || state == ROLE_ABSENT ||
 		(!strcmp(role, "active") &&
 		 (state == ROLE_STANDBY || state == ROLE_STANDBY_DEGRADED)));
@@ -179,7 +179,7 @@ static void recover_killed_source_position(const char *directory, const char *pa
 					   struct state_file *state)
 {
 	AUTO_CLOSE int top_fd = -1, receipts = receipts_open(directory, false);
-	struct position last = receipts_current_position(receipts);
+	struct sync_position last = receipts_current_position(receipts);
 
 	if (!position_same_generation(&last, &state->lineage.position) ||
 	    trusted_path_open(directory, &top_fd, NULL))
@@ -188,7 +188,7 @@ static void recover_killed_source_position(const char *directory, const char *pa
 	receipts_set_current_position(receipts, &last);
 	if (syncfs(top_fd) < 0)
 		return;
-	state->lineage.position = state->lineage.last_file_change = last;
+	state->lineage.position = state->lineage.last_change_position = last;
 	(void)state_file_save(path, state);
 }
 
@@ -213,7 +213,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 		recover_killed_source_position(config->directory, path, &state);
 	if (!node_attribute_attrd_pid())
 		return;
-	position_print(&state.lineage.last_file_change, &value);
+	position_print(&state.lineage.last_change_position, &value);
 	(void)spawn_run((const char *const[]){ATTRD_UPDATER_PATH, "-p", "-n", basename(path), "-U",
 					      value.data, NULL},
 			&deadline, NULL, &status);
@@ -222,7 +222,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 static int rsync_publish(struct call *call, const void *config, const void *observation,
 			 enum role_state state)
 {
-	if (call->probe && state == ROLE_ABSENT)
+	if (call->is_probe && state == ROLE_ABSENT)
 		rsync_publish_last_change(call, config, false);
 	return 0;
 }
@@ -279,7 +279,7 @@ static int check_transport_file(const char *parameter, const char *path, struct 
 	else if (path)
 		r = secret_check_no_bom(path, fault);
 	if (r)
-		fault_prefix(fault, "%s: ", parameter);
+		fault_prepend(fault, "%s: ", parameter);
 	return r;
 }
 
@@ -327,7 +327,7 @@ static const struct role_ops rsync_role_ops = {
 	.observation_size = sizeof(enum role_state),
 	.observe = rsync_observe,
 	.decide = rsync_decide,
-	.publish = rsync_publish,
+	.publish_state = rsync_publish,
 	.activate = rsync_activate,
 	.make_standby = rsync_make_standby,
 	.halt = rsync_halt,

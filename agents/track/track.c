@@ -41,7 +41,7 @@ static struct track_health track_recorded_health(const struct call *call)
 static int track_run_script(const struct call *call, const struct track_config *config,
 			    struct fault *fault)
 {
-	const struct deadline end = deadline_before(&call->deadline, TRACK_DEADLINE_MARGIN_MS);
+	const struct deadline end = deadline_minus_ms(&call->deadline, TRACK_DEADLINE_MARGIN_MS);
 	const struct deadline deadline = deadline_capped(&end, config->timeout);
 	struct spawn_options options = {.stdin_fd = -1, .stdout_fd = -1, .may_daemonize = true};
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -111,7 +111,7 @@ static int track_check_and_publish(struct call *call, const void *config, const 
 
 	if (state != ROLE_ACTIVE)
 		return 0;
-	if (!call->probe)
+	if (!call->is_probe)
 		track_update_health(call, c);
 	(void)cached_attribute_set(call, c->attribute,
 				   track_recorded_health(call).passing ? "1" : "0");
@@ -162,7 +162,7 @@ static int track_check_user(struct call *call, const void *config)
 
 static const struct role_ops track_role_ops = {
 	.observe = track_observe,
-	.publish = track_check_and_publish,
+	.publish_state = track_check_and_publish,
 	.activate = track_activate,
 	.make_standby = track_halt,
 	.halt = track_halt,

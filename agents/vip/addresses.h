@@ -17,10 +17,10 @@ int start_addresses(struct call *call, const struct vip_config *config);
 int start_select_and_cache_links(struct call *call, const struct vip_config *config);
 
 /* Adds the addresses to lo, for an unpromoted instance with lvs_support. */
-int start_standby_on_lo(struct call *call, const struct vip_config *config);
+int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *config);
 
 /* Repeats the announcements of addresses that are already active. */
-int start_announce_again(struct call *call, const struct vip_config *config);
+int reannounce_addrs(struct call *call, const struct vip_config *config);
 
 /*
  * Checks, without waiting or changing anything, whether the network would allow a start. Returns 0,

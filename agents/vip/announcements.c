@@ -21,34 +21,34 @@
 #include "vip/wanted_addr.h"
 
 /* How long a repeated announcement waits if the transmit queue is full. */
-#define SEND_TIMEOUT_MS 1000
+#define ANNOUNCE_SEND_TIMEOUT_MS 1000
 
 /* Extends the default schedule to 60 s. The spanning tree protocol blocks a port for up to 50 s. */
 #define ANNOUNCE_COUNT_AFTER_FAILURE 16
 
 /* Limits of RFC 9131 for advertisements to routers: MAX_NEIGHBOR_ADVERTISEMENT and RetransTimer. */
-#define ROUTER_ANNOUNCE_COUNT_MAX 3
-#define ROUTER_ANNOUNCE_INTERVAL_MS 1000
+#define ALL_ROUTERS_SEND_COUNT_MAX 3
+#define ALL_ROUTERS_SEND_INTERVAL_MS 1000
 
 struct announcements {
-	struct snapshot *snapshot;
+	struct net_snapshot *snapshot;
 	const struct wanted_addr_list *wanted_addrs;
 	int packet_fd, addr_event_fd;
 	bool *addr_deleted; /* parallel to `wanted_addrs` */
 	size_t remaining_addr_count;
 	struct inet *scratch_addrs; /* space for the addresses of one interface */
-	int router_send_count;	    /* advertisements sent to the all-routers group so far */
-	struct deadline next_router_announcement; /* not before this time */
+	int all_routers_send_count; /* advertisements sent to the all-routers group so far */
+	struct deadline next_all_routers_send; /* not before this time */
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
-static bool claim_router_announcement(struct announcements *announcements)
+static bool claim_send_to_all_routers(struct announcements *announcements)
 {
-	if (announcements->router_send_count == ROUTER_ANNOUNCE_COUNT_MAX ||
-	    !deadline_passed(&announcements->next_router_announcement))
+	if (announcements->all_routers_send_count == ALL_ROUTERS_SEND_COUNT_MAX ||
+	    !deadline_passed(&announcements->next_all_routers_send))
 		return false;
-	announcements->router_send_count++;
-	announcements->next_router_announcement = deadline_in(ROUTER_ANNOUNCE_INTERVAL_MS);
+	announcements->all_routers_send_count++;
+	announcements->next_all_routers_send = deadline_in(ALL_ROUTERS_SEND_INTERVAL_MS);
 	return true;
 }
 
@@ -60,7 +60,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 				   const struct deadline *deadline, struct fault *fault)
 {
 	const struct wanted_addr_list *wanted = announcements->wanted_addrs;
-	const bool to_routers = claim_router_announcement(announcements);
+	const bool to_routers = claim_send_to_all_routers(announcements);
 	struct link_list *links = &announcements->snapshot->links;
 	struct inet *addresses = announcements->scratch_addrs;
 	int r = 0;
@@ -96,7 +96,7 @@ long long announcement_offset_ms(const struct vip_config *config, long n)
 	return n <= last ? schedule[n] : schedule[last] * (n - last + 1);
 }
 
-static void announcements_drop_deleted(const struct addr *addr, void *data)
+static void announcements_on_addr_deleted(const struct addr *addr, void *data)
 {
 	struct announcements *announcements = data;
 	const struct inet_list *ip = &announcements->snapshot->config->ip;
@@ -120,7 +120,7 @@ static bool announcements_wait(struct announcements *announcements, const struct
 	do {
 		passed = deadline_passed(due);
 		if (!deadline_poll_fd(due, announcements->addr_event_fd, POLLIN) &&
-		    addr_watch_read(announcements->addr_event_fd, announcements_drop_deleted,
+		    addr_watch_read(announcements->addr_event_fd, announcements_on_addr_deleted,
 				    announcements))
 			return false;
 		if (!announcements->remaining_addr_count)
@@ -155,7 +155,7 @@ static void announcements_send_repeats(struct announcements *announcements, long
 
 		if (!announcements_wait(announcements, &due))
 			return;
-		send_deadline = deadline_in(SEND_TIMEOUT_MS);
+		send_deadline = deadline_in(ANNOUNCE_SEND_TIMEOUT_MS);
 		r = netlink_open(&netlink, NETLINK_ROUTE, &send_deadline, NULL);
 		(void)announcements_send_once(announcements, r ? NULL : &netlink, &send_deadline,
 					      NULL);
@@ -167,7 +167,7 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 	const struct vip_config *config = announcements->snapshot->config;
 	const bool fits_timeout = announcement_offset_ms(config, config->arp_count - 1) <
 				  deadline_left_ms(&call->deadline);
-	static const struct privileges no_privileges = {.seccomp = true};
+	static const struct privileges no_privileges = {.use_seccomp_filter = true};
 	const long count = announcements_planned_count(call, config);
 	pid_t child;
 
@@ -195,7 +195,7 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 	_exit(0);
 }
 
-int announcements_send(struct call *call, struct snapshot *snapshot,
+int announcements_send(struct call *call, struct net_snapshot *snapshot,
 		       const struct wanted_addr_list *wanted)
 {
 	AUTO_FREE bool *deleted = calloc(wanted->count, sizeof(*deleted));

@@ -9,7 +9,7 @@
 #pragma once
 
 struct call;
-struct snapshot;
+struct net_snapshot;
 struct vip_config;
 struct wanted_addr_list;
 
@@ -17,7 +17,7 @@ struct wanted_addr_list;
  * Sends the first announcement, and the others in the background, or before returning if
  * arp_bg=false. Returns 0, or -errno with the call's fault set.
  */
-int announcements_send(struct call *call, struct snapshot *snapshot,
+int announcements_send(struct call *call, struct net_snapshot *snapshot,
 		       const struct wanted_addr_list *wanted);
 
 /* Returns the time of the n-th announcement (counted from 0), in milliseconds after the first. */

@@ -57,7 +57,7 @@ extern const struct param vip_params[];
 const char *vip_nic_name(const struct vip_config *config, char name[128]);
 
 /* Returns iflabel, or else the ":label" suffix of nic without the colon, or NULL. */
-const char *vip_label(const struct vip_config *config);
+const char *vip_iflabel(const struct vip_config *config);
 
 /* Returns the address's own prefix length, or else that of cidr_netmask, or INET_NO_PREFIX. */
 int vip_prefix_length(const struct vip_config *config, const struct inet *address);

@@ -72,7 +72,7 @@ static const struct addr *health_find_addr(const struct health_input *input,
 	return found;
 }
 
-#define REPORT_FAILED(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
+#define FAIL_WITH_REASON(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
 
 static enum role_state health_of_placement(const struct health_input *input,
 					   const struct addr *addr, int expected,
@@ -82,22 +82,22 @@ static enum role_state health_of_placement(const struct health_input *input,
 	const char *name = inet_text_no_prefix(&addr->inet, text);
 
 	if (expected < 0)
-		return REPORT_FAILED(
+		return FAIL_WITH_REASON(
 			"%s is on %s, not on the interface that is configured or was selected at start",
 			name, health_link_name(input, addr->ifindex, link_name));
 	if (expected && addr->ifindex != expected)
-		return REPORT_FAILED("%s is on %s, not on %s", name,
-				     health_link_name(input, addr->ifindex, link_name),
-				     health_link_name(input, expected, other_name));
+		return FAIL_WITH_REASON("%s is on %s, not on %s", name,
+					health_link_name(input, addr->ifindex, link_name),
+					health_link_name(input, expected, other_name));
 	for (const struct addr *a = NULL;
 	     (a = addr_list_find_next(input->addrs, &addr->inet, 0, a));) {
 		if (health_is_standby_addr(input, a) || a == addr)
 			continue;
 		if (a->ifindex != addr->ifindex)
-			return REPORT_FAILED("%s is also on %s", name,
-					     health_link_name(input, a->ifindex, other_name));
-		return REPORT_FAILED("%s is assigned twice, as /%d and as /%d", name,
-				     addr->inet.prefix, a->inet.prefix);
+			return FAIL_WITH_REASON("%s is also on %s", name,
+						health_link_name(input, a->ifindex, other_name));
+		return FAIL_WITH_REASON("%s is assigned twice, as /%d and as /%d", name,
+					addr->inet.prefix, a->inet.prefix);
 	}
 	return ROLE_ACTIVE;
 }
@@ -106,23 +106,23 @@ static enum role_state health_of_addr_attributes(const struct vip_config *config
 						 const struct addr *addr, const struct link *link,
 						 int prefix, struct fault *fault)
 {
-	const char *label = vip_label(config);
+	const char *label = vip_iflabel(config);
 	char text[INET_TEXT_MAX], wanted[160];
 	const char *name = inet_text_no_prefix(&addr->inet, text);
 
 	if (prefix != INET_NO_PREFIX && addr->inet.prefix != prefix)
-		return REPORT_FAILED("%s has prefix length /%d instead of /%d", name,
-				     addr->inet.prefix, prefix);
+		return FAIL_WITH_REASON("%s has prefix length /%d instead of /%d", name,
+					addr->inet.prefix, prefix);
 	if (addr->flags & IFA_F_DADFAILED)
-		return REPORT_FAILED("%s failed duplicate address detection: another host uses it",
-				     name);
+		return FAIL_WITH_REASON(
+			"%s failed duplicate address detection: another host uses it", name);
 	if ((addr->flags & IFA_F_TENTATIVE) && !(addr->flags & IFA_F_OPTIMISTIC))
-		return REPORT_FAILED(
+		return FAIL_WITH_REASON(
 			"%s is tentative: duplicate address detection has not finished", name);
 	if (label && link && addr->inet.family == AF_INET) {
-		(void)LINE_JOIN(wanted, link->name, ":", label);
+		(void)STR_CONCAT(wanted, link->name, ":", label);
 		if (strcmp(addr->label, wanted))
-			return REPORT_FAILED("%s lacks the label %s", name, wanted);
+			return FAIL_WITH_REASON("%s lacks the label %s", name, wanted);
 	}
 	if (addr->valid_lft != ADDR_FOREVER)
 		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
@@ -142,18 +142,20 @@ enum role_state health_of_link(const struct vip_config *config, const struct lin
 	if (!link)
 		return ROLE_ACTIVE;
 	if (!link_is_up(link))
-		return REPORT_FAILED("%s is down", link->name);
+		return FAIL_WITH_REASON("%s is down", link->name);
 	if (!config->check_link_status || (link->flags & IFF_LOOPBACK))
 		return ROLE_ACTIVE;
 	vrf = link->vrf_index ? link_list_find(links, link->vrf_index) : NULL;
 	if (vrf && !link_is_up(vrf))
-		return REPORT_FAILED("%s is unusable: its VRF %s is down", link->name, vrf->name);
+		return FAIL_WITH_REASON("%s is unusable: its VRF %s is down", link->name,
+					vrf->name);
 	lower = link->parent_index ? link_list_find(links, link->parent_index) : NULL;
 	if (lower && (!link_is_up(lower) || !link_has_carrier(lower)))
-		return REPORT_FAILED("%s has no carrier: its parent device %s %s", link->name,
-				     lower->name, link_is_up(lower) ? "has no carrier" : "is down");
+		return FAIL_WITH_REASON("%s has no carrier: its parent device %s %s", link->name,
+					lower->name,
+					link_is_up(lower) ? "has no carrier" : "is down");
 	if (!link_has_carrier(link))
-		return REPORT_FAILED("%s has no carrier", link->name);
+		return FAIL_WITH_REASON("%s has no carrier", link->name);
 	return ROLE_ACTIVE;
 }
 
@@ -198,7 +200,7 @@ static enum role_state health_of_standby(const struct vip_config *config,
 					NULL))
 			state = ROLE_STANDBY;
 		else if (input->recorded_as_unpromoted)
-			return REPORT_FAILED(
+			return FAIL_WITH_REASON(
 				"%s is missing from lo, where an unpromoted instance with lvs_support must hold it",
 				inet_text_no_prefix(&config->ip.items[i], text));
 	return state;
@@ -217,18 +219,18 @@ static void health_report_missing(const struct vip_config *config, const struct 
 
 	(void)inet_text_no_prefix(&config->ip.items[first], text);
 	if (config->ip.count == 1)
-		(void)fault_set_joined(fault, FAULT_GENERIC, 0,
+		(void)fault_set_concat(fault, FAULT_GENERIC, 0,
 				       (const char *const[]){text, " is missing from this node",
 							     NULL});
 	else
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%zu of %zu addresses are missing: %s%s",
 				missing, config->ip.count, text, missing > 1 ? " ..." : "");
 	if (expected < 0)
-		fault_prefix(fault, "%.40s no longer exists, and ",
-			     input->nic_index < 0 ? vip_nic_name(config, nic) :
-						    input->placements[first].link_name);
+		fault_prepend(fault, "%.40s no longer exists, and ",
+			      input->nic_index < 0 ? vip_nic_name(config, nic) :
+						     input->placements[first].link_name);
 	if (link && !link_is_up(link))
-		fault_prefix(fault, "%s is down, and ", link->name);
+		fault_prepend(fault, "%s is down, and ", link->name);
 }
 
 enum role_state health_of_resource(const struct vip_config *config,

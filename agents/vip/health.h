@@ -9,14 +9,14 @@
 #include "ocf/role.h"
 
 struct fault;
-struct placement;
+struct addr_placement;
 struct vip_config;
 
 struct health_input {
 	const struct addr_list *addrs;
 	const struct link_list *links; /* interfaces of the addresses, and their parent devices */
-	int nic_index;		       /* as in struct snapshot */
-	const struct placement *placements; /* one per address; NULL: unknown */
+	int nic_index;		       /* as in struct net_snapshot */
+	const struct addr_placement *placements; /* one per address; NULL: unknown */
 	bool lo_addr_is_standby; /* an address on lo is a standby address, not a misplaced one */
 	bool recorded_as_unpromoted; /* the run record says that the instance is unpromoted */
 	bool promotable;	     /* a promotable clone, which adds the addresses to lo itself */

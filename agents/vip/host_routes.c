@@ -16,7 +16,7 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define START_CHECK_ONLY_KEY_PREFIX                                                                \
+#define START_ONLY_ROUTE_KEY_PREFIX                                                                \
 	"start." /* precedes the key of a route that only a start checks */
 #define HOST_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define HOST_ROUTES_MAX 8				    /* each costs the monitor one request */
@@ -30,7 +30,7 @@ static void host_routes_load_file(const struct call *call, const char *suffix,
 {
 	char path[HOST_ROUTES_PATH_MAX];
 
-	(void)LINE_JOIN(path, call->record_path, suffix);
+	(void)STR_CONCAT(path, call->record_path, suffix);
 	if (record_load(routes, path) || !record_has_version(routes, HOST_ROUTES_FORMAT_VERSION))
 		record_release(routes);
 }
@@ -39,7 +39,7 @@ static void host_routes_load_file(const struct call *call, const char *suffix,
  * Looks up the default route, or the connected route of a network, in the VRF of an interface, which may be
  * NULL. Returns whether it exists.
  */
-static bool lookup_kernel_route(struct snapshot *snapshot, const struct inet *network,
+static bool lookup_kernel_route(struct net_snapshot *snapshot, const struct inet *network,
 				const struct link *link, struct route *ret_route)
 {
 	const int vrf = link ? link->vrf_index : 0;
@@ -51,7 +51,7 @@ static bool lookup_kernel_route(struct snapshot *snapshot, const struct inet *ne
 }
 
 /* Returns whether the main table contains the route. Policy rules can hide it from a lookup. */
-static bool route_is_in_main_table(struct snapshot *snapshot, const struct inet *network,
+static bool route_is_in_main_table(struct net_snapshot *snapshot, const struct inet *network,
 				   const struct link *link)
 {
 	const struct route pattern = {
@@ -78,10 +78,10 @@ static bool host_routes_parse_key(const struct record *record, const char *key,
 	       !inet_parse(key + length, ret_network);
 }
 
-static bool host_routes_is_missing(struct snapshot *snapshot, const struct inet *network,
+static bool host_routes_is_missing(struct net_snapshot *snapshot, const struct inet *network,
 				   const char *name)
 {
-	const struct link *link = snapshot_link_named(snapshot, name);
+	const struct link *link = net_snapshot_link_by_name(snapshot, name);
 	struct route route;
 
 	return !lookup_kernel_route(snapshot, network, link, &route) &&
@@ -92,8 +92,9 @@ static bool host_routes_is_missing(struct snapshot *snapshot, const struct inet 
  * Finds the next missing route of a record, starting at entry *next, and advances *next. Returns the name of
  * its interface and sets *ret_network, or returns NULL if there is none.
  */
-static const char *host_routes_next_missing(const struct record *record, struct snapshot *snapshot,
-					    size_t *next, struct inet *ret_network)
+static const char *host_routes_next_missing(const struct record *record,
+					    struct net_snapshot *snapshot, size_t *next,
+					    struct inet *ret_network)
 {
 	while (*next < record->count) {
 		const size_t i = (*next)++;
@@ -130,13 +131,14 @@ static bool network_is_vip_subnet(const struct vip_config *config, const struct 
 static bool vip_stop_may_remove_route(struct call *call, const struct vip_config *config,
 				      const struct route *route)
 {
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT; /* start needs its own unchanged */
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot =
+		NET_SNAPSHOT_INIT; /* start needs its own unchanged */
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	const bool added = route->protocol == RTPROT_STATIC;
 
 	if (!added && (!route->to.prefix || network_is_vip_subnet(config, &route->to)))
 		return false;
-	if ((added && config->routes) || snapshot_take(&snapshot, call, config) ||
+	if ((added && config->routes) || net_snapshot_take(&snapshot, call, config) ||
 	    other_resources_list_active(call, &snapshot, &others))
 		return true;
 	for (size_t i = 0; i < others.count; i++) {
@@ -152,7 +154,7 @@ static bool vip_stop_may_remove_route(struct call *call, const struct vip_config
  * Returns whether a route that a lookup has found uses the interface. The lookup names only one next hop of a
  * multipath route, one of several equally good routers, and possibly none of a next hop object.
  */
-static bool route_uses_link(struct snapshot *snapshot, const struct route *route, int index)
+static bool route_uses_link(struct net_snapshot *snapshot, const struct route *route, int index)
 {
 	struct route bound;
 
@@ -164,17 +166,17 @@ static bool route_uses_link(struct snapshot *snapshot, const struct route *route
 }
 
 /* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
-static bool host_routes_record_route(struct call *call, struct snapshot *snapshot,
+static bool host_routes_record_route(struct call *call, struct net_snapshot *snapshot,
 				     const struct addr *addr, int bits)
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
-	const struct link *link = snapshot_link(snapshot, addr->ifindex);
+	const struct link *link = net_snapshot_link(snapshot, addr->ifindex);
 	struct route route;
 
 	if (!link || (bits && link->vrf_index))
 		return false;
-	(void)LINE_JOIN(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
+	(void)STR_CONCAT(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
 	return !record_get(&call->run_record, key) &&
 	       lookup_kernel_route(snapshot, &network, link, &route) && route.to.prefix == bits &&
 	       route_uses_link(snapshot, &route, link->index) &&
@@ -183,7 +185,7 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
-static const struct addr *find_addr_providing_subnet(const struct snapshot *snapshot,
+static const struct addr *find_addr_providing_subnet(const struct net_snapshot *snapshot,
 						     const struct addr *addr)
 {
 	const int full = inet_address_bits(addr->inet.family);
@@ -203,29 +205,29 @@ static const struct addr *find_addr_providing_subnet(const struct snapshot *snap
  * Records the IPv6 subnet of a host's address for the next start. The monitor's lookup cannot verify it: with
  * forwarding, its first address is local.
  */
-static void record_ipv6_subnet_route(struct call *call, struct snapshot *snapshot,
+static void record_ipv6_subnet_route(struct call *call, struct net_snapshot *snapshot,
 				     const struct addr *host)
 {
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
 				    .source = host->inet};
-	const struct link *link = snapshot_link(snapshot, host->ifindex);
+	const struct link *link = net_snapshot_link(snapshot, host->ifindex);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
-	(void)LINE_JOIN(key, START_CHECK_ONLY_KEY_PREFIX ROUTE_KEY_PREFIX,
-			inet_text(&route.to, text));
+	(void)STR_CONCAT(key, START_ONLY_ROUTE_KEY_PREFIX ROUTE_KEY_PREFIX,
+			 inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
 	    !vip_stop_may_remove_route(call, snapshot->config, &route))
 		(void)record_set(&call->run_record, key, link->name);
 }
 
-void host_routes_record_current(struct call *call, struct snapshot *snapshot,
+void host_routes_record_current(struct call *call, struct net_snapshot *snapshot,
 				const struct wanted_addr_list *wanted)
 {
 	size_t count = 0;
 
 	(void)record_set(&call->run_record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_CHECK_ONLY_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_ONLY_ROUTE_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
@@ -246,7 +248,7 @@ void host_routes_record_current(struct call *call, struct snapshot *snapshot,
 	}
 }
 
-void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
+void host_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted)
 {
 	const struct fault fault = call->fault;
@@ -255,12 +257,12 @@ void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
 	if (host_routes_verify_required(call, snapshot->config, snapshot))
 		host_routes_set_waived(call, true);
 	call->fault = fault;
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
 	file_remove(path);
 	host_routes_record_current(call, snapshot, wanted);
 }
 
-int host_routes_verify(struct call *call, struct snapshot *snapshot)
+int host_routes_verify(struct call *call, struct net_snapshot *snapshot)
 {
 	struct inet network;
 	const char *name = NULL;
@@ -282,7 +284,7 @@ static bool route_needed_for_start(const struct call *call, const struct vip_con
 	       (!network->prefix || (!call->promotable && !network_is_vip_subnet(config, network)));
 }
 
-void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
+void host_routes_save_at_stop(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	char path[HOST_ROUTES_PATH_MAX];
@@ -293,19 +295,19 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 		const struct record_entry *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
-		if (!strncmp(key, START_CHECK_ONLY_KEY_PREFIX, strlen(START_CHECK_ONLY_KEY_PREFIX)))
-			key += strlen(START_CHECK_ONLY_KEY_PREFIX);
+		if (!strncmp(key, START_ONLY_ROUTE_KEY_PREFIX, strlen(START_ONLY_ROUTE_KEY_PREFIX)))
+			key += strlen(START_ONLY_ROUTE_KEY_PREFIX);
 		if (host_routes_parse_key(&call->run_record, key, &network) &&
 		    (route_needed_for_start(call, snapshot->config, &network) ||
 		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_CHECK_ONLY_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_ONLY_ROUTE_KEY_PREFIX);
 }
 
 /*
@@ -313,7 +315,8 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
  * in a subnet.
  */
 static bool start_creates_subnet_route(const struct vip_config *config,
-				       const struct snapshot *snapshot, const struct inet *network)
+				       const struct net_snapshot *snapshot,
+				       const struct inet *network)
 {
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct inet *other = &snapshot->addrs.items[i].inet;
@@ -326,7 +329,7 @@ static bool start_creates_subnet_route(const struct vip_config *config,
 }
 
 int host_routes_verify_required(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot)
+				struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
@@ -337,7 +340,7 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 		host_routes_load_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t next = 0;
 	     (name = host_routes_next_missing(&lost, snapshot, &next, &network));) {
-		const struct link *link = snapshot_link_named(snapshot, name);
+		const struct link *link = net_snapshot_link_by_name(snapshot, name);
 		const bool down = link && !link_is_up(link);
 
 		if (down && !network.prefix)
@@ -355,14 +358,14 @@ void host_routes_set_waived(struct call *call, bool waived)
 {
 	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
 
-	(void)LINE_JOIN(required, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
-	(void)LINE_JOIN(optional, call->record_path, WAIVED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(required, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(optional, call->record_path, WAIVED_ROUTES_FILE_SUFFIX);
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
 bool host_routes_waived_are_missing(struct call *call, const struct vip_config *config)
 {
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_RECORD struct record waived = RECORD_INIT;
 	struct inet network;
 

@@ -16,24 +16,24 @@
 #include <stdbool.h>
 
 struct call;
-struct snapshot;
+struct net_snapshot;
 struct vip_config;
 struct wanted_addr_list;
 
 #define HOST_ROUTES_LOST 1 /* the call's fault names the route */
 
 /* Stores the routes in the in-memory run record, and forgets the lost ones. Call it before a start. */
-void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
+void host_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted);
 
 /* Checks the routes of a running resource. Returns 0 or HOST_ROUTES_LOST. */
-int host_routes_verify(struct call *call, struct snapshot *snapshot);
+int host_routes_verify(struct call *call, struct net_snapshot *snapshot);
 
 /* Lists the routes that the next start requires, and removes all from the in-memory run record. For a stop or probe. */
-void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot);
+void host_routes_save_at_stop(struct call *call, struct net_snapshot *snapshot);
 
 /* Replaces the routes in the in-memory run record with the present ones. */
-void host_routes_record_current(struct call *call, struct snapshot *snapshot,
+void host_routes_record_current(struct call *call, struct net_snapshot *snapshot,
 				const struct wanted_addr_list *wanted);
 
 /*
@@ -41,7 +41,7 @@ void host_routes_record_current(struct call *call, struct snapshot *snapshot,
  * default route is down: bringing it up would not restore that route.
  */
 int host_routes_verify_required(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot);
+				struct net_snapshot *snapshot);
 
 /* Allows the resource to run without the lost routes, or requires them again. */
 void host_routes_set_waived(struct call *call, bool waived);

@@ -12,12 +12,12 @@
 #include "vip/config.h"
 #include "vip/snapshot.h"
 
-int other_resources_list_active(struct call *call, struct snapshot *snapshot,
+int other_resources_list_active(struct call *call, struct net_snapshot *snapshot,
 				struct other_resources *others)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const char *netns = snapshot->config->network_namespace ?: "";
-	int r = snapshot_reread_addrs(snapshot, call);
+	int r = net_snapshot_reread_addrs(snapshot, call);
 
 	if (!r)
 		r = sibling_files_list(call->record_path, &records, &call->fault);
@@ -31,13 +31,13 @@ int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 		const struct vip_config *theirs;
 
 		*other = (struct call){.agent = call->agent, .lock_fd = -1, .original_netns = -1};
-		(void)LINE_JOIN(other->record_path, records.items[i].file_path);
-		(void)LINE_JOIN(other->instance, records.items[i].name);
+		(void)STR_CONCAT(other->record_path, records.items[i].file_path);
+		(void)STR_CONCAT(other->instance, records.items[i].name);
 		call_load_record(other);
 		theirs = other->config_at_start;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
 		    (vip_has_active_address(theirs, &snapshot->addrs) ||
-		     vip_has_active_address(theirs, &snapshot->foreign_vip_copies)))
+		     vip_has_active_address(theirs, &snapshot->same_ip_of_other_owners)))
 			others->count++;
 		else
 			call_release(other);
@@ -60,7 +60,7 @@ int node_lock_take(struct call *call, int *ret_fd)
 	char path[sizeof(call->lock_path)];
 	int r;
 
-	(void)LINE_JOIN(path, call_run_directory(), "/vip.lock");
+	(void)STR_CONCAT(path, call_run_directory(), "/vip.lock");
 	r = lockfile_take(path, &limit, ret_fd);
 	if (r == -ETIMEDOUT)
 		return fault_set(

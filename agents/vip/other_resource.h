@@ -16,7 +16,7 @@
 #include "base/attr.h"
 
 struct call;
-struct snapshot;
+struct net_snapshot;
 
 struct other_resources {
 	/* Owned; only `instance`, `run_record`, `record_path` and `config_at_start` are loaded. */
@@ -30,7 +30,7 @@ struct other_resources {
  * Lists the other resources that are active in our network namespace, and rereads the snapshot's
  * addresses to do so. The caller holds the node lock. Returns 0, or -errno with the call's fault set.
  */
-int other_resources_list_active(struct call *call, struct snapshot *snapshot,
+int other_resources_list_active(struct call *call, struct net_snapshot *snapshot,
 				struct other_resources *others);
 void other_resources_release(struct other_resources *others);
 

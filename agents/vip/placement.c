@@ -23,17 +23,17 @@ const char *addr_record_key(const char *prefix, const struct inet *address,
 {
 	char text[INET_TEXT_MAX];
 
-	(void)line_join(key, VIP_RECORD_KEY_MAX,
-			(const char *const[]){prefix, inet_text_no_prefix(address, text), NULL});
+	(void)str_concat(key, VIP_RECORD_KEY_MAX,
+			 (const char *const[]){prefix, inet_text_no_prefix(address, text), NULL});
 	return key;
 }
 
 /* Returns the recorded index, VRF and hardware address of an interface, or NULL. */
-static const char *placement_get_link_entry(const struct record *record, const char *name)
+static const char *placement_recorded_link_text(const struct record *record, const char *name)
 {
 	char key[VIP_RECORD_KEY_MAX];
 
-	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, name);
+	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, name);
 	return record_has_version(record, PLACEMENT_FORMAT_VERSION) ? record_get(record, key) :
 								      NULL;
 }
@@ -52,18 +52,18 @@ static const char *placement_format_link(const struct link *link, char value[PLA
 	(void)num_format((unsigned int)link->index, index);
 	(void)num_format((unsigned int)link->vrf_index, vrf);
 	(void)link_mac_text(link->mac, link->mac_length, hardware);
-	(void)line_join(value, PLACEMENT_VALUE_MAX, pieces);
+	(void)str_concat(value, PLACEMENT_VALUE_MAX, pieces);
 	return value;
 }
 
-int placement_record(struct call *call, const struct addr *addr, const struct link *link)
+int placement_store(struct call *call, const struct addr *addr, const struct link *link)
 {
 	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX], text[INET_TEXT_MAX];
 	int r;
 
 	if (!link)
 		return 0;
-	(void)LINE_JOIN(value, link->name, "/", num_format((unsigned int)addr->inet.prefix, text));
+	(void)STR_CONCAT(value, link->name, "/", num_format((unsigned int)addr->inet.prefix, text));
 	r = record_set(&call->run_record, addr_record_key(PLACEMENT_KEY_PREFIX, &addr->inet, key),
 		       value);
 	if (!r)
@@ -71,7 +71,7 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
-	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
+	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
 	(void)record_set(&call->run_record, key, placement_format_link(link, value));
 	return 0;
 }
@@ -79,7 +79,7 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 bool placement_link_changed(const struct record *record, const struct link *link)
 {
 	char value[PLACEMENT_VALUE_MAX];
-	const char *known = placement_get_link_entry(record, link->name);
+	const char *known = placement_recorded_link_text(record, link->name);
 
 	return known && strcmp(known, placement_format_link(link, value)) != 0;
 }
@@ -88,7 +88,7 @@ void placement_record_link(struct call *call, const struct link *link)
 {
 	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX];
 
-	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
+	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
 	(void)call_store_in_record(call, key, placement_format_link(link, value));
 }
 
@@ -97,7 +97,7 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 	char value[PLACEMENT_VALUE_MAX], *rest = value;
 	long long index, vrf;
 
-	(void)LINE_JOIN(value, placement_get_link_entry(record, name) ?: "");
+	(void)STR_CONCAT(value, placement_recorded_link_text(record, name) ?: "");
 	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
 	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
 		return false;
@@ -105,12 +105,12 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 	return true;
 }
 
-struct placement placement_of_address(const struct record *record, const struct inet *address)
+struct addr_placement placement_of_address(const struct record *record, const struct inet *address)
 {
 	char key[VIP_RECORD_KEY_MAX];
 	const char *value = record_get(record, addr_record_key(PLACEMENT_KEY_PREFIX, address, key));
 	const char *slash = value ? strrchr(value, '/') : NULL;
-	struct placement placement = {.prefix_length = 0};
+	struct addr_placement placement = {.prefix_length = 0};
 	long long prefix;
 
 	if (slash && slash - value < LINK_NAME_MAX && !num_parse(slash + 1, 0, 128, &prefix)) {
@@ -123,7 +123,7 @@ struct placement placement_of_address(const struct record *record, const struct 
 bool placement_is_on_link(const struct record *record, const struct inet *address,
 			  const struct link *link)
 {
-	const struct placement placement = placement_of_address(record, address);
+	const struct addr_placement placement = placement_of_address(record, address);
 	struct link recorded;
 
 	return !strcmp(placement.link_name, link->name) ||
@@ -161,7 +161,7 @@ static bool record_lists_address(const struct record *record, const struct vip_c
 				 const char *nic)
 {
 	for (size_t i = 0; i < config->ip.count; i++) {
-		const struct placement placement =
+		const struct addr_placement placement =
 			placement_of_address(record, &config->ip.items[i]);
 
 		if (*placement.link_name && (!nic || !strcmp(nic, placement.link_name)))

@@ -30,7 +30,7 @@ const char *addr_record_key(const char *prefix, const struct inet *address,
  * Stores the placement of an address in the in-memory run record, unless link is NULL. Returns 0, or -errno
  * with the call's fault set.
  */
-int placement_record(struct call *call, const struct addr *addr, const struct link *link);
+int placement_store(struct call *call, const struct addr *addr, const struct link *link);
 
 /*
  * Removes the placements from the in-memory run record, so that this resource no longer counts as
@@ -38,12 +38,12 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
  */
 void placement_clear(struct call *call);
 
-struct placement {
+struct addr_placement {
 	char link_name[LINK_NAME_MAX]; /* "" if none is recorded */
 	int prefix_length;
 };
 
-struct placement placement_of_address(const struct record *record, const struct inet *address);
+struct addr_placement placement_of_address(const struct record *record, const struct inet *address);
 
 /* Returns whether the run record places the address on this interface, under its current or a former name. */
 bool placement_is_on_link(const struct record *record, const struct inet *address,

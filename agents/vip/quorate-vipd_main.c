@@ -162,12 +162,12 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 }
 
 /* Reads the addresses, and the run record that tells which of them are this resource's. */
-static int tracker_read_addresses(struct call *call, struct snapshot *snapshot)
+static int tracker_read_addresses(struct call *call, struct net_snapshot *snapshot)
 {
 	call->deadline = deadline_in(TRACKER_NETLINK_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
-	return snapshot_take(snapshot, call, call->config);
+	return net_snapshot_take(snapshot, call, call->config);
 }
 
 static int tracker_add_connection(const struct socket_endpoints *connection, void *data)
@@ -218,7 +218,7 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 static void tracker_send_tickle_acks(void *data)
 {
 	struct tcp_tracker *tracker = data;
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	struct call *call = &tracker->call;
 
 	if (tracker_read_addresses(call, &snapshot) ||
@@ -235,7 +235,7 @@ static void tracker_poll_addresses(void *data)
 {
 	struct tcp_tracker *tracker = data;
 	const struct vip_config *config = tracker->call.config;
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	const bool was_active = tracker->holds_vips;
 
 	loop_timer_set(&tracker->poll_timer, config->tickle_interval);
@@ -312,16 +312,16 @@ static void tracker_handle_request(struct server_request *request, const char *l
 	if (!strcmp(line, "poll")) {
 		tracker_poll_addresses(tracker);
 	} else if (strcmp(line, "status") != 0) {
-		server_answer(request, -EINVAL, "unknown request");
+		control_answer(request, -EINVAL, "unknown request");
 		return;
 	}
 	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_connections.count);
 	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
-		server_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
+		control_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
 	else if (tracker->poll_fault.kind != FAULT_NONE)
-		server_answer(request, -EIO, tracker->poll_fault.reason);
+		control_answer(request, -EIO, tracker->poll_fault.reason);
 	else
-		server_answer(request, 0, text);
+		control_answer(request, 0, text);
 }
 
 static void tracker_on_sigterm(int number, void *data)
@@ -364,8 +364,8 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 	if (r)
 		return r;
 	tracker_poll_addresses(tracker);
-	r = server_open(tracker->loop, daemon_ctl.socket_path, tracker_handle_request, tracker,
-			&tracker->control_server, fault);
+	r = control_server_open(tracker->loop, daemon_ctl.socket_path, tracker_handle_request,
+				tracker, &tracker->control_server, fault);
 	if (r)
 		return r;
 	loop_timer_init(&tracker->cpg_join_timeout, tracker->loop, tracker_report_ready, tracker);
@@ -391,7 +391,7 @@ int main(int argc, char **argv)
 		loop_run(tracker.loop);
 	else if (!report_startup_status(&tracker.call.fault))
 		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.call.fault.reason);
-	server_close(&tracker.control_server);
+	control_server_close(&tracker.control_server);
 	if (tracker.peers) {
 		loop_timer_clear(&tracker.poll_timer);
 		loop_timer_clear(&tracker.tickle_timer);

@@ -91,7 +91,7 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
  * Returns whether the ARP sysctls are still needed, by a standby address on lo or by another
  * promoted instance with lvs_support. Returns true if that cannot be determined.
  */
-static bool arp_settings_in_use(struct call *call, struct snapshot *snapshot)
+static bool arp_settings_in_use(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 
@@ -114,7 +114,7 @@ static bool arp_settings_in_use(struct call *call, struct snapshot *snapshot)
 }
 
 /* Restores the saved value of one sysctl, unless the administrator has changed it since. */
-static void arp_settings_restore(const struct record_entry *entry)
+static void arp_settings_restore_one(const struct record_entry *entry)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {
 		const struct arp_setting *setting = &arp_settings[i];
@@ -134,7 +134,7 @@ static void arp_settings_restore(const struct record_entry *entry)
 	}
 }
 
-void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot)
+void arp_settings_restore_if_unused(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record originals = RECORD_INIT;
 	char path[ARP_SETTINGS_PATH_MAX];
@@ -161,7 +161,7 @@ void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot
 		return;
 	}
 	for (size_t i = 0; i < originals.count; i++)
-		arp_settings_restore(&originals.entries[i]);
+		arp_settings_restore_one(&originals.entries[i]);
 	file_remove(path);
 }
 
@@ -186,7 +186,7 @@ static int arp_settings_verify(struct call *call, const char *link)
 	return 0;
 }
 
-int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
+int realserver_remove_from_lo(struct call *call, struct net_snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	AUTO_FREE bool *selected = NULL;
@@ -216,7 +216,7 @@ int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
 		recorded = true;
 	}
 	r = recorded ? record_save(&call->run_record, call->record_path) : 0;
-	return r ? r : snapshot_delete_addrs(snapshot, selected, &call->fault, NULL);
+	return r ? r : delete_selected_addrs(snapshot, selected, &call->fault, NULL);
 }
 
 static struct addr realserver_standby_addr(const struct inet *address)
@@ -231,7 +231,7 @@ static struct addr realserver_standby_addr(const struct inet *address)
 	return addr;
 }
 
-int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
+int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot)
 {
 	char key[VIP_RECORD_KEY_MAX];
 	long long number;
@@ -259,7 +259,7 @@ int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
 	return 0;
 }
 
-int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
+int realserver_add_standby_addrs(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted)
 {
 	AUTO_CLOSE int lock = -1;
@@ -267,7 +267,7 @@ int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
 	int r = node_lock_take(call, &lock);
 
 	for (size_t i = 0; !r && i < wanted->count; i++) {
-		const struct link *link = snapshot_link(snapshot, wanted->items[i].ifindex);
+		const struct link *link = net_snapshot_link(snapshot, wanted->items[i].ifindex);
 
 		if (!link || wanted->items[i].inet.family != AF_INET || link->index == previous)
 			continue;
@@ -282,11 +282,11 @@ int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
 	return r < 0 ? r : 0;
 }
 
-int realserver_verify_arp(struct call *call, struct snapshot *snapshot,
-			  const struct placement *placements)
+int realserver_verify_arp(struct call *call, struct net_snapshot *snapshot,
+			  const struct addr_placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
-	const struct link *nic = snapshot_link(snapshot, snapshot->nic_index);
+	const struct link *nic = net_snapshot_link(snapshot, snapshot->nic_index);
 	const char *previous = "";
 
 	for (size_t i = 0; i < config->ip.count; i++) {
@@ -313,8 +313,8 @@ static bool ipv6_addrlabel_is_ours(const struct call *call, const struct vip_con
 			    addr_record_key(ADDRLABEL_KEY_PREFIX, address, key))));
 }
 
-static int vip_addrlabel_change(struct call *call, struct snapshot *snapshot, struct inet address,
-				bool add)
+static int vip_addrlabel_change(struct call *call, struct net_snapshot *snapshot,
+				struct inet address, bool add)
 {
 	address.prefix = inet_address_bits(AF_INET6);
 	return addrlabel_change(&snapshot->netlink, &address,
@@ -326,7 +326,7 @@ static int vip_addrlabel_change(struct call *call, struct snapshot *snapshot, st
  * lvs_support enables labels by default. An LVS director must not use the virtual address as its
  * source: every real server also holds that address, and would deliver its reply to itself.
  */
-int ipv6_addrlabel_add(struct call *call, struct snapshot *snapshot, const struct inet *address)
+int ipv6_addrlabel_add(struct call *call, struct net_snapshot *snapshot, const struct inet *address)
 {
 	const struct vip_config *config = snapshot->config;
 	const bool implied = config->lvs_support && !call_has_param(call, "lvs_ipv6_addrlabel");
@@ -343,7 +343,7 @@ int ipv6_addrlabel_add(struct call *call, struct snapshot *snapshot, const struc
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
 
-void ipv6_addrlabel_remove(struct call *call, struct snapshot *snapshot)
+void ipv6_addrlabel_remove(struct call *call, struct net_snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 
@@ -355,7 +355,7 @@ void ipv6_addrlabel_remove(struct call *call, struct snapshot *snapshot)
 	record_remove_by_prefix(&call->run_record, ADDRLABEL_KEY_PREFIX);
 }
 
-int ipv6_addrlabel_verify(struct call *call, struct snapshot *snapshot)
+int ipv6_addrlabel_verify(struct call *call, struct net_snapshot *snapshot)
 {
 	char text[INET_TEXT_MAX];
 	int r = 0;

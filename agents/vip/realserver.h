@@ -8,8 +8,8 @@
 
 struct call;
 struct inet;
-struct placement;
-struct snapshot;
+struct addr_placement;
+struct net_snapshot;
 struct wanted_addr_list;
 
 /*
@@ -17,34 +17,34 @@ struct wanted_addr_list;
  * clone first notes them in its run record, so that the stop operation can restore them. The caller
  * holds the node lock. Returns 0 or -errno.
  */
-int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot);
+int realserver_remove_from_lo(struct call *call, struct net_snapshot *snapshot);
 
 /*
  * Restores the addresses on lo that realserver_remove_from_lo() noted in the run record. Returns 0
  * or -errno.
  */
-int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot);
+int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot);
 
 /*
  * Sets up an unpromoted instance: raises the ARP settings of the addresses' interfaces, then adds
  * the addresses to lo. Returns 0, or -errno with the call's fault set.
  */
-int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
+int realserver_add_standby_addrs(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted);
 
 /*
  * Checks the ARP settings that an unpromoted instance depends on, whichever resource set them.
  * placements may be NULL. Returns 0, or 1 with the call's fault set if a setting is too low.
  */
-int realserver_verify_arp(struct call *call, struct snapshot *snapshot,
-			  const struct placement *placements);
+int realserver_verify_arp(struct call *call, struct net_snapshot *snapshot,
+			  const struct addr_placement *placements);
 
 /*
  * Restores the original sysctl values unless a standby address or another resource still needs the
  * raised ones. Rereads the snapshot's addresses. Errors are only logged, because they must not fail
  * a stop.
  */
-void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot);
+void arp_settings_restore_if_unused(struct call *call, struct net_snapshot *snapshot);
 
 /*
  * The address labels that keep the kernel from choosing a virtual IPv6 address as the source of outgoing
@@ -57,10 +57,11 @@ void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot
  */
 
 /* Labels one address if the parameters call for that. Returns 0, or -errno with the call's fault set. */
-int ipv6_addrlabel_add(struct call *call, struct snapshot *snapshot, const struct inet *address);
+int ipv6_addrlabel_add(struct call *call, struct net_snapshot *snapshot,
+		       const struct inet *address);
 
 /* Deletes the resource's labels. A failure is only logged. */
-void ipv6_addrlabel_remove(struct call *call, struct snapshot *snapshot);
+void ipv6_addrlabel_remove(struct call *call, struct net_snapshot *snapshot);
 
 /* Checks the resource's labels. Returns 0, 1 with the call's fault set if one is missing, or -errno. */
-int ipv6_addrlabel_verify(struct call *call, struct snapshot *snapshot);
+int ipv6_addrlabel_verify(struct call *call, struct net_snapshot *snapshot);

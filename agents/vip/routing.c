@@ -26,14 +26,14 @@
 
 #define IPV6_DEFAULT_METRIC 1024 /* what the kernel assigns to an IPv6 route without a metric */
 
-#define TABLE_KEY_PREFIX "table." /* table.isp1=100 */
+#define ROUTING_TABLE_KEY_PREFIX "table." /* table.isp1=100 */
 #define RT_TABLES_BYTES_MAX (1U << 20)
 
 /* The administrator's files precede the distribution's. */
 #define ROUTING_TABLE_FILES "{/etc,/usr/share,/usr/lib}/iproute2/rt_tables{,.d/*.conf}"
 
 /* Run record key suffix for the route's expiry time, in seconds of the monotonic clock. */
-#define EXPIRY_KEY_SUFFIX ".end"
+#define ROUTE_EXPIRY_KEY_SUFFIX ".end"
 
 static int rt_tables_find_name(const char *name, uint32_t *ret_table)
 {
@@ -59,11 +59,11 @@ static int rt_tables_find_name(const char *name, uint32_t *ret_table)
  */
 static int routing_resolve_table(void *data, const char *name, uint32_t *ret_table)
 {
-	char key[sizeof(TABLE_KEY_PREFIX) + ROUTING_TABLE_NAME_MAX];
+	char key[sizeof(ROUTING_TABLE_KEY_PREFIX) + ROUTING_TABLE_NAME_MAX];
 	struct call *call = data;
 	long long number;
 
-	(void)LINE_JOIN(key, TABLE_KEY_PREFIX, name);
+	(void)STR_CONCAT(key, ROUTING_TABLE_KEY_PREFIX, name);
 	if (!record_get_number(&call->run_record, key, 0, UINT32_MAX, &number)) {
 		*ret_table = (uint32_t)number;
 		return 0;
@@ -91,9 +91,9 @@ static int routing_parse_params(struct call *call, const struct vip_config *conf
  * interface of the addresses. Returns 0 or -errno.
  */
 static int routing_resolve_link(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot, struct configured_route *route)
+				struct net_snapshot *snapshot, struct configured_route *route)
 {
-	const struct placement placement =
+	const struct addr_placement placement =
 		placement_of_address(&call->run_record, &config->ip.items[0]);
 	const struct addr *assigned =
 		addr_list_find_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
@@ -147,7 +147,7 @@ static const struct route *routing_find_route(const struct route_list *list,
  * first: a route lookup, then a dump filtered by protocol and interface, and only then one filtered by
  * interface. Returns 0, ROUTING_MISSING or -errno.
  */
-static int routing_verify_route(struct call *call, struct snapshot *snapshot,
+static int routing_verify_route(struct call *call, struct net_snapshot *snapshot,
 				const struct route *wanted)
 {
 	struct route pattern = {.to = wanted->to,
@@ -235,13 +235,14 @@ static int routing_save_original_route(struct call *call, size_t n,
 	if (!r)
 		r = record_set(&call->run_record, routing_src_record_key(n, "", key), text.data);
 	if (!r)
-		r = record_set(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
+		r = record_set(&call->run_record,
+			       routing_src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_format((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
 }
 
-enum original_route {
+enum original_route_state {
 	ORIGINAL_ROUTE_UNSAVED,
 	ORIGINAL_ROUTE_VALID,
 	ORIGINAL_ROUTE_EXPIRED, /* the router no longer advertises it */
@@ -251,8 +252,8 @@ enum original_route {
  * Reads the original route for the n-th destination in `src` from the run record, with its
  * remaining lifetime. Returns whether it is recorded and still valid.
  */
-static enum original_route routing_load_original_route(const struct call *call, size_t n,
-						       struct route_snapshot *ret_image)
+static enum original_route_state routing_load_original_route(const struct call *call, size_t n,
+							     struct route_snapshot *ret_image)
 {
 	char key[32];
 	const char *text = record_get(&call->run_record, routing_src_record_key(n, "", key));
@@ -260,15 +261,16 @@ static enum original_route routing_load_original_route(const struct call *call, 
 
 	if (!text || route_snapshot_from_hex(text, ret_image))
 		return ORIGINAL_ROUTE_UNSAVED;
-	if (record_get_number(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
-			      0, LLONG_MAX, &end))
+	if (record_get_number(&call->run_record,
+			      routing_src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0, LLONG_MAX,
+			      &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
 	ret_image->route.lifetime_s = end > 0 ? (uint32_t)end : 1;
 	return end > 0 ? ORIGINAL_ROUTE_VALID : ORIGINAL_ROUTE_EXPIRED;
 }
 
-static int set_route_prefsrc(struct call *call, struct snapshot *snapshot, size_t n,
+static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, size_t n,
 			     const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
@@ -295,11 +297,11 @@ static int set_route_prefsrc(struct call *call, struct snapshot *snapshot, size_
 		r = route_snapshot_restore(&snapshot->netlink, &image, &wanted->route.source,
 					   &call->fault);
 	if (r)
-		fault_prefix(&call->fault, "src: ");
+		fault_prepend(&call->fault, "src: ");
 	return r;
 }
 
-int routing_claim_route_prefsrc(struct call *call, struct snapshot *snapshot, size_t n)
+int routing_claim_route_prefsrc(struct call *call, struct net_snapshot *snapshot, size_t n)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	AUTO_CLOSE int lock = -1;
@@ -326,10 +328,10 @@ int routing_claim_route_prefsrc(struct call *call, struct snapshot *snapshot, si
 }
 
 /* Adds a route, or accepts an existing one if it is equivalent. Returns 0 or -errno. */
-static int routing_add_route(struct call *call, struct snapshot *snapshot,
+static int routing_add_route(struct call *call, struct net_snapshot *snapshot,
 			     const struct configured_route *wanted)
 {
-	const struct link *link = snapshot_link(snapshot, wanted->route.ifindex);
+	const struct link *link = net_snapshot_link(snapshot, wanted->route.ifindex);
 	char text[INET_TEXT_MAX];
 	struct link recorded;
 	int r;
@@ -350,7 +352,7 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 		inet_text(&wanted->route.to, text));
 }
 
-int routing_add(struct call *call, struct snapshot *snapshot)
+int routing_add(struct call *call, struct net_snapshot *snapshot)
 {
 	const size_t recorded = call->run_record.count;
 	struct routes_and_rules list;
@@ -374,13 +376,13 @@ int routing_add(struct call *call, struct snapshot *snapshot)
  * original, only removes the source address from the route, because the kernel would otherwise
  * delete the route together with that address. Returns 0 or -errno.
  */
-static int routing_restore_original_route(struct call *call, struct snapshot *snapshot, size_t n,
-					  const struct configured_route *wanted)
+static int routing_restore_original_route(struct call *call, struct net_snapshot *snapshot,
+					  size_t n, const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
 	const struct inet none = {.family = 0};
-	const enum original_route original = routing_load_original_route(call, n, &image);
+	const enum original_route_state original = routing_load_original_route(call, n, &image);
 	const struct route *existing;
 	int r = route_list(&snapshot->netlink, wanted->route.to.family, RT_TABLE_MAIN, &call->fault,
 			   &list);
@@ -433,7 +435,7 @@ static bool rule_needed_by_others(const struct other_resources *others, struct r
  * Deletes one matching rule that no other resource needs. Several rules can match if no priority is
  * configured, because the kernel then adds a copy for each resource. Returns 0 or more, or -errno.
  */
-static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
+static int routing_remove_rule(struct call *call, struct net_snapshot *snapshot,
 			       const struct other_resources *others, const struct rule *ours)
 {
 	AUTO_RULE_LIST struct rule_list kernel = RULE_LIST_INIT;
@@ -450,7 +452,7 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 
 /* Finds another resource's route with the same destination, table and metric as ours. */
 static bool routing_find_shared_route(const struct other_resources *others,
-				      struct snapshot *snapshot, const struct route *ours,
+				      struct net_snapshot *snapshot, const struct route *ours,
 				      struct route *ret_theirs)
 {
 	struct routes_and_rules theirs;
@@ -475,7 +477,7 @@ static bool routing_find_shared_route(const struct other_resources *others,
  * Deletes the route with exactly our metric. A request without a metric would match any, and could
  * delete the route of another resource. Returns 0 or more, or -errno.
  */
-static int delete_exact_route(struct call *call, struct snapshot *snapshot,
+static int delete_exact_route(struct call *call, struct net_snapshot *snapshot,
 			      const struct route *ours)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
@@ -502,7 +504,7 @@ static int delete_exact_route(struct call *call, struct snapshot *snapshot,
  * resource's has a different one or none, ours is replaced by theirs, because the kernel drops a
  * route together with its source address. Returns 0 or more, or -errno.
  */
-static int remove_unshared_route(struct call *call, struct snapshot *snapshot,
+static int remove_unshared_route(struct call *call, struct net_snapshot *snapshot,
 				 const struct other_resources *others, const struct route *ours)
 {
 	struct route theirs;
@@ -522,11 +524,11 @@ static int remove_unshared_route(struct call *call, struct snapshot *snapshot,
  * Removes a route from the interface that its configuration selects now, and from the one that it selected
  * at the start. Returns 0 or more, or -errno.
  */
-static int routing_remove_from_links(struct call *call, struct snapshot *snapshot,
-				     const struct other_resources *others,
-				     struct configured_route *ours)
+static int routing_remove_route_from_links(struct call *call, struct net_snapshot *snapshot,
+					   const struct other_resources *others,
+					   struct configured_route *ours)
 {
-	const struct placement placement =
+	const struct addr_placement placement =
 		placement_of_address(&call->run_record, &snapshot->config->ip.items[0]);
 	struct link former;
 	int r = routing_resolve_link(call, snapshot->config, snapshot, ours);
@@ -543,7 +545,7 @@ static int routing_remove_from_links(struct call *call, struct snapshot *snapsho
 	return r == -ENODEV ? 0 : r;
 }
 
-int routing_remove(struct call *call, struct snapshot *snapshot)
+int routing_remove(struct call *call, struct net_snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
@@ -565,7 +567,8 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 		call->fault = FAULT_INIT;
 		(void)record_set(&call->run_record, routing_src_record_key(sources, "", key), NULL);
 		(void)record_set(&call->run_record,
-				 routing_src_record_key(sources, EXPIRY_KEY_SUFFIX, key), NULL);
+				 routing_src_record_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key),
+				 NULL);
 	}
 	r = routing_parse_params(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
@@ -575,13 +578,13 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 	for (size_t i = list.rule_count; r >= 0 && i-- > 0;)
 		r = routing_remove_rule(call, snapshot, &others, &list.rules[i]);
 	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
-		r = routing_remove_from_links(call, snapshot, &others, &list.routes[i]);
+		r = routing_remove_route_from_links(call, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
-		record_remove_by_prefix(&call->run_record, TABLE_KEY_PREFIX);
+		record_remove_by_prefix(&call->run_record, ROUTING_TABLE_KEY_PREFIX);
 	return r < 0 ? r : 0;
 }
 
-int routing_verify(struct call *call, struct snapshot *snapshot)
+int routing_verify(struct call *call, struct net_snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	struct routes_and_rules list;

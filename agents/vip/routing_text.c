@@ -14,7 +14,7 @@
 #include "vip/config.h"
 
 #define ROUTE_OR_RULE_LENGTH_MAX 512
-#define TABLE_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+#define ROUTING_TABLE_NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Each list of keywords ends with a NULL name. */
 struct routing_keyword {
@@ -22,10 +22,10 @@ struct routing_keyword {
 	unsigned char value;
 };
 
-static const struct routing_keyword table_keywords[] = {{"main", RT_TABLE_MAIN},
-							{"default", RT_TABLE_DEFAULT},
-							{"local", RT_TABLE_LOCAL},
-							{NULL, 0}};
+static const struct routing_keyword routing_table_keywords[] = {{"main", RT_TABLE_MAIN},
+								{"default", RT_TABLE_DEFAULT},
+								{"local", RT_TABLE_LOCAL},
+								{NULL, 0}};
 static const struct routing_keyword scope_keywords[] = {{"global", RT_SCOPE_UNIVERSE},
 							{"site", RT_SCOPE_SITE},
 							{"link", RT_SCOPE_LINK},
@@ -64,7 +64,8 @@ static char *next_word(char **rest)
 	return word;
 }
 
-static int copy_text(const char *text, size_t length, char copy[ROUTE_OR_RULE_LENGTH_MAX])
+static int copy_to_parse_buffer(const char *text, size_t length,
+				char copy[ROUTE_OR_RULE_LENGTH_MAX])
 {
 	if (length >= ROUTE_OR_RULE_LENGTH_MAX || memchr(text, '\0', length))
 		return -EINVAL;
@@ -103,19 +104,19 @@ static int parse_byte(const char *word, const struct routing_keyword *keywords,
 	return 0;
 }
 
-static int parse_table(const struct route_parse_context *context, const char *word,
-		       uint32_t *ret_table)
+static int parse_routing_table(const struct route_parse_context *context, const char *word,
+			       uint32_t *ret_table)
 {
 	unsigned char known;
 
-	if (routing_keyword(table_keywords, word, &known)) {
+	if (routing_keyword(routing_table_keywords, word, &known)) {
 		*ret_table = known;
 		return 0;
 	}
 	if (!parse_number(word, UINT32_MAX, ret_table))
 		return 0;
-	if (strlen(word) >= ROUTING_TABLE_NAME_MAX || word[strspn(word, TABLE_NAME_CHARACTERS)] ||
-	    !word[strspn(word, "-0123456789")])
+	if (strlen(word) >= ROUTING_TABLE_NAME_MAX ||
+	    word[strspn(word, ROUTING_TABLE_NAME_CHARS)] || !word[strspn(word, "-0123456789")])
 		return -EINVAL;
 	*ret_table = RT_TABLE_MAIN;
 	return context->resolve_table ?
@@ -130,7 +131,7 @@ int rt_tables_search_text(const char *text, const char *name, uint32_t *ret_tabl
 		const char *number, *word;
 
 		length = strcspn(text, "\n");
-		if (copy_text(text, strcspn(text, "#\r\n"), copy))
+		if (copy_to_parse_buffer(text, strcspn(text, "#\r\n"), copy))
 			continue;
 		number = next_word(&rest);
 		word = next_word(&rest);
@@ -170,7 +171,7 @@ static int parse_route_option(const struct route_parse_context *context, struct 
 	if (!strcmp(key, "src"))
 		return parse_host_ip(value, &r->route.source);
 	if (!strcmp(key, "table"))
-		return parse_table(context, value, &r->route.table);
+		return parse_routing_table(context, value, &r->route.table);
 	if (!strcmp(key, "metric"))
 		return parse_number(value, UINT32_MAX, &r->route.metric);
 	if (!strcmp(key, "mtu"))
@@ -234,7 +235,7 @@ int routing_parse_route(const char *text, size_t length, const struct route_pars
 	char copy[ROUTE_OR_RULE_LENGTH_MAX], *rest = copy, *key;
 	int r = 0;
 
-	if (copy_text(text, length, copy))
+	if (copy_to_parse_buffer(text, length, copy))
 		return -EINVAL;
 	key = next_word(&rest);
 	if (key && routing_keyword(route_type_keywords, key, &route.route.type))
@@ -319,7 +320,7 @@ static int parse_ports(char *word, struct fib_rule_port_range *ret_ports)
 	return 0;
 }
 
-static int parse_selector(struct rule *rule, const char *key, char *value)
+static int parse_rule_selector(struct rule *rule, const char *key, char *value)
 {
 	struct rule_selectors *s = &rule->selectors;
 
@@ -359,10 +360,10 @@ static int parse_rule_option(const struct route_parse_context *context, struct r
 	if (!value)
 		return -EINVAL;
 	if (!strcmp(key, "table") || !strcmp(key, "lookup"))
-		return parse_table(context, value, &rule->table);
+		return parse_routing_table(context, value, &rule->table);
 	if (!strcmp(key, "priority") || !strcmp(key, "pref") || !strcmp(key, "preference"))
 		return parse_number(value, UINT32_MAX, &rule->priority);
-	return parse_selector(rule, key, value) ? -EINVAL : 1;
+	return parse_rule_selector(rule, key, value) ? -EINVAL : 1;
 }
 
 /* A rule for all packets must say "from all", so that a forgotten selector does not divert them. */
@@ -372,7 +373,7 @@ int routing_parse_rule(const char *text, size_t length, const struct route_parse
 	struct rule rule = {.protocol = RTPROT_STATIC, .fully_parsed = true};
 	char copy[ROUTE_OR_RULE_LENGTH_MAX], *rest = copy, *key;
 	bool selects = false;
-	int r = copy_text(text, length, copy);
+	int r = copy_to_parse_buffer(text, length, copy);
 
 	while (r >= 0 && (key = next_word(&rest))) {
 		if (!strcmp(key, "not"))
@@ -404,7 +405,7 @@ static int routing_syntax_error(struct fault *fault, const char *name, const cha
  * Advances to the next item of a list. *length is the length of the previous item on input, and of the
  * new one on output. Returns the item, or NULL at the end.
  */
-static const char *routing_next_item(const char *text, const char *separators, size_t *length)
+static const char *next_list_item(const char *text, const char *separators, size_t *length)
 {
 	text += *length;
 	text += strspn(text, ", \t\n");
@@ -420,7 +421,7 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
 	int r, outcome = 0;
 
 	list->route_count = list->rule_count = 0;
-	for (at = config->routes, length = 0; at && (at = routing_next_item(at, ",", &length));) {
+	for (at = config->routes, length = 0; at && (at = next_list_item(at, ",", &length));) {
 		r = list->route_count == ROUTES_OR_RULES_MAX ?
 			    -EINVAL :
 			    routing_parse_route(at, length, context,
@@ -437,7 +438,7 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
 		list->route_count += !r;
 		outcome = r ? r : outcome;
 	}
-	for (at = config->rules, length = 0; at && (at = routing_next_item(at, ",", &length));) {
+	for (at = config->rules, length = 0; at && (at = next_list_item(at, ",", &length));) {
 		r = list->rule_count == ROUTES_OR_RULES_MAX ?
 			    -EINVAL :
 			    routing_parse_rule(at, length, context, &list->rules[list->rule_count]);
@@ -456,7 +457,7 @@ int routing_parse_src(const struct vip_config *config, size_t n, struct configur
 	const char *at = config->src;
 	size_t length = 0;
 
-	while (at && (at = routing_next_item(at, ", \t\n", &length)) && n)
+	while (at && (at = next_list_item(at, ", \t\n", &length)) && n)
 		n--;
 	if (!at)
 		return -ENOENT;

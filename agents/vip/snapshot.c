@@ -12,7 +12,7 @@
 #include "vip/config.h"
 #include "vip/placement.h"
 
-static int snapshot_find_nic(struct snapshot *snapshot, struct call *call)
+static int net_snapshot_find_nic(struct net_snapshot *snapshot, struct call *call)
 {
 	struct fault fault = FAULT_INIT;
 	struct link link;
@@ -30,10 +30,10 @@ static int snapshot_find_nic(struct snapshot *snapshot, struct call *call)
 	return r ? 0 : link_list_add(&snapshot->links, &link);
 }
 
-bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
-			    const struct inet *address, struct link *ret_link)
+bool net_snapshot_expected_link(struct net_snapshot *snapshot, const struct call *call,
+				const struct inet *address, struct link *ret_link)
 {
-	const struct link *nic = snapshot_link(snapshot, snapshot->nic_index);
+	const struct link *nic = net_snapshot_link(snapshot, snapshot->nic_index);
 
 	if (!nic)
 		return placement_read_link(
@@ -43,29 +43,30 @@ bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
 	return true;
 }
 
-static bool addr_is_foreign_vip_copy(struct snapshot *snapshot, const struct call *call,
-				     const struct addr *addr)
+static bool is_same_ip_of_other_owner(struct net_snapshot *snapshot, const struct call *call,
+				      const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
 	struct link expected = {.vrf_index = 0}, link;
 
 	if (addr->ifindex == snapshot->nic_index || !inet_list_find(&config->ip, &addr->inet) ||
 	    (addr->ifindex == LOOPBACK_LINK_INDEX && config->lvs_support) ||
-	    !snapshot_link(snapshot, addr->ifindex))
+	    !net_snapshot_link(snapshot, addr->ifindex))
 		return false;
-	link = *snapshot_link(snapshot, addr->ifindex);
+	link = *net_snapshot_link(snapshot, addr->ifindex);
 	if (placement_is_on_link(&call->run_record, &addr->inet, &link))
 		return false;
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
-	if (!snapshot_expected_link(snapshot, call, &addr->inet, &expected) && !snapshot->nic_index)
+	if (!net_snapshot_expected_link(snapshot, call, &addr->inet, &expected) &&
+	    !snapshot->nic_index)
 		return link.vrf_index && config->table == PARAM_UNSET;
 	return inet_is_link_local(&addr->inet) || link.vrf_index != expected.vrf_index ||
 	       placement_in_other_resource(call, config, &addr->inet, &link);
 }
 
-static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int family)
+static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign_vip_copies;
+	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->same_ip_of_other_owners;
 	size_t kept = 0;
 	int r;
 
@@ -73,7 +74,7 @@ static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int
 	addr_list_release(foreign);
 	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
 	for (size_t i = 0; !r && i < addrs->count; i++) {
-		if (!addr_is_foreign_vip_copy(snapshot, call, &addrs->items[i]))
+		if (!is_same_ip_of_other_owner(snapshot, call, &addrs->items[i]))
 			addrs->items[kept++] = addrs->items[i];
 		else if (ARRAY_APPEND(foreign->items, foreign->count))
 			foreign->items[foreign->count - 1] = addrs->items[i];
@@ -85,7 +86,8 @@ static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int
 	return r;
 }
 
-int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip_config *config)
+int net_snapshot_take(struct net_snapshot *snapshot, struct call *call,
+		      const struct vip_config *config)
 {
 	int family = config->ip.items[0].family;
 	int r = netlink_open(&snapshot->netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
@@ -95,16 +97,16 @@ int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip
 		if (config->ip.items[i].family != family)
 			family = AF_UNSPEC;
 	if (!r)
-		r = snapshot_find_nic(snapshot, call);
-	return r ? r : snapshot_read_addrs(snapshot, call, family);
+		r = net_snapshot_find_nic(snapshot, call);
+	return r ? r : net_snapshot_read_addrs(snapshot, call, family);
 }
 
-int snapshot_reread_addrs(struct snapshot *snapshot, struct call *call)
+int net_snapshot_reread_addrs(struct net_snapshot *snapshot, struct call *call)
 {
-	return snapshot_read_addrs(snapshot, call, AF_UNSPEC);
+	return net_snapshot_read_addrs(snapshot, call, AF_UNSPEC);
 }
 
-const struct link *snapshot_link(struct snapshot *snapshot, int index)
+const struct link *net_snapshot_link(struct net_snapshot *snapshot, int index)
 {
 	const struct link *known = link_list_find(&snapshot->links, index);
 	struct link link;
@@ -117,17 +119,17 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index)
 	return link_list_find(&snapshot->links, index);
 }
 
-const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index)
+const struct link *net_snapshot_link_with_parent(struct net_snapshot *snapshot, int index)
 {
-	const struct link *link = snapshot_link(snapshot, index);
+	const struct link *link = net_snapshot_link(snapshot, index);
 	const int lower = link ? link->parent_index : 0, vrf = link ? link->vrf_index : 0;
 
-	(void)snapshot_link(snapshot, lower);
-	(void)snapshot_link(snapshot, vrf);
+	(void)net_snapshot_link(snapshot, lower);
+	(void)net_snapshot_link(snapshot, vrf);
 	return link_list_find(&snapshot->links, index);
 }
 
-const struct link *snapshot_link_named(struct snapshot *snapshot, const char *name)
+const struct link *net_snapshot_link_by_name(struct net_snapshot *snapshot, const char *name)
 {
 	struct link link;
 
@@ -148,8 +150,8 @@ static uint64_t subnet_hash(const struct addr *addr)
 }
 
 /* Returns whether this primary address has secondaries that must remain. */
-static bool primary_has_kept_secondaries(const struct addr_list *addrs, const bool *selected,
-					 const struct hash_index *subnets, const struct addr *addr)
+static bool has_remaining_secondary_addrs(const struct addr_list *addrs, const bool *selected,
+					  const struct hash_index *subnets, const struct addr *addr)
 {
 	size_t i = hash_index_first(subnets, subnet_hash(addr));
 
@@ -168,10 +170,10 @@ static bool primary_has_kept_secondaries(const struct addr_list *addrs, const bo
  * The first IPv4 address of a subnet on an interface is the primary, and the rest are secondaries. The kernel
  * deletes them with it unless the sysctl promote_secondaries is set, so this sets it temporarily.
  */
-static int delete_primary_addr(struct snapshot *snapshot, const struct addr *addr,
+static int delete_primary_addr(struct net_snapshot *snapshot, const struct addr *addr,
 			       struct fault *fault)
 {
-	const struct link *link = snapshot_link(snapshot, addr->ifindex);
+	const struct link *link = net_snapshot_link(snapshot, addr->ifindex);
 	int all = 0, own = 0;
 	int r = link ? sysctl_link_read(AF_INET, "all", "promote_secondaries", fault, &all) : 0;
 	bool overridden;
@@ -193,7 +195,7 @@ static int delete_primary_addr(struct snapshot *snapshot, const struct addr *add
  * Primary addresses are deleted last. Otherwise each deletion would promote a secondary, and the kernel
  * would recreate the routes of all remaining addresses in the subnet each time.
  */
-int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struct fault *fault,
+int delete_selected_addrs(struct net_snapshot *snapshot, const bool *selected, struct fault *fault,
 			  size_t *count)
 {
 	const struct addr_list *addrs = &snapshot->addrs;
@@ -213,7 +215,7 @@ int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struc
 			if (!selected[i] || primary != primaries)
 				continue;
 			if (primary &&
-			    primary_has_kept_secondaries(addrs, selected, &subnets, addr))
+			    has_remaining_secondary_addrs(addrs, selected, &subnets, addr))
 				r = delete_primary_addr(snapshot, addr, fault);
 			else
 				r = addr_delete(&snapshot->netlink, addr, fault);
@@ -223,11 +225,11 @@ int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struc
 	return r < 0 ? r : 0;
 }
 
-void snapshot_release(struct snapshot *snapshot)
+void net_snapshot_release(struct net_snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
-	addr_list_release(&snapshot->foreign_vip_copies);
+	addr_list_release(&snapshot->same_ip_of_other_owners);
 	link_list_release(&snapshot->links);
 	route_list_release(&snapshot->routes4);
 	route_list_release(&snapshot->routes6);

@@ -27,12 +27,12 @@
 
 #define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
-#define SHARED_WAIT_LINGER_MS 15000
+#define NETWORK_WAIT_REUSE_MS 15000
 
 struct start_context {
 	struct call *call;
 	const struct vip_config *config;
-	struct snapshot snapshot;
+	struct net_snapshot snapshot;
 	struct wanted_addr_list wanted_addrs;
 	struct conflict_probe
 		conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
@@ -41,14 +41,15 @@ struct start_context {
 
 static void start_context_release(struct start_context *start)
 {
-	snapshot_release(&start->snapshot);
+	net_snapshot_release(&start->snapshot);
 	wanted_addr_list_release(&start->wanted_addrs);
 	probe_close(&start->conflict_probe);
 }
 
 #define AUTO_START_CONTEXT CLEANUP(start_context_release)
 #define START_CONTEXT_INIT(call, config)                                                           \
-	((struct start_context){call, config, SNAPSHOT_INIT, .conflict_probe = PROBE_INIT})
+	((struct start_context){call, config, NET_SNAPSHOT_INIT,                                   \
+				.conflict_probe = CONFLICT_PROBE_INIT})
 
 /*
  * Joins the wait of the node's other starts, or starts a new one. Returns how many of the `limit`
@@ -73,7 +74,7 @@ static long long join_shared_network_wait(const char *path, long long limit)
 	    record_get_number(&shared, "since", 0, now, &since))
 		since = now;
 	left = since + limit > now ? since + limit - now : 0;
-	expires = now + left + SHARED_WAIT_LINGER_MS;
+	expires = now + left + NETWORK_WAIT_REUSE_MS;
 	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
 	(void)record_set_number(&shared, "since", since);
 	(void)record_set_number(&shared, "expires", expires);
@@ -98,7 +99,7 @@ static int start_retry_until_network_up(struct start_context *start,
 	if ((r != -ENODEV && r != -ENETUNREACH) || !limit ||
 	    (strcmp(call->action, "start") && strcmp(call->action, "promote")))
 		return r;
-	(void)LINE_JOIN(path, call_run_directory(), "/vip.wait");
+	(void)STR_CONCAT(path, call_run_directory(), "/vip.wait");
 	if (call_local_node_name() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
 		limit = join_shared_network_wait(path, limit);
 	until = deadline_capped(&call->deadline, limit);
@@ -124,17 +125,17 @@ static int start_select_links(struct start_context *start)
 	const struct vip_config *config = start->config;
 	const uint32_t table = config->table == PARAM_UNSET ? RT_TABLE_MAIN :
 							      (uint32_t)config->table;
-	struct snapshot *snapshot = &start->snapshot;
+	struct net_snapshot *snapshot = &start->snapshot;
 	struct fault *fault = &start->call->fault;
-	AUTO_FREE struct snapshot *cached = TAKE(start->call->host_check_cache);
+	AUTO_FREE struct net_snapshot *cached = TAKE_PTR(start->call->host_check_cache);
 	const bool needs_routes = !cached && wanted_addr_needs_route_lookup(config);
 	int r = 0;
 
-	snapshot_release(snapshot);
+	net_snapshot_release(snapshot);
 	if (cached)
 		*snapshot = *cached;
 	else
-		r = snapshot_take(snapshot, start->call, config);
+		r = net_snapshot_take(snapshot, start->call, config);
 	if (!r && needs_routes)
 		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->routes4);
 	if (!r && needs_routes)
@@ -142,8 +143,8 @@ static int start_select_links(struct start_context *start)
 	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted_addrs);
 }
 
-static int start_prepare(struct start_context *start, struct call *call,
-			 const struct vip_config *config)
+static int start_init_and_select_links(struct start_context *start, struct call *call,
+				       const struct vip_config *config)
 {
 	*start = START_CONTEXT_INIT(call, config);
 	if (!strcmp(call_get_meta("globally_unique") ?: "", "true"))
@@ -154,15 +155,15 @@ static int start_prepare(struct start_context *start, struct call *call,
 }
 
 /* Stores the placements in the in-memory run record. Returns 0 or -errno. */
-static int start_record_placements(struct start_context *start)
+static int start_record_addr_placements(struct start_context *start)
 {
 	int r = 0;
 
 	placement_clear(start->call);
 	for (size_t i = 0; !r && i < start->wanted_addrs.count; i++)
-		r = placement_record(start->call, &start->wanted_addrs.items[i],
-				     snapshot_link(&start->snapshot,
-						   start->wanted_addrs.items[i].ifindex));
+		r = placement_store(start->call, &start->wanted_addrs.items[i],
+				    net_snapshot_link(&start->snapshot,
+						      start->wanted_addrs.items[i].ifindex));
 	return r;
 }
 
@@ -186,8 +187,8 @@ static int start_check_links(struct start_context *start)
 
 		if (wanted_addr_first_on_link(&start->wanted_addrs, i) != i)
 			continue;
-		link = snapshot_link_with_parent(&start->snapshot,
-						 start->wanted_addrs.items[i].ifindex);
+		link = net_snapshot_link_with_parent(&start->snapshot,
+						     start->wanted_addrs.items[i].ifindex);
 		if (health_of_link(start->config, &start->snapshot.links, link, &fault) ==
 		    ROLE_ACTIVE)
 			continue;
@@ -213,7 +214,7 @@ static int start_bring_up_links(struct start_context *start)
 		return -ENETUNREACH;
 	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
 		const struct link *link =
-			snapshot_link(&start->snapshot, start->wanted_addrs.items[i].ifindex);
+			net_snapshot_link(&start->snapshot, start->wanted_addrs.items[i].ifindex);
 
 		if (link && wanted_addr_first_on_link(&start->wanted_addrs, i) == i &&
 		    !link_is_up(link))
@@ -223,7 +224,7 @@ static int start_bring_up_links(struct start_context *start)
 }
 
 /* Fails if another host uses one of the addresses that are to be added. Returns 0 or -errno. */
-static int start_check_conflicts(struct start_context *start)
+static int start_check_addr_conflicts(struct start_context *start)
 {
 	const struct vip_config *config = start->config;
 	struct link_list *links = &start->snapshot.links;
@@ -289,7 +290,7 @@ static int start_delete_mismatched_addrs(struct start_context *start)
 			wrong[a - addrs->items] = true;
 		}
 	}
-	return snapshot_delete_addrs(&start->snapshot, wrong, &call->fault, NULL);
+	return delete_selected_addrs(&start->snapshot, wrong, &call->fault, NULL);
 }
 
 static int start_add_addrs(struct start_context *start)
@@ -322,7 +323,7 @@ static int start_recheck_addr_owner(struct start_context *start)
 	int r;
 
 	start->snapshot.addrs = ADDR_LIST_INIT;
-	r = snapshot_reread_addrs(&start->snapshot, call);
+	r = net_snapshot_reread_addrs(&start->snapshot, call);
 	for (size_t i = 0; !r && !appeared && i < start->wanted_addrs.count; i++)
 		appeared =
 			start_find_addr(start, &start->wanted_addrs.items[i]) &&
@@ -331,7 +332,7 @@ static int start_recheck_addr_owner(struct start_context *start)
 		return r;
 	placement_clear(call);
 	r = placement_check_no_other_owner(call, start->config, &call->fault);
-	return r ? r : start_record_placements(start);
+	return r ? r : start_record_addr_placements(start);
 }
 
 /* Adds the addresses, routes and rules under the node lock. Returns 0 or -errno. */
@@ -351,7 +352,7 @@ static int start_add_addrs_and_routes(struct start_context *start)
 		r = start_add_addrs(start);
 	if (r || !vip_has_routing(start->config))
 		return r;
-	r = snapshot_reread_addrs(&start->snapshot, call);
+	r = net_snapshot_reread_addrs(&start->snapshot, call);
 	return r ? r : routing_add(call, &start->snapshot);
 }
 
@@ -360,14 +361,14 @@ static int start_set_route_source(struct start_context *start)
 	return routing_claim_route_prefsrc(start->call, &start->snapshot, start->src_route_index);
 }
 
-static int start_announce(struct start_context *start)
+static int start_announce_addrs(struct start_context *start)
 {
 	int r = 0;
 
 	if (start->config->arp_count)
 		r = announcements_send(start->call, &start->snapshot, &start->wanted_addrs);
 	if (r)
-		fault_prefix(&start->call->fault, "announcement failed: ");
+		fault_prepend(&start->call->fault, "announcement failed: ");
 	return r;
 }
 
@@ -388,14 +389,14 @@ static void start_log_addresses(struct start_context *start)
 int start_addresses(struct call *call, const struct vip_config *config)
 {
 	AUTO_START_CONTEXT struct start_context start;
-	int r = start_prepare(&start, call, config);
+	int r = start_init_and_select_links(&start, call, config);
 
 	if (!r)
 		r = start_bring_up_links(&start);
 	if (!r)
-		r = start_check_conflicts(&start);
+		r = start_check_addr_conflicts(&start);
 	if (!r)
-		r = start_record_placements(&start);
+		r = start_record_addr_placements(&start);
 	if (r)
 		return r;
 	host_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
@@ -405,7 +406,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	for (; !r; start.src_route_index++)
 		r = start_retry_until_network_up(&start, start_set_route_source);
 	if (r == ROUTING_END_OF_SRC_LIST)
-		r = start_announce(&start);
+		r = start_announce_addrs(&start);
 	if (!r)
 		start_log_addresses(&start);
 	return r;
@@ -440,40 +441,40 @@ void remember_routes_for_start(struct call *call, const struct vip_config *confi
 	call->fault = fault;
 }
 
-static void start_free_snapshot(void *snapshot)
+static void free_cached_net_snapshot(void *snapshot)
 {
-	snapshot_release(snapshot);
+	net_snapshot_release(snapshot);
 	free(snapshot);
 }
 
 int start_select_and_cache_links(struct call *call, const struct vip_config *config)
 {
 	AUTO_START_CONTEXT struct start_context start;
-	int r = start_prepare(&start, call, config);
+	int r = start_init_and_select_links(&start, call, config);
 
 	if (!r)
-		r = start_record_placements(&start);
+		r = start_record_addr_placements(&start);
 	/* The later steps of this start reuse the snapshot instead of querying the kernel again. */
 	if (!r && (call->host_check_cache = malloc(sizeof(start.snapshot)))) {
-		*(struct snapshot *)call->host_check_cache = start.snapshot;
-		call->free_host_check_cache = start_free_snapshot;
-		start.snapshot = SNAPSHOT_INIT;
+		*(struct net_snapshot *)call->host_check_cache = start.snapshot;
+		call->free_host_check_cache = free_cached_net_snapshot;
+		start.snapshot = NET_SNAPSHOT_INIT;
 	}
 	return r;
 }
 
-int start_standby_on_lo(struct call *call, const struct vip_config *config)
+int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *config)
 {
 	AUTO_START_CONTEXT struct start_context start;
-	int r = start_prepare(&start, call, config);
+	int r = start_init_and_select_links(&start, call, config);
 
 	return r ? r : realserver_add_standby_addrs(call, &start.snapshot, &start.wanted_addrs);
 }
 
-int start_announce_again(struct call *call, const struct vip_config *config)
+int reannounce_addrs(struct call *call, const struct vip_config *config)
 {
 	AUTO_START_CONTEXT struct start_context start;
-	int r = start_prepare(&start, call, config);
+	int r = start_init_and_select_links(&start, call, config);
 
-	return r ? r : start_announce(&start);
+	return r ? r : start_announce_addrs(&start);
 }

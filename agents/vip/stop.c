@@ -17,7 +17,7 @@
  * Deletes every copy of the addresses. With lvs_support, a resource that is not a promotable clone
  * keeps the copies on lo, because the administrator configured them. Returns 0 or -errno.
  */
-static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_t *count)
+static int stop_delete_addrs(struct call *call, struct net_snapshot *snapshot, size_t *count)
 {
 	const struct vip_config *config = snapshot->config;
 	const bool keep_loopback = config->lvs_support && !call->promotable &&
@@ -30,18 +30,18 @@ static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_
 	for (size_t i = 0; i < addrs->count; i++)
 		selected[i] = inet_list_find(&config->ip, &addrs->items[i].inet) &&
 			      (!keep_loopback || addrs->items[i].ifindex != LOOPBACK_LINK_INDEX);
-	return snapshot_delete_addrs(snapshot, selected, &call->fault, count);
+	return delete_selected_addrs(snapshot, selected, &call->fault, count);
 }
 
 /* Returns the device that distinguishes the sockets of an address from those of a foreign copy. */
-static int socket_filter_ifindex(const struct call *call, struct snapshot *snapshot,
+static int socket_filter_ifindex(const struct call *call, struct net_snapshot *snapshot,
 				 const struct inet *address)
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_list_find_next(&snapshot->foreign_vip_copies, address, 0, NULL))
+	if (!addr_list_find_next(&snapshot->same_ip_of_other_owners, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
-	(void)snapshot_expected_link(snapshot, call, address, &expected);
+	(void)net_snapshot_expected_link(snapshot, call, address, &expected);
 	return inet_is_link_local(address) ? expected.index : expected.vrf_index;
 }
 
@@ -49,12 +49,12 @@ static int socket_filter_ifindex(const struct call *call, struct snapshot *snaps
 static int stop_kill_connections(struct call *call, const struct vip_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	struct fault fault = FAULT_INIT;
 	size_t total = 0, count = 0;
 	int r = netlink_open(&netlink, NETLINK_SOCK_DIAG, &call->deadline, &fault);
 
-	(void)snapshot_take(&snapshot, call, config); /* the next step reports a failure */
+	(void)net_snapshot_take(&snapshot, call, config); /* the next step reports a failure */
 	for (size_t i = 0; !r && i < config->ip.count; i++, total += count) {
 		const struct inet *address = &config->ip.items[i];
 
@@ -78,7 +78,7 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 static int stop_delete_addrs_and_routes(struct call *call, const struct vip_config *config,
 					size_t *count)
 {
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	struct fault routing_fault;
 	AUTO_CLOSE int lock = -1;
 	int r, routing_error;
@@ -88,7 +88,7 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 		log_line(&call->log, LOG_WARNING, "stopping without the node lock: %s",
 			 call->fault.reason);
 	call->fault = FAULT_INIT;
-	r = snapshot_take(&snapshot, call, config);
+	r = net_snapshot_take(&snapshot, call, config);
 	if (r)
 		return r;
 	host_routes_save_at_stop(call, &snapshot);
@@ -96,7 +96,7 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 	routing_error = vip_has_routing(config) ? routing_remove(call, &snapshot) : 0;
 	routing_fault = call->fault;
 	/* routing_remove() rereads the addresses, and leaves none in the snapshot if that fails. */
-	r = routing_error ? snapshot_reread_addrs(&snapshot, call) : 0;
+	r = routing_error ? net_snapshot_reread_addrs(&snapshot, call) : 0;
 	if (!r)
 		r = stop_delete_addrs(call, &snapshot, count);
 	if (r)

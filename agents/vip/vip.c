@@ -65,7 +65,7 @@ static int vipd_client_init(const struct call *call, struct daemon_ctl *daemon_c
 }
 
 /* Returns a deadline that leaves the operation time for its other steps. */
-static struct deadline vipd_request_deadline(const struct call *call, int fraction)
+static struct deadline deadline_for_vipd_request(const struct call *call, int fraction)
 {
 	return deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / fraction);
 }
@@ -73,7 +73,7 @@ static struct deadline vipd_request_deadline(const struct call *call, int fracti
 /* Starts the daemon unless it is running and responsive. Returns 0, or -errno with the fault set. */
 static int vipd_start(const struct call *call, struct fault *fault)
 {
-	const struct deadline deadline = vipd_request_deadline(call, 2);
+	const struct deadline deadline = deadline_for_vipd_request(call, 2);
 	struct daemon_ctl daemon_ctl;
 	int r = vipd_client_init(call, &daemon_ctl, fault);
 
@@ -81,7 +81,7 @@ static int vipd_start(const struct call *call, struct fault *fault)
 		r = daemon_ctl_start(&daemon_ctl, "quorate-vipd", call->record_path, &deadline,
 				     fault);
 	if (r)
-		fault_prefix(fault, "tickle_ack: cannot start quorate-vipd: ");
+		fault_prepend(fault, "tickle_ack: cannot start quorate-vipd: ");
 	return r;
 }
 
@@ -95,7 +95,7 @@ static int vipd_send_request(const struct call *call, const char *request,
 	if (!r)
 		r = control_query(daemon_ctl.socket_path, request, deadline, &answer, fault);
 	if (r)
-		fault_prefix(fault, "tickle_ack: ");
+		fault_prepend(fault, "tickle_ack: ");
 	return r;
 }
 
@@ -113,7 +113,7 @@ static void vipd_notify_addr_change(const struct call *call)
 /* Queries the daemon. Returns its health, and sets the fault unless it is VIPD_HEALTHY. */
 static enum vipd_health vipd_query_health(const struct call *call, struct fault *fault)
 {
-	const struct deadline deadline = vipd_request_deadline(call, 8);
+	const struct deadline deadline = deadline_for_vipd_request(call, 8);
 	const int r = vipd_send_request(call, "status", &deadline, fault);
 
 	if (r == -ENOTCONN || r == -EIO)
@@ -125,7 +125,8 @@ static enum vipd_health vipd_query_health(const struct call *call, struct fault 
  * Adds the interfaces that the health check needs to the snapshot: those that hold an address, their
  * parent devices, and the recorded interface of the first missing address.
  */
-static void monitor_query_links(struct snapshot *snapshot, const struct placement *placements)
+static void monitor_query_links(struct net_snapshot *snapshot,
+				const struct addr_placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
 	bool skip_missing = snapshot->nic_index || !placements;
@@ -135,11 +136,11 @@ static void monitor_query_links(struct snapshot *snapshot, const struct placemen
 
 		if (!skip_missing && *placements[i].link_name &&
 		    !addr_list_find_next(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
-			(void)snapshot_link_named(snapshot, placements[i].link_name);
+			(void)net_snapshot_link_by_name(snapshot, placements[i].link_name);
 			skip_missing = true;
 		}
 		while ((a = addr_list_find_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
-			(void)snapshot_link_with_parent(snapshot, a->ifindex);
+			(void)net_snapshot_link_with_parent(snapshot, a->ifindex);
 	}
 }
 
@@ -147,7 +148,7 @@ static void monitor_query_links(struct snapshot *snapshot, const struct placemen
  * Finds the link-local address of each interface. A probe sent from that address does not change any
  * neighbor's cache. Returns an allocated array parallel to snapshot->links, or NULL if out of memory.
  */
-static const struct inet **list_link_local_addrs(const struct snapshot *snapshot)
+static const struct inet **list_link_local_addrs(const struct net_snapshot *snapshot)
 {
 	const struct inet **locals = calloc(snapshot->links.count + 1, sizeof(struct inet *));
 
@@ -163,11 +164,11 @@ static const struct inet **list_link_local_addrs(const struct snapshot *snapshot
 }
 
 /* Probes for split-brain. Returns 0, 1 with the fault set if another host answers, or -errno. */
-static int monitor_check_conflicts(struct call *call, const struct vip_config *config,
-				   const struct snapshot *snapshot)
+static int monitor_check_addr_conflicts(struct call *call, const struct vip_config *config,
+					const struct net_snapshot *snapshot)
 {
-	AUTO_PROBE struct conflict_probe probe = {
-		.local_links = &snapshot->links, .already_assigned = true, .fd = -1};
+	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
+		.local_links = &snapshot->links, .host_holds_addresses = true, .fd = -1};
 	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct address_claim *owner;
@@ -226,10 +227,10 @@ static bool present_addrs_need_start(const struct vip_config *config,
 static int observe_role_state(struct call *call, const struct vip_config *config,
 			      enum role_state *ret_state, struct link_list *changed)
 {
-	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot own = NET_SNAPSHOT_INIT;
 	/* start_select_and_cache_links() leaves a snapshot of the same configuration. */
-	struct snapshot *snapshot = call->host_check_cache ?: &own;
-	AUTO_FREE struct placement *placements = calloc(config->ip.count, sizeof(*placements));
+	struct net_snapshot *snapshot = call->host_check_cache ?: &own;
+	AUTO_FREE struct addr_placement *placements = calloc(config->ip.count, sizeof(*placements));
 	const char *role = record_get(&call->run_record, "role");
 	struct health_input input = {
 		.addrs = &snapshot->addrs,
@@ -240,7 +241,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 		.placements = placements,
 	};
 	enum role_state state;
-	int r = call->host_check_cache ? 0 : snapshot_take(&own, call, config);
+	int r = call->host_check_cache ? 0 : net_snapshot_take(&own, call, config);
 
 	if (r)
 		return r;
@@ -265,7 +266,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 		r = HOST_ROUTES_LOST;
 	if (!r && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
 	    call->check_level >= CONFLICT_PROBE_CHECK_LEVEL && config->conflict_wait)
-		r = monitor_check_conflicts(call, config, snapshot);
+		r = monitor_check_addr_conflicts(call, config, snapshot);
 	for (size_t i = 0; changed && i < snapshot->links.count; i++)
 		if (placement_link_changed(&call->run_record, &snapshot->links.items[i]))
 			(void)link_list_add(changed, &snapshot->links.items[i]);
@@ -354,7 +355,7 @@ static void monitor_announce_link_changes(struct call *call, const struct vip_co
 		return;
 	log_line(&call->log, LOG_NOTICE, "%s has changed; announcing the addresses again",
 		 changed->items[0].name);
-	if (start_announce_again(call, config))
+	if (reannounce_addrs(call, config))
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 	else
 		for (size_t i = 0; i < changed->count; i++)
@@ -365,16 +366,16 @@ static void monitor_announce_link_changes(struct call *call, const struct vip_co
 /* Announces the addresses arp_count_refresh times. Returns 0, or -errno with the call's fault set. */
 static int monitor_refresh_arp(struct call *call, const struct vip_config *config)
 {
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_CLOSE int fd = -1;
-	int r = snapshot_take(&snapshot, call, config);
+	int r = net_snapshot_take(&snapshot, call, config);
 
 	if (!r)
 		r = fd = announce_open(&call->fault);
 	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
 		const struct addr *a =
 			addr_list_find_next(&snapshot.addrs, &config->ip.items[i], 0, NULL);
-		const struct link *link = a ? snapshot_link(&snapshot, a->ifindex) : NULL;
+		const struct link *link = a ? net_snapshot_link(&snapshot, a->ifindex) : NULL;
 
 		for (long n = 0; r >= 0 && link && n < config->arp_count_refresh; n++)
 			r = announce_send(fd, link, &config->ip.items[i], 1, &call->deadline,
@@ -389,11 +390,11 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 	const struct vip_config *c = config;
 	const struct vip_observation *observed = observation;
 
-	if (state == ROLE_ABSENT && call->probe && call_local_node_name())
+	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
 		remember_routes_for_start(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		monitor_announce_link_changes(call, c, &observed->changed_links);
-	if (state != ROLE_ACTIVE || call->probe || !c->arp_count_refresh)
+	if (state != ROLE_ACTIVE || call->is_probe || !c->arp_count_refresh)
 		return 0;
 	return monitor_refresh_arp(call, c);
 }
@@ -401,15 +402,15 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 /* Returns whether the interfaces that start selected are usable, and have their routes. */
 static bool monitor_links_usable(struct call *call, const struct vip_config *config)
 {
-	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	bool usable = !netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL);
 
 	for (size_t i = 0; usable && i < config->ip.count; i++) {
-		const struct placement placement =
+		const struct addr_placement placement =
 			placement_of_address(&call->run_record, &config->ip.items[i]);
-		const struct link *link = snapshot_link_named(&snapshot, placement.link_name);
+		const struct link *link = net_snapshot_link_by_name(&snapshot, placement.link_name);
 
-		link = link ? snapshot_link_with_parent(&snapshot, link->index) : NULL;
+		link = link ? net_snapshot_link_with_parent(&snapshot, link->index) : NULL;
 		usable = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
 	}
 	return usable && !host_routes_verify_required(call, config, &snapshot);
@@ -482,7 +483,7 @@ static int vip_halt(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
 	const int r = vip_remove_addresses(call, c);
-	const struct deadline deadline = vipd_request_deadline(call, 2);
+	const struct deadline deadline = deadline_for_vipd_request(call, 2);
 	struct fault fault = FAULT_INIT;
 	struct daemon_ctl daemon_ctl;
 
@@ -499,7 +500,7 @@ static int vip_make_standby(struct call *call, const void *config)
 	int r = vip_remove_addresses(call, c);
 
 	if (!r && c->lvs_support)
-		r = start_standby_on_lo(call, c);
+		r = start_add_standby_addrs_to_lo(call, c);
 	/* A demotion must not wait for the daemon. If it is missing, the next monitor starts it. */
 	if (!r && c->tickle_ack && !strcmp(call->action, "start"))
 		r = vipd_start(call, &call->fault);
@@ -508,7 +509,7 @@ static int vip_make_standby(struct call *call, const void *config)
 
 static int vip_reload(struct call *call, const void *config, enum role_state state)
 {
-	return state == ROLE_STANDBY ? 0 : start_announce_again(call, config);
+	return state == ROLE_STANDBY ? 0 : reannounce_addrs(call, config);
 }
 
 /*
@@ -534,7 +535,7 @@ static int vip_enter_netns(struct call *call, const void *config)
 			"cannot open /proc/thread-self/ns/net; check that /proc is mounted");
 	r = netns_enter(c->network_namespace, &call->fault);
 	if (r)
-		fault_prefix(&call->fault, "network_namespace: ");
+		fault_prepend(&call->fault, "network_namespace: ");
 	return r;
 }
 
@@ -560,7 +561,7 @@ static const struct role_ops vip_role_ops = {
 	.observe = vip_observe,
 	.decide = vip_decide,
 	.reconcile = vip_reconcile,
-	.publish = vip_publish,
+	.publish_state = vip_publish,
 	.activate = vip_activate,
 	.make_standby = vip_make_standby,
 	.halt = vip_halt,

@@ -12,14 +12,14 @@
 #include "vip/config.h"
 #include "vip/snapshot.h"
 
-#define BROADCAST_PREFIX_MAX 30	     /* longer IPv4 prefixes have no broadcast (RFC 3021) */
-#define LOOPBACK_NET_PREFIX_LENGTH 8 /* 127.0.0.0/8 */
+#define BROADCAST_PREFIX_LENGTH_MAX 30 /* longer IPv4 prefixes have no broadcast (RFC 3021) */
+#define LOOPBACK_NET_PREFIX_LENGTH 8   /* 127.0.0.0/8 */
 
 /*
  * Derives the prefix length from another address on the interface. This is needed while the interface
  * is down, because it then has addresses but no routes. Returns the length or INET_NO_PREFIX.
  */
-static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struct addr *wanted)
+static int wanted_addr_infer_prefix(const struct net_snapshot *snapshot, const struct addr *wanted)
 {
 	int bits = INET_NO_PREFIX;
 
@@ -36,7 +36,7 @@ static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struc
 }
 
 /* Places a loopback address on lo. The main table has no route from which to derive that. */
-static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struct addr *wanted)
+static void wanted_addr_place_on_loopback(const struct net_snapshot *snapshot, struct addr *wanted)
 {
 	wanted->ifindex = LOOPBACK_LINK_INDEX;
 	if (wanted->inet.prefix == INET_NO_PREFIX)
@@ -46,8 +46,9 @@ static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struc
 								       inet_address_bits(AF_INET6);
 }
 
-static int wanted_addr_place_by_route(const struct vip_config *config, struct snapshot *snapshot,
-				      struct addr *wanted, struct fault *fault)
+static int wanted_addr_place_by_route(const struct vip_config *config,
+				      struct net_snapshot *snapshot, struct addr *wanted,
+				      struct fault *fault)
 {
 	const struct route_list *routes = wanted->inet.family == AF_INET ? &snapshot->routes4 :
 									   &snapshot->routes6;
@@ -104,14 +105,14 @@ static void wanted_addr_set_attributes(const struct vip_config *config, struct a
 		return;
 	if (strcmp(broadcast, "+"))
 		(void)inet_parse(broadcast, &wanted->broadcast);
-	else if (wanted->inet.prefix <= BROADCAST_PREFIX_MAX)
+	else if (wanted->inet.prefix <= BROADCAST_PREFIX_LENGTH_MAX)
 		wanted->broadcast = inet_broadcast(&wanted->inet);
 }
 
-static int wanted_addr_build(const struct vip_config *config, struct snapshot *snapshot,
+static int wanted_addr_build(const struct vip_config *config, struct net_snapshot *snapshot,
 			     const struct inet *address, struct addr *wanted, struct fault *fault)
 {
-	const char *label = vip_label(config);
+	const char *label = vip_iflabel(config);
 	const struct link *link;
 	int r = 0;
 
@@ -123,13 +124,13 @@ static int wanted_addr_build(const struct vip_config *config, struct snapshot *s
 		r = wanted_addr_place_by_route(config, snapshot, wanted, fault);
 	if (r)
 		return r;
-	link = snapshot_link(snapshot, wanted->ifindex);
+	link = net_snapshot_link(snapshot, wanted->ifindex);
 	if (!link)
 		return fault_set(fault, FAULT_GENERIC, -ENODEV, "interface %d no longer exists",
 				 wanted->ifindex);
 	wanted_addr_set_attributes(config, wanted);
-	if (address->family == AF_INET && LINE_JOIN(wanted->label, link->name, label ? ":" : NULL,
-						    label) >= sizeof(wanted->label))
+	if (address->family == AF_INET && STR_CONCAT(wanted->label, link->name, label ? ":" : NULL,
+						     label) >= sizeof(wanted->label))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "iflabel: '%s:%.40s' is longer than %d characters", link->name,
 				 label, ADDR_IFLABEL_MAX - 1);
@@ -144,7 +145,7 @@ bool wanted_addr_needs_route_lookup(const struct vip_config *config)
 	return !config->nic;
 }
 
-int wanted_addr_list_build(const struct vip_config *config, struct snapshot *snapshot,
+int wanted_addr_list_build(const struct vip_config *config, struct net_snapshot *snapshot,
 			   struct fault *fault, struct wanted_addr_list *ret_list)
 {
 	AUTO_WANTED_ADDR_LIST struct wanted_addr_list list = {

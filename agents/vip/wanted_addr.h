@@ -8,7 +8,7 @@
 #include "net/addr.h"
 
 struct fault;
-struct snapshot;
+struct net_snapshot;
 struct vip_config;
 
 struct wanted_addr_list {
@@ -27,7 +27,7 @@ bool wanted_addr_needs_route_lookup(const struct vip_config *config);
  * too long; -ENODEV (no such interface) or -ENETUNREACH (no connected route), which may be temporary;
  * or -ENOMEM. Errors set the fault.
  */
-int wanted_addr_list_build(const struct vip_config *config, struct snapshot *snapshot,
+int wanted_addr_list_build(const struct vip_config *config, struct net_snapshot *snapshot,
 			   struct fault *fault, struct wanted_addr_list *ret_list);
 void wanted_addr_list_release(struct wanted_addr_list *list);
 

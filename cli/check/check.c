@@ -22,8 +22,8 @@
 #define ON_DISK_CIB_PATH "/var/lib/pacemaker/cib/cib.xml" /* read if Pacemaker is stopped */
 
 /* Falls back to the CIB on disk, so that a stopped cluster can be checked before it starts. */
-static int check_read_cib(const char *file, struct check_input *input, struct findings *findings,
-			  struct fault *fault)
+static int read_cib_for_check(const char *file, struct check_input *input,
+			      struct findings *findings, struct fault *fault)
 {
 	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_timestamp_s);
 
@@ -65,20 +65,20 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 }
 
 /* With --cib, this host is not examined: it may belong to another cluster. */
-static int check_read_input(const struct command_line *line, struct check_input *input,
+static int check_input_read(const struct command_line *line, struct check_input *input,
 			    struct findings *findings, struct fault *fault)
 {
 	const char *file = command_option_value(line, "cib"),
 		   *corosync = command_option_value(line, "corosync");
 	const char *node = line->operands[0];
-	int r = check_read_cib(file, input, findings, fault);
+	int r = read_cib_for_check(file, input, findings, fault);
 	char self[256];
 
 	if (!r && corosync)
-		r = corosync_load_file(corosync, fault, &input->corosync);
+		r = corosync_load_file(corosync, fault, &input->corosync_settings);
 	if (!r && !file) {
 		if (!corosync)
-			corosync_load(&input->deadline, &input->corosync);
+			corosync_load(&input->deadline, &input->corosync_settings);
 		local_node_name(&input->deadline, self);
 		if (node && strcmp(node, self) != 0)
 			r = read_remote_facts(node, input, fault);
@@ -88,16 +88,16 @@ static int check_read_input(const struct command_line *line, struct check_input 
 	if (r || command_has_option(line, "facts"))
 		return r;
 	if (file)
-		saved_cib_adapt_to_tools(&input->cib, &input->deadline);
+		adapt_cib_to_local_pacemaker(&input->cib, &input->deadline);
 	CIB_EACH_PRIMITIVE(resource, &input->cib)
 		if (!strcmp(resource->class, "ocf"))
 			agent_catalog_load(&input->agent_catalog, resource->agent,
 					   &input->deadline);
-	check_input_run_tools(input);
+	check_input_run_crm_tools(input);
 	return 0;
 }
 
-static int check_run(const struct command_line *line)
+static int check_command_run(const struct command_line *line)
 {
 	CLEANUP(check_input_release)
 	struct check_input input = {.deadline = deadline_in(CHECK_TIMEOUT_MS)};
@@ -113,7 +113,7 @@ static int check_run(const struct command_line *line)
 	if (facts && (json || line->operand_count))
 		return command_usage_error(line, "--facts cannot be combined with --json or NODE");
 	findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
-	r = check_read_input(line, &input, &findings, &fault);
+	r = check_input_read(line, &input, &findings, &fault);
 	if (r)
 		return fail_cluster_unreadable("quorate check",
 					       fault.kind ? fault.reason : strerror(-r));
@@ -122,9 +122,9 @@ static int check_run(const struct command_line *line)
 	} else {
 		rules_run(&input, &findings);
 		if (json)
-			r = check_report_json(&findings, &input.corosync, &text);
+			r = findings_report_json(&findings, &input.corosync_settings, &text);
 		else
-			check_report_text(&findings, &input.corosync, &text);
+			findings_report_text(&findings, &input.corosync_settings, &text);
 	}
 	if (r || buf_error(&text))
 		return fail_cluster_unreadable("quorate check", strerror(ENOMEM));
@@ -139,7 +139,7 @@ const struct command check_command = {
 	.operand_usage = "[NODE]",
 	.max_operands = 1,
 	.summary = "find problems in the configuration and on a host, and suggest fixes",
-	.details = "NODE is checked over ssh; the default is this node.",
+	.help_details = "NODE is checked over ssh; the default is this node.",
 	.options = COMMAND_OPTIONS(
 		COMMAND_JSON_OPTION, {"tool", "pcs|crm", "suggest commands for this tool", NULL, 0},
 		{"cib", "FILE", "check a saved CIB instead of the cluster", command_complete_files,
@@ -147,5 +147,5 @@ const struct command check_command = {
 		{"corosync", "FILE", "read this corosync.conf", command_complete_files, 0},
 		{"facts", NULL, "print the facts about this host as NAME=VALUE lines", NULL, 0}),
 	.complete_operand = complete_node_names,
-	.run = check_run,
+	.run = check_command_run,
 };

@@ -13,8 +13,8 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
-enum order_verdict {
-	ORDER_UNTESTED, /* the scheduler could not be run */
+enum order_simulation_result {
+	ORDER_NOT_SIMULATED, /* the scheduler could not be run */
 	ORDER_SAFE,
 	ORDER_BLOCKS_START, /* with this constraint, fewer resources can start or be promoted */
 };
@@ -24,7 +24,7 @@ struct proposed_order {
 	const char *first_action, *then_action; /* "start" or "promote" */
 	bool optional;
 	const xmlNode *order_to_modify; /* an existing constraint, or NULL */
-	enum order_verdict simulation_result;
+	enum order_simulation_result simulation_result;
 };
 
 #define SIMULATED_NODE_COUNT 3
@@ -32,8 +32,8 @@ struct proposed_order {
 /* These would keep a resource stopped, and so hide the effect of a new ordering constraint on it. */
 static bool cold_start_omits_element(const xmlNode *element, const void *context)
 {
-	return xml_is(element, "rsc_location") || xml_is(element, "rsc_ticket") ||
-	       (xml_is(element->parent, "meta_attributes") &&
+	return xml_has_tag(element, "rsc_location") || xml_has_tag(element, "rsc_ticket") ||
+	       (xml_has_tag(element->parent, "meta_attributes") &&
 		word_is_in(xml_attr_or_empty(element, "name"),
 			   "target-role is-managed maintenance"));
 }
@@ -46,11 +46,11 @@ static void cold_start_print_node_states(const struct cib *cib, struct buf *text
 			text,
 			"<node_state id='%d' uname='quorate.%d' in_ccm='true' crmd='online' join='member' expected='member'><transient_attributes id='%d'><instance_attributes id='status-%d'>",
 			n, n, n, n);
-		for (size_t i = 0; i < cib->resource_count; i++) {
-			if (!cib->resources[i].promotable)
+		for (size_t i = 0; i < cib->primitive_count; i++) {
+			if (!cib->primitives[i].promotable)
 				continue;
 			buf_addf(text, "<nvpair id='status-%d-%zu' value='1' name=\"master-", n, i);
-			xml_escape(text, cib->resources[i].id);
+			xml_escape(text, cib->primitives[i].id);
 			buf_adds(text, "\"/>");
 		}
 		buf_adds(text, "</instance_attributes></transient_attributes></node_state>");
@@ -104,10 +104,11 @@ static void cold_start_print_cib(const struct cib *cib, const struct proposed_or
 }
 
 /* Returns the number of actions that cannot run, or -1 if the simulation fails. */
-static long cold_start_count_blocked(const struct cib *cib, const struct proposed_order *orders,
-				     size_t count, const struct deadline *deadline)
+static long cold_start_count_blocked_actions(const struct cib *cib,
+					     const struct proposed_order *orders, size_t count,
+					     const struct deadline *deadline)
 {
-	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
+	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	long blocked = 0;
 
@@ -131,17 +132,18 @@ static void simulate_proposed_orders(const struct cib *cib, struct proposed_orde
 
 	for (size_t i = 0; i < count; i++)
 		orders[i].simulation_result = ORDER_SAFE;
-	with_all = count ? cold_start_count_blocked(cib, orders, count, deadline) : 0;
+	with_all = count ? cold_start_count_blocked_actions(cib, orders, count, deadline) : 0;
 	if (!with_all)
 		return;
-	blocked = before = with_all < 0 ? -1 : cold_start_count_blocked(cib, orders, 0, deadline);
+	blocked = before =
+		with_all < 0 ? -1 : cold_start_count_blocked_actions(cib, orders, 0, deadline);
 	if (before >= 0 && with_all <= before)
 		return;
 	for (size_t i = 0; i < count; i++) {
 		if (blocked >= 0)
-			blocked = cold_start_count_blocked(cib, orders, i + 1, deadline);
+			blocked = cold_start_count_blocked_actions(cib, orders, i + 1, deadline);
 		if (blocked < 0)
-			orders[i].simulation_result = ORDER_UNTESTED;
+			orders[i].simulation_result = ORDER_NOT_SIMULATED;
 		else if (blocked > before)
 			orders[i].simulation_result = ORDER_BLOCKS_START;
 	}
@@ -222,11 +224,12 @@ static const xmlNode *find_start_only_order(const struct check_input *input,
 	for (size_t i = 0; i < input->dependencies.count; i++) {
 		const struct dependency *link = &input->dependencies.items[i];
 
-		if (!xml_is(link->constraint_or_group, "rsc_order") ||
-		    strcmp(cib_top_resource_id(&input->cib, link->primary), wanted->first) != 0 ||
+		if (!xml_has_tag(link->constraint_or_group, "rsc_order") ||
+		    strcmp(cib_top_resource_id(&input->cib, link->prerequisite), wanted->first) !=
+			    0 ||
 		    strcmp(cib_top_resource_id(&input->cib, link->dependent), wanted->then) != 0)
 			continue;
-		if (link->primary_promoted)
+		if (link->prerequisite_promoted)
 			return NULL;
 		if (xml_get_attr(link->constraint_or_group, "first") &&
 		    !strcmp(xml_attr_or(link->constraint_or_group, "first-action", "start"),
@@ -247,24 +250,24 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
-		if (xml_is(links->items[i].constraint_or_group, "rsc_order"))
-			order_graph_add_edge(graph, links->items[i].primary,
+		if (xml_has_tag(links->items[i].constraint_or_group, "rsc_order"))
+			order_graph_add_edge(graph, links->items[i].prerequisite,
 					     links->items[i].dependent);
 	for (size_t i = 0; i < links->count; i++) {
 		const struct dependency *link = &links->items[i];
 		struct proposed_order order = {
-			.first = cib_top_resource_id(&input->cib, link->primary),
+			.first = cib_top_resource_id(&input->cib, link->prerequisite),
 			.then = cib_top_resource_id(&input->cib, link->dependent),
-			.first_action = link->primary_promoted ? "promote" : "start",
+			.first_action = link->prerequisite_promoted ? "promote" : "start",
 			.then_action = link->dependent_promoted ? "promote" : "start",
 			/* A mandatory order would turn a mere preference into a dependency. */
 			.optional = !link->mandatory,
 		};
 
-		if (!xml_is(link->constraint_or_group, "rsc_colocation") || link->score <= 0)
+		if (!xml_has_tag(link->constraint_or_group, "rsc_colocation") || link->score <= 0)
 			continue;
 		/* A clone starts on every node long before one instance is promoted. */
-		if (link->primary_promoted && !link->dependent_promoted)
+		if (link->prerequisite_promoted && !link->dependent_promoted)
 			order.order_to_modify = find_start_only_order(input, &order);
 		if (order.order_to_modify && link->mandatory) {
 			orders[count++] = order;
@@ -278,7 +281,7 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 	return count;
 }
 
-static void constraint_suggest_order(const struct cib *cib, const struct proposed_order *order,
+static void suggest_order_constraint(const struct cib *cib, const struct proposed_order *order,
 				     struct findings *findings)
 {
 	AUTO_BUF struct buf id = BUF_INIT;
@@ -316,7 +319,7 @@ static void report_missing_order(const struct cib *cib, const struct proposed_or
 			findings,
 			"%s is colocated with %s, but no ordering constraint starts it after %s",
 			order->then, order->first, order->first);
-	if (order->simulation_result == ORDER_UNTESTED)
+	if (order->simulation_result == ORDER_NOT_SIMULATED)
 		findings_append_text(
 			findings,
 			" (the fix could not be simulated; test it with crm_simulate first)");
@@ -326,7 +329,7 @@ static void report_missing_order(const struct cib *cib, const struct proposed_or
 			"cibadmin --modify --scope constraints --xml-text '<rsc_order id=\"%s\" first-action=\"promote\" then-action=\"start\"/>'",
 			xml_attr_or_empty(order->order_to_modify, "id"));
 	else
-		constraint_suggest_order(cib, order, findings);
+		suggest_order_constraint(cib, order, findings);
 }
 
 static void rule_colocation_without_order(const struct check_input *input,
@@ -351,7 +354,7 @@ static const xmlNode *enclosing_clone(const struct cib *cib, const char *id)
 {
 	const xmlNode *top = cib_element(cib, cib_top_resource_id(cib, id));
 
-	return xml_is(top, "clone") || xml_is(top, "master") ? top : NULL;
+	return xml_has_tag(top, "clone") || xml_has_tag(top, "master") ? top : NULL;
 }
 
 static void rule_clone_not_interleaved(const struct check_input *input, struct findings *findings)
@@ -374,7 +377,7 @@ static void rule_clone_not_interleaved(const struct check_input *input, struct f
 	}
 }
 
-const struct rule constraint_rules[] = {
+const struct check_rule constraint_rules[] = {
 	{"colocation-without-order", .check_cluster = rule_colocation_without_order},
 	{"clone-not-interleaved", .check_cluster = rule_clone_not_interleaved},
 	{.name = NULL},

@@ -53,24 +53,24 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 	findings_add(
 		findings,
 		"fencing is disabled: the resources of an unresponsive node are started elsewhere while they may still be running on it");
-	findings_suggest_nvpair(findings, pair, "true");
+	findings_suggest_nvpair_value(findings, pair, "true");
 }
 
-static void rule_fence_device_failed(const struct resource_check *check)
+static void rule_fence_device_failed(const struct resource_check_context *check)
 {
 	const struct cib_resource *device = check->resource;
-	const struct cluster_state *state = &check->input->state;
+	const struct cluster_state *state = &check->input->cluster_state;
 	const xmlNode *failure =
 		device->is_fence_device ? state_last_failure(state, device->id, NULL) : NULL;
 
-	if (!failure || state_is_serving(state_resource(state, device->id)))
+	if (!failure || resource_is_serving(state_find_resource(state, device->id)))
 		return;
 	findings_add(check->findings, "fence device %s failed on %s: %s", device->id,
 		     xml_attr_or_empty(failure, "node"), state_failure_reason(failure));
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 
-static void rule_fence_device_disabled(const struct resource_check *check)
+static void rule_fence_device_disabled(const struct resource_check_context *check)
 {
 	const struct cib_resource *device = check->resource;
 	const xmlNode *role = cib_meta_nvpair(check->cib, device->element, "target-role");
@@ -83,10 +83,10 @@ static void rule_fence_device_disabled(const struct resource_check *check)
 	findings_suggest_deletion(check->findings, role);
 }
 
-static const xmlNode *find_device_ban(const struct check_input *input,
-				      const struct cib_resource *device, const char *node)
+static const xmlNode *find_fence_device_ban(const struct check_input *input,
+					    const struct cib_resource *device, const char *node)
 {
-	XML_EACH(ban, state_section(&input->state, "bans"), "ban")
+	XML_EACH(ban, state_section(&input->cluster_state, "bans"), "ban")
 		if (xml_attr_equals(ban, "node", node) &&
 		    resource_or_ancestor_has_id(device->element,
 						xml_attr_or_empty(ban, "resource")) &&
@@ -95,23 +95,24 @@ static const xmlNode *find_device_ban(const struct check_input *input,
 	return NULL;
 }
 
-static void rule_fence_device_banned(const struct resource_check *check)
+static void rule_fence_device_banned(const struct resource_check_context *check)
 {
 	const struct cib_resource *device = check->resource;
 	bool usable = !device->is_fence_device;
 	const xmlNode *ban = NULL, *location;
 
-	XML_EACH(node, state_section(&check->input->state, "nodes"), "node") {
+	XML_EACH(node, state_section(&check->input->cluster_state, "nodes"), "node") {
 		if (usable || !xml_attr_equals(node, "type", "member"))
 			continue;
-		ban = find_device_ban(check->input, device, xml_attr_or_empty(node, "name"));
+		ban = find_fence_device_ban(check->input, device, xml_attr_or_empty(node, "name"));
 		usable = !ban;
 	}
 	if (!ban)
 		return;
 	findings_add(check->findings,
 		     "fence device %s is banned from every node and cannot be used", device->id);
-	location = xml_enclosing(cib_element(check->cib, xml_get_attr(ban, "id")), "rsc_location");
+	location = xml_find_self_or_ancestor(cib_element(check->cib, xml_get_attr(ban, "id")),
+					     "rsc_location");
 	findings_suggest_deletion(check->findings, location);
 }
 
@@ -182,10 +183,11 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 		bool covered = !example || uses_watchdog_fencing(cib) ||
 			       (xml_attr_equals(node, "type", "remote") &&
 				!cib_find_primitive(cib, name)) ||
-			       xml_get_attr(state_node(&input->state, name), "id_as_resource");
+			       xml_get_attr(state_find_node(&input->cluster_state, name),
+					    "id_as_resource");
 
-		for (size_t i = 0; !covered && i < cib->resource_count; i++)
-			covered = device_can_fence(cib, &cib->resources[i], name);
+		for (size_t i = 0; !covered && i < cib->primitive_count; i++)
+			covered = device_can_fence(cib, &cib->primitives[i], name);
 		if (covered)
 			continue;
 		findings_add(
@@ -202,7 +204,7 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 }
 
 /* Reads the devices' nodes and plugs as the fence agents do. */
-static void read_host_maps(const struct cib *cib, struct fence_map *map)
+static void read_fence_host_maps(const struct cib *cib, struct fence_map *map)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
 
@@ -217,7 +219,7 @@ static void rule_fence_host_map_invalid(const struct check_input *input, struct 
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 
-	read_host_maps(&input->cib, &map);
+	read_fence_host_maps(&input->cib, &map);
 	for (size_t i = 0; i < map.device_count; i++) {
 		const struct fence_device *device = &map.devices[i];
 
@@ -254,7 +256,7 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
 		if (other->can_fence_node &&
-		    other->device->plug_scope_hash == mapping->device->plug_scope_hash &&
+		    other->device->plug_namespace_hash == mapping->device->plug_namespace_hash &&
 		    strcasecmp(other->node, mapping->node) != 0 &&
 		    (fixed || lists_overlap(other->plug, mapping->plug, ",", ",")))
 			return other;
@@ -266,7 +268,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	const char *reported = "";
 
-	read_host_maps(&input->cib, &map);
+	read_fence_host_maps(&input->cib, &map);
 	for (size_t i = 0; i < map.mapping_count; i++) {
 		const struct plug_mapping *mapping = &map.mappings[i];
 		const struct fence_device *device = mapping->device;
@@ -297,7 +299,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 	}
 }
 
-static void rule_stop_failure_ignored(const struct resource_check *check)
+static void rule_stop_failure_ignored(const struct resource_check_context *check)
 {
 	const struct cib_resource *resource = check->resource;
 
@@ -316,7 +318,7 @@ static void rule_stop_failure_ignored(const struct resource_check *check)
 	}
 }
 
-const struct rule fencing_rules[] = {
+const struct check_rule fencing_rules[] = {
 	{"fence-device-missing", .check_cluster = rule_fence_device_missing},
 	{"fencing-off", .check_cluster = rule_fencing_off},
 	{"fence-device-failed", .check_resource = rule_fence_device_failed},

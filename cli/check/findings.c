@@ -14,7 +14,7 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
-const char *fix_warning(const struct fix *fix)
+const char *fix_risk_warning(const struct fix *fix)
 {
 	static const char *const warnings[FIX_CONFIRM_FENCED + 1] = {
 		[FIX_CLEAR_MOVE_BAN] =
@@ -41,8 +41,8 @@ const char *fix_warning(const struct fix *fix)
 void fix_print(const struct fix *fix, struct buf *text)
 {
 	buf_adds(text, fix->command);
-	if (fix_warning(fix))
-		buf_addf(text, "   # warning: removes a protection: %s", fix_warning(fix));
+	if (fix_risk_warning(fix))
+		buf_addf(text, "   # warning: removes a protection: %s", fix_risk_warning(fix));
 }
 
 static void fixes_insert(struct fixes *fixes, enum fix_kind kind, const char *command)
@@ -54,7 +54,7 @@ static void fixes_insert(struct fixes *fixes, enum fix_kind kind, const char *co
 			return;
 		position += fixes->items[i].kind <= kind;
 	}
-	check_allocation(ARRAY_APPEND(fixes->items, fixes->count));
+	exit_if_alloc_failed(ARRAY_APPEND(fixes->items, fixes->count));
 	for (size_t i = fixes->count - 1; i > position; i--)
 		fixes->items[i] = fixes->items[i - 1];
 	fixes->items[position] = (struct fix){kind, xstrdup(command)};
@@ -90,7 +90,8 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 	const char *name = xml_attr_or_empty(pair, "name");
 
 	/* An agent's parameter means nothing to Pacemaker, whatever its name. */
-	if (xml_is(pair->parent, "instance_attributes") && xml_enclosing(pair, "resources"))
+	if (xml_has_tag(pair->parent, "instance_attributes") &&
+	    xml_find_self_or_ancestor(pair, "resources"))
 		return FIX_OTHER;
 	if (word_is_in(name, "target-role is-managed maintenance standby maintenance-mode "
 			     "stop-all-resources"))
@@ -111,12 +112,12 @@ static bool has_negative_score(const xmlNode *constraint)
 
 enum fix_kind fix_kind_of_deletion(const xmlNode *element)
 {
-	if (xml_is(element, "nvpair"))
+	if (xml_has_tag(element, "nvpair"))
 		return fix_kind_of_nvpair(element);
-	if (xml_is(element, "rsc_colocation"))
+	if (xml_has_tag(element, "rsc_colocation"))
 		return has_negative_score(element) ? FIX_REMOVE_ANTI_COLOCATION :
 						     FIX_REMOVE_COLOCATION;
-	if (xml_is(element, "rsc_order"))
+	if (xml_has_tag(element, "rsc_order"))
 		return FIX_REMOVE_ORDER;
 	if (starts_with(xml_attr_or_empty(element, "id"), "cli-ban-"))
 		return FIX_CLEAR_MOVE_BAN;
@@ -138,10 +139,10 @@ static bool nvpair_name_is_unique(const xmlNode *pair)
 	const char *name = xml_attr_or(pair, "name", "'");
 	const xmlNode *top = pair->parent->parent;
 
-	if (cib_is_resource(top->parent) && !xml_is(top->parent, "group"))
+	if (cib_element_is_resource(top->parent) && !xml_has_tag(top->parent, "group"))
 		top = top->parent;
 	XML_EACH_IN_TREE(other, top)
-		if (other != pair && xml_is(other, "nvpair") &&
+		if (other != pair && xml_has_tag(other, "nvpair") &&
 		    xml_attr_equals(other, "name", name))
 			return false;
 	/* The tools put the name into an XPath expression without escaping it. */
@@ -156,13 +157,13 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
 {
 	const xmlNode *owner = pair->parent->parent;
 	const char *name = xml_attr_or_empty(pair, "name");
-	const bool transient = xml_is(owner, "transient_attributes");
+	const bool transient = xml_has_tag(owner, "transient_attributes");
 
 	if (!transient && !nvpair_name_is_unique(pair))
 		return false;
-	if (cib_is_resource(owner)) {
+	if (cib_element_is_resource(owner)) {
 		shell_format(command, "crm_resource --resource %s", xml_attr_or_empty(owner, "id"));
-		buf_adds(command, xml_is(pair->parent, "meta_attributes") ? " --meta" : "");
+		buf_adds(command, xml_has_tag(pair->parent, "meta_attributes") ? " --meta" : "");
 		if (value)
 			shell_format(command, " --set-parameter %s --parameter-value %s", name,
 				     value);
@@ -170,10 +171,10 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
 			shell_format(command, " --delete-parameter %s", name);
 		return true;
 	}
-	if (!transient && !xml_is(owner, "node") && !xml_is(owner, "crm_config"))
+	if (!transient && !xml_has_tag(owner, "node") && !xml_has_tag(owner, "crm_config"))
 		return false;
 	buf_adds(command, "crm_attribute");
-	if (!xml_is(owner, "crm_config"))
+	if (!xml_has_tag(owner, "crm_config"))
 		shell_format(command, " --node %s",
 			     xml_attr_or_empty(transient ? owner->parent : owner, "uname"));
 	if (value)
@@ -188,7 +189,7 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
  * Returns whether `crm_resource --clear` deletes this constraint and no other. It deletes the resource's
  * move and all its bans, whose ids it derives from known names.
  */
-static bool clear_deletes_only_this_location(const xmlNode *location)
+static bool crm_clear_deletes_only_location(const xmlNode *location)
 {
 	const char *resource = xml_attr_or_empty(location, "rsc");
 	const xmlNode *nodes = xml_child(location->parent->parent, "nodes");
@@ -214,7 +215,7 @@ static bool clear_deletes_only_this_location(const xmlNode *location)
 static const xmlNode *find_referenced_element(const xmlNode *element)
 {
 	for (const xmlNode *part = element; part; part = xml_next_in_tree(element, part))
-		if (cib_is_referenced(part))
+		if (cib_element_is_referenced(part))
 			return part;
 	return NULL;
 }
@@ -223,7 +224,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 {
 	const char *id = xml_attr_or_empty(element, "id");
 	const xmlNode *shared = find_referenced_element(element);
-	const bool pair = xml_is(element, "nvpair");
+	const bool pair = xml_has_tag(element, "nvpair");
 	AUTO_BUF struct buf command = BUF_INIT;
 
 	if (!element)
@@ -245,7 +246,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 			     xml_attr_or_empty(element->parent, "id"),
 			     xml_get_attr(element, "id-ref"));
 	else if (starts_with(xml_attr_or_empty(element, "id"), "cli-") &&
-		 clear_deletes_only_this_location(element))
+		 crm_clear_deletes_only_location(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_attr_or_empty(element, "rsc"));
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
@@ -254,7 +255,8 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	fixes_insert(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
 }
 
-void findings_suggest_nvpair(struct findings *findings, const xmlNode *pair, const char *value)
+void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pair,
+				   const char *value)
 {
 	AUTO_BUF struct buf command = BUF_INIT, escaped = BUF_INIT;
 
@@ -273,7 +275,7 @@ void findings_suggest_setting(struct findings *findings, bool meta, const xmlNod
 	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
 			if (xml_attr_equals(pair, "name", name) && xml_get_attr(pair, "id")) {
-				findings_suggest_nvpair(findings, pair, value);
+				findings_suggest_nvpair_value(findings, pair, value);
 				return;
 			}
 	findings_add_fix(
@@ -355,14 +357,14 @@ void report_finding_count(size_t count, const char *not_examined, struct buf *te
 		buf_addf(text, "%s\n", not_examined);
 }
 
-void check_report_text(const struct findings *findings, const struct record *corosync,
-		       struct buf *text)
+void findings_report_text(const struct findings *findings, const struct record *corosync,
+			  struct buf *text)
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
 	report_findings(findings, text);
-	report_finding_count(findings->count, findings->not_examined_note, text);
+	report_finding_count(findings->count, findings->skipped_checks_note, text);
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",
@@ -389,10 +391,10 @@ static json_t *finding_to_json(const struct finding *finding)
 
 		fix_print(fix, &line);
 		json_append(remedy, json_sanitized_string(line.data));
-		if (fix_warning(fix))
+		if (fix_risk_warning(fix))
 			json_append(warnings, json_pack("{s:o, s:s}", "command",
 							json_sanitized_string(line.data), "text",
-							fix_warning(fix)));
+							fix_risk_warning(fix)));
 	}
 	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", finding->rule_name, "resource",
 			 json_sanitized_string(resource), "text",
@@ -409,12 +411,12 @@ json_t *findings_to_json(const struct findings *findings)
 	return list;
 }
 
-int check_report_json(const struct findings *findings, const struct record *corosync,
-		      struct buf *text)
+int findings_report_json(const struct findings *findings, const struct record *corosync,
+			 struct buf *text)
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	json_t *report = json_pack("{s:o, s:s*}", "findings", findings_to_json(findings),
-				   "not_examined", findings->not_examined_note);
+				   "not_examined", findings->skipped_checks_note);
 
 	if (corosync_node_count(corosync)) {
 		json_put(report, "failure_detection_ms",

@@ -20,7 +20,7 @@ struct record;
 
 /* The order in which fixes are suggested. Those that remove a protection carry a warning. */
 enum fix_kind {
-	FIX_CLEANUP,	       /* clears a failure */
+	FIX_CLEANUP_FAILURE,   /* clears a failure */
 	FIX_RETURN_TO_SERVICE, /* ends a state such as standby, maintenance, disabled or offline */
 	FIX_CLEAR_MOVE_BAN,    /* lifts a ban that crm_resource has created */
 	FIX_OTHER, /* inspects something, or makes a change that removes no protection */
@@ -56,7 +56,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element);
 enum fix_kind fix_kind_of_deletion(const xmlNode *element);
 
 /* Returns the risk of a fix that removes a protection, otherwise NULL. */
-const char *fix_warning(const struct fix *fix);
+const char *fix_risk_warning(const struct fix *fix);
 
 /* Appends the command, and its warning as a shell comment. */
 void fix_print(const struct fix *fix, struct buf *text);
@@ -74,9 +74,9 @@ struct findings {
 	struct finding *items; /* owned */
 	size_t count;
 	const char *current_rule,
-		*current_resource;     /* stored in the findings added next; resource may be NULL */
-	const char *not_examined_note; /* the limits of the examination, or NULL */
-	bool use_crmsh;		       /* suggest crm commands instead of pcs commands */
+		*current_resource; /* stored in the findings added next; resource may be NULL */
+	const char *skipped_checks_note; /* the limits of the examination, or NULL */
+	bool use_crmsh;			 /* suggest crm commands instead of pcs commands */
 };
 
 #define FINDINGS_INIT ((struct findings){.items = NULL})
@@ -101,7 +101,8 @@ struct fixes *last_finding_fixes(struct findings *findings);
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
 /* Adds the command that changes the value of an <nvpair>. */
-void findings_suggest_nvpair(struct findings *findings, const xmlNode *pair, const char *value);
+void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pair,
+				   const char *value);
 
 #define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
 #define findings_suggest_parameter(findings, ...)                                                  \
@@ -121,9 +122,9 @@ void report_finding_count(size_t count, const char *not_examined, struct buf *te
 json_t *findings_to_json(const struct findings *findings);
 
 /* The output of `quorate check`. The Corosync settings, which may be empty, give the detection time. */
-void check_report_text(const struct findings *findings, const struct record *corosync,
-		       struct buf *text);
+void findings_report_text(const struct findings *findings, const struct record *corosync,
+			  struct buf *text);
 
 /* Returns 0 or -ENOMEM. */
-int check_report_json(const struct findings *findings, const struct record *corosync,
-		      struct buf *text);
+int findings_report_json(const struct findings *findings, const struct record *corosync,
+			 struct buf *text);

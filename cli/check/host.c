@@ -24,7 +24,7 @@ static const char *host_fact(const struct check_input *input, const char *prefix
 {
 	char key[320];
 
-	(void)LINE_JOIN(key, prefix, name);
+	(void)STR_CONCAT(key, prefix, name);
 	return record_get(&input->host_facts, key);
 }
 
@@ -112,7 +112,7 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 	}
 }
 
-static void rule_mysql_resync_impossible(const struct resource_check *check)
+static void rule_mysql_resync_impossible(const struct resource_check_context *check)
 {
 	const char *id = check->resource->id;
 	const char *obstacle = host_fact(check->input, "copy-obstacle.", id);
@@ -134,7 +134,7 @@ static void suggest_sysctl(struct findings *findings, const char *name, const ch
 }
 
 /* Only NAT (masq) needs IP forwarding. */
-static void rule_ip_forwarding_off(const struct resource_check *check)
+static void rule_ip_forwarding_off(const struct resource_check_context *check)
 {
 	const struct cib_resource *balancer = check->resource;
 	const char *servers = cib_parameter(check->cib, balancer, "realservers");
@@ -153,7 +153,7 @@ static void rule_ip_forwarding_off(const struct resource_check *check)
 	suggest_sysctl(check->findings, setting, "1");
 }
 
-static void rule_ipv6_off(const struct resource_check *check)
+static void rule_ipv6_off(const struct resource_check_context *check)
 {
 	const struct cib_resource *address = check->resource;
 	const char *ip = cib_parameter(check->cib, address, "ip");
@@ -179,7 +179,7 @@ static void rule_clock_unsynchronised(const struct check_input *input, struct fi
 }
 
 /* Returns the latest timestamp in the node's operation history, which comes from that node's clock. */
-static long long latest_operation_time(const xmlNode *node)
+static long long latest_operation_time_s(const xmlNode *node)
 {
 	long long latest = 0;
 
@@ -187,7 +187,7 @@ static long long latest_operation_time(const xmlNode *node)
 		const long long at =
 			strtoll(xml_attr_or_empty(operation, "last-rc-change"), NULL, 10);
 
-		if (xml_is(operation, "lrm_rsc_op") && at > latest)
+		if (xml_has_tag(operation, "lrm_rsc_op") && at > latest)
 			latest = at;
 	}
 	return latest;
@@ -196,7 +196,7 @@ static long long latest_operation_time(const xmlNode *node)
 static void rule_future_timestamps(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(node, input->cib.status, "node_state") {
-		const long long ahead = latest_operation_time(node) - input->cib_timestamp_s;
+		const long long ahead = latest_operation_time_s(node) - input->cib_timestamp_s;
 
 		if (!input->cib_timestamp_s || ahead <= CLOCK_SKEW_MAX_S)
 			continue;
@@ -271,10 +271,10 @@ static void rule_networkd_removes_addresses(const struct check_input *input,
 		const char *interface = skip_prefix(fact->key, "networkd-drops.");
 		AUTO_BUF struct buf resources = BUF_INIT;
 
-		for (size_t j = 0; interface && j < input->cib.resource_count; j++)
-			if (resource_uses_interface(input, &input->cib.resources[j], interface))
+		for (size_t j = 0; interface && j < input->cib.primitive_count; j++)
+			if (resource_uses_interface(input, &input->cib.primitives[j], interface))
 				buf_addf(&resources, "%s%s", resources.length ? ", " : "",
-					 input->cib.resources[j].id);
+					 input->cib.primitives[j].id);
 		if (!resources.length)
 			continue;
 		findings_add(
@@ -377,7 +377,7 @@ static unsigned long major_minor_version(const char *version)
 }
 
 /* Like mariadb-upgrade itself, this ignores updates within a release series. */
-static void rule_mariadb_upgrade_pending(const struct resource_check *check)
+static void rule_mariadb_upgrade_pending(const struct resource_check_context *check)
 {
 	const struct cib_resource *database = check->resource;
 	const char *data = host_fact(check->input, "data-version.", database->id);
@@ -419,8 +419,8 @@ static void rule_systemd_unit_enabled(const struct check_input *input, struct fi
 	for (size_t i = 0; i < input->host_facts.count; i++) {
 		const char *service = skip_prefix(input->host_facts.entries[i].key, "service.");
 
-		for (size_t j = 0; service && j < input->cib.resource_count; j++) {
-			const struct cib_resource *resource = &input->cib.resources[j];
+		for (size_t j = 0; service && j < input->cib.primitive_count; j++) {
+			const struct cib_resource *resource = &input->cib.primitives[j];
 
 			if (!conflicts_with_systemd_unit(&input->cib, resource, service))
 				continue;
@@ -450,7 +450,7 @@ static void rule_needrestart_restarts_cluster(const struct check_input *input,
 		"echo '$nrconf{override_rc}{qr(^(pacemaker|corosync|sbd))} = 0;' >/etc/needrestart/conf.d/zz-cluster.conf");
 }
 
-const struct rule host_rules[] = {
+const struct check_rule host_rules[] = {
 	{"secret-not-private", .check_cluster = rule_secret_not_private},
 	{"module-missing", .check_cluster = rule_ipvs_module_missing},
 	{"program-missing", .check_cluster = rule_backup_tool_missing},

@@ -10,7 +10,7 @@
 #include "cli/text.h"
 
 /* The rule is named after the option. */
-static void rule_option_left_enabled(const struct check_input *input, struct findings *findings)
+static void rule_maintenance_or_stop_all(const struct check_input *input, struct findings *findings)
 {
 	const char *name = findings->current_rule;
 
@@ -20,23 +20,24 @@ static void rule_option_left_enabled(const struct check_input *input, struct fin
 		     !strcmp(name, "maintenance-mode") ?
 			     "Pacemaker does not start, stop or monitor any resource" :
 			     "Pacemaker keeps all resources stopped");
-	findings_suggest_nvpair(findings, cib_option_nvpair(&input->cib, name), "false");
+	findings_suggest_nvpair_value(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
-static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
+static bool node_has_permanent_mode_attr(const struct cib *cib, const xmlNode *node,
+					 const char *mode)
 {
 	return cib_parse_bool(cib_own_instance_attr(cib, node, mode), false);
 }
 
-static void report_standby_or_maint(const struct cib *cib, const char *node, const char *mode,
-				    struct findings *findings)
+static void report_standby_or_maintenance(const struct cib *cib, const char *node, const char *mode,
+					  struct findings *findings)
 {
 	const xmlNode *entry = cib_node(cib, node);
 
 	findings_add(findings, "node %s is in %s: resources cannot fail over to it", node, mode);
 	/* The mode may be set both until the next reboot and permanently. */
-	findings_suggest_deletion(findings, cib_true_node_attr_nvpair(cib, node, mode));
-	if (node_mode_is_permanent(cib, entry, mode))
+	findings_suggest_deletion(findings, cib_node_attr_nvpair_if_true(cib, node, mode));
+	if (node_has_permanent_mode_attr(cib, entry, mode))
 		findings_suggest_deletion(findings,
 					  cib_find_nvpair(cib, entry, "instance_attributes", mode));
 }
@@ -48,23 +49,23 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		if (node_mode_is_permanent(cib, node, mode))
-			report_standby_or_maint(cib, xml_attr_or_empty(node, "uname"), mode,
-						findings);
-	XML_EACH(node, state_section(&input->state, "nodes"), "node") {
+		if (node_has_permanent_mode_attr(cib, node, mode))
+			report_standby_or_maintenance(cib, xml_attr_or_empty(node, "uname"), mode,
+						      findings);
+	XML_EACH(node, state_section(&input->cluster_state, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "name");
 
 		if (!xml_attr_is_true(node, mode) ||
-		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
+		    node_has_permanent_mode_attr(cib, cib_node(cib, name), mode))
 			continue;
 		if (!xml_attr_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
-			report_standby_or_maint(cib, name, mode, findings);
+			report_standby_or_maintenance(cib, name, mode, findings);
 			continue;
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",
 			     name);
-		findings_add_fix_of_kind(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s",
-					 name);
+		findings_add_fix_of_kind(findings, FIX_CLEANUP_FAILURE,
+					 "crm_resource --cleanup --node %s", name);
 	}
 }
 
@@ -80,20 +81,22 @@ static void rule_resource_unmanaged(const struct check_input *input, struct find
 		findings_suggest_deletion(findings, by_default);
 	}
 	XML_EACH_IN_TREE(node, cib_section(&input->cib, "resources")) {
-		const xmlNode *pair = cib_is_resource(node) || xml_is(node, "template") ?
+		const xmlNode *pair = cib_element_is_resource(node) ||
+						      xml_has_tag(node, "template") ?
 					      cib_unmanaged_nvpair(&input->cib, node) :
 					      NULL;
 
 		if (!pair || pair->parent->parent != node)
 			continue;
 		findings_add(findings, "%s is unmanaged: Pacemaker does not recover it",
-			     cib_nvpair_owner(pair));
+			     cib_nvpair_owner_id(pair));
 		findings_suggest_deletion(findings, pair);
 	}
 }
 
 /* A constraint that crm_resource created with a lifetime contains a rule, and expires. */
-static void rule_leftover_move(const struct check_input *input, struct findings *findings)
+static void rule_leftover_move_constraint(const struct check_input *input,
+					  struct findings *findings)
 {
 	XML_EACH(location, cib_section(&input->cib, "constraints"), "rsc_location") {
 		const char *id = xml_attr_or_empty(location, "id");
@@ -120,13 +123,13 @@ static void rule_location_node_unknown(const struct check_input *input, struct f
 		return;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		json_add_to_set(names, xml_get_attr(node, "uname"));
-	XML_EACH(node, state_section(&input->state, "nodes"), "node")
+	XML_EACH(node, state_section(&input->cluster_state, "nodes"), "node")
 		json_add_to_set(names, xml_get_attr(node, "name"));
 	/* A remote node is defined by a resource, and a guest node by a resource's remote-node option. */
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		json_add_to_set(names, resource_has_agent(primitive, "ocf:pacemaker:remote") ?
 					       primitive->id :
-					       cib_meta(cib, primitive, "remote-node"));
+					       cib_meta_attr(cib, primitive, "remote-node"));
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const char *node = xml_get_attr(location, "node");
 
@@ -138,13 +141,13 @@ static void rule_location_node_unknown(const struct check_input *input, struct f
 	}
 }
 
-const struct rule leftover_rules[] = {
-	{"maintenance-mode", .check_cluster = rule_option_left_enabled},
-	{"stop-all-resources", .check_cluster = rule_option_left_enabled},
+const struct check_rule leftover_setting_rules[] = {
+	{"maintenance-mode", .check_cluster = rule_maintenance_or_stop_all},
+	{"stop-all-resources", .check_cluster = rule_maintenance_or_stop_all},
 	{"node-in-standby", .check_cluster = rule_standby_or_maintenance},
 	{"node-in-maintenance", .check_cluster = rule_standby_or_maintenance},
 	{"resource-unmanaged", .check_cluster = rule_resource_unmanaged},
-	{"move-left-behind", .check_cluster = rule_leftover_move},
+	{"move-left-behind", .check_cluster = rule_leftover_move_constraint},
 	{"node-unknown", .check_cluster = rule_location_node_unknown},
 	{.name = NULL},
 };

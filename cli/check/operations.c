@@ -14,7 +14,7 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-static const char *promoted_role_or_null(const xmlNode *op)
+static const char *op_promoted_role_or_null(const xmlNode *op)
 {
 	return role_is_promoted(xml_get_attr(op, "role")) ? "Promoted" : NULL;
 }
@@ -32,22 +32,23 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 
 	if (!enabled && cib_meta_has_rule(cib, op, "enabled"))
 		return true;
-	return cib_parse_bool(enabled ? enabled : cib_own_meta(cib, op, "enabled"), true);
+	return cib_parse_bool(enabled ? enabled : cib_own_meta_attr(cib, op, "enabled"), true);
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
-static const xmlNode *find_monitor(const struct resource_check *check, const char *role,
+static const xmlNode *find_monitor(const struct resource_check_context *check, const char *role,
 				   bool enabled)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    !promoted_role_or_null(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
+		    !op_promoted_role_or_null(op) == !role &&
+		    !xml_attr_equals(op, "role", "Stopped"))
 			return op;
 	return NULL;
 }
 
 /* Pacemaker identifies an operation by its name and interval. Returns whether this one was still unused. */
-static bool reserve_interval(json_t *intervals, long long interval)
+static bool reserve_monitor_interval(json_t *intervals, long long interval)
 {
 	char key[24];
 
@@ -59,13 +60,13 @@ static void pick_unused_interval(json_t *intervals, long long wanted, struct buf
 {
 	long long seconds = wanted > 1000 ? wanted / 1000 : 1;
 
-	while (!reserve_interval(intervals, seconds * 1000))
+	while (!reserve_monitor_interval(intervals, seconds * 1000))
 		seconds++;
 	buf_addf(text, "%llds", seconds);
 }
 
 /* Unlike `pcs resource update`, this keeps the operation's other attributes, such as on-fail. */
-static void suggest_op_change(const struct resource_check *check, const xmlNode *op,
+static void suggest_op_change(const struct resource_check_context *check, const xmlNode *op,
 			      const char *name, const char *value)
 {
 	findings_add_fix(
@@ -75,18 +76,20 @@ static void suggest_op_change(const struct resource_check *check, const xmlNode 
 }
 
 /* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
-static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
+static bool pcs_can_add_op(const struct resource_check_context *check, const char *name,
+			   const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && !promoted_role_or_null(op) == !role)
+		if (xml_attr_equals(op, "name", name) && !op_promoted_role_or_null(op) == !role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
 	       !xml_get_attr(xml_child(check->resource->element, "operations"), "id-ref");
 }
 
-static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
-			   const char *interval, const char *timeout, bool restart)
+static void suggest_new_op(const struct resource_check_context *check, const char *name,
+			   const char *role, const char *interval, const char *timeout,
+			   bool restart)
 {
 	const xmlNode *list =
 		cib_resolve_id_ref(check->cib, xml_child(check->resource->element, "operations"));
@@ -116,7 +119,8 @@ static void suggest_new_op(const struct resource_check *check, const char *name,
 		(const char *)owner->name);
 }
 
-static void suggest_monitor(const struct resource_check *check, json_t *intervals, const char *role)
+static void suggest_monitor(const struct resource_check_context *check, json_t *intervals,
+			    const char *role)
 {
 	const xmlNode *recommended = agent_metadata_action(check->metadata, "monitor", role);
 	const char *wanted = xml_attr_or(recommended, "interval", role ? "11s" : "10s");
@@ -135,14 +139,14 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 }
 
 /* One pass makes all suggestions about intervals, so that they do not collide with each other. */
-static void rule_monitor_operations(const struct resource_check *check)
+static void rule_monitor_missing_or_clashing(const struct resource_check_context *check)
 {
 	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op))
-			(void)reserve_interval(intervals,
-					       duration_parse_ms(xml_get_attr(op, "interval")));
+			(void)reserve_monitor_interval(
+				intervals, duration_parse_ms(xml_get_attr(op, "interval")));
 	check->findings->current_rule = "monitor-missing";
 	if (!find_monitor(check, NULL, true)) {
 		findings_add(check->findings,
@@ -163,7 +167,8 @@ static void rule_monitor_operations(const struct resource_check *check)
 		const long long interval = duration_parse_ms(xml_get_attr(op, "interval"));
 		AUTO_BUF struct buf unused = BUF_INIT;
 
-		if (!is_recurring_monitor(op) || interval < 0 || reserve_interval(seen, interval))
+		if (!is_recurring_monitor(op) || interval < 0 ||
+		    reserve_monitor_interval(seen, interval))
 			continue;
 		findings_add(check->findings,
 			     "two monitors of %s have the interval %s: Pacemaker runs only one",
@@ -173,10 +178,10 @@ static void rule_monitor_operations(const struct resource_check *check)
 	}
 }
 
-static bool same_name_and_role(const xmlNode *a, const xmlNode *b)
+static bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
-	       !promoted_role_or_null(a) == !promoted_role_or_null(b);
+	       !op_promoted_role_or_null(a) == !op_promoted_role_or_null(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
@@ -185,29 +190,29 @@ static long operation_depth(const xmlNode *recommended)
 }
 
 /* An agent recommends a timeout for each monitor depth. The deepest one up to OCF_CHECK_LEVEL applies. */
-static bool matches_check_level(const struct resource_check *check, const xmlNode *op,
-				const xmlNode *recommended)
+static bool action_depth_applies_to_op(const struct resource_check_context *check,
+				       const xmlNode *op, const xmlNode *recommended)
 {
 	const char *text = cib_own_instance_attr(check->cib, op, "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
 
 	XML_EACH(other, xml_child(check->metadata, "actions"), "action")
-		if (same_name_and_role(other, recommended) && operation_depth(other) > depth &&
-		    operation_depth(other) <= level)
+		if (ops_have_same_name_and_role(other, recommended) &&
+		    operation_depth(other) > depth && operation_depth(other) <= level)
 			return false;
 	return depth <= level;
 }
 
 /* Returns the configured operation that corresponds to a recommended one, or NULL. */
-static const xmlNode *find_configured_op(const struct resource_check *check,
+static const xmlNode *find_configured_op(const struct resource_check_context *check,
 					 const xmlNode *recommended)
 {
 	const bool monitor = xml_attr_equals(recommended, "name", "monitor");
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (same_name_and_role(op, recommended) &&
-		    (!monitor ||
-		     (is_recurring_monitor(op) && matches_check_level(check, op, recommended))))
+		if (ops_have_same_name_and_role(op, recommended) &&
+		    (!monitor || (is_recurring_monitor(op) &&
+				  action_depth_applies_to_op(check, op, recommended))))
 			return op;
 	return NULL;
 }
@@ -221,24 +226,25 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 	for (size_t i = 0; !timeout && i < ARRAY_SIZE(owners); i++) {
 		if (cib_meta_has_rule(cib, owners[i], "timeout"))
 			return NULL;
-		timeout = cib_own_meta(cib, owners[i], "timeout");
+		timeout = cib_own_meta_attr(cib, owners[i], "timeout");
 	}
 	return timeout ? timeout : DEFAULT_OP_TIMEOUT;
 }
 
-static bool resource_uses_action(const struct resource_check *check, const xmlNode *recommended)
+static bool resource_uses_action(const struct resource_check_context *check,
+				 const xmlNode *recommended)
 {
 	const char *name = xml_attr_or_empty(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
-		return !promoted_role_or_null(recommended) || check->resource->promotable;
+		return !op_promoted_role_or_null(recommended) || check->resource->promotable;
 	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
-	       cib_parse_bool(cib_meta(check->cib, check->resource, "notify"), false);
+	       cib_parse_bool(cib_meta_attr(check->cib, check->resource, "notify"), false);
 }
 
-static void rule_timeout_short(const struct resource_check *check)
+static void rule_op_timeout_too_short(const struct resource_check_context *check)
 {
 	size_t count = 0;
 
@@ -259,7 +265,7 @@ static void rule_timeout_short(const struct resource_check *check)
 				     check->resource->id);
 		findings_append_text(check->findings, "%s %s%s %s instead of %s",
 				     count++ ? "," : "", name,
-				     promoted_role_or_null(recommended) ? " (Promoted)" : "",
+				     op_promoted_role_or_null(recommended) ? " (Promoted)" : "",
 				     timeout, wanted);
 		if (op)
 			suggest_op_change(check, op, "timeout", wanted);
@@ -268,7 +274,7 @@ static void rule_timeout_short(const struct resource_check *check)
 	}
 }
 
-static void rule_notify_missing(const struct resource_check *check)
+static void rule_notify_missing(const struct resource_check_context *check)
 {
 	const char *clone = xml_get_attr(check->resource->clone, "id");
 	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->element, "notify");
@@ -278,15 +284,15 @@ static void rule_notify_missing(const struct resource_check *check)
 		return;
 	findings_add(check->findings,
 		     "%s does not set notify=true, although its agent uses notifications", clone);
-	if (xml_enclosing(pair, "resources"))
-		findings_suggest_nvpair(check->findings, pair, "true");
+	if (xml_find_self_or_ancestor(pair, "resources"))
+		findings_suggest_nvpair_value(check->findings, pair, "true");
 	else
 		findings_suggest_meta(check->findings, check->resource->clone, "notify", "true");
 }
 
 /* An operation that is not configured still runs, with the settings of op_defaults. */
-static void check_unconfigured_op_on_fail(const struct resource_check *check, const char *name,
-					  const char *on_fail)
+static void check_default_on_fail(const struct resource_check_context *check, const char *name,
+				  const char *on_fail)
 {
 	const char *timeout = operation_timeout(check->cib, NULL);
 	const char *wanted = xml_attr_or(agent_metadata_action(check->metadata, name, NULL),
@@ -307,7 +313,7 @@ static void check_unconfigured_op_on_fail(const struct resource_check *check, co
 	suggest_new_op(check, name, NULL, "0s", wanted, true);
 }
 
-static void check_on_fail(const struct resource_check *check)
+static void check_on_fail(const struct resource_check_context *check)
 {
 	const xmlNode *inherited = cib_find_nvpair(
 		check->cib, cib_section(check->cib, "op_defaults"), "meta_attributes", "on-fail");
@@ -329,25 +335,25 @@ static void check_on_fail(const struct resource_check *check)
 		if (own || pair == inherited)
 			suggest_op_change(check, op, "on-fail", "restart");
 		else
-			findings_suggest_nvpair(check->findings, pair, "restart");
+			findings_suggest_nvpair_value(check->findings, pair, "restart");
 	}
-	check_unconfigured_op_on_fail(check, "start", xml_get_attr(inherited, "value"));
+	check_default_on_fail(check, "start", xml_get_attr(inherited, "value"));
 	if (check->resource->promotable)
-		check_unconfigured_op_on_fail(check, "promote", xml_get_attr(inherited, "value"));
+		check_default_on_fail(check, "promote", xml_get_attr(inherited, "value"));
 }
 
-static bool has_migration_threshold(const struct resource_check *check)
+static bool has_migration_threshold(const struct resource_check_context *check)
 {
 	const long threshold =
-		cib_parse_score(cib_meta(check->cib, check->resource, "migration-threshold"));
+		cib_parse_score(cib_meta_attr(check->cib, check->resource, "migration-threshold"));
 
 	return threshold > 0 && threshold < CIB_INFINITY;
 }
 
 /* A monitor or promote that Pacemaker kills leaves no process that would clear its failure. */
-static void check_failure_timeout(const struct resource_check *check)
+static void check_failure_timeout(const struct resource_check_context *check)
 {
-	const char *timeout = cib_meta(check->cib, check->resource, "failure-timeout");
+	const char *timeout = cib_meta_attr(check->cib, check->resource, "failure-timeout");
 
 	if (!has_migration_threshold(check) || (timeout && strpbrk(timeout, "123456789")))
 		return;
@@ -359,7 +365,7 @@ static void check_failure_timeout(const struct resource_check *check)
 			      "10min");
 }
 
-static void check_migration_threshold(const struct resource_check *check)
+static void check_migration_threshold(const struct resource_check_context *check)
 {
 	if (cib_parse_bool(cib_option(check->cib, "start-failure-is-fatal"), true) ||
 	    has_migration_threshold(check))
@@ -370,15 +376,15 @@ static void check_migration_threshold(const struct resource_check *check)
 		check->resource->id);
 	findings_suggest_meta(check->findings, check->resource->element, "migration-threshold",
 			      "3");
-	if (!cib_meta(check->cib, check->resource, "failure-timeout"))
+	if (!cib_meta_attr(check->cib, check->resource, "failure-timeout"))
 		findings_suggest_meta(check->findings, check->resource->element, "failure-timeout",
 				      "10min");
 }
 
 /* The members of a group are adjacent in the list of resources. */
-static bool precedes_vip_in_group(const struct resource_check *check)
+static bool precedes_vip_in_group(const struct resource_check_context *check)
 {
-	const struct cib_resource *const end = check->cib->resources + check->cib->resource_count;
+	const struct cib_resource *const end = check->cib->primitives + check->cib->primitive_count;
 
 	for (const struct cib_resource *later = check->resource + 1;
 	     later < end && later->group && later->group == check->resource->group; later++)
@@ -391,7 +397,7 @@ static bool precedes_vip_in_group(const struct resource_check *check)
  * vip and ipvs clear their transient failures (ocf/recovery.h), unless a setting prevents it. An address
  * also stays down with a check that it requires, or with an earlier member of its group.
  */
-static void rule_no_auto_recovery(const struct resource_check *check)
+static void rule_stays_down_after_failure(const struct resource_check_context *check)
 {
 	const bool moves = resource_has_agent(check->resource, "ocf:quorate:vip") ||
 			   resource_has_agent(check->resource, "ocf:quorate:ipvs") ||
@@ -405,10 +411,10 @@ static void rule_no_auto_recovery(const struct resource_check *check)
 	check_failure_timeout(check);
 }
 
-const struct rule operation_rules[] = {
-	{"monitor-missing", .check_resource = rule_monitor_operations},
-	{"timeout-short", .check_resource = rule_timeout_short},
+const struct check_rule operation_rules[] = {
+	{"monitor-missing", .check_resource = rule_monitor_missing_or_clashing},
+	{"timeout-short", .check_resource = rule_op_timeout_too_short},
 	{"notify-missing", .check_resource = rule_notify_missing},
-	{"stays-down", .check_resource = rule_no_auto_recovery},
+	{"stays-down", .check_resource = rule_stays_down_after_failure},
 	{.name = NULL},
 };

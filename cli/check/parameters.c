@@ -16,7 +16,7 @@
 #define RSYNC_AGENT_DEFAULT_PORT 1873 /* its agent's default */
 #define TCP_PORT_COUNT 65536
 
-static void rule_parameter_unknown(const struct resource_check *check)
+static void rule_parameter_unknown(const struct resource_check_context *check)
 {
 	const struct cib_resource *resource = check->resource;
 	const xmlNode *defined = xml_child(check->metadata, "parameters");
@@ -38,7 +38,7 @@ static void rule_parameter_unknown(const struct resource_check *check)
 	}
 }
 
-static void rule_parameter_missing(const struct resource_check *check)
+static void rule_parameter_missing(const struct resource_check_context *check)
 {
 	const struct cib_resource *resource = check->resource;
 
@@ -58,7 +58,7 @@ static void rule_parameter_missing(const struct resource_check *check)
  * Returns the group of parameters whose combination must be unique, or NULL. An OCF 1.0 agent can only
  * mark parameters as unique; they are treated as one group.
  */
-static const char *unique_group(const xmlNode *parameter)
+static const char *parameter_unique_group(const xmlNode *parameter)
 {
 	return xml_attr_or(parameter, "unique-group",
 			   xml_attr_equals(parameter, "unique", "1") ? "" : NULL);
@@ -68,16 +68,18 @@ static const char *unique_group(const xmlNode *parameter)
  * Builds a key from the resource's values for all parameters in the unique group of `first`.
  * Returns the name of one of them that the resource sets and that is not a password, or NULL.
  */
-static const char *build_unique_key(const struct cib *cib, const struct cib_resource *resource,
-				    const xmlNode *first, struct buf *key)
+static const char *build_unique_group_key(const struct cib *cib,
+					  const struct cib_resource *resource, const xmlNode *first,
+					  struct buf *key)
 {
-	const char *group = unique_group(first), *set = NULL;
+	const char *group = parameter_unique_group(first), *set = NULL;
 
 	buf_addf(key, "%s:%s\n%s", resource->provider, resource->type, group);
 	XML_EACH(parameter, first->parent, "parameter") {
 		const char *name = xml_attr_or_empty(parameter, "name"), *own;
 
-		if (!unique_group(parameter) || strcmp(unique_group(parameter), group) != 0)
+		if (!parameter_unique_group(parameter) ||
+		    strcmp(parameter_unique_group(parameter), group) != 0)
 			continue;
 		own = cib_parameter(cib, resource, name);
 		buf_addf(key, "\n%s",
@@ -90,23 +92,23 @@ static const char *build_unique_key(const struct cib *cib, const struct cib_reso
 
 /*
  * Reports parameter values that must be unique but that another resource also uses. `owners` maps
- * each key from build_unique_key() to the first resource that has it.
+ * each key from build_unique_group_key() to the first resource that has it.
  */
-static void report_duplicate_values(const struct check_input *input,
-				    const struct cib_resource *resource, json_t *owners,
-				    struct findings *findings)
+static void report_duplicate_param_values(const struct check_input *input,
+					  const struct cib_resource *resource, json_t *owners,
+					  struct findings *findings)
 {
 	const xmlNode *metadata = agent_catalog_find(&input->agent_catalog, resource->agent);
 	const char *checked = NULL;
 
 	XML_EACH(parameter, xml_child(metadata, "parameters"), "parameter") {
-		const char *group = unique_group(parameter), *name, *owner;
+		const char *group = parameter_unique_group(parameter), *name, *owner;
 		AUTO_BUF struct buf key = BUF_INIT;
 
 		if (!group || (checked && !strcmp(group, checked)))
 			continue;
 		checked = group;
-		name = build_unique_key(&input->cib, resource, parameter, &key);
+		name = build_unique_group_key(&input->cib, resource, parameter, &key);
 		owner = json_get_string(owners, key.data);
 		if (name && !owner)
 			json_put(owners, key.data, json_string(resource->id));
@@ -123,11 +125,11 @@ static void rule_parameter_not_unique(const struct check_input *input, struct fi
 	AUTO_JSON json_t *owners = json_object();
 
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
-		report_duplicate_values(input, primitive, owners, findings);
+		report_duplicate_param_values(input, primitive, owners, findings);
 }
 
 /* Returns the port on which an rsync resource listens; 0 for other resources and for transport=ssh. */
-static long long parameter_rsync_port(const struct cib *cib, const struct cib_resource *resource)
+static long long rsync_resource_port(const struct cib *cib, const struct cib_resource *resource)
 {
 	const char *transport = cib_parameter(cib, resource, "transport");
 	const char *text = cib_parameter(cib, resource, "port");
@@ -147,10 +149,10 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
 	/* by port: the first resource that uses it, or to which it has been suggested */
 	AUTO_FREE const char **users = xcalloc(TCP_PORT_COUNT, sizeof(const char *));
 
-	for (size_t i = cib->resource_count; i--;)
-		users[parameter_rsync_port(cib, &cib->resources[i])] = cib->resources[i].id;
+	for (size_t i = cib->primitive_count; i--;)
+		users[rsync_resource_port(cib, &cib->primitives[i])] = cib->primitives[i].id;
 	CIB_EACH_PRIMITIVE(resource, cib) {
-		const long long port = parameter_rsync_port(cib, resource);
+		const long long port = rsync_resource_port(cib, resource);
 		long long unused = port;
 		char text[24];
 
@@ -191,19 +193,19 @@ static bool may_exclude_path(const char *list, const char *path)
 	return false;
 }
 
-static const char *parameter_rsync_directory(const struct cib *cib,
-					     const struct cib_resource *resource)
+static const char *rsync_resource_directory(const struct cib *cib,
+					    const struct cib_resource *resource)
 {
 	return resource_has_agent(resource, "ocf:quorate:rsync") ?
 		       cib_parameter(cib, resource, "directory") :
 		       NULL;
 }
 
-static void rule_rsync_directory_nested(const struct resource_check *check)
+static void rule_rsync_directory_nested(const struct resource_check_context *check)
 {
 	const struct cib *cib = check->cib;
 	const struct cib_resource *outer = check->resource;
-	const char *top = parameter_rsync_directory(cib, outer);
+	const char *top = rsync_resource_directory(cib, outer);
 	const char *exclude = cib_parameter(cib, outer, "exclude");
 	const size_t length = top ? strlen(top) : 0;
 
@@ -211,7 +213,7 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 	if (!top || cib_parameter(cib, outer, "filter_file"))
 		return;
 	CIB_EACH_PRIMITIVE(primitive, cib) {
-		const char *path = parameter_rsync_directory(cib, primitive);
+		const char *path = rsync_resource_directory(cib, primitive);
 		AUTO_BUF struct buf value = BUF_INIT;
 
 		if (!path || strncmp(path, top, length) != 0 || path[length] != '/' ||
@@ -273,14 +275,14 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 }
 
 /* One conflict is enough to report, however many databases share the value. */
-static void rule_mysql_setting_shared(const struct resource_check *check)
+static void rule_mysql_setting_shared(const struct resource_check_context *check)
 {
 	const struct cib *cib = check->cib;
 	const size_t before = check->findings->count;
 
 	if (!resource_has_agent(check->resource, "ocf:quorate:mysql"))
 		return;
-	for (const struct cib_resource *first = cib->resources;
+	for (const struct cib_resource *first = cib->primitives;
 	     first < check->resource && check->findings->count == before; first++)
 		if (resource_has_agent(first, "ocf:quorate:mysql") &&
 		    lists_overlap(cib_parameter(cib, first, "node_list"),
@@ -295,14 +297,15 @@ static bool checksum_differs_in_pacemaker3(const char *value)
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");
 }
 
-static void rule_nvpair_breaks_upgrade(const struct check_input *input, struct findings *findings)
+static void rule_nvpair_breaks_pacemaker3(const struct check_input *input,
+					  struct findings *findings)
 {
 	const char *version = cib_option(&input->cib, "dc-version");
 
 	if (!version || strtol(version, NULL, 10) != 2)
 		return;
 	XML_EACH_IN_TREE(node, input->cib.configuration) {
-		if (!xml_is(node, "nvpair") ||
+		if (!xml_has_tag(node, "nvpair") ||
 		    !checksum_differs_in_pacemaker3(xml_attr_or_empty(node, "value")))
 			continue;
 		findings_add(
@@ -316,7 +319,7 @@ static void rule_nvpair_breaks_upgrade(const struct check_input *input, struct f
 	}
 }
 
-static void rule_agent_name_invalid(const struct resource_check *check)
+static void rule_agent_name_invalid(const struct resource_check_context *check)
 {
 	const struct cib_resource *resource = check->resource;
 
@@ -327,7 +330,7 @@ static void rule_agent_name_invalid(const struct resource_check *check)
 	findings_add_fix(check->findings, "crm_resource --list-agents ocf");
 }
 
-const struct rule parameter_rules[] = {
+const struct check_rule parameter_rules[] = {
 	{"agent-name-invalid", .check_resource = rule_agent_name_invalid},
 	{"parameter-unknown", .check_resource = rule_parameter_unknown},
 	{"parameter-missing", .check_resource = rule_parameter_missing},
@@ -335,6 +338,6 @@ const struct rule parameter_rules[] = {
 	{"mysql-setting-shared", .check_resource = rule_mysql_setting_shared},
 	{"rsync-port-twice", .check_cluster = rule_rsync_port_conflict},
 	{"rsync-directory-nested", .check_resource = rule_rsync_directory_nested},
-	{"value-with-two-checksums", .check_cluster = rule_nvpair_breaks_upgrade},
+	{"value-with-two-checksums", .check_cluster = rule_nvpair_breaks_pacemaker3},
 	{.name = NULL},
 };

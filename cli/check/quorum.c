@@ -18,7 +18,7 @@ static bool quorum_option_enabled(const struct check_input *input, const char *o
 	char name[64];
 
 	(void)snprintf(name, sizeof(name), "quorum.%s", option);
-	return corosync_get_number(&input->corosync, name, 0) != 0;
+	return corosync_get_number(&input->corosync_settings, name, 0) != 0;
 }
 
 /* pcs has no command for the options that it manages automatically, so its variant edits corosync.conf. */
@@ -42,7 +42,7 @@ static void suggest_quorum_option(struct findings *findings, const char *option,
 
 static void rule_two_node_mismatch(const struct check_input *input, struct findings *findings)
 {
-	const size_t nodes = corosync_node_count(&input->corosync);
+	const size_t nodes = corosync_node_count(&input->corosync_settings);
 
 	if (!quorum_option_enabled(input, "two_node") || nodes == 2 || !nodes)
 		return;
@@ -56,10 +56,10 @@ static void rule_two_node_mismatch(const struct check_input *input, struct findi
 static void rule_two_nodes_without_quorum(const struct check_input *input,
 					  struct findings *findings)
 {
-	if (corosync_node_count(&input->corosync) != 2 ||
+	if (corosync_node_count(&input->corosync_settings) != 2 ||
 	    quorum_option_enabled(input, "two_node") ||
 	    quorum_option_enabled(input, "auto_tie_breaker") ||
-	    record_get(&input->corosync, "quorum.device.model"))
+	    record_get(&input->corosync_settings, "quorum.device.model"))
 		return;
 	findings_add(
 		findings,
@@ -71,7 +71,7 @@ static void rule_wait_for_all_off(const struct check_input *input, struct findin
 {
 	const bool two = quorum_option_enabled(input, "two_node");
 
-	if (corosync_get_number(&input->corosync, "quorum.wait_for_all", two) ||
+	if (corosync_get_number(&input->corosync_settings, "quorum.wait_for_all", two) ||
 	    (!two && !quorum_option_enabled(input, "last_man_standing")))
 		return;
 	findings_add(
@@ -86,7 +86,7 @@ static void rule_qdevice_option_conflict(const struct check_input *input, struct
 	static const char *const options[] = {"two_node", "last_man_standing", "auto_tie_breaker"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
-		if (!record_get(&input->corosync, "quorum.device.model") ||
+		if (!record_get(&input->corosync_settings, "quorum.device.model") ||
 		    !quorum_option_enabled(input, options[i]))
 			continue;
 		findings_add(findings, "%s cannot be combined with a quorum device: %s", options[i],
@@ -99,11 +99,12 @@ static void rule_qdevice_option_conflict(const struct check_input *input, struct
 
 static void rule_expected_votes_low(const struct check_input *input, struct findings *findings)
 {
-	const long long votes = corosync_total_votes(&input->corosync);
+	const long long votes = corosync_total_votes(&input->corosync_settings);
 	const long long expected =
-		corosync_get_number(&input->corosync, "quorum.expected_votes", votes);
+		corosync_get_number(&input->corosync_settings, "quorum.expected_votes", votes);
 
-	if (!votes || expected >= votes || record_get(&input->corosync, "quorum.device.model"))
+	if (!votes || expected >= votes ||
+	    record_get(&input->corosync_settings, "quorum.device.model"))
 		return;
 	findings_add(
 		findings,
@@ -124,16 +125,17 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 		quorum_option_enabled(input, "two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
-	findings_suggest_nvpair(findings, policy, "stop");
+	findings_suggest_nvpair_value(findings, policy, "stop");
 }
 
 static void rule_failover_slow(const struct check_input *input, struct findings *findings)
 {
-	const struct corosync_timeouts timeouts = corosync_effective_timeouts(&input->corosync);
+	const struct corosync_timeouts timeouts =
+		corosync_effective_timeouts(&input->corosync_settings);
 	const struct corosync_timeouts recommended =
-		corosync_recommended_timeouts(&input->corosync);
+		corosync_recommended_timeouts(&input->corosync_settings);
 
-	if (!corosync_node_count(&input->corosync) ||
+	if (!corosync_node_count(&input->corosync_settings) ||
 	    timeouts.failure_detection_ms <= SLOW_DETECTION_THRESHOLD_MS)
 		return;
 	findings_add(
@@ -145,7 +147,7 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 			 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
-const struct rule quorum_rules[] = {
+const struct check_rule quorum_rules[] = {
 	{"two-node-of-many", .check_cluster = rule_two_node_mismatch},
 	{"two-nodes-without-quorum", .check_cluster = rule_two_nodes_without_quorum},
 	{"wait-for-all-off", .check_cluster = rule_wait_for_all_off},

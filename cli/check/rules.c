@@ -10,9 +10,9 @@
 #include "cli/json_members.h"
 
 /* These are omitted so that crm_verify reports only configuration errors, not resource failures. */
-static bool is_status_entry(const xmlNode *element, const void *context)
+static bool is_cib_status_child(const xmlNode *element, const void *context)
 {
-	return xml_is(element->parent, "status");
+	return xml_has_tag(element->parent, "status");
 }
 
 static void run_crm_verify(struct check_input *input)
@@ -25,37 +25,39 @@ static void run_crm_verify(struct check_input *input)
 	AUTO_CLOSE int file = -1;
 	int r;
 
-	xml_print(input->cib.root, is_status_entry, NULL, &text);
+	xml_print(input->cib.root, is_cib_status_child, NULL, &text);
 	file = temp_file_create(&text, &fault, path);
 	r = file < 0 ? file : program_run(&call, &input->deadline, &fault, NULL);
 	if (r && r != -EIO && !input->tool_fault.kind)
 		input->tool_fault = fault;
 }
 
-void check_input_run_tools(struct check_input *input)
+void check_input_run_crm_tools(struct check_input *input)
 {
 	input->crm_verify_output = BUF_INIT;
-	if (input->cib.tool_support == CIB_NO_TOOLS)
-		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->state);
+	if (input->cib.tool_support == CIB_TOOLS_UNAVAILABLE)
+		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->cluster_state);
 	else
-		(void)state_read(&input->cib, &input->deadline, &input->tool_fault, &input->state);
+		(void)state_read(&input->cib, &input->deadline, &input->tool_fault,
+				 &input->cluster_state);
 	/* An older crm_verify would report valid new syntax as errors. */
 	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)
 		run_crm_verify(input);
 	dependencies_read(&input->cib, &input->dependencies);
 }
 
-static void rule_tools_unavailable(const struct check_input *input, struct findings *findings)
+static void rule_pacemaker_tools_unavailable(const struct check_input *input,
+					     struct findings *findings)
 {
 	static const char *const not_examined[] = {
 		[CIB_TOOLS_COMPATIBLE] = NULL,
 		[CIB_NEWER_THAN_TOOLS] =
 			"The installed Pacemaker does not support this CIB's schema or feature set. Not examined: validation by crm_verify, and settings that only a newer Pacemaker knows.",
-		[CIB_NO_TOOLS] =
+		[CIB_TOOLS_UNAVAILABLE] =
 			"Pacemaker's tools are not installed or cannot read this CIB. Not examined: validation by crm_verify, rules in location constraints, and the timeouts and parameters of agents whose metadata is unavailable.",
 	};
 
-	findings->not_examined_note = not_examined[input->cib.tool_support];
+	findings->skipped_checks_note = not_examined[input->cib.tool_support];
 	if (!input->tool_fault.kind)
 		return;
 	findings_add(
@@ -86,23 +88,24 @@ static void rule_configuration_invalid(const struct check_input *input, struct f
 	}
 }
 
-static const struct rule pacemaker_tool_rules[] = {
-	{"cannot-determine", .check_cluster = rule_tools_unavailable},
+static const struct check_rule pacemaker_tool_rules[] = {
+	{"cannot-determine", .check_cluster = rule_pacemaker_tools_unavailable},
 	{"configuration-invalid", .check_cluster = rule_configuration_invalid},
 	{.name = NULL},
 };
 
-void rules_run_table(const struct rule *rule, const struct check_input *input,
+void rules_run_table(const struct check_rule *rule, const struct check_input *input,
 		     struct findings *findings)
 {
-	struct resource_check check = {.input = input, .cib = &input->cib, .findings = findings};
+	struct resource_check_context check = {
+		.input = input, .cib = &input->cib, .findings = findings};
 
 	for (; rule->name; rule++) {
 		findings->current_rule = rule->name;
 		if (rule->check_cluster)
 			rule->check_cluster(input, findings);
-		for (size_t i = 0; rule->check_resource && i < input->cib.resource_count; i++) {
-			check.resource = &input->cib.resources[i];
+		for (size_t i = 0; rule->check_resource && i < input->cib.primitive_count; i++) {
+			check.resource = &input->cib.primitives[i];
 			check.metadata =
 				agent_catalog_find(&input->agent_catalog, check.resource->agent);
 			rule->check_resource(&check);
@@ -112,8 +115,8 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 
 void rules_run(const struct check_input *input, struct findings *findings)
 {
-	static const struct rule *const tables[] = {
-		pacemaker_tool_rules, fencing_rules,   quorum_rules,	 leftover_rules,
+	static const struct check_rule *const tables[] = {
+		pacemaker_tool_rules, fencing_rules,   quorum_rules,	 leftover_setting_rules,
 		operation_rules,      parameter_rules, constraint_rules, host_rules,
 	};
 
@@ -125,9 +128,9 @@ void check_input_release(struct check_input *input)
 {
 	cib_release(&input->cib);
 	agent_catalog_release(&input->agent_catalog);
-	record_release(&input->corosync);
+	record_release(&input->corosync_settings);
 	record_release(&input->host_facts);
 	dependencies_release(&input->dependencies);
-	state_release(&input->state);
+	state_release(&input->cluster_state);
 	buf_release(&input->crm_verify_output);
 }

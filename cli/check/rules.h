@@ -16,18 +16,18 @@
 struct check_input {
 	struct cib cib;
 	struct agent_catalog agent_catalog;
-	struct record corosync;	   /* Corosync's settings (cluster/corosync_conf.h) */
-	struct record host_facts;  /* facts about one node's host (host/host.h) */
+	struct record corosync_settings; /* Corosync's settings (cluster/corosync_conf.h) */
+	struct record host_facts;	 /* facts about one node's host (host/host.h) */
 	long long cib_timestamp_s; /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline;  /* for Pacemaker's tools */
 	struct dependencies dependencies;
-	struct cluster_state state;
+	struct cluster_state cluster_state;
 	struct buf crm_verify_output; /* from crm_verify */
 	struct fault tool_fault;      /* why crm_mon or crm_verify could not be run */
 };
 
 /* The primitive that a rule examines. */
-struct resource_check {
+struct resource_check_context {
 	const struct check_input *input;
 	const struct cib *cib;
 	const struct cib_resource *resource;
@@ -36,20 +36,20 @@ struct resource_check {
 };
 
 /* A rule has one of the two functions. */
-struct rule {
+struct check_rule {
 	const char *name; /* NULL ends a table */
 	void (*check_cluster)(const struct check_input *input, struct findings *findings);
-	void (*check_resource)(const struct resource_check *check);
+	void (*check_resource)(const struct resource_check_context *check);
 };
 
 /* Completes the input from its CIB with Pacemaker's tools. */
-void check_input_run_tools(struct check_input *input);
+void check_input_run_crm_tools(struct check_input *input);
 void check_input_release(struct check_input *input);
 
 /* Add the findings of one table of rules, and of all rules. */
-void rules_run_table(const struct rule *rule, const struct check_input *input,
+void rules_run_table(const struct check_rule *rule, const struct check_input *input,
 		     struct findings *findings);
 void rules_run(const struct check_input *input, struct findings *findings);
 
-extern const struct rule fencing_rules[], operation_rules[], constraint_rules[], parameter_rules[],
-	leftover_rules[], quorum_rules[], host_rules[];
+extern const struct check_rule fencing_rules[], operation_rules[], constraint_rules[],
+	parameter_rules[], leftover_setting_rules[], quorum_rules[], host_rules[];

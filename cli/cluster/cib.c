@@ -56,7 +56,7 @@ const xmlNode *cib_resolve_id_ref(const struct cib *cib, const xmlNode *node)
 	return id ? cib_element(cib, id) : node;
 }
 
-bool cib_is_referenced(const xmlNode *node)
+bool cib_element_is_referenced(const xmlNode *node)
 {
 	return node->_private != NULL;
 }
@@ -109,7 +109,7 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 	return best;
 }
 
-const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name)
+const char *cib_own_meta_attr(const struct cib *cib, const xmlNode *node, const char *name)
 {
 	return xml_get_attr(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
 }
@@ -130,7 +130,8 @@ bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *n
 	return false;
 }
 
-const xmlNode *cib_true_node_attr_nvpair(const struct cib *cib, const char *node, const char *name)
+const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *node,
+					    const char *name)
 {
 	const xmlNode *owners[2] = {NULL, NULL};
 
@@ -198,10 +199,11 @@ const char *cib_fencing_option(const struct cib *cib, const char *name)
 	return xml_get_attr(cib_fencing_nvpair(cib, name), "value");
 }
 
-bool cib_is_resource(const xmlNode *node)
+bool cib_element_is_resource(const xmlNode *node)
 {
-	return xml_is(node, "primitive") || xml_is(node, "group") || xml_is(node, "clone") ||
-	       xml_is(node, "master") || xml_is(node, "bundle");
+	return xml_has_tag(node, "primitive") || xml_has_tag(node, "group") ||
+	       xml_has_tag(node, "clone") || xml_has_tag(node, "master") ||
+	       xml_has_tag(node, "bundle");
 }
 
 /* Returns the <nvpair> that a resource element inherits from sets of that kind, or NULL. */
@@ -212,7 +214,7 @@ static const xmlNode *cib_inherited_nvpair(const struct cib *cib, const xmlNode 
 	const xmlNode *pair = cib_find_nvpair(cib, resource, set, name) ?:
 				      cib_find_nvpair(cib, template, set, name);
 
-	while (!pair && resource && cib_is_resource(resource->parent)) {
+	while (!pair && resource && cib_element_is_resource(resource->parent)) {
 		resource = resource->parent;
 		pair = cib_find_nvpair(cib, resource, set, name);
 	}
@@ -224,7 +226,7 @@ const xmlNode *cib_meta_nvpair(const struct cib *cib, const xmlNode *resource, c
 	return cib_inherited_nvpair(cib, resource, "meta_attributes", name);
 }
 
-const char *cib_nvpair_owner(const xmlNode *pair)
+const char *cib_nvpair_owner_id(const xmlNode *pair)
 {
 	const xmlNode *owner = pair->parent->parent;
 
@@ -250,14 +252,16 @@ const char *cib_parameter(const struct cib *cib, const struct cib_resource *reso
 		cib_inherited_nvpair(cib, resource->element, "instance_attributes", name), "value");
 }
 
-const char *cib_meta(const struct cib *cib, const struct cib_resource *resource, const char *name)
+const char *cib_meta_attr(const struct cib *cib, const struct cib_resource *resource,
+			  const char *name)
 {
 	return xml_get_attr(cib_meta_nvpair(cib, resource->element, name), "value");
 }
 
 const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource)
 {
-	return cib_meta(cib, resource, "promoted-max") ?: cib_meta(cib, resource, "master-max");
+	return cib_meta_attr(cib, resource, "promoted-max") ?:
+		       cib_meta_attr(cib, resource, "master-max");
 }
 
 static const xmlNode *cib_operations(const struct cib *cib, const xmlNode *resource)
@@ -265,7 +269,7 @@ static const xmlNode *cib_operations(const struct cib *cib, const xmlNode *resou
 	return cib_resolve_id_ref(cib, xml_child(resource, "operations"));
 }
 
-static bool overrides_operation(const xmlNode *own, const xmlNode *inherited)
+static bool op_overrides_template_op(const xmlNode *own, const xmlNode *inherited)
 {
 	XML_EACH(op, own, "op")
 		if (xml_attr_equals(op, "name", xml_attr_or_empty(inherited, "name")) &&
@@ -286,7 +290,7 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resour
 			return op;
 		op = xml_child(cib_operations(cib, resource->template), "op");
 	}
-	while (op && overrides_operation(own, op))
+	while (op && op_overrides_template_op(own, op))
 		op = xml_next_sibling(op, "op");
 	return op;
 }
@@ -295,10 +299,10 @@ const struct cib_resource *cib_find_primitive(const struct cib *cib, const char 
 {
 	if (!id)
 		return NULL;
-	for (size_t i = hash_index_first(&cib->resources_by_id, hash_text(id));
-	     i < cib->resource_count; i = hash_index_next(&cib->resources_by_id, i))
-		if (!strcmp(cib->resources[i].id, id))
-			return &cib->resources[i];
+	for (size_t i = hash_index_first(&cib->primitives_by_id, hash_text(id));
+	     i < cib->primitive_count; i = hash_index_next(&cib->primitives_by_id, i))
+		if (!strcmp(cib->primitives[i].id, id))
+			return &cib->primitives[i];
 	return NULL;
 }
 
@@ -314,14 +318,14 @@ const char *cib_top_resource_id(const struct cib *cib, const char *id)
 {
 	const xmlNode *node = cib_element(cib, id);
 
-	while (node && cib_is_resource(node->parent))
+	while (node && cib_element_is_resource(node->parent))
 		node = node->parent;
 	return xml_attr_or(node, "id", id);
 }
 
 bool resource_or_ancestor_has_id(const xmlNode *resource, const char *id)
 {
-	for (; cib_is_resource(resource); resource = resource->parent)
+	for (; cib_element_is_resource(resource); resource = resource->parent)
 		if (xml_attr_equals(resource, "id", id))
 			return true;
 	return false;
@@ -353,23 +357,24 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 		.type = xml_attr_or_empty(agent, "type"),
 		.element = node,
 		.template = template,
-		.group = xml_enclosing(node, "group"),
-		.clone = xml_enclosing(node, "clone") ?: xml_enclosing(node, "master"),
+		.group = xml_find_self_or_ancestor(node, "group"),
+		.clone = xml_find_self_or_ancestor(node, "clone") ?:
+				 xml_find_self_or_ancestor(node, "master"),
 		.is_fence_device = xml_attr_equals(agent, "class", "stonith"),
 	};
 
 	resource.promotable =
-		xml_is(resource.clone, "master") ||
-		cib_parse_bool(cib_own_meta(cib, resource.clone, "promotable"), false);
-	XML_EACH(container, xml_enclosing(node, "bundle"), NULL)
+		xml_has_tag(resource.clone, "master") ||
+		cib_parse_bool(cib_own_meta_attr(cib, resource.clone, "promotable"), false);
+	XML_EACH(container, xml_find_self_or_ancestor(node, "bundle"), NULL)
 		if (cib_parse_score(xml_attr_or(container, "promoted-max",
 						xml_get_attr(container, "masters"))))
 			resource.promotable = true;
 	if (asprintf(&resource.agent, "%s:%s:%s", resource.class, resource.provider,
 		     resource.type) < 0)
 		return -ENOMEM;
-	hash_index_add(&cib->resources_by_id, hash_text(resource.id), cib->resource_count);
-	cib->resources[cib->resource_count++] = resource;
+	hash_index_add(&cib->primitives_by_id, hash_text(resource.id), cib->primitive_count);
+	cib->primitives[cib->primitive_count++] = resource;
 	return 0;
 }
 
@@ -377,10 +382,11 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
  * Returns whether the element defines an XML id. The id of a <node> is only its Corosync node ID,
  * and the id of a reference is that of its target.
  */
-static bool cib_defines_id(const xmlNode *node)
+static bool element_defines_id(const xmlNode *node)
 {
-	return xml_get_attr(node, "id") && !xml_is(node, "node") && !xml_is(node, "resource_ref") &&
-	       !xml_is(node, "obj_ref") && !xml_enclosing(node, "acls");
+	return xml_get_attr(node, "id") && !xml_has_tag(node, "node") &&
+	       !xml_has_tag(node, "resource_ref") && !xml_has_tag(node, "obj_ref") &&
+	       !xml_find_self_or_ancestor(node, "acls");
 }
 
 static int cib_build_index(struct cib *cib)
@@ -390,12 +396,12 @@ static int cib_build_index(struct cib *cib)
 	const size_t primitives = xml_count_in_tree(top, "primitive");
 
 	cib->elements = calloc(count + 1, sizeof(const xmlNode *));
-	cib->resources = calloc(primitives + 1, sizeof(*cib->resources));
-	if (!cib->elements || !cib->resources)
+	cib->primitives = calloc(primitives + 1, sizeof(*cib->primitives));
+	if (!cib->elements || !cib->primitives)
 		return -ENOMEM;
 	hash_index_allocate(&cib->elements_by_id, count);
 	XML_EACH_IN_TREE(node, cib->configuration) {
-		if (!cib_defines_id(node))
+		if (!element_defines_id(node))
 			continue;
 		hash_index_add(&cib->elements_by_id, hash_text(xml_get_attr(node, "id")),
 			       cib->element_count);
@@ -408,9 +414,9 @@ static int cib_build_index(struct cib *cib)
 		if (target)
 			((xmlNode *)target)->_private = cib->document;
 	}
-	hash_index_allocate(&cib->resources_by_id, primitives);
+	hash_index_allocate(&cib->primitives_by_id, primitives);
 	XML_EACH_IN_TREE(node, top)
-		if (xml_is(node, "primitive") && cib_add_primitive(cib, node))
+		if (xml_has_tag(node, "primitive") && cib_add_primitive(cib, node))
 			return -ENOMEM;
 	return 0;
 }
@@ -423,7 +429,8 @@ int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *
 	if (r)
 		return r;
 	cib.root = xmlDocGetRootElement(cib.document);
-	cib.configuration = xml_is(cib.root, "cib") ? xml_child(cib.root, "configuration") : NULL;
+	cib.configuration = xml_has_tag(cib.root, "cib") ? xml_child(cib.root, "configuration") :
+							   NULL;
 	cib.status = xml_child(cib.root, "status");
 	if (!cib.configuration)
 		return fault_set(
@@ -440,10 +447,10 @@ void cib_release(struct cib *cib)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		free(primitive->agent);
-	free(cib->resources);
+	free(cib->primitives);
 	free(cib->elements);
 	hash_index_release(&cib->elements_by_id);
-	hash_index_release(&cib->resources_by_id);
+	hash_index_release(&cib->primitives_by_id);
 	xml_release(&cib->document);
 	*cib = CIB_INIT;
 }

@@ -27,21 +27,21 @@ struct cib_resource {
 	bool promotable, is_fence_device;
 };
 
-/* How well the installed Pacemaker understands a CIB; see saved_cib_adapt_to_tools(). */
+/* How well the installed Pacemaker understands a CIB; see adapt_cib_to_local_pacemaker(). */
 enum cib_tool_support {
 	CIB_TOOLS_COMPATIBLE,
-	CIB_NEWER_THAN_TOOLS, /* its tools read the CIB, but only without validation */
-	CIB_NO_TOOLS,	      /* its tools are missing, or cannot read the CIB */
+	CIB_NEWER_THAN_TOOLS,  /* its tools read the CIB, but only without validation */
+	CIB_TOOLS_UNAVAILABLE, /* its tools are missing, or cannot read the CIB */
 };
 
 struct cib {
 	xmlDoc *document;
 	const xmlNode *root, *configuration, *status; /* status may be NULL */
-	struct cib_resource *resources;		      /* the primitives; owned */
-	size_t resource_count;
+	struct cib_resource *primitives;	      /* the primitives; owned */
+	size_t primitive_count;
 	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;
-	struct hash_index elements_by_id, resources_by_id;
+	struct hash_index elements_by_id, primitives_by_id;
 	enum cib_tool_support tool_support;
 };
 
@@ -77,7 +77,8 @@ void cib_set_option(struct cib *cib, const char *name, const char *value);
 /* Return the inherited value, or NULL if it is not set. */
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
 			  const char *name);
-const char *cib_meta(const struct cib *cib, const struct cib_resource *resource, const char *name);
+const char *cib_meta_attr(const struct cib *cib, const struct cib_resource *resource,
+			  const char *name);
 const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource);
 
 /* Returns the <nvpair> of a meta attribute that a resource element sets or inherits, or NULL. */
@@ -87,23 +88,25 @@ const xmlNode *cib_meta_nvpair(const struct cib *cib, const xmlNode *resource, c
 const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resource);
 
 /* Returns the id of the resource that holds an <nvpair>, or a section's name such as "rsc_defaults". */
-const char *cib_nvpair_owner(const xmlNode *pair);
+const char *cib_nvpair_owner_id(const xmlNode *pair);
 
 /* Return the <nvpair> in the element's own sets, or its meta or instance attribute's value; or NULL. */
 const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
 			       const char *name);
-const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name);
+const char *cib_own_meta_attr(const struct cib *cib, const xmlNode *node, const char *name);
 const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name);
 
 /* Returns whether a rule restricts the element's meta attribute, so that its value is unknown. */
 bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name);
 
 /* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
-const xmlNode *cib_true_node_attr_nvpair(const struct cib *cib, const char *node, const char *name);
+const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *node,
+					    const char *name);
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
-	for (const struct cib_resource *(primitive) = (cib)->resources;                            \
-	     (primitive) && (primitive) < (cib)->resources + (cib)->resource_count; (primitive)++)
+	for (const struct cib_resource *(primitive) = (cib)->primitives;                           \
+	     (primitive) && (primitive) < (cib)->primitives + (cib)->primitive_count;              \
+	     (primitive)++)
 
 /* Iterates over the resource's <op> elements, then over those of its template that it does not override. */
 #define CIB_EACH_OPERATION(op, cib, resource)                                                      \
@@ -117,7 +120,7 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resour
 const xmlNode *cib_resolve_id_ref(const struct cib *cib, const xmlNode *node);
 
 /* Returns whether another element refers to this one, with id-ref or in an ACL. */
-bool cib_is_referenced(const xmlNode *node);
+bool cib_element_is_referenced(const xmlNode *node);
 
 /* Appends to a proposed id until no element has it. */
 void cib_make_id_unique(const struct cib *cib, struct buf *id);
@@ -133,7 +136,7 @@ size_t cib_element_index(const struct cib *cib, const char *id);
 const char *cib_top_resource_id(const struct cib *cib, const char *id);
 
 /* Returns whether the element is a primitive, group, clone or bundle. */
-bool cib_is_resource(const xmlNode *node);
+bool cib_element_is_resource(const xmlNode *node);
 
 /* Returns whether the resource element, or a resource that contains it, has that id. */
 bool resource_or_ancestor_has_id(const xmlNode *resource, const char *id);

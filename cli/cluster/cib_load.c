@@ -22,12 +22,12 @@
  */
 
 /* docs/command.md and quorate(8) state these numbers. */
-#define NODES_MAX 1000
-#define INSTANCES_MAX 8000
+#define CIB_NODES_MAX 1000
+#define RESOURCE_INSTANCES_MAX 8000
 #define INSTANCES_PER_RESOURCE_MAX 1000
 #define INSTANCE_NODE_PAIRS_MAX 1000000
 #define EXPANDED_CONSTRAINTS_MAX 50000
-#define STATUS_ENTRIES_MAX 200000
+#define CIB_STATUS_ENTRIES_MAX 200000
 #define XML_ELEMENTS_MAX 200000
 #define XML_DEPTH_MAX 100
 #define XML_ATTRIBUTES_MAX 1000
@@ -80,18 +80,18 @@ static long long clone_max(const struct cib_size *size, const xmlNode *clone)
 	return MAX(copies, 1);
 }
 
-static void count_instances(struct cib_size *size)
+static void count_resource_instances(struct cib_size *size)
 {
 	XML_EACH(top, cib_section(size->cib, "resources"), NULL) {
-		long long count =
-			xml_is(top, "primitive") + (long long)xml_count_in_tree(top, "primitive");
+		long long count = xml_has_tag(top, "primitive") +
+				  (long long)xml_count_in_tree(top, "primitive");
 
-		if (xml_is(top, "bundle"))
+		if (xml_has_tag(top, "bundle"))
 			count = bundle_replicas(top);
-		else if (xml_is(top, "clone") || xml_is(top, "master"))
+		else if (xml_has_tag(top, "clone") || xml_has_tag(top, "master"))
 			count *= clone_max(size, top);
 		size->instances +=
-			count * (xml_is(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
+			count * (xml_has_tag(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
 		size->max_instances_per_resource = MAX(size->max_instances_per_resource, count);
 	}
 }
@@ -132,7 +132,7 @@ static long long count_expanded_constraints(const struct cib_size *size, const x
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
-		    (xml_is(constraint, "rsc_colocation") &&
+		    (xml_has_tag(constraint, "rsc_colocation") &&
 		     cib_parse_score(xml_attr_or(set, "score", xml_get_attr(constraint, "score"))) <
 			     0))
 			pairs += members * members / 2;
@@ -143,7 +143,8 @@ static long long count_expanded_constraints(const struct cib_size *size, const x
 	return pairs;
 }
 
-static int limits_enforce(const struct size_limit *limits, size_t count, struct fault *fault)
+static int check_limits_not_exceeded(const struct size_limit *limits, size_t count,
+				     struct fault *fault)
 {
 	for (size_t i = 0; i < count; i++)
 		if (limits[i].actual > limits[i].max)
@@ -192,7 +193,7 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 			{starts_with(tag, "<!ENTITY"), 0, "entity declarations"},
 		};
 
-		r = limits_enforce(limits, ARRAY_SIZE(limits), fault);
+		r = check_limits_not_exceeded(limits, ARRAY_SIZE(limits), fault);
 		if (tag[1] == '/')
 			depth--;
 		else if (tag[1] != '!' && tag[1] != '?' && end[-1] != '/')
@@ -202,22 +203,23 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 	return r;
 }
 
-static int check_measured_size(const struct cib_size *size, struct fault *fault)
+static int check_cib_size(const struct cib_size *size, struct fault *fault)
 {
 	const struct size_limit limits[] = {
-		{size->nodes, NODES_MAX, "nodes"},
-		{size->instances, INSTANCES_MAX, "resource instances"},
+		{size->nodes, CIB_NODES_MAX, "nodes"},
+		{size->instances, RESOURCE_INSTANCES_MAX, "resource instances"},
 		{size->max_instances_per_resource, INSTANCES_PER_RESOURCE_MAX,
 		 "instances in one group, clone or bundle"},
-		{size->instances > INSTANCES_MAX ? 0 : size->instances * size->nodes,
+		{size->instances > RESOURCE_INSTANCES_MAX ? 0 : size->instances * size->nodes,
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
 		{size->expanded_constraints, EXPANDED_CONSTRAINTS_MAX,
 		 "constraints, with sets, tags and patterns expanded"},
-		{size->status_entries, STATUS_ENTRIES_MAX, "operation results and node attributes"},
+		{size->status_entries, CIB_STATUS_ENTRIES_MAX,
+		 "operation results and node attributes"},
 		{size->elements, XML_ELEMENTS_MAX, "configuration elements"},
 	};
 
-	return limits_enforce(limits, ARRAY_SIZE(limits), fault);
+	return check_limits_not_exceeded(limits, ARRAY_SIZE(limits), fault);
 }
 
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
@@ -231,15 +233,15 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 		return fault_no_memory(fault);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		size.elements++;
-		if (xml_is(element, "obj_ref"))
+		if (xml_has_tag(element, "obj_ref"))
 			tagged_counts[cib_element_index(cib,
 							xml_get_attr(element->parent, "id"))]++;
 		if (xml_get_attr(element, "template"))
 			tagged_counts[cib_element_index(cib, xml_get_attr(element, "template"))]++;
-		if (xml_is(element, "bundle"))
+		if (xml_has_tag(element, "bundle"))
 			remote += bundle_replicas(element);
 		else if (xml_attr_equals(element, "name", "remote-node") ||
-			 (xml_is(element, "primitive") &&
+			 (xml_has_tag(element, "primitive") &&
 			  xml_attr_equals(element, "type", "remote")))
 			remote++;
 	}
@@ -249,17 +251,17 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	size.nodes = MAX(MAX(size.nodes + remote,
 			     (long long)xml_count_in_tree(cib_section(cib, "nodes"), "node")),
 			 (long long)xml_count_in_tree(cib->status, "node_state"));
-	count_instances(&size);
+	count_resource_instances(&size);
 	count_status_entries(&size);
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		if (size.expanded_constraints <= EXPANDED_CONSTRAINTS_MAX)
 			size.expanded_constraints += count_expanded_constraints(&size, constraint);
-	return check_measured_size(&size, fault);
+	return check_cib_size(&size, fault);
 }
 
 void skip_probes_if_too_many(struct cib *cib)
 {
-	const size_t needed = cib->resource_count * xml_count_in_tree(cib->status, "node_state");
+	const size_t needed = cib->primitive_count * xml_count_in_tree(cib->status, "node_state");
 
 	if (needed > xml_count_in_tree(cib->status, "lrm_resource") + SIMULATED_PROBES_MAX)
 		cib_set_option(cib, "enable-startup-probes", "false");

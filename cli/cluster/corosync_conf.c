@@ -22,7 +22,7 @@
 #define COROSYNC_KEY_MAX 256
 #define COROSYNC_CONF_SIZE_MAX (1U << 20)
 
-static int store_setting(struct record *settings, const char *name, const char *value)
+static int corosync_store_setting(struct record *settings, const char *name, const char *value)
 {
 	const int r = record_set(settings, name, value);
 
@@ -30,12 +30,12 @@ static int store_setting(struct record *settings, const char *name, const char *
 }
 
 /* The path of the open sections, such as "nodelist.node.0."; node sections are numbered. */
-struct section_path {
+struct corosync_section_path {
 	char path[COROSYNC_KEY_MAX];
 	int node_count;
 };
 
-static void section_enter(struct section_path *sections, const char *section)
+static void corosync_section_enter(struct corosync_section_path *sections, const char *section)
 {
 	const size_t length = strlen(sections->path);
 	char *end = sections->path + length;
@@ -46,7 +46,7 @@ static void section_enter(struct section_path *sections, const char *section)
 		(void)snprintf(end, COROSYNC_KEY_MAX - length, "%.60s.", section);
 }
 
-static void section_leave(struct section_path *sections)
+static void corosync_section_leave(struct corosync_section_path *sections)
 {
 	char *end = sections->path + strlen(sections->path);
 
@@ -59,7 +59,8 @@ static void section_leave(struct section_path *sections)
 	}
 }
 
-static int corosync_parse_line(struct section_path *sections, char *line, struct record *settings)
+static int corosync_parse_line(struct corosync_section_path *sections, char *line,
+			       struct record *settings)
 {
 	char name[COROSYNC_KEY_MAX * 2], *colon = strchr(line, ':');
 	const size_t length = strlen(line);
@@ -68,14 +69,14 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 		return 0;
 	if (length && line[length - 1] == '{') {
 		line[length - 1] = '\0';
-		section_enter(sections, text_trim(line, WHITESPACE));
+		corosync_section_enter(sections, text_trim(line, WHITESPACE));
 	} else if (*line == '}') {
-		section_leave(sections);
+		corosync_section_leave(sections);
 	} else if (colon) {
 		*colon = '\0';
 		(void)snprintf(name, sizeof(name), "%s%.200s", sections->path,
 			       text_trim(line, WHITESPACE));
-		return store_setting(settings, name, text_trim(colon + 1, WHITESPACE));
+		return corosync_store_setting(settings, name, text_trim(colon + 1, WHITESPACE));
 	}
 	return 0;
 }
@@ -83,7 +84,7 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 int corosync_parse_conf(const char *text, struct record *settings)
 {
 	AUTO_FREE char *copy = xstrdup(text);
-	struct section_path sections = {.node_count = 0};
+	struct corosync_section_path sections = {.node_count = 0};
 	char *rest = copy, *line;
 	int r = 0;
 
@@ -104,7 +105,7 @@ int corosync_parse_cmap(const char *text, struct record *settings)
 		if (!type || !value)
 			continue;
 		*type = '\0';
-		r = store_setting(settings, line, text_trim(value + 4, WHITESPACE));
+		r = corosync_store_setting(settings, line, text_trim(value + 4, WHITESPACE));
 	}
 	return r;
 }
@@ -116,8 +117,8 @@ long long corosync_get_number(const struct record *settings, const char *name, l
 }
 
 /* Sums "nodelist.node.N.WHAT" over all nodes. Every node has a ring0_addr. */
-static long long sum_node_setting(const struct record *settings, const char *what,
-				  long long fallback)
+static long long corosync_sum_over_nodes(const struct record *settings, const char *what,
+					 long long fallback)
 {
 	char name[64];
 	long long sum = 0;
@@ -133,17 +134,17 @@ static long long sum_node_setting(const struct record *settings, const char *wha
 
 size_t corosync_node_count(const struct record *settings)
 {
-	return (size_t)sum_node_setting(settings, "", 1);
+	return (size_t)corosync_sum_over_nodes(settings, "", 1);
 }
 
 long long corosync_total_votes(const struct record *settings)
 {
-	return sum_node_setting(settings, "quorum_votes", 1);
+	return corosync_sum_over_nodes(settings, "quorum_votes", 1);
 }
 
 /* Each node after the second extends the token timeout. */
-static struct corosync_timeouts compute_timeouts(const struct record *settings, long long token,
-						 long long coefficient)
+static struct corosync_timeouts corosync_compute_timeouts(const struct record *settings,
+							  long long token, long long coefficient)
 {
 	const long long more = (long long)corosync_node_count(settings) - 2;
 	struct corosync_timeouts timeouts = {.token_ms =
@@ -159,12 +160,12 @@ static struct corosync_timeouts compute_timeouts(const struct record *settings, 
 
 struct corosync_timeouts corosync_recommended_timeouts(const struct record *settings)
 {
-	return compute_timeouts(settings, RECOMMENDED_TOKEN_MS, 0);
+	return corosync_compute_timeouts(settings, RECOMMENDED_TOKEN_MS, 0);
 }
 
 struct corosync_timeouts corosync_effective_timeouts(const struct record *settings)
 {
-	struct corosync_timeouts timeouts = compute_timeouts(
+	struct corosync_timeouts timeouts = corosync_compute_timeouts(
 		settings, corosync_get_number(settings, "totem.token", DEFAULT_TOKEN_TIMEOUT_MS),
 		corosync_get_number(settings, "totem.token_coefficient",
 				    DEFAULT_TOKEN_COEFFICIENT_MS));

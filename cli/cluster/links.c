@@ -22,9 +22,9 @@ static const char *next_referenced_resource(const struct cib *cib, const char *i
 {
 	const xmlNode *element = cib_element(cib, id), *top = cib_section(cib, "resources");
 
-	if (xml_is(element, "tag")) {
+	if (xml_has_tag(element, "tag")) {
 		*at = *at ? xml_next_sibling(*at, "obj_ref") : xml_child(element, "obj_ref");
-	} else if (xml_is(element, "template")) {
+	} else if (xml_has_tag(element, "template")) {
 		do
 			*at = xml_next_in_tree(top, *at ? *at : top);
 		while (*at && !xml_attr_equals(*at, "template", id));
@@ -56,21 +56,21 @@ static void dependencies_add(const struct cib *cib, struct dependencies *links,
 	struct dependency link = {
 		.constraint_or_group = source,
 		.dependent_promoted = is_promoted_or_promote(dependent.role_or_action),
-		.primary_promoted = is_promoted_or_promote(primary.role_or_action),
+		.prerequisite_promoted = is_promoted_or_promote(primary.role_or_action),
 		.score = cib_parse_score(
 			xml_attr_or(set, "score", xml_attr_or(source, "score", "INFINITY"))),
 	};
 	const xmlNode *one = NULL;
 
 	link.mandatory = link.score == CIB_INFINITY;
-	if (xml_is(source, "rsc_order"))
+	if (xml_has_tag(source, "rsc_order"))
 		link.mandatory = (kind ? !strcmp(kind, "Mandatory") : link.score != 0) &&
 				 cib_parse_bool(xml_get_attr(set, "require-all"), true) &&
 				 is_start_or_promote(dependent.role_or_action) &&
 				 is_start_or_promote(primary.role_or_action);
 	while ((link.dependent = next_referenced_resource(cib, dependent.id, &one)))
 		for (const xmlNode *other = NULL;
-		     (link.primary = next_referenced_resource(cib, primary.id, &other));)
+		     (link.prerequisite = next_referenced_resource(cib, primary.id, &other));)
 			ARRAY_PUSH(links->items, links->count, link);
 }
 
@@ -82,7 +82,7 @@ static struct constraint_side side_of_resource_ref(const xmlNode *reference)
 					xml_attr_or(set, "role", xml_get_attr(set, "action"))};
 }
 
-static bool set_is_sequential(const xmlNode *set)
+static bool resource_set_is_sequential(const xmlNode *set)
 {
 	return cib_parse_bool(xml_get_attr(set, "sequential"), true);
 }
@@ -97,32 +97,32 @@ static void dependencies_add_set_pair(const struct cib *cib, struct dependencies
 {
 	XML_EACH(dependent, dependents, "resource_ref") {
 		XML_EACH(primary, primaries, "resource_ref")
-			if (!set_is_sequential(primaries) ||
+			if (!resource_set_is_sequential(primaries) ||
 			    !xml_next_sibling(primary, "resource_ref"))
 				dependencies_add(cib, links, source, primaries,
 						 side_of_resource_ref(dependent),
 						 side_of_resource_ref(primary));
-		if (set_is_sequential(dependents))
+		if (resource_set_is_sequential(dependents))
 			break;
 	}
 }
 
-static void dependencies_add_sets(const struct cib *cib, struct dependencies *links,
-				  const xmlNode *source)
+static void dependencies_add_resource_sets(const struct cib *cib, struct dependencies *links,
+					   const xmlNode *source)
 {
 	const xmlNode *previous = NULL;
 
 	XML_EACH(reference, source, "resource_set") {
 		const xmlNode *set = cib_resolve_id_ref(cib, reference);
 
-		XML_EACH(member, set_is_sequential(set) ? set : NULL, "resource_ref")
+		XML_EACH(member, resource_set_is_sequential(set) ? set : NULL, "resource_ref")
 			if (xml_next_sibling(member, "resource_ref"))
 				dependencies_add(cib, links, source, set,
 						 side_of_resource_ref(
 							 xml_next_sibling(member, "resource_ref")),
 						 side_of_resource_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
-		if (xml_is(source, "rsc_order"))
+		if (xml_has_tag(source, "rsc_order"))
 			dependencies_add_set_pair(cib, links, source, set, previous);
 		else
 			dependencies_add_set_pair(cib, links, source, previous, set);
@@ -135,13 +135,13 @@ static void dependencies_add_constraint(const struct cib *cib, struct dependenci
 {
 	const char *action = xml_get_attr(source, "first-action");
 
-	if (xml_is(source, "rsc_order"))
+	if (xml_has_tag(source, "rsc_order"))
 		dependencies_add(
 			cib, links, source, NULL,
 			(struct constraint_side){xml_get_attr(source, "then"),
 						 xml_attr_or(source, "then-action", action)},
 			(struct constraint_side){xml_get_attr(source, "first"), action});
-	else if (xml_is(source, "rsc_colocation"))
+	else if (xml_has_tag(source, "rsc_colocation"))
 		dependencies_add(cib, links, source, NULL,
 				 (struct constraint_side){xml_get_attr(source, "rsc"),
 							  xml_get_attr(source, "rsc-role")},
@@ -149,18 +149,18 @@ static void dependencies_add_constraint(const struct cib *cib, struct dependenci
 							  xml_get_attr(source, "with-rsc-role")});
 	else
 		return;
-	dependencies_add_sets(cib, links, source);
+	dependencies_add_resource_sets(cib, links, source);
 }
 
 void dependencies_read(const struct cib *cib, struct dependencies *links)
 {
-	for (size_t i = 1; i < cib->resource_count; i++) {
-		const struct cib_resource *member = &cib->resources[i];
+	for (size_t i = 1; i < cib->primitive_count; i++) {
+		const struct cib_resource *member = &cib->primitives[i];
 		const xmlNode *group = member->group;
 
 		if (group && group == member[-1].group &&
-		    (cib_parse_bool(cib_own_meta(cib, group, "ordered"), true) ||
-		     cib_parse_bool(cib_own_meta(cib, group, "collocated"), true)))
+		    (cib_parse_bool(cib_own_meta_attr(cib, group, "ordered"), true) ||
+		     cib_parse_bool(cib_own_meta_attr(cib, group, "collocated"), true)))
 			dependencies_add(cib, links, group, NULL,
 					 (struct constraint_side){member->id, NULL},
 					 (struct constraint_side){member[-1].id, NULL});

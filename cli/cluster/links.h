@@ -12,10 +12,11 @@
 /* The dependent is ordered after the primary, or placed relative to it. */
 struct dependency {
 	const xmlNode *constraint_or_group; /* <rsc_order>, <rsc_colocation> or <group> */
-	const char *dependent, *primary;
-	bool dependent_promoted, primary_promoted; /* the link applies to that role or action */
-	long score;				   /* of a colocation */
-	bool mandatory; /* the dependent cannot be active unless the primary is */
+	const char *dependent, *prerequisite;
+	bool dependent_promoted,
+		prerequisite_promoted; /* the link applies to that role or action */
+	long score;		       /* of a colocation */
+	bool mandatory;		       /* the dependent cannot be active unless the primary is */
 };
 
 struct dependencies {

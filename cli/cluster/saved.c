@@ -21,8 +21,8 @@ static void set_bool_attribute(const xmlNode *element, const char *name, bool va
 }
 
 /* Pacemaker 2.1.7 replaced these flags with the time since when they are true, or 0. */
-static void node_timestamp_to_flag(const xmlNode *node, const char *name, const char *yes,
-				   const char *no)
+static void node_state_time_to_bool_attr(const xmlNode *node, const char *name, const char *yes,
+					 const char *no)
 {
 	const char *value = xml_attr_or_empty(node, name);
 
@@ -33,7 +33,7 @@ static void node_timestamp_to_flag(const xmlNode *node, const char *name, const 
 /* Tries the version on an empty CIB, so that an error in the configuration is not mistaken for new syntax. */
 static bool cib_version_is_supported(const xmlNode *root, const struct deadline *deadline)
 {
-	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
+	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_adds(&text, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with=\"");
@@ -46,19 +46,19 @@ static bool cib_version_is_supported(const xmlNode *root, const struct deadline 
 	return !schedule_simulate(&text, deadline, NULL, &schedule);
 }
 
-void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline)
+void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadline)
 {
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 
 	XML_EACH(node, cib->status, "node_state") {
-		node_timestamp_to_flag(node, "in_ccm", "true", "false");
-		node_timestamp_to_flag(node, "crmd", "online", "offline");
+		node_state_time_to_bool_attr(node, "in_ccm", "true", "false");
+		node_state_time_to_bool_attr(node, "crmd", "online", "offline");
 	}
 	/* Pacemaker 3.0.2 renamed these options. */
 	cib_set_option(cib, "stonith-enabled", cib_option(cib, "fencing-enabled"));
 	cib_set_option(cib, "stonith-watchdog-timeout",
 		       cib_option(cib, "fencing-watchdog-timeout"));
-	cib->tool_support = CIB_NO_TOOLS;
+	cib->tool_support = CIB_TOOLS_UNAVAILABLE;
 	if (!program_is_installed("crm_mon") || !program_is_installed("crm_simulate") ||
 	    !program_is_installed("crm_verify"))
 		return;
@@ -95,7 +95,8 @@ static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
 }
 
 /* Returns the primitive whose id is at the start of the text, as in "db:1" or "db#start_0"; or NULL. */
-static const struct cib_resource *find_primitive_by_key(const struct cib *cib, const char *text)
+static const struct cib_resource *find_primitive_by_id_prefix(const struct cib *cib,
+							      const char *text)
 {
 	AUTO_FREE char *id = strndup(text, strcspn(text, ":#"));
 
@@ -139,7 +140,7 @@ static void crm_mon_add_history(const struct crm_mon_document *to, const char *n
 				const xmlNode *history)
 {
 	const struct cib_resource *resource =
-		find_primitive_by_key(to->cib, xml_attr_or_empty(history, "id"));
+		find_primitive_by_id_prefix(to->cib, xml_attr_or_empty(history, "id"));
 	const xmlNode *last = NULL, *instance;
 	long code;
 
@@ -183,7 +184,8 @@ static void crm_mon_add_attributes(const struct crm_mon_document *to, const char
 	XML_EACH_IN_TREE(pair, xml_child(state, "transient_attributes")) {
 		const char *name = xml_attr_or_empty(pair, "name");
 		const char *id = skip_prefix(name, "fail-count-");
-		const struct cib_resource *failed = id ? find_primitive_by_key(to->cib, id) : NULL;
+		const struct cib_resource *failed = id ? find_primitive_by_id_prefix(to->cib, id) :
+							 NULL;
 		const char *value = xml_get_attr(pair, "value");
 		const xmlNode *history;
 
@@ -193,7 +195,7 @@ static void crm_mon_add_attributes(const struct crm_mon_document *to, const char
 		history = xml_add_child(histories, "resource_history", "id", failed->id);
 		xml_set_attr(history, "fail-count", value);
 		xml_set_attr(history, "migration-threshold",
-			     cib_meta(to->cib, failed, "migration-threshold") ?: "INFINITY");
+			     cib_meta_attr(to->cib, failed, "migration-threshold") ?: "INFINITY");
 	}
 }
 
@@ -212,9 +214,9 @@ static void crm_mon_add_node(const struct crm_mon_document *to, const char *name
 	xml_set_attr(node, "type", remote ? "remote" : "member");
 	set_bool_attribute(node, "online", online);
 	set_bool_attribute(node, "unclean", unclean);
-	set_bool_attribute(node, "standby", cib_true_node_attr_nvpair(to->cib, name, "standby"));
+	set_bool_attribute(node, "standby", cib_node_attr_nvpair_if_true(to->cib, name, "standby"));
 	set_bool_attribute(node, "maintenance",
-			   cib_true_node_attr_nvpair(to->cib, name, "maintenance"));
+			   cib_node_attr_nvpair_if_true(to->cib, name, "maintenance"));
 	crm_mon_add_attributes(to, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
 		crm_mon_add_history(to, name, history);

@@ -10,7 +10,7 @@
  * Rewrites newer syntax in the CIB so that the installed tools understand it, and sets cib->tool_support.
  * The ids of all existing elements are kept, so suggested commands still apply to the original.
  */
-void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline);
+void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadline);
 
 /*
  * A substitute for state_read() that needs no tools. It transcribes only what the CIB states: membership,

@@ -12,17 +12,17 @@
 #include "cli/text.h"
 
 /* An action of the transition graph, by its number. */
-struct graph_action {
+struct transition_action {
 	const xmlNode *element;
 	size_t pending_inputs; /* inputs that have not run */
 	size_t first_edge;     /* first edge to an action that waits for this one; 0: none */
 };
 
-struct graph_edge {
+struct transition_edge {
 	size_t to_action, next_edge;
 };
 
-static size_t graph_action_id(const xmlNode *action)
+static size_t transition_action_id(const xmlNode *action)
 {
 	return strtoul(xml_attr_or(action, "id", "0"), NULL, 10);
 }
@@ -33,8 +33,8 @@ static const xmlNode *action_of_synapse(const xmlNode *synapse)
 }
 
 /* Simulates running every action whose inputs have run, as the controller would. */
-static void graph_simulate(struct graph_action *actions, size_t count,
-			   const struct graph_edge *edges)
+static void transition_simulate(struct transition_action *actions, size_t count,
+				const struct transition_edge *edges)
 {
 	AUTO_FREE size_t *queue = xcalloc(count, sizeof(*queue));
 	size_t queued = 0;
@@ -48,47 +48,49 @@ static void graph_simulate(struct graph_action *actions, size_t count,
 				queue[queued++] = edges[e].to_action;
 }
 
-static void schedule_find_deadlocked(struct schedule *schedule)
+static void schedule_find_deadlocked(struct scheduler_result *schedule)
 {
 	const xmlNode *graph = xmlDocGetRootElement(schedule->transition_graph);
-	AUTO_FREE struct graph_action *actions = NULL;
-	AUTO_FREE struct graph_edge *edges = NULL;
+	AUTO_FREE struct transition_action *actions = NULL;
+	AUTO_FREE struct transition_edge *edges = NULL;
 	size_t count = 1, edge_count = xml_count_in_tree(graph, "trigger") + 1;
 
 	XML_EACH(synapse, graph, "synapse")
-		if (graph_action_id(action_of_synapse(synapse)) >= count)
-			count = graph_action_id(action_of_synapse(synapse)) + 1;
+		if (transition_action_id(action_of_synapse(synapse)) >= count)
+			count = transition_action_id(action_of_synapse(synapse)) + 1;
 	actions = xcalloc(count, sizeof(*actions));
 	edges = xcalloc(edge_count, sizeof(*edges));
 	XML_EACH(synapse, graph, "synapse") {
-		const size_t to = graph_action_id(action_of_synapse(synapse));
+		const size_t to = transition_action_id(action_of_synapse(synapse));
 
 		actions[to].element = action_of_synapse(synapse);
 		XML_EACH(trigger, xml_child(synapse, "inputs"), "trigger") {
-			const size_t from = graph_action_id(xml_child(trigger, NULL));
+			const size_t from = transition_action_id(xml_child(trigger, NULL));
 
 			if (from >= count)
 				continue;
-			edges[--edge_count] = (struct graph_edge){to, actions[from].first_edge};
+			edges[--edge_count] =
+				(struct transition_edge){to, actions[from].first_edge};
 			actions[from].first_edge = edge_count;
 			actions[to].pending_inputs++;
 		}
 	}
-	graph_simulate(actions, count, edges);
+	transition_simulate(actions, count, edges);
 	for (size_t i = 0; i < count; i++) {
 		const xmlNode *action = actions[i].element;
 		const char *resource = xml_get_attr(xml_child(action, "primitive"), "id");
 
 		if (actions[i].pending_inputs && resource &&
 		    word_is_in(xml_attr_or_empty(action, "operation"), "start promote"))
-			ARRAY_PUSH(schedule->deadlocked_ids, schedule->deadlocked_count, resource);
+			ARRAY_PUSH(schedule->deadlocked_resource_ids, schedule->deadlocked_count,
+				   resource);
 	}
 }
 
 int schedule_simulate(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
-		      struct schedule *ret_schedule)
+		      struct scheduler_result *ret_schedule)
 {
-	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
+	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, graph = BUF_INIT;
 	char cib_path[TEMP_FILE_PATH_MAX], graph_path[TEMP_FILE_PATH_MAX];
 	AUTO_CLOSE int cib_file = temp_file_create(cib, fault, cib_path);
@@ -125,9 +127,9 @@ int schedule_simulate(const struct buf *cib, const struct deadline *deadline, st
 	return 0;
 }
 
-void schedule_release(struct schedule *schedule)
+void schedule_release(struct scheduler_result *schedule)
 {
-	free(schedule->deadlocked_ids);
+	free(schedule->deadlocked_resource_ids);
 	xml_index_release(&schedule->actions);
 	xml_index_release(&schedule->scores);
 	xml_release(&schedule->simulate_output);
@@ -135,8 +137,8 @@ void schedule_release(struct schedule *schedule)
 	*schedule = SCHEDULE_INIT;
 }
 
-const xmlNode *schedule_find_activation(const struct schedule *schedule, const char *resource,
-					bool promoted)
+const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *schedule,
+					      const char *resource, bool promoted)
 {
 	const xmlNode *action;
 
@@ -151,7 +153,8 @@ const xmlNode *schedule_find_activation(const struct schedule *schedule, const c
 	return NULL;
 }
 
-const xmlNode *schedule_find_blocked_action(const struct schedule *schedule, const char *resource)
+const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,
+					    const char *resource)
 {
 	const xmlNode *action;
 
@@ -167,15 +170,16 @@ const char *schedule_action_node(const xmlNode *action)
 			   xml_attr_or(action, "node", xml_attr_or_empty(action, "source")));
 }
 
-bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource)
+bool schedule_is_deadlocked(const struct scheduler_result *schedule, const char *resource)
 {
 	for (size_t i = 0; i < schedule->deadlocked_count; i++)
-		if (is_instance_of(schedule->deadlocked_ids[i], resource))
+		if (is_instance_of(schedule->deadlocked_resource_ids[i], resource))
 			return true;
 	return false;
 }
 
-long schedule_node_score(const struct schedule *schedule, const char *resource, const char *node)
+long schedule_node_score(const struct scheduler_result *schedule, const char *resource,
+			 const char *node)
 {
 	long best = -CIB_INFINITY;
 	const xmlNode *weight;

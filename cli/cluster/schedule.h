@@ -12,28 +12,30 @@
 
 struct deadline;
 
-struct schedule {
+struct scheduler_result {
 	xmlDoc *simulate_output, *transition_graph;
 	struct xml_index actions, scores; /* <rsc_action> and <node_weight> */
-	const char **deadlocked_ids; /* resources whose start or promotion can never run; owned */
+	const char **
+		deadlocked_resource_ids; /* resources whose start or promotion can never run; owned */
 	size_t deadlocked_count;
 };
 
-#define SCHEDULE_INIT ((struct schedule){.simulate_output = NULL})
+#define SCHEDULE_INIT ((struct scheduler_result){.simulate_output = NULL})
 
 /* Runs the scheduler on the text of a CIB. Returns 0, or -errno with the fault set. */
 int schedule_simulate(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
-		      struct schedule *ret_schedule);
-void schedule_release(struct schedule *schedule);
+		      struct scheduler_result *ret_schedule);
+void schedule_release(struct scheduler_result *schedule);
 
 #define AUTO_SCHEDULE CLEANUP(schedule_release)
 
 /* Returns an action that is not blocked and leaves the resource running, or promoted; or NULL. */
-const xmlNode *schedule_find_activation(const struct schedule *schedule, const char *resource,
-					bool promoted);
+const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *schedule,
+					      const char *resource, bool promoted);
 
 /* Returns one of the resource's blocked actions, or NULL. */
-const xmlNode *schedule_find_blocked_action(const struct schedule *schedule, const char *resource);
+const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,
+					    const char *resource);
 
 /* Returns the node of an <rsc_action>; for a move, that is the destination. */
 const char *schedule_action_node(const xmlNode *action);
@@ -42,7 +44,8 @@ const char *schedule_action_node(const xmlNode *action);
  * Returns whether the resource's start or promotion waits for an ordering loop. The scheduler lists such
  * actions like any other; only the transition graph shows that they never run.
  */
-bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource);
+bool schedule_is_deadlocked(const struct scheduler_result *schedule, const char *resource);
 
 /* Returns the highest final score of the resource's instances on the node; -INFINITY if there is none. */
-long schedule_node_score(const struct schedule *schedule, const char *resource, const char *node);
+long schedule_node_score(const struct scheduler_result *schedule, const char *resource,
+			 const char *node);

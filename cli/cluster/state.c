@@ -24,7 +24,7 @@ const xmlNode *state_section(const struct cluster_state *state, const char *name
 	return xml_child(state->root, name);
 }
 
-const xmlNode *state_node(const struct cluster_state *state, const char *name)
+const xmlNode *state_find_node(const struct cluster_state *state, const char *name)
 {
 	return xml_find_child(state_section(state, "nodes"), "node", "name", name);
 }
@@ -48,7 +48,7 @@ const char *state_node_status(const xmlNode *node)
 
 bool state_node_is_online(const struct cluster_state *state, const char *name)
 {
-	const xmlNode *node = state_node(state, name);
+	const xmlNode *node = state_find_node(state, name);
 
 	return xml_attr_is_true(node, "online") && !xml_attr_is_true(node, "unclean");
 }
@@ -67,7 +67,7 @@ const char *state_node_attr(const struct cluster_state *state, const char *node,
 	return xml_get_attr(xml_find_child(entry, "attribute", "name", name), "value");
 }
 
-const struct state_resource *state_resource(const struct cluster_state *state, const char *id)
+const struct resource_state *state_find_resource(const struct cluster_state *state, const char *id)
 {
 	for (size_t i = hash_index_first(&state->resources_by_id, hash_resource_id(id));
 	     i < state->resource_count; i = hash_index_next(&state->resources_by_id, i))
@@ -76,19 +76,19 @@ const struct state_resource *state_resource(const struct cluster_state *state, c
 	return NULL;
 }
 
-bool state_is_serving(const struct state_resource *resource)
+bool resource_is_serving(const struct resource_state *resource)
 {
 	return resource && (resource->promotable ? resource->promoted : resource->running);
 }
 
-bool state_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
-			      const struct state_resource *resource)
+bool resource_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
+				 const struct resource_state *resource)
 {
 	const struct cib_resource *primitive = cib_find_primitive(cib, resource->id);
 	const char *limit = NULL;
 	long count = 0;
 
-	if (!primitive || xml_enclosing(primitive->element, "bundle") ||
+	if (!primitive || xml_find_self_or_ancestor(primitive->element, "bundle") ||
 	    (primitive->clone && !primitive->promotable))
 		return false;
 	if (primitive->clone)
@@ -171,9 +171,10 @@ static bool failed_resource_is_promotable(const xmlNode *failure)
 	XML_EACH_IN_TREE(element, xml_child(xmlDocGetRootElement(failure->doc), "resources")) {
 		const char *id = xml_attr_or_empty(element, "id");
 
-		if (xml_is(element, "resource") && strlen(id) == length &&
+		if (xml_has_tag(element, "resource") && strlen(id) == length &&
 		    !strncmp(id, key, length))
-			return xml_attr_is_true(xml_enclosing(element, "clone"), "multi_state");
+			return xml_attr_is_true(xml_find_self_or_ancestor(element, "clone"),
+						"multi_state");
 	}
 	return false;
 }
@@ -203,10 +204,10 @@ const char *state_failure_reason(const xmlNode *failure)
 	return word_is_in_nocase(status, "complete done") ? describe_exit_status(failure) : status;
 }
 
-static struct state_instance instance_from_xml(const struct cluster_state *state,
-					       const xmlNode *element)
+static struct instance_state instance_state_from_xml(const struct cluster_state *state,
+						     const xmlNode *element)
 {
-	struct state_instance instance = {
+	struct instance_state instance = {
 		.element = element,
 		.id = xml_attr_or_empty(element, "id"),
 		.agent = xml_attr_or_empty(element, "resource_agent"),
@@ -217,7 +218,8 @@ static struct state_instance instance_from_xml(const struct cluster_state *state
 		.managed = xml_attr_is_true(element, "managed"),
 		.orphaned = xml_attr_is_true(element, "orphaned") ||
 			    xml_attr_is_true(element, "removed"),
-		.promotable = xml_attr_is_true(xml_enclosing(element, "clone"), "multi_state"),
+		.promotable = xml_attr_is_true(xml_find_self_or_ancestor(element, "clone"),
+					       "multi_state"),
 	};
 
 	XML_EACH(on, element, "node")
@@ -247,10 +249,10 @@ static int state_build_index(struct cluster_state *state)
 	XML_EACH_IN_TREE(element, top) {
 		const char *id = xml_attr_or_empty(element, "id");
 
-		if (!xml_is(element, "resource"))
+		if (!xml_has_tag(element, "resource"))
 			continue;
-		state->instances[state->instance_count++] = instance_from_xml(state, element);
-		if (state_resource(state, id))
+		state->instances[state->instance_count++] = instance_state_from_xml(state, element);
+		if (state_find_resource(state, id))
 			continue;
 		state->resources[state->resource_count].id = strndup(id, resource_name_length(id));
 		if (!state->resources[state->resource_count].id)
@@ -259,9 +261,10 @@ static int state_build_index(struct cluster_state *state)
 			       state->resource_count++);
 	}
 	for (size_t i = state->instance_count; i--;) {
-		struct state_instance *instance = &state->instances[i];
-		struct state_resource *resource =
-			&state->resources[state_resource(state, instance->id) - state->resources];
+		struct instance_state *instance = &state->instances[i];
+		struct resource_state *resource =
+			&state->resources[state_find_resource(state, instance->id) -
+					  state->resources];
 
 		instance->next = resource->instances;
 		resource->instances = instance;
@@ -345,24 +348,24 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 }
 
 /* Only a timeout counts: a remote node has no Corosync, and an ordinary user may not query it. */
-static bool query_times_out(const char *const argv[], const struct deadline *deadline)
+static bool command_times_out(const char *const argv[], const struct deadline *deadline)
 {
 	const struct deadline answer = deadline_capped(deadline, STATE_QUERY_TIMEOUT_MS);
 
 	return program_read_output(argv, &answer, NULL, NULL) == -ETIMEDOUT;
 }
 
-void state_set_stale_reason(struct cluster_state *state, const struct deadline *deadline)
+void state_detect_staleness(struct cluster_state *state, const struct deadline *deadline)
 {
 	static const char *const corosync[] = {"corosync-cmapctl", "-g", "totem.version", NULL};
 	const char *const controller[] = {"crmadmin", "--status", state->dc, NULL};
 
 	if (!state->dc || !uses_local_cluster())
 		return;
-	if (query_times_out(corosync, deadline))
+	if (command_times_out(corosync, deadline))
 		state->stale_reason =
 			"the cluster state may be out of date: Corosync is not responding on this node";
-	else if (query_times_out(controller, deadline))
+	else if (command_times_out(controller, deadline))
 		state->stale_reason =
 			"the cluster state may be out of date: pacemaker-controld is not responding on this node or on the DC";
 }

@@ -14,7 +14,7 @@
 struct deadline;
 
 /* A primitive, one instance of a cloned primitive, or a resource that a bundle creates. */
-struct state_instance {
+struct instance_state {
 	const xmlNode *element; /* <resource>; lists every node on which it is active */
 	const char *id;	   /* as crm_mon prints it: "db", or "ip:1" in a globally unique clone */
 	const char *agent; /* "ocf:quorate:mysql" */
@@ -24,12 +24,12 @@ struct state_instance {
 	bool failed, managed, orphaned, promotable;
 	bool running;  /* started, not failed, and on a node that is online and clean */
 	bool promoted; /* running in the promoted role */
-	const struct state_instance *next; /* of the same resource, or NULL */
+	const struct instance_state *next; /* of the same resource, or NULL */
 };
 
-struct state_resource {
+struct resource_state {
 	char *id; /* without an instance number; owned */
-	const struct state_instance *instances;
+	const struct instance_state *instances;
 	bool promotable, running, promoted; /* true if true of any instance */
 };
 
@@ -38,11 +38,11 @@ struct cluster_state {
 	const xmlNode *root;		/* <pacemaker-result>; NULL until the state has been read */
 	const xmlNode *cluster_options; /* <cluster_options> */
 	const char *dc;			/* NULL if there is none */
-	const char *stale_reason; /* NULL unless state_set_stale_reason() finds it out of date */
+	const char *stale_reason; /* NULL unless state_detect_staleness() finds it out of date */
 	bool has_quorum;
-	struct state_instance *instances; /* owned, in crm_mon's order */
+	struct instance_state *instances; /* owned, in crm_mon's order */
 	size_t instance_count;
-	struct state_resource *resources; /* owned */
+	struct resource_state *resources; /* owned */
 	size_t resource_count;
 	struct hash_index resources_by_id;
 };
@@ -65,37 +65,37 @@ void state_release(struct cluster_state *state);
  * Sets `stale_reason` in a state of the running cluster if a daemon that keeps it current hangs. crm_mon
  * reads only the local copy of the CIB, which then still reports quorum and online nodes.
  */
-void state_set_stale_reason(struct cluster_state *state, const struct deadline *deadline);
+void state_detect_staleness(struct cluster_state *state, const struct deadline *deadline);
 
 /* Returns the resource with that id, or NULL. An instance number in the id is ignored. */
-const struct state_resource *state_resource(const struct cluster_state *state, const char *id);
+const struct resource_state *state_find_resource(const struct cluster_state *state, const char *id);
 
 /* Iterates over the instances of a resource, which may be NULL. */
 #define STATE_EACH_INSTANCE(instance, resource)                                                    \
-	for (const struct state_instance *(instance) = state_first_instance(resource); instance;   \
+	for (const struct instance_state *(instance) = state_first_instance(resource); instance;   \
 	     (instance) = (instance)->next)
 
-static inline const struct state_instance *state_first_instance(
-	const struct state_resource *resource)
+static inline const struct instance_state *state_first_instance(
+	const struct resource_state *resource)
 {
 	return resource ? resource->instances : NULL;
 }
 
 /* Returns whether the resource is running and, if it is promotable, promoted. */
-bool state_is_serving(const struct state_resource *resource);
+bool resource_is_serving(const struct resource_state *resource);
 
 /*
  * Returns whether a resource that is not cloned is active on several nodes, or a clone has more promoted
  * instances than it allows. Nodes that are not present, and operations in progress, do not count.
  */
-bool state_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
-			      const struct state_resource *resource);
+bool resource_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
+				 const struct resource_state *resource);
 
 /* Returns a section of the output: "nodes", "failures", "bans", "tickets" ...; NULL if it is absent. */
 const xmlNode *state_section(const struct cluster_state *state, const char *name);
 
 /* Returns the <node> with that name, or NULL. */
-const xmlNode *state_node(const struct cluster_state *state, const char *name);
+const xmlNode *state_find_node(const struct cluster_state *state, const char *name);
 
 /*
  * Returns the most serious of "unclean", "pending", "offline", "shutdown", "maintenance", "standby" and

@@ -63,7 +63,7 @@ const char *xml_attr_or_empty(const xmlNode *node, const char *name)
 	return xml_get_attr(node, name) ?: "";
 }
 
-bool xml_is(const xmlNode *node, const char *name)
+bool xml_has_tag(const xmlNode *node, const char *name)
 {
 	return node && node->type == XML_ELEMENT_NODE && !strcmp((const char *)node->name, name);
 }
@@ -77,7 +77,7 @@ bool xml_attr_equals(const xmlNode *node, const char *name, const char *value)
 
 static const xmlNode *xml_skip_to_element(const xmlNode *node, const char *name)
 {
-	while (node && (node->type != XML_ELEMENT_NODE || (name && !xml_is(node, name))))
+	while (node && (node->type != XML_ELEMENT_NODE || (name && !xml_has_tag(node, name))))
 		node = node->next;
 	return node;
 }
@@ -117,13 +117,13 @@ size_t xml_count_in_tree(const xmlNode *top, const char *name)
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(node, top)
-		count += !name || xml_is(node, name);
+		count += !name || xml_has_tag(node, name);
 	return count;
 }
 
-const xmlNode *xml_enclosing(const xmlNode *node, const char *name)
+const xmlNode *xml_find_self_or_ancestor(const xmlNode *node, const char *name)
 {
-	while (node && !xml_is(node, name))
+	while (node && !xml_has_tag(node, name))
 		node = node->parent;
 	return node;
 }
@@ -163,7 +163,7 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 	struct xml_index index = {.key_attribute = attribute};
 
 	XML_EACH_IN_TREE(element, top)
-		if (xml_is(element, name))
+		if (xml_has_tag(element, name))
 			ARRAY_PUSH(index.elements, index.count, element);
 	hash_index_allocate(&index.by_resource, index.count);
 	for (size_t i = index.count; i--;)
@@ -217,7 +217,7 @@ static void xml_print_start_tag(const xmlNode *node, struct buf *text)
 	buf_adds(text, ">");
 }
 
-void xml_print(const xmlNode *top, xml_filter *omit, const void *context, struct buf *text)
+void xml_print(const xmlNode *top, xml_omit_predicate *omit, const void *context, struct buf *text)
 {
 	for (const xmlNode *node = top; node;) {
 		const bool printed = !omit || !omit(node, context);

@@ -32,7 +32,7 @@ const char *xml_attr_or(const xmlNode *node, const char *name, const char *fallb
 /* Returns the attribute's value, or "" if it is missing. */
 const char *xml_attr_or_empty(const xmlNode *node, const char *name);
 
-bool xml_is(const xmlNode *node, const char *name);
+bool xml_has_tag(const xmlNode *node, const char *name);
 
 bool xml_attr_equals(const xmlNode *node, const char *name, const char *value);
 
@@ -59,7 +59,7 @@ const xmlNode *xml_find_child(const xmlNode *parent, const char *name, const cha
 			      const char *value);
 
 /* Returns the node itself or its nearest ancestor with that name, or NULL. */
-const xmlNode *xml_enclosing(const xmlNode *node, const char *name);
+const xmlNode *xml_find_self_or_ancestor(const xmlNode *node, const char *name);
 
 /*
  * xml_set_attr() sets an attribute, and xml_add_child() returns a new child with one attribute. They do nothing if the
@@ -96,5 +96,5 @@ const xmlNode *xml_index_next(const struct xml_index *index, const char *resourc
 void xml_escape(struct buf *text, const char *value);
 
 /* Appends elements and attributes as XML, except the subtrees for which omit (may be NULL) is true. */
-typedef bool xml_filter(const xmlNode *node, const void *context);
-void xml_print(const xmlNode *top, xml_filter *omit, const void *context, struct buf *text);
+typedef bool xml_omit_predicate(const xmlNode *node, const void *context);
+void xml_print(const xmlNode *top, xml_omit_predicate *omit, const void *context, struct buf *text);

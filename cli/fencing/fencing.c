@@ -10,16 +10,16 @@
 /* An error that was logged this long before the last failure belongs to an earlier incident. */
 #define FENCING_ERROR_AGE_MAX_MS 3600000
 /* Pacemaker merges concurrent requests into one attempt, and logs a failure for each. */
-#define SAME_ATTEMPT_WINDOW_MS 1000
+#define FENCE_SAME_ATTEMPT_WINDOW_MS 1000
 #define FENCING_ERRORS_MAX 8
 
-static bool attempt_is_unfencing(const xmlNode *attempt)
+static bool fence_attempt_is_unfencing(const xmlNode *attempt)
 {
 	return xml_attr_equals(attempt, "action", "on");
 }
 
 /* Returns milliseconds since the epoch, or 0 if the time is unknown. */
-static long long fencing_completion_time(const xmlNode *attempt)
+static long long fencing_completion_time_ms(const xmlNode *attempt)
 {
 	struct timestamp stamp;
 
@@ -29,10 +29,10 @@ static long long fencing_completion_time(const xmlNode *attempt)
 }
 
 /* crm_mon lists the latest attempt first, which decides between times within the same second. */
-static bool attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
+static bool fence_attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
 {
 	return !listed_before ||
-	       fencing_completion_time(attempt) > fencing_completion_time(listed_before);
+	       fencing_completion_time_ms(attempt) > fencing_completion_time_ms(listed_before);
 }
 
 /* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
@@ -45,16 +45,17 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 	for (int pass = 0; pass < 2; pass++)
 		XML_EACH(attempt, example->parent, "fence_event") {
 			if (!xml_attr_equals(attempt, "target", target) ||
-			    attempt_is_unfencing(attempt) != attempt_is_unfencing(example) ||
+			    fence_attempt_is_unfencing(attempt) !=
+				    fence_attempt_is_unfencing(example) ||
 			    xml_attr_equals(attempt, "status", "pending"))
 				continue;
 			if (pass)
 				*ret_failures += xml_attr_equals(attempt, "status", "failed") &&
-						 attempt_is_later(attempt, success);
+						 fence_attempt_is_later(attempt, success);
 			else if (xml_attr_equals(attempt, "status", "success") &&
-				 attempt_is_later(attempt, success))
+				 fence_attempt_is_later(attempt, success))
 				success = attempt;
-			if (attempt_is_later(attempt, last))
+			if (fence_attempt_is_later(attempt, last))
 				last = attempt;
 		}
 	return last;
@@ -86,8 +87,8 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
  * Returns when the attempt before the last one failed, or else `since`; older errors may have been fixed.
  * An attempt without a device does not count, because Pacemaker stops using a device that keeps failing.
  */
-static long long previous_failure_time(const struct events *events, const char *node,
-				       long long since)
+static long long previous_fence_failure_ms(const struct events *events, const char *node,
+					   long long since)
 {
 	const struct event *last = NULL;
 
@@ -99,7 +100,7 @@ static long long previous_failure_time(const struct events *events, const char *
 			continue;
 		if (!last)
 			last = event;
-		else if (last->time_ms - event->time_ms >= SAME_ATTEMPT_WINDOW_MS)
+		else if (last->time_ms - event->time_ms >= FENCE_SAME_ATTEMPT_WINDOW_MS)
 			return event->time_ms;
 	}
 	return since;
@@ -116,7 +117,7 @@ static void fencing_log_read(struct fencing_log *log, const struct events *event
 		if (event->kind == EVENT_FENCED)
 			*log = (struct fencing_log){.last_result = NULL};
 		else if (event->kind == EVENT_FENCE_FAILED)
-			log->last_result = event->detail;
+			log->last_result = event->node_or_reason;
 		else if (event->kind == EVENT_FENCE_DEVICE_ERROR)
 			fencing_log_add_error(log, event);
 	}
@@ -130,17 +131,17 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
-	if (!attempt_is_unfencing(last))
+	if (!fence_attempt_is_unfencing(last))
 		fencing_log_read(&log, events, node,
-				 previous_failure_time(events, node,
-						       fencing_completion_time(last) -
-							       FENCING_ERROR_AGE_MAX_MS));
+				 previous_fence_failure_ms(events, node,
+							   fencing_completion_time_ms(last) -
+								   FENCING_ERROR_AGE_MAX_MS));
 	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
 		json_append(errors,
 			    json_pack("{s:o, s:o, s:o}", "device",
 				      json_sanitized_string(event_fence_device(error)), "node",
 				      json_sanitized_string(error->error_source.node), "error",
-				      json_sanitized_string(error->detail)));
+				      json_sanitized_string(error->node_or_reason)));
 	unescape_xml_entities(xml_attr_or_empty(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
 	if (log.last_result && strncasecmp(log.last_result, "error", strlen("error")) != 0 &&
@@ -153,8 +154,8 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 			 "time", xml_attr_or(last, "completed", "an unknown time"), "reason",
 			 reason.length ? json_sanitized_string(reason.data) : NULL, "errors",
 			 errors, "blocking",
-			 !attempt_is_unfencing(last) &&
-				 xml_attr_is_true(state_node(state, node), "unclean"));
+			 !fence_attempt_is_unfencing(last) &&
+				 xml_attr_is_true(state_find_node(state, node), "unclean"));
 }
 
 json_t *fencing_failures_to_json(const struct cluster_state *state, const struct events *events)
@@ -166,7 +167,7 @@ json_t *fencing_failures_to_json(const struct cluster_state *state, const struct
 
 		if (xml_attr_equals(attempt, "status", "failed") &&
 		    !fencing_find_failure(list, xml_attr_or_empty(attempt, "target"),
-					  attempt_is_unfencing(attempt)) &&
+					  fence_attempt_is_unfencing(attempt)) &&
 		    fencing_last_attempt(attempt, &attempts) == attempt)
 			json_append(list, failure_to_json(state, events, attempt, attempts));
 	}
@@ -179,7 +180,7 @@ json_t *fencing_read_failures(const struct cluster_state *state, const struct de
 	AUTO_JSON json_t *failures = fencing_failures_to_json(state, &events);
 
 	if (!json_array_size(failures))
-		return TAKE(failures);
+		return TAKE_PTR(failures);
 	logs_read_recent_fencing(deadline, &events);
 	events_sort(&events);
 	return fencing_failures_to_json(state, &events);

@@ -29,13 +29,13 @@
 #include "net/netlink.h"
 
 #define NETWORKD_FILE_SIZE_MAX (1U << 20)
-#define NETWORK_FILE_KEY "\nNETWORK_FILE="
+#define NETWORKD_NETWORK_FILE_KEY "\nNETWORK_FILE="
 
-#define UPGRADE_INFO_SIZE_MAX 256
+#define MYSQL_UPGRADE_INFO_SIZE_MAX 256
 #define FULL_COPY_ERROR_PREFIX "failed a full copy cannot be installed: "
 
-#define MODULE_LIST_SIZE_MAX (16U << 20) /* bytes of a module list */
-#define HOST_QUERY_TIMEOUT_MS 30000	 /* for all programs that are queried */
+#define KERNEL_MODULE_LIST_SIZE_MAX (16U << 20) /* bytes of a module list */
+#define HOST_QUERY_TIMEOUT_MS 30000		/* for all programs that are queried */
 
 /* needrestart's configuration is a Perl program, so only Perl can evaluate it. Prints the units that would be restarted. */
 static const char needrestart_perl_script[] =
@@ -55,7 +55,7 @@ static void set_host_fact(struct record *facts, const char *prefix, const char *
 {
 	char key[320];
 
-	(void)LINE_JOIN(key, prefix, name);
+	(void)STR_CONCAT(key, prefix, name);
 	if (record_set(facts, key, value) == -ENOMEM)
 		memory_exhausted();
 }
@@ -68,7 +68,7 @@ static bool program_succeeds(const char *const argv[], const struct deadline *de
 	return !spawn_run(argv, deadline, output, &status) && !status;
 }
 
-static void systemd_read_services(const struct deadline *deadline, struct record *facts)
+static void systemd_read_enabled_services(const struct deadline *deadline, struct record *facts)
 {
 	static const char *const services[] = {"mariadb", "mysql", "mysqld", "nginx"};
 
@@ -104,8 +104,9 @@ void host_list_link_addresses(const struct addr_list *addresses, int ifindex, st
 				 inet_text(&addresses->items[i].inet, text));
 }
 
-static void networkd_read_link(const struct if_nameindex *link, const struct addr_list *addresses,
-			       const struct deadline *deadline, struct record *facts)
+static void networkd_read_link_facts(const struct if_nameindex *link,
+				     const struct addr_list *addresses,
+				     const struct deadline *deadline, struct record *facts)
 {
 	AUTO_BUF struct buf state = BUF_INIT, networks = BUF_INIT;
 	char path[320], keep[UNIT_FILE_VALUE_MAX], *file;
@@ -113,7 +114,7 @@ static void networkd_read_link(const struct if_nameindex *link, const struct add
 	(void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->if_index);
 	if (file_read(path, NETWORKD_FILE_SIZE_MAX, &state) ||
 	    strstr(state.data, "\nADMIN_STATE=unmanaged\n") ||
-	    !(file = strstr(state.data, NETWORK_FILE_KEY)))
+	    !(file = strstr(state.data, NETWORKD_NETWORK_FILE_KEY)))
 		return;
 	*strchrnul(file + 1, '\n') = '\0';
 	file = strrchr(file, '/');
@@ -128,7 +129,7 @@ static void networkd_read_link(const struct if_nameindex *link, const struct add
 	set_host_fact(facts, "networks.", link->if_name, networks.data);
 }
 
-static void systemd_read_networkd(const struct deadline *deadline, struct record *facts)
+static void networkd_read_facts(const struct deadline *deadline, struct record *facts)
 {
 	const char *const argv[] = {"/bin/systemctl", "is-active", "systemd-networkd", NULL};
 	char value[UNIT_FILE_VALUE_MAX];
@@ -142,7 +143,7 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 		return;
 	links = if_nameindex();
 	for (const struct if_nameindex *link = links; link && link->if_index; link++)
-		networkd_read_link(link, &addresses, deadline, facts);
+		networkd_read_link_facts(link, &addresses, deadline, facts);
 	if (links)
 		if_freenameindex(links);
 	if (networkd_read_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules",
@@ -178,9 +179,10 @@ static bool database_read_upgrade_info(const char *datadir, struct buf *info)
 	AUTO_CLOSE int directory = -1;
 
 	return !untrusted_dir_open(datadir, &directory) &&
-	       (!untrusted_dir_read(directory, "mariadb_upgrade_info", UPGRADE_INFO_SIZE_MAX,
-				    info) ||
-		!untrusted_dir_read(directory, "mysql_upgrade_info", UPGRADE_INFO_SIZE_MAX, info));
+	       (!untrusted_dir_read_file(directory, "mariadb_upgrade_info",
+					 MYSQL_UPGRADE_INFO_SIZE_MAX, info) ||
+		!untrusted_dir_read_file(directory, "mysql_upgrade_info",
+					 MYSQL_UPGRADE_INFO_SIZE_MAX, info));
 }
 
 /* MySQL upgrades its data directory at startup, so only MariaDB is recorded. */
@@ -221,8 +223,8 @@ static void export_mysql_parameters(const struct cib *cib, const struct cib_reso
 }
 
 /* Asks the agent's own code whether it could install a full copy on this host. */
-static void probe_mysql_resync(const struct cib *cib, const struct cib_resource *database,
-			       const struct deadline *deadline, struct record *facts)
+static void record_mysql_resync_obstacle(const struct cib *cib, const struct cib_resource *database,
+					 const struct deadline *deadline, struct record *facts)
 {
 	const char *resync = cib_parameter(cib, database, "resync");
 	char program[DAEMON_PROGRAM_PATH_MAX], *text;
@@ -297,7 +299,8 @@ static bool host_has_ipvs_module(void)
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		(void)snprintf(path, sizeof(path), "/lib/modules/%s/%s", host.release, lists[i]);
-		if (!file_read(path, MODULE_LIST_SIZE_MAX, &text) && strstr(text.data, "/ip_vs.ko"))
+		if (!file_read(path, KERNEL_MODULE_LIST_SIZE_MAX, &text) &&
+		    strstr(text.data, "/ip_vs.ko"))
 			return true;
 	}
 	return false;
@@ -368,15 +371,15 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 			      access(programs[i], X_OK) ? "missing" : "there");
 	(void)proc_for_each_pid(record_replaced_daemon, facts);
 	if (systemd_scope_available()) {
-		systemd_read_services(&deadline, facts);
-		systemd_read_networkd(&deadline, facts);
+		systemd_read_enabled_services(&deadline, facts);
+		networkd_read_facts(&deadline, facts);
 		read_needrestart_units(&deadline, facts);
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		if (!resource_has_agent(primitive, "ocf:quorate:mysql"))
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);
-		probe_mysql_resync(cib, primitive, &deadline, facts);
+		record_mysql_resync_obstacle(cib, primitive, &deadline, facts);
 	}
 	set_host_fact(facts, "clock", "", num_format(clock_ms(CLOCK_REALTIME), text));
 	set_host_fact(facts, "synchronised", "", adjtimex(&state) == TIME_ERROR ? "no" : "yes");

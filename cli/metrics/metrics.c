@@ -21,9 +21,9 @@
 #include "cli/subcommands.h"
 
 /* for each source, so that one that hangs does not hide the others */
-#define COLLECT_TIMEOUT_MS 10000
+#define METRICS_SOURCE_TIMEOUT_MS 10000
 
-struct metrics {
+struct metrics_collector {
 	const struct command_line *command_line;
 	json_t *exposition;
 	struct cluster_state state;
@@ -31,20 +31,21 @@ struct metrics {
 };
 
 /* Also prints the error. The sample ensures that a missing value cannot be mistaken for a good one. */
-static void metrics_record_query_result(struct metrics *m, const char *source, const char *resource,
-					int result, const struct fault *fault)
+static void metrics_record_query_result(struct metrics_collector *m, const char *source,
+					const char *resource, int result, const struct fault *fault)
 {
-	exposition_add(m->exposition, "source_up", LABELS("source", source, "resource", resource),
-		       !result, "Whether this source of metrics could be queried.");
+	exposition_add(m->exposition, "source_up",
+		       METRIC_LABELS("source", source, "resource", resource), !result,
+		       "Whether this source of metrics could be queried.");
 	if (result)
 		(void)command_fail(m->command_line, "cannot query %s%s%s: %s", source,
 				   *resource ? " of " : "", resource,
 				   fault->kind ? fault->reason : strerror(-result));
 }
 
-static void metrics_collect_fencing(struct metrics *m)
+static void metrics_collect_fencing(struct metrics_collector *m)
 {
-	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
 	const char *error = xml_get_attr(state_section(&m->state, "fence_history"), "status");
 	AUTO_JSON json_t *failures = fencing_read_failures(&m->state, &deadline);
 	struct fault fault = FAULT_INIT;
@@ -55,9 +56,9 @@ static void metrics_collect_fencing(struct metrics *m)
 		samples_add_fencing(m->exposition, &m->state, failures);
 }
 
-static void metrics_collect_cluster(struct metrics *m)
+static void metrics_collect_cluster(struct metrics_collector *m)
 {
-	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
 	struct fault fault = FAULT_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	/* Only the CIB's size is needed. crm_mon reports any other problem. */
@@ -68,7 +69,7 @@ static void metrics_collect_cluster(struct metrics *m)
 		r = state_read(NULL, &deadline, &fault, &m->state);
 	}
 	if (!r)
-		state_set_stale_reason(&m->state, &deadline);
+		state_detect_staleness(&m->state, &deadline);
 	if (!r && m->state.stale_reason)
 		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale_reason);
 	metrics_record_query_result(m, "pacemaker", "", r, &fault);
@@ -82,9 +83,9 @@ static void metrics_collect_cluster(struct metrics *m)
 }
 
 /* The daemon's status is not used: the administrator may empty the conflict store without its knowledge. */
-static void metrics_count_rsync_conflicts(struct metrics *m, const char *resource)
+static void metrics_count_rsync_conflicts(struct metrics_collector *m, const char *resource)
 {
-	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
 	char program[COMMAND_PATH_MAX];
 	const char *const argv[] = {program, "conflicts", "--", resource, NULL};
 	AUTO_BUF struct buf list = BUF_INIT;
@@ -99,17 +100,18 @@ static void metrics_count_rsync_conflicts(struct metrics *m, const char *resourc
 		return;
 	for (const char *end = list.data; (end = strchr(end, '\n')); end++)
 		files++;
-	exposition_add(m->exposition, "rsync_conflict_files", LABELS("resource", resource),
+	exposition_add(m->exposition, "rsync_conflict_files", METRIC_LABELS("resource", resource),
 		       (double)files, "Files in this node's conflict store.");
 }
 
-static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, const char *resource)
+static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_daemon agent,
+				   const char *resource)
 {
 	AUTO_JSON json_t *status = NULL;
 	struct fault fault = FAULT_INIT;
 	const int r = daemon_status_read(agent, resource, &fault, &status);
 
-	metrics_record_query_result(m, daemon_agent_type(agent), resource, r, &fault);
+	metrics_record_query_result(m, daemon_agent_short_name(agent), resource, r, &fault);
 	/* An rsync daemon of an older release may omit its node name. */
 	if (!r && !json_object_get(status, "node"))
 		json_put(status, "node", json_sanitized_string(m->local_node));
@@ -120,17 +122,17 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 }
 
 /* Queries the daemons that exist, and those that should exist according to Pacemaker. */
-static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
+static void metrics_collect_agent(struct metrics_collector *m, enum agent_with_daemon agent)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 	const int r = daemon_list_local(agent, &daemons);
 
 	if (r)
-		metrics_record_query_result(m, daemon_agent_type(agent), "", r, &FAULT_INIT);
+		metrics_record_query_result(m, daemon_agent_short_name(agent), "", r, &FAULT_INIT);
 	for (size_t i = 0; i < daemons.count; i++)
 		metrics_collect_daemon(m, agent, daemons.items[i].resource_name);
 	for (size_t i = 0; i < m->state.instance_count; i++) {
-		const struct state_instance *instance = &m->state.instances[i];
+		const struct instance_state *instance = &m->state.instances[i];
 
 		XML_EACH(node, instance->element, "node")
 			if (xml_attr_equals(node, "name", m->local_node) &&
@@ -182,7 +184,7 @@ static void metrics_on_exit(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics m = {.command_line = line, .exposition = json_object()};
+	struct metrics_collector m = {.command_line = line, .exposition = json_object()};
 	const char *path = command_option_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
@@ -191,7 +193,7 @@ static int metrics_run(const struct command_line *line)
 	exposition_add(m.exposition, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
 	metrics_collect_cluster(&m);
-	for (enum daemon_agent agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
+	for (enum agent_with_daemon agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
 	exposition_print(m.exposition, &text);
 	json_decref(m.exposition);
@@ -210,7 +212,7 @@ static int metrics_run(const struct command_line *line)
 const struct command metrics_command = {
 	.name = "metrics",
 	.summary = "print the state of the cluster and of this node for Prometheus",
-	.details =
+	.help_details =
 		"A source that cannot be queried is reported as quorate_source_up 0; the exit status is still 0.",
 	.options = COMMAND_OPTIONS({"output", "FILE",
 				    "replace this file atomically, for the textfile collector",

@@ -57,24 +57,25 @@ void exposition_print(json_t *exposition, struct buf *text)
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct daemon_sampler {
 	json_t *exposition;
-	enum daemon_agent agent;
+	enum agent_with_daemon agent;
 	const char *resource;
 	const json_t *status;
 };
 
 /* A lost node keeps its last results and attributes until it is fenced, so they are not reported. */
 static void add_instance_samples(json_t *out, const struct cluster_state *state,
-				 const struct state_instance *instance, const char *node)
+				 const struct instance_state *instance, const char *node)
 {
-	const char *const *labels = LABELS("resource", instance->id, "node", node);
+	const char *const *labels = METRIC_LABELS("resource", instance->id, "node", node);
 	const bool present = state_node_is_online(state, node);
 	char degraded[300];
 
-	(void)LINE_JOIN(degraded, state_resource(state, instance->id)->id, "-degraded");
+	(void)STR_CONCAT(degraded, state_find_resource(state, instance->id)->id, "-degraded");
 	exposition_add(out, "resource_role",
-		       LABELS("resource", instance->id, "node", node, "role",
-			      present && (instance->running || instance->failed) ? instance->role :
-										   "Unknown"),
+		       METRIC_LABELS("resource", instance->id, "node", node, "role",
+				     present && (instance->running || instance->failed) ?
+					     instance->role :
+					     "Unknown"),
 		       1, "The role of a resource on a node, according to Pacemaker.");
 	exposition_add(out, "resource_managed", labels, instance->managed,
 		       "Whether Pacemaker manages the resource on the node.");
@@ -87,9 +88,9 @@ static void add_instance_samples(json_t *out, const struct cluster_state *state,
 }
 
 static void add_resource_samples(json_t *out, const struct cluster_state *state,
-				 const struct state_resource *resource)
+				 const struct resource_state *resource)
 {
-	const char *const *labels = LABELS("resource", resource->id);
+	const char *const *labels = METRIC_LABELS("resource", resource->id);
 	bool enabled = false;
 
 	STATE_EACH_INSTANCE(instance, resource) {
@@ -101,7 +102,7 @@ static void add_resource_samples(json_t *out, const struct cluster_state *state,
 	}
 	exposition_add(out, "resource_enabled", labels, enabled,
 		       "Whether the resource is configured to run.");
-	exposition_add(out, "resource_serving", labels, state_is_serving(resource),
+	exposition_add(out, "resource_serving", labels, resource_is_serving(resource),
 		       "Whether the resource runs and, if promotable, is promoted on some node.");
 }
 
@@ -114,8 +115,8 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state)
 		return;
 	XML_EACH(node, state_section(state, "nodes"), "node")
 		exposition_add(out, "node_status",
-			       LABELS("node", xml_attr_or_empty(node, "name"), "status",
-				      state_node_status(node)),
+			       METRIC_LABELS("node", xml_attr_or_empty(node, "name"), "status",
+					     state_node_status(node)),
 			       1, "The status of a cluster node.");
 	for (size_t i = 0; i < state->resource_count; i++)
 		add_resource_samples(out, state, &state->resources[i]);
@@ -130,13 +131,13 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 		const json_t *errors = blocking ? json_object_get(failure, "errors") : NULL;
 
 		exposition_add(
-			out, "fencing_failed", LABELS("node", name), blocking,
+			out, "fencing_failed", METRIC_LABELS("node", name), blocking,
 			"Whether the node is unclean and the last attempt to fence it failed.");
 		JSON_EACH(error, errors)
 			exposition_add(out, "fencing_error",
-				       LABELS("node", name, "device",
-					      json_string_or_empty(error, "device"), "error",
-					      json_string_or_empty(error, "error")),
+				       METRIC_LABELS("node", name, "device",
+						     json_string_or_empty(error, "device"), "error",
+						     json_string_or_empty(error, "error")),
 				       1,
 				       "The last error of a device that failed to fence the node.");
 	}
@@ -145,7 +146,7 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 static void add_daemon_sample(const struct daemon_sampler *s, const char *name, double value,
 			      const char *help)
 {
-	exposition_add(s->exposition, name, LABELS("resource", s->resource), value, help);
+	exposition_add(s->exposition, name, METRIC_LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
@@ -160,18 +161,18 @@ static void add_sample_from_json(const struct daemon_sampler *s, const char *nam
 }
 
 /* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
-static bool samples_primary_is_stale(const struct daemon_sampler *s)
+static bool primary_report_is_stale(const struct daemon_sampler *s)
 {
-	return json_get_bool(daemon_primary_report(s->agent, s->status), "stale");
+	return json_get_bool(primary_node_report(s->agent, s->status), "stale");
 }
 
 static bool node_is_in_sync(const struct daemon_sampler *s, const json_t *node)
 {
-	return !samples_primary_is_stale(s) &&
+	return !primary_report_is_stale(s) &&
 	       !daemon_status_replica_problem(s->agent, s->status, node);
 }
 
-static double samples_count_in_sync(const struct daemon_sampler *s)
+static double count_in_sync_replicas(const struct daemon_sampler *s)
 {
 	size_t count = 0;
 
@@ -192,7 +193,7 @@ static void add_mysql_server_samples(const struct daemon_sampler *s, const json_
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
-		if (!samples_primary_is_stale(s))
+		if (!primary_report_is_stale(s))
 			add_sample_from_json(s, "mysql_replication_lag_seconds", local, "lag",
 					     "Replication lag of this replica.");
 	}
@@ -212,7 +213,7 @@ static void add_mysql_samples(const struct daemon_sampler *s, const json_t *loca
 	add_daemon_sample(s, "mysql_server_up", up, "Whether the local database server responds.");
 	add_daemon_sample(s, "mysql_primary", up && !strcmp(role, "writer"),
 			  "Whether the local server responds and is the primary.");
-	add_daemon_sample(s, "mysql_in_sync_replicas", samples_count_in_sync(s),
+	add_daemon_sample(s, "mysql_in_sync_replicas", count_in_sync_replicas(s),
 			  "Replicas that are replicating and in the in-sync set.");
 	add_sample_from_json(s, "mysql_writes_fenced", s->status, "fenced",
 			     "Whether writes were stopped on this node after a loss of quorum.");
@@ -238,7 +239,7 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 		local = NULL;
 	add_daemon_sample(s, "rsync_source", source && json_get_bool(s->status, "serving"),
 			  "Whether this node is the source and accepts connections.");
-	add_daemon_sample(s, "rsync_in_sync_replicas", samples_count_in_sync(s),
+	add_daemon_sample(s, "rsync_in_sync_replicas", count_in_sync_replicas(s),
 			  "Targets that follow the source and have a complete copy.");
 	add_sample_from_json(s, "rsync_deletions_held", s->status, "held",
 			     "Whether deletions wait for the administrator.");
@@ -251,7 +252,7 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
 			  "Whether this target follows the source and has a complete copy.");
-	if (daemon_primary_report(DAEMON_RSYNC, s->status) && !samples_primary_is_stale(s))
+	if (primary_node_report(DAEMON_RSYNC, s->status) && !primary_report_is_stale(s))
 		add_sample_from_json(s, "rsync_replication_lag_seconds", local, "lag",
 				     "Time since this target last matched the source.");
 	add_sample_from_json(s, "rsync_pass_done_paths", pass, "done",
@@ -267,9 +268,9 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 {
 	const json_t *connections = json_object_get(server, "connections");
 	const bool fallback = json_get_bool(server, "fallback");
-	const char *const *labels = LABELS("resource", s->resource, "service", service, "server",
-					   json_string_or_empty(server, "server"), "fallback",
-					   fallback ? "true" : "false");
+	const char *const *labels = METRIC_LABELS("resource", s->resource, "service", service,
+						  "server", json_string_or_empty(server, "server"),
+						  "fallback", fallback ? "true" : "false");
 	const bool up = json_member_equals(server, "state", "alive");
 
 	exposition_add(s->exposition, "ipvs_server_up", labels, up,
@@ -293,12 +294,12 @@ static void add_ipvs_samples(const struct daemon_sampler *s)
 			available += add_ipvs_server_samples(s, name, server);
 		exposition_add(
 			s->exposition, "ipvs_available_servers",
-			LABELS("resource", s->resource, "service", name), (double)available,
+			METRIC_LABELS("resource", s->resource, "service", name), (double)available,
 			"Real servers, other than fallbacks, that can receive new connections.");
 	}
 }
 
-void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resource,
+void samples_add_daemon(json_t *out, enum agent_with_daemon agent, const char *resource,
 			const json_t *status)
 {
 	const struct daemon_sampler s = {out, agent, resource, status};

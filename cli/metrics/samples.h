@@ -12,7 +12,7 @@
 #include "cli/cluster/state.h"
 #include "cli/daemons.h"
 
-#define LABELS(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define METRIC_LABELS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 /*
  * Adds a sample. labels alternates names and values and ends with NULL; it may be NULL. A second sample with
@@ -30,5 +30,5 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state);
 void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures);
 
 /* Adds samples from the status of the resource's daemon on this node. */
-void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resource,
+void samples_add_daemon(json_t *out, enum agent_with_daemon agent, const char *resource,
 			const json_t *status);

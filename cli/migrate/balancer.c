@@ -20,7 +20,7 @@
 #define BALANCER_AGENT "ocf:quorate:ipvs"
 #define LO_IFINDEX 1 /* interface index */
 #define NETLINK_TIMEOUT_MS 5000
-#define BALANCER_SCORE_FACTOR 10
+#define BALANCER_VIP_SCORE_MULTIPLIER 10
 
 struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path)
 {
@@ -45,7 +45,8 @@ static void collect_block_line_numbers(const json_t *line, json_t *positions)
 }
 
 /* A file name may itself contain a colon. */
-static bool message_is_about_lines(struct plan *plan, const json_t *positions, const char *message)
+static bool message_cites_one_of_lines(struct plan *plan, const json_t *positions,
+				       const char *message)
 {
 	for (const char *end = strchr(message, ':'); end; end = strchr(end + 1, ':'))
 		if (json_object_get(positions,
@@ -69,7 +70,7 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 	if (balancer->param_count == 1)
 		*balancer = wanted;
 	if (plan_resources_equivalent(&wanted, balancer))
-		mark_converted(line);
+		mark_line_converted(line);
 	else
 		line_warnf(plan, line,
 			   "%s is not carried over: it differs from an earlier sync daemon setting",
@@ -92,7 +93,7 @@ static void mark_balancer_lines(struct plan *plan, const json_t *lines,
 		}
 		JSON_EACH(line, block_children(block))
 			if (line_keyword_is(line, "lvs_timeouts script_user"))
-				mark_converted(line);
+				mark_line_converted(line);
 			else if (line_keyword_is(line, "lvs_sync_daemon lvs_sync_daemon_interface"))
 				convert_sync_daemon(plan, line, balancer);
 	}
@@ -102,8 +103,8 @@ static void mark_balancer_lines(struct plan *plan, const json_t *lines,
  * Passes on the warnings of the ipvs configuration parser. Warnings about blocks such as vrrp_instance
  * are dropped: they only say that the load balancer does not use them.
  */
-static void add_parser_warnings(struct plan *plan, const json_t *lines,
-				const struct lb_config *lb_config)
+static void add_ipvs_config_warnings(struct plan *plan, const json_t *lines,
+				     const struct lb_config *lb_config)
 {
 	AUTO_JSON json_t *foreign = json_object();
 	bool blocks = false, owned = false;
@@ -115,9 +116,9 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 		owned = owned || is_balancer_block(line);
 	}
 	for (size_t i = 0; (owned || !blocks) && i < lb_config->warning_count; i++) {
-		const char *remark = plan_sanitize(plan, lb_config->warnings[i]);
+		const char *remark = plan_intern_sanitized(plan, lb_config->warnings[i]);
 
-		if (!message_is_about_lines(plan, foreign, remark))
+		if (!message_cites_one_of_lines(plan, foreign, remark))
 			plan_record_warning(plan, NULL, remark);
 	}
 }
@@ -129,7 +130,8 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 	const struct ipvs_key *key = &service->ipvs.key;
 	char text[INET_TEXT_MAX];
 	const char *address =
-		key->fwmark ? NULL : plan_intern(plan, inet_text_no_prefix(&key->address, text));
+		key->fwmark ? NULL :
+			      plan_intern_string(plan, inet_text_no_prefix(&key->address, text));
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *real = &service->servers[i];
@@ -139,7 +141,7 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 					real->host_name ?:
 						inet_text_no_prefix(&real->ipvs.address, text));
 	}
-	if (plan_record_if_new(plan, "service",
+	if (plan_add_dedup_key(plan, "service",
 			       plan_append_word(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->ipvs_services, plan->ipvs_service_count,
 			   (struct plan_ipvs_service){balancer->id, balancer->params[0].value,
@@ -151,9 +153,9 @@ void balancer_convert(struct plan *plan, const struct lb_config *lb_config, cons
 {
 	struct plan_resource *balancer;
 
-	add_parser_warnings(plan, lines, lb_config);
+	add_ipvs_config_warnings(plan, lines, lb_config);
 	for (size_t i = 0; i < lb_config->error_count; i++)
-		plan_record_problem(plan, plan_sanitize(plan, lb_config->errors[i]));
+		plan_record_problem(plan, plan_intern_sanitized(plan, lb_config->errors[i]));
 	if (lb_config->error_count || !lb_config->service_count)
 		return;
 	balancer = balancer_find_or_add(plan, path);
@@ -187,7 +189,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 	own = find_top_resource(plan, rsc);
 	for (size_t i = 0; i < plan->constraint_count && !first; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
-		    !strcmp(plan->constraints[i].target, balancer))
+		    !strcmp(plan->constraints[i].target_clone_node_or_attr, balancer))
 			first = find_top_resource(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
@@ -220,7 +222,7 @@ static void add_configured_host_addresses(const json_t *lines, json_t *hosts)
 }
 
 /* Returns whether the i-th address is the oldest of a subnet. The kernel lists IPv6 addresses newest first. */
-static bool is_primary_address(const struct addr_list *list, size_t i)
+static bool is_first_addr_of_subnet(const struct addr_list *list, size_t i)
 {
 	const struct addr *addr = &list->items[i];
 
@@ -243,7 +245,7 @@ static void add_local_host_addresses(json_t *hosts)
 	    addr_list(&netlink, AF_UNSPEC, NULL, &list))
 		return;
 	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].ifindex == LO_IFINDEX || is_primary_address(&list, i))
+		if (list.items[i].ifindex == LO_IFINDEX || is_first_addr_of_subnet(&list, i))
 			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
@@ -319,7 +321,8 @@ static bool runs_with_balancer(const struct plan *plan, const char *rsc)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].rsc, rsc) &&
-		    json_object_get(plan->nat_real_servers, plan->constraints[i].target))
+		    json_object_get(plan->nat_real_servers,
+				    plan->constraints[i].target_clone_node_or_attr))
 			return true;
 	return false;
 }
@@ -341,7 +344,7 @@ static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_
 				plan->top_resources[i].id, balancer);
 }
 
-void balancer_scale_scores(struct plan *plan, size_t first)
+void balancer_scale_location_scores(struct plan *plan, size_t first)
 {
 	for (size_t i = 0; i < plan->top_resource_count; i++) {
 		const char *rsc = plan->top_resources[i].id;
@@ -350,7 +353,7 @@ void balancer_scale_scores(struct plan *plan, size_t first)
 			continue;
 		for (size_t n = first; n < plan->constraint_count; n++)
 			if (!strcmp(plan->constraints[n].rsc, rsc))
-				plan->constraints[n].score *= BALANCER_SCORE_FACTOR;
+				plan->constraints[n].score *= BALANCER_VIP_SCORE_MULTIPLIER;
 	}
 }
 

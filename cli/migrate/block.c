@@ -19,7 +19,7 @@
 /* json_sanitized_string() is used only for invalid UTF-8, because it also trims trailing spaces. */
 static json_t *json_from_text(const char *text)
 {
-	return json_string(text) ?: check_allocation(json_sanitized_string(text));
+	return json_string(text) ?: exit_if_alloc_failed(json_sanitized_string(text));
 }
 
 static json_t *json_from_words(const char *const *words)
@@ -39,7 +39,7 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 	for (size_t i = 0; i < lines->count; i++) {
 		const struct keepalived_line *line = &lines->items[i];
 		const char *position =
-			check_allocation(pool_format(pool, "%s:%d", line->file, line->line));
+			exit_if_alloc_failed(pool_format(pool, "%s:%d", line->file, line->line));
 		json_t *json;
 
 		if (line->closes_block) {
@@ -48,7 +48,7 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 		}
 		json = json_pack("{s:o, s:o, s:o}", "place", json_from_text(position), "words",
 				 json_from_words(line->words), "arguments",
-				 json_from_words(check_allocation(
+				 json_from_words(exit_if_alloc_failed(
 					 keepalived_split_quoted(pool, line->text))));
 		json_array_append_new(blocks[MIN(depth, BLOCK_DEPTH_MAX - 1)], json);
 		if (line->opens_block && ++depth < BLOCK_DEPTH_MAX) {
@@ -94,14 +94,14 @@ const json_t *find_last_line(const json_t *lines, const char *keyword, const cha
 	return found;
 }
 
-const json_t *block_line(const json_t *parent, const char *keyword)
+const json_t *block_find_line(const json_t *parent, const char *keyword)
 {
 	return find_last_line(block_children(parent), keyword, NULL);
 }
 
-const char *block_value(const json_t *parent, const char *keyword)
+const char *block_keyword_value(const json_t *parent, const char *keyword)
 {
-	return line_word(block_line(parent, keyword), 1);
+	return line_word(block_find_line(parent, keyword), 1);
 }
 
 const json_t *global_defs_line(const json_t *lines, const char *keyword)
@@ -109,8 +109,8 @@ const json_t *global_defs_line(const json_t *lines, const char *keyword)
 	const json_t *found = NULL;
 
 	JSON_EACH(line, lines)
-		if (line_keyword_is(line, "global_defs") && block_line(line, keyword))
-			found = block_line(line, keyword);
+		if (line_keyword_is(line, "global_defs") && block_find_line(line, keyword))
+			found = block_find_line(line, keyword);
 	return found;
 }
 
@@ -118,7 +118,7 @@ int block_vrrp_priority(const json_t *instance)
 {
 	long long priority = DEFAULT_VRRP_PRIORITY;
 
-	(void)num_parse(block_value(instance, "priority"), 1, 255, &priority);
+	(void)num_parse(block_keyword_value(instance, "priority"), 1, 255, &priority);
 	return (int)priority;
 }
 
@@ -142,7 +142,7 @@ bool line_has_flag(const json_t *line, const char *flag)
 
 /* Accounting for every line -------------------------------------------------------------------- */
 
-enum line_mark {
+enum line_conversion_mark {
 	MARK_NONE,
 	MARK_CONVERTED,
 	MARK_BLOCK_CONVERTED,
@@ -181,18 +181,18 @@ static const struct skipped_keyword {
 	{{"*track_file"}, "use ocf:quorate:track with a command that tests the file"},
 };
 
-static enum line_mark get_line_mark(const json_t *line)
+static enum line_conversion_mark get_line_mark(const json_t *line)
 {
-	return (enum line_mark)json_get_integer(line, "mark");
+	return (enum line_conversion_mark)json_get_integer(line, "mark");
 }
 
-static void set_line_mark(const json_t *line, enum line_mark mark)
+static void set_line_mark(const json_t *line, enum line_conversion_mark mark)
 {
 	if (line && mark > get_line_mark(line))
 		json_object_set_new((json_t *)line, "mark", json_integer(mark));
 }
 
-void mark_converted(const json_t *line)
+void mark_line_converted(const json_t *line)
 {
 	set_line_mark(line, MARK_CONVERTED);
 }
@@ -214,7 +214,7 @@ void report_invalid_value(struct plan *plan, const json_t *line)
 		   line_word(line, 1));
 }
 
-bool line_is_marked(const json_t *line)
+bool line_is_converted_or_reported(const json_t *line)
 {
 	return get_line_mark(line) != MARK_NONE;
 }
@@ -222,7 +222,7 @@ bool line_is_marked(const json_t *line)
 void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *original)
 {
 	if (get_line_mark(original) == MARK_CONVERTED)
-		mark_converted(line);
+		mark_line_converted(line);
 	else
 		line_warnf(plan, line, "%s is not fully carried over: see %s", line_word(line, 0),
 			   line_file_position(original));
@@ -236,13 +236,13 @@ json_t *collect_block_lines(const json_t *parent, const char *keyword)
 		if (!line_keyword_is(line, keyword) || !block_children(line))
 			continue;
 		json_array_extend(all, json_object_get(line, "block"));
-		mark_converted(line);
+		mark_line_converted(line);
 	}
 	return all;
 }
 
 /* `last` is the last line of the block with the same keyword. */
-static const char *skip_reason(const json_t *line, const json_t *last)
+static const char *unconverted_line_reason(const json_t *line, const json_t *last)
 {
 	if (!block_children(line) && last != line && get_line_mark(last) == MARK_CONVERTED)
 		return "a later line overrides it";
@@ -253,19 +253,20 @@ static const char *skip_reason(const json_t *line, const json_t *last)
 	return "it has no equivalent in the cluster";
 }
 
-void report_unconverted(struct plan *plan, const json_t *lines)
+void report_unconverted_lines(struct plan *plan, const json_t *lines)
 {
 	AUTO_JSON json_t *last = json_object();
 
 	JSON_EACH(line, lines)
 		json_object_set(last, line_word(line, 0), (json_t *)line);
 	JSON_EACH(line, lines) {
-		const enum line_mark mark = get_line_mark(line);
+		const enum line_conversion_mark mark = get_line_mark(line);
 
 		if (mark == MARK_NONE)
 			line_warnf(plan, line, "%s is not carried over: %s", line_word(line, 0),
-				   skip_reason(line, json_object_get(last, line_word(line, 0))));
+				   unconverted_line_reason(
+					   line, json_object_get(last, line_word(line, 0))));
 		else if (mark == MARK_CONVERTED)
-			report_unconverted(plan, block_children(line));
+			report_unconverted_lines(plan, block_children(line));
 	}
 }

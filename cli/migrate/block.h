@@ -3,7 +3,7 @@
  * The parsed lines of a keepalived.conf, as a tree. All accessors accept NULL.
  *
  * Every line must be either carried over or reported. Converters mark the lines whose meaning they
- * have put into the plan. report_unconverted() then reports all others, so a keyword that no converter
+ * have put into the plan. report_unconverted_lines() then reports all others, so a keyword that no converter
  * knows cannot be lost silently.
  */
 #pragma once
@@ -35,12 +35,12 @@ const json_t *block_children(const json_t *line);
 const json_t *find_last_line(const json_t *lines, const char *keyword, const char *name);
 
 /* Returns the effective line with that keyword in the parent's block, or NULL. */
-const json_t *block_line(const json_t *parent, const char *keyword);
+const json_t *block_find_line(const json_t *parent, const char *keyword);
 
-/* Returns the value of block_line(), or "". */
-const char *block_value(const json_t *parent, const char *keyword);
+/* Returns the value of block_find_line(), or "". */
+const char *block_keyword_value(const json_t *parent, const char *keyword);
 
-/* Like block_line(), for the global_defs blocks among a file's top-level lines. */
+/* Like block_find_line(), for the global_defs blocks among a file's top-level lines. */
 const json_t *global_defs_line(const json_t *lines, const char *keyword);
 
 /* Returns the word after an option such as "dev" or "weight", or NULL. */
@@ -53,7 +53,7 @@ bool line_has_flag(const json_t *line, const char *flag);
 int block_vrrp_priority(const json_t *instance);
 
 /* Marks a line as carried over. The lines in its block need their own marks. Accepts NULL. */
-void mark_converted(const json_t *line);
+void mark_line_converted(const json_t *line);
 
 void mark_block_converted(const json_t *line);
 
@@ -65,7 +65,7 @@ void line_warn(struct plan *plan, const json_t *line, const char *text);
 void report_invalid_value(struct plan *plan, const json_t *line);
 
 /* Returns whether the line has been marked or reported. */
-bool line_is_marked(const json_t *line);
+bool line_is_converted_or_reported(const json_t *line);
 
 /*
  * Gives `line` the same outcome as `original`, an identical line in another node's file: it is
@@ -80,4 +80,4 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
 json_t *collect_block_lines(const json_t *parent, const char *keyword);
 
 /* Reports every line that is neither marked nor reported. Prints only keywords, never their values. */
-void report_unconverted(struct plan *plan, const json_t *lines);
+void report_unconverted_lines(struct plan *plan, const json_t *lines);

@@ -17,15 +17,15 @@ static void print_parameters(struct buf *text, const struct plan_resource *resou
 }
 
 /*
- * Appends the expression of a LOCATION_TRACK_RULE rule and a line feed. `uname` is the attribute name "#uname",
+ * Appends the expression of a LOCATION_IF_TRACK_ATTR rule and a line feed. `uname` is the attribute name "#uname",
  * quoted as pcs or crm requires. "ne" also matches an undefined attribute, so a node is banned
  * until its check has run.
  */
-static void print_location_rule(struct buf *text, const struct constraint *constraint,
+static void print_location_rule(struct buf *text, const struct plan_constraint *constraint,
 				const char *uname)
 {
-	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
-		     !constraint->track_reverse);
+	shell_format(text, "%s %s %d", constraint->target_clone_node_or_attr,
+		     constraint->score ? "eq" : "ne", !constraint->invert_track_attr);
 	if (constraint->only_node) {
 		buf_addf(text, " and %s eq ", uname);
 		shell_quote(text, constraint->only_node);
@@ -58,9 +58,9 @@ static void print_pcs_resource(const struct plan_resource *resource, struct buf 
 		buf_addf(text, "pcs resource enable %s\n", resource->id);
 }
 
-static void print_pcs_constraint(const struct constraint *constraint, struct buf *text)
+static void print_pcs_constraint(const struct plan_constraint *constraint, struct buf *text)
 {
-	const char *rsc = constraint->rsc, *target = constraint->target;
+	const char *rsc = constraint->rsc, *target = constraint->target_clone_node_or_attr;
 
 	switch (constraint->kind) {
 	case COLOCATE_WITH_PROMOTED:
@@ -73,7 +73,7 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 		buf_addf(text, "pcs constraint order start %s-clone then start %s kind=Optional\n",
 			 target, rsc);
 		break;
-	case LOCATION_TRACK_RULE:
+	case LOCATION_IF_TRACK_ATTR:
 		buf_addf(text, "pcs constraint location %s rule score=", rsc);
 		if (constraint->score)
 			buf_addf(text, "%d ", constraint->score);
@@ -92,7 +92,7 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
-	case COLOCATE_NOTIFY_CLONE:
+	case PROMOTE_NOTIFY_CLONE_WITH_RSC:
 		buf_addf(
 			text,
 			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
@@ -215,28 +215,30 @@ static void print_crm_group(const struct plan *plan, size_t first, struct buf *t
 	buf_adds(text, "\n");
 }
 
-static void print_crm_location(const struct constraint *constraint, size_t number, struct buf *text)
+static void print_crm_location(const struct plan_constraint *constraint, size_t number,
+			       struct buf *text)
 {
 	buf_addf(text, "location %s-place-%zu %s ", constraint->rsc, number, constraint->rsc);
 	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE) {
-		buf_addf(text, "rule %s: defined %s\n", constraint->target, constraint->target);
+		buf_addf(text, "rule %s: defined %s\n", constraint->target_clone_node_or_attr,
+			 constraint->target_clone_node_or_attr);
 		return;
 	}
-	buf_adds(text, constraint->kind == LOCATION_TRACK_RULE ? "rule " : "");
+	buf_adds(text, constraint->kind == LOCATION_IF_TRACK_ATTR ? "rule " : "");
 	if (constraint->score)
 		buf_addf(text, "%d: ", constraint->score);
 	else
 		buf_adds(text, "-inf: ");
-	if (constraint->kind == LOCATION_TRACK_RULE)
+	if (constraint->kind == LOCATION_IF_TRACK_ATTR)
 		print_location_rule(text, constraint, "#uname");
 	else
-		shell_format(text, "%s\n", constraint->target);
+		shell_format(text, "%s\n", constraint->target_clone_node_or_attr);
 }
 
-static void print_crm_constraint(const struct constraint *constraint, size_t number,
+static void print_crm_constraint(const struct plan_constraint *constraint, size_t number,
 				 struct buf *text)
 {
-	const char *rsc = constraint->rsc, *target = constraint->target;
+	const char *rsc = constraint->rsc, *target = constraint->target_clone_node_or_attr;
 
 	if (constraint->kind == COLOCATE_WITH_PROMOTED)
 		buf_addf(text,
@@ -246,7 +248,7 @@ static void print_crm_constraint(const struct constraint *constraint, size_t num
 	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == COLOCATE_NOTIFY_CLONE)
+	else if (constraint->kind == PROMOTE_NOTIFY_CLONE_WITH_RSC)
 		buf_addf(
 			text,
 			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"
@@ -277,7 +279,7 @@ static void print_crm_commands(const struct plan *plan, const struct agent_catal
 
 /* The whole script ----------------------------------------------------------------------------- */
 
-static void print_quoted_keys(struct buf *text, const char *before, json_t *set)
+static void print_shell_quoted_keys(struct buf *text, const char *before, json_t *set)
 {
 	for (void *at = json_object_iter(set); at; at = json_object_iter_next(set, at)) {
 		buf_adds(text, before);
@@ -292,10 +294,10 @@ static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *t
 	buf_adds(text, "# Create the cluster first: ");
 	if (!crm) {
 		buf_adds(text, "pcs host auth");
-		print_quoted_keys(text, " ", plan->ha_cf_nodes);
+		print_shell_quoted_keys(text, " ", plan->ha_cf_nodes);
 	}
 	buf_adds(text, crm ? "crm cluster init --name ha" : " && pcs cluster setup ha");
-	print_quoted_keys(text, crm ? " --node " : " ", plan->ha_cf_nodes);
+	print_shell_quoted_keys(text, crm ? " --node " : " ", plan->ha_cf_nodes);
 	if (plan->token_timeout_ms)
 		buf_addf(text,
 			 crm ? "; then set `token: %d` in the totem section of corosync.conf" :
@@ -304,15 +306,15 @@ static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *t
 	buf_adds(text, crm ? "\n" : " --start --enable\n");
 }
 
-int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
-		   struct buf *text)
+int print_plan_as_commands(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
+			   struct buf *text)
 {
 	if (plan->error)
 		return plan->error;
 	print_cluster_setup(plan, crm, text);
 	if (json_object_size(plan->units_to_disable)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");
-		print_quoted_keys(text, " ", plan->units_to_disable);
+		print_shell_quoted_keys(text, " ", plan->units_to_disable);
 		buf_adds(text, "\n");
 	}
 	for (size_t i = 0; i < plan->resource_count; i++)

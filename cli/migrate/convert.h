@@ -27,7 +27,7 @@ struct input_file {
 int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault);
 
 /* Completes the plan after the last file. */
-void files_finish_plan(struct plan *plan);
+void plan_finish_after_last_file(struct plan *plan);
 
 /* heartbeat.c converts the text of a haresources or ha.cf file. `name` is the file name for messages. */
 void haresources_read(struct plan *plan, const char *name, const char *text);
@@ -68,8 +68,8 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog);
  * pcs does, they are taken from the agents' metadata in `catalog`. An agent that is not in the catalog
  * gets generic operations with FALLBACK_OP_TIMEOUT. Returns 0 or -ENOMEM.
  */
-int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
-		   struct buf *text);
+int print_plan_as_commands(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
+			   struct buf *text);
 
 /* balancer.c: returns the resource that reads a file of that name, adding it if necessary. */
 struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path);
@@ -96,4 +96,4 @@ bool is_balancer_block(const json_t *line);
  * them to the promotion scores, in which the active director leads by 5, whereas a priority difference of 1 moves an
  * address in keepalived.
  */
-void balancer_scale_scores(struct plan *plan, size_t first);
+void balancer_scale_location_scores(struct plan *plan, size_t first);

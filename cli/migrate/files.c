@@ -25,7 +25,7 @@ static bool is_number(const char *word)
 }
 
 /* Heartbeat's authkeys contains "auth NUMBER" and "NUMBER METHOD KEY" lines. One such line is enough. */
-static bool is_authkeys(const char *text)
+static bool is_heartbeat_authkeys(const char *text)
 {
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
@@ -62,7 +62,7 @@ static bool is_keepalived_or_ldirectord(const char *text)
 	return false;
 }
 
-static bool is_in_directory_of(const char *path, const char *sibling)
+static bool path_is_under_dirname_of(const char *path, const char *sibling)
 {
 	const char *slash = strrchr(sibling, '/');
 
@@ -73,17 +73,18 @@ static bool is_in_directory_of(const char *path, const char *sibling)
  * Reports missing include files. Also warns if another node's file includes an absolute path,
  * because that path is read on this host, where the contents may differ.
  */
-static void files_check_includes(struct plan *plan, const struct input_file *input,
-				 const struct keepalived_lines *lines)
+static void check_keepalived_includes(struct plan *plan, const struct input_file *input,
+				      const struct keepalived_lines *lines)
 {
 	for (size_t i = 0; i < lines->missing_include_count; i++)
-		plan_record_problem(plan, plan_sanitize(plan, lines->missing_include_warnings[i]));
+		plan_record_problem(
+			plan, plan_intern_sanitized(plan, lines->missing_include_warnings[i]));
 	for (size_t i = 0; input->copied_from_node && i < lines->autoreload_path_count; i++) {
-		const char *path = plan_sanitize(plan, lines->autoreload_paths[i]);
+		const char *path = plan_intern_sanitized(plan, lines->autoreload_paths[i]);
 		const char *below = plan_sprintf(plan, "%s/", path);
 
-		if (*path == '/' && !is_in_directory_of(below, input->name) &&
-		    !is_in_directory_of(below, input->absolute_path))
+		if (*path == '/' && !path_is_under_dirname_of(below, input->name) &&
+		    !path_is_under_dirname_of(below, input->absolute_path))
 			plan_warn(
 				plan, NULL,
 				"%s: %s was read from this host, not from node %s; if they differ, copy it and include it by a relative path",
@@ -91,25 +92,25 @@ static void files_check_includes(struct plan *plan, const struct input_file *inp
 	}
 }
 
-static int reject_too_large(const struct input_file *input, int limit, const char *what,
-			    struct fault *fault)
+static int reject_too_large_file(const struct input_file *input, int limit, const char *what,
+				 struct fault *fault)
 {
 	return fault_set(fault, FAULT_ARGS, -E2BIG,
 			 "%s: too large to convert: it contains more than %d %s", input->name,
 			 limit, what);
 }
 
-static size_t files_count_lines(const json_t *lines)
+static size_t count_nested_config_lines(const json_t *lines)
 {
 	size_t count = 0;
 
 	JSON_EACH(line, lines)
-		count += 1 + files_count_lines(block_children(line));
+		count += 1 + count_nested_config_lines(block_children(line));
 	return count;
 }
 
-static int check_size_limits(const struct input_file *input, const json_t *lines,
-			     struct fault *fault)
+static int check_config_line_limits(const struct input_file *input, const json_t *lines,
+				    struct fault *fault)
 {
 	size_t entries = 0, total = 0;
 
@@ -118,16 +119,18 @@ static int check_size_limits(const struct input_file *input, const json_t *lines
 
 		if (is_balancer_block(line))
 			continue;
-		inner = files_count_lines(block_children(line));
+		inner = count_nested_config_lines(block_children(line));
 		total += 1 + inner;
 		if (++entries > BLOCK_LINES_MAX)
-			return reject_too_large(input, BLOCK_LINES_MAX,
-						"top-level blocks and settings", fault);
+			return reject_too_large_file(input, BLOCK_LINES_MAX,
+						     "top-level blocks and settings", fault);
 		if (inner > BLOCK_LINES_MAX)
-			return reject_too_large(input, BLOCK_LINES_MAX, "lines in one block",
-						fault);
+			return reject_too_large_file(input, BLOCK_LINES_MAX, "lines in one block",
+						     fault);
 	}
-	return total > FILE_LINES_MAX ? reject_too_large(input, FILE_LINES_MAX, "lines", fault) : 0;
+	return total > FILE_LINES_MAX ?
+		       reject_too_large_file(input, FILE_LINES_MAX, "lines", fault) :
+		       0;
 }
 
 static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_file *input,
@@ -150,20 +153,20 @@ static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_f
 	blocks = block_build_tree(&syntax, &lines);
 	JSON_EACH(line, blocks)
 		keepalived = keepalived || block_children(line);
-	if (keepalived && check_size_limits(input, blocks, fault))
+	if (keepalived && check_config_line_limits(input, blocks, fault))
 		return -E2BIG;
 	if (input->copied_from_node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
-	files_check_includes(plan, input, &lines);
+	check_keepalived_includes(plan, input, &lines);
 	balancer_convert(plan, &lb_config, blocks, path, input->copied_from_node);
 	json_add_to_set(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
 		return plan->error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
-		plan_record_warning(plan, NULL, plan_sanitize(plan, syntax.warnings[i]));
+		plan_record_warning(plan, NULL, plan_intern_sanitized(plan, syntax.warnings[i]));
 	JSON_EACH(line, blocks)
 		if (line_keyword_is(line, "global_defs"))
-			mark_converted(line);
+			mark_line_converted(line);
 	json_array_append_new(plan->keepalived_files,
 			      json_pack("{s:O, s:o*}", "blocks", blocks, "node",
 					json_string_nocheck(input->copied_from_node)));
@@ -175,7 +178,7 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(input->text);
 	void (*reader)(struct plan * plan, const char *name, const char *text);
 
-	if (is_authkeys(input->text)) {
+	if (is_heartbeat_authkeys(input->text)) {
 		plan_warn(
 			plan, NULL,
 			"%s: skipped: Heartbeat's authentication keys are not needed, because Corosync uses its own key",
@@ -196,19 +199,19 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			input->name);
 	for (size_t count = 0; line_tokenizer_next(&lines);)
 		if (++count > BLOCK_LINES_MAX)
-			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
+			return reject_too_large_file(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
 	json_add_to_set(plan->units_to_disable, "heartbeat");
 	return plan->error;
 }
 
-void files_finish_plan(struct plan *plan)
+void plan_finish_after_last_file(struct plan *plan)
 {
 	const size_t first_vrrp_constraint = plan->constraint_count;
 
 	vrrp_convert(plan);
 	balancer_colocate_addresses(plan);
-	balancer_scale_scores(plan, first_vrrp_constraint);
+	balancer_scale_location_scores(plan, first_vrrp_constraint);
 	ha_cf_apply_to_groups(plan);
 	/* In keepalived a priority difference of 1 moves an address; stickiness would prevent that. */
 	for (size_t i = 0; i < plan->constraint_count; i++)
@@ -221,7 +224,7 @@ void files_finish_plan(struct plan *plan)
 			plan->resources[i].monitor_timeout = "20s";
 		}
 	JSON_EACH(file, plan->keepalived_files)
-		report_unconverted(plan, json_object_get(file, "blocks"));
+		report_unconverted_lines(plan, json_object_get(file, "blocks"));
 	plan_report_duplicate_ips(plan);
 	plan_sort_messages(plan);
 }

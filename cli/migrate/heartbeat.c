@@ -17,13 +17,13 @@
 #include "cli/text.h"
 
 /* Returns whether an earlier call passed the same words: a line repeated in another node's file. */
-static bool line_is_repeated(struct plan *plan, char *const *words)
+static bool record_line_and_check_repeat(struct plan *plan, char *const *words)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_record_if_new(plan, "line", buf_text_or_exit(&line));
+	return !plan_add_dedup_key(plan, "line", buf_text_or_exit(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */
@@ -31,14 +31,14 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 #define HA_PING_AGENT "ocf:pacemaker:ping"
 #define HA_PING_ATTRIBUTE "pingd" /* the agent's default */
 
-struct ha_line {
+struct ha_cf_line {
 	struct plan *plan;
 	const char *file_position;
 	const struct line_tokenizer *tokens;
-	const char *value; /* the first argument, or "" */
+	const char *first_argument; /* the first argument, or "" */
 };
 
-static void convert_node(const struct ha_line *line)
+static void convert_ha_cf_node(const struct ha_cf_line *line)
 {
 	for (size_t i = 1; i < line->tokens->word_count; i++)
 		json_add_to_set(line->plan->ha_cf_nodes, line->tokens->words[i]);
@@ -48,36 +48,38 @@ static void convert_node(const struct ha_line *line)
  * Corosync detects a lost node after the token timeout plus the consensus timeout (1.2 times the
  * token timeout), so the token timeout is deadtime / 2.2.
  */
-static void convert_deadtime(const struct ha_line *line)
+static void convert_deadtime(const struct ha_cf_line *line)
 {
 	long long milliseconds;
 
-	if (num_parse_duration(line->value, &milliseconds) || milliseconds > 3600000)
+	if (num_parse_duration(line->first_argument, &milliseconds) || milliseconds > 3600000)
 		plan_warn(line->plan, line->file_position,
-			  "deadtime is not carried over: invalid duration '%s'", line->value);
+			  "deadtime is not carried over: invalid duration '%s'",
+			  line->first_argument);
 	else
 		line->plan->token_timeout_ms = (int)(milliseconds * 10 / 22);
 }
 
-static void convert_failback(const struct ha_line *line)
+static void convert_auto_failback(const struct ha_cf_line *line)
 {
-	if (word_is_in_nocase(line->value, "on yes y true 1 legacy"))
+	if (word_is_in_nocase(line->first_argument, "on yes y true 1 legacy"))
 		line->plan->no_failback = false;
-	else if (word_is_in_nocase(line->value, "off no n false 0"))
+	else if (word_is_in_nocase(line->first_argument, "off no n false 0"))
 		line->plan->no_failback = true;
 	else
 		plan_warn(line->plan, line->file_position,
-			  "auto_failback is not carried over: invalid value '%s'", line->value);
+			  "auto_failback is not carried over: invalid value '%s'",
+			  line->first_argument);
 }
 
-static void convert_ping(const struct ha_line *line)
+static void convert_ha_cf_ping(const struct ha_cf_line *line)
 {
 	struct plan *plan = line->plan;
 	/* The first argument of ping_group is its name. */
 	const size_t first = strcmp(line->tokens->words[0], "ping_group") ? 1 : 2;
 	AUTO_BUF struct buf hosts = BUF_INIT;
 
-	if (line_is_repeated(plan, line->tokens->words))
+	if (record_line_and_check_repeat(plan, line->tokens->words))
 		return;
 	for (size_t i = first; i < line->tokens->word_count; i++)
 		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->tokens->words[i]);
@@ -86,10 +88,10 @@ static void convert_ping(const struct ha_line *line)
 	buf_clear(&plan->ping_hosts);
 	buf_adds(&plan->ping_hosts, buf_text_or_exit(&hosts));
 	(void)buf_text_or_exit(&plan->ping_hosts);
-	plan->ping_file_position = line->file_position;
+	plan->ha_cf_ping_position = line->file_position;
 }
 
-static void convert_respawn(const struct ha_line *line)
+static void convert_respawn(const struct ha_cf_line *line)
 {
 	const char *program = line->tokens->word_count > 2 ? line->tokens->words[2] : "";
 
@@ -100,15 +102,15 @@ static void convert_respawn(const struct ha_line *line)
 			  "respawn is not carried over: create a resource for %s", program);
 }
 
-static const struct ha_keyword {
+static const struct ha_cf_keyword {
 	const char *names; /* separated by spaces */
-	void (*convert)(const struct ha_line *line);
+	void (*convert)(const struct ha_cf_line *line);
 	const char *skip_reason;
-} ha_keywords[] = {
-	{"node", convert_node, NULL},
+} ha_cf_keywords[] = {
+	{"node", convert_ha_cf_node, NULL},
 	{"deadtime", convert_deadtime, NULL},
-	{"auto_failback", convert_failback, NULL},
-	{"ping ping_group", convert_ping, NULL},
+	{"auto_failback", convert_auto_failback, NULL},
+	{"ping ping_group", convert_ha_cf_ping, NULL},
 	{"respawn", convert_respawn, NULL},
 	{"keepalive warntime", NULL, "Corosync derives its timers from the token timeout"},
 	{"initdead", NULL, "the cluster waits for quorum instead"},
@@ -123,11 +125,11 @@ static const struct ha_keyword {
 	 "it only affects Heartbeat's processes"},
 };
 
-static const struct ha_keyword *find_ha_keyword(const char *name)
+static const struct ha_cf_keyword *find_ha_cf_keyword(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(ha_keywords); i++)
-		if (word_is_in(name, ha_keywords[i].names))
-			return &ha_keywords[i];
+	for (size_t i = 0; i < ARRAY_SIZE(ha_cf_keywords); i++)
+		if (word_is_in(name, ha_cf_keywords[i].names))
+			return &ha_cf_keywords[i];
 	return NULL;
 }
 
@@ -137,7 +139,7 @@ bool looks_like_ha_cf(const char *text)
 	int score = 0;
 
 	while (line_tokenizer_next(&lines))
-		score += find_ha_keyword(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ?
+		score += find_ha_cf_keyword(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ?
 				 1 :
 				 -1;
 	return score > 0;
@@ -149,18 +151,18 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 
 	while (line_tokenizer_next(&lines)) {
 		const char *position = plan_sprintf(plan, "%s:%d", name, lines.line_number);
-		const struct ha_keyword *key = find_ha_keyword(lines.words[0]);
-		const struct ha_line line = {plan, position, &lines, lines.words[1] ?: ""};
+		const struct ha_cf_keyword *key = find_ha_cf_keyword(lines.words[0]);
+		const struct ha_cf_line line = {plan, position, &lines, lines.words[1] ?: ""};
 
 		/*
-		 * "include" is not in ha_keywords, because that table also serves to recognize ha.cf,
+		 * "include" is not in ha_cf_keywords, because that table also serves to recognize ha.cf,
 		 * and keepalived.conf has the same keyword.
 		 */
 		if (!strcmp(lines.words[0], "include"))
 			plan_add_problem(
 				plan,
 				"%s: include is not followed in ha.cf: replace the line with the contents of %s",
-				position, line.value);
+				position, line.first_argument);
 		else if (key && key->convert)
 			key->convert(&line);
 		else
@@ -177,7 +179,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 		plan_set_stickiness(plan, plan->top_resources[i].id, STICKINESS_NO_FAILBACK);
 	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
-			plan, plan->ping_file_position,
+			plan, plan->ha_cf_ping_position,
 			"the ping hosts are not carried over: they have no effect without ipfail");
 	if (!plan->uses_ipfail || !plan->ping_hosts.length)
 		return;
@@ -191,7 +193,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 
 /* haresources: each line names a preferred node and its resources, in start order -------------- */
 
-#define RESOURCE_ARGUMENTS_MAX 6
+#define HARESOURCE_ARGUMENTS_MAX 6
 #define PREFERRED_NODE_SCORE 100 /* more than a resource's usual stickiness */
 #define HA_CONFIG_DIRECTORY "/etc/ha.d"
 
@@ -200,14 +202,14 @@ struct haresource {
 	struct plan *plan;
 	const char *file_position;
 	const char *group;
-	char *name, *arguments[RESOURCE_ARGUMENTS_MAX];
+	char *name, *arguments[HARESOURCE_ARGUMENTS_MAX];
 };
 
 /* The agents that replace Heartbeat's scripts, with their parameters in argument order. */
-static const struct ha_script {
+static const struct heartbeat_script {
 	const char *names, *agent; /* names are separated by spaces */
-	const char *parameters[RESOURCE_ARGUMENTS_MAX];
-} ha_scripts[] = {
+	const char *parameters[HARESOURCE_ARGUMENTS_MAX];
+} heartbeat_scripts[] = {
 	{"Filesystem", "ocf:heartbeat:Filesystem", {"device", "directory", "fstype", "options"}},
 	{"apache apache2 httpd", "ocf:heartbeat:apache", {"configfile"}},
 	{"mysql mysqld mariadb", "ocf:heartbeat:mysql", {NULL}},
@@ -244,7 +246,7 @@ static struct plan_resource *haresource_add_to_plan(const struct haresource *res
 }
 
 /* "10.0.0.1/24/eth0:0/10.0.0.255": only the address is required. */
-static void convert_address(const struct haresource *resource, char *text)
+static void haresource_convert_address(const struct haresource *resource, char *text)
 {
 	struct plan *plan = resource->plan;
 	char *address = strsep(&text, "/"), *part;
@@ -315,7 +317,7 @@ static void convert_ldirectord(const struct haresource *resource)
 }
 
 /* Returns whether the word is a valid host or script name. */
-static bool is_valid_name(const char *word)
+static bool is_valid_host_or_script_name(const char *word)
 {
 	for (const char *c = word; *c; c++)
 		if (!isascii(*c) || (!isalnum(*c) && !strchr("._-", *c)))
@@ -324,19 +326,19 @@ static bool is_valid_name(const char *word)
 }
 
 /* Adds the script's OCF agent, or else the systemd unit that replaces an init script. */
-static void convert_script(const struct haresource *resource)
+static void haresource_convert_script(const struct haresource *resource)
 {
 	struct plan *plan = resource->plan;
-	const struct ha_script *script = NULL;
+	const struct heartbeat_script *script = NULL;
 	struct plan_resource *added;
 
-	for (size_t i = 0; i < ARRAY_SIZE(ha_scripts); i++)
-		if (word_is_in(resource->name, ha_scripts[i].names))
-			script = &ha_scripts[i];
+	for (size_t i = 0; i < ARRAY_SIZE(heartbeat_scripts); i++)
+		if (word_is_in(resource->name, heartbeat_scripts[i].names))
+			script = &heartbeat_scripts[i];
 	added = haresource_add_to_plan(resource, resource->name,
 				       script ? script->agent :
 						plan_sprintf(plan, "systemd:%s", resource->name));
-	for (size_t i = 0; i < RESOURCE_ARGUMENTS_MAX && resource->arguments[i]; i++)
+	for (size_t i = 0; i < HARESOURCE_ARGUMENTS_MAX && resource->arguments[i]; i++)
 		if (script && script->parameters[i])
 			plan_set_parameter(plan, added, script->parameters[i],
 					   resource->arguments[i]);
@@ -350,7 +352,7 @@ static void convert_script(const struct haresource *resource)
  * Returns whether the word is an IP address, which haresources accepts as a resource. Any word of
  * digits and dots counts, so that a mistyped address is not taken for a script name.
  */
-static bool resource_is_address(struct plan *plan, const char *word)
+static bool haresource_word_is_address(struct plan *plan, const char *word)
 {
 	const size_t length = strcspn(word, "/");
 	struct inet inet;
@@ -365,17 +367,17 @@ static void haresource_convert(struct haresource *resource, char *word)
 	char *at = strstr(word, "::");
 
 	resource->name = word;
-	if (resource_is_address(resource->plan, word)) {
-		convert_address(resource, word);
+	if (haresource_word_is_address(resource->plan, word)) {
+		haresource_convert_address(resource, word);
 		return;
 	}
 	if (at)
 		*at = '\0';
 	if (word_is_in(word, "IPaddr IPaddr2 IPv6addr")) {
-		convert_address(resource, at ? at + 2 : word + strlen(word));
+		haresource_convert_address(resource, at ? at + 2 : word + strlen(word));
 		return;
 	}
-	for (size_t i = 0; at && i < RESOURCE_ARGUMENTS_MAX; i++) {
+	for (size_t i = 0; at && i < HARESOURCE_ARGUMENTS_MAX; i++) {
 		resource->arguments[i] = at + 2;
 		at = strstr(at + 2, "::");
 		if (at)
@@ -384,7 +386,7 @@ static void haresource_convert(struct haresource *resource, char *word)
 	if (at)
 		plan_warn(resource->plan, resource->file_position,
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
-	if (!is_valid_name(word))
+	if (!is_valid_host_or_script_name(word))
 		haresource_report_skipped(resource, "invalid script name");
 	else if (word_is_in(word, "drbddisk datadisk"))
 		convert_drbddisk(resource);
@@ -397,7 +399,7 @@ static void haresource_convert(struct haresource *resource, char *word)
 	else if (!strcmp(word, "SendArp"))
 		haresource_report_skipped(resource, "ocf:quorate:vip sends its own announcements");
 	else
-		convert_script(resource);
+		haresource_convert_script(resource);
 }
 
 static void convert_haresources_line(struct plan *plan, const char *position, char **words,
@@ -407,7 +409,7 @@ static void convert_haresources_line(struct plan *plan, const char *position, ch
 	bool empty = true;
 	const char *node = words[0], *group;
 
-	if (!is_valid_name(node)) {
+	if (!is_valid_host_or_script_name(node)) {
 		plan_warn(plan, position, "the line is not carried over: invalid node name %s",
 			  node);
 		return;
@@ -445,8 +447,8 @@ bool looks_like_haresources(struct plan *plan, const char *text)
 		for (size_t i = 1; i < lines.word_count; i++)
 			typical = typical || strstr(lines.words[i], "::") ||
 				  (strchr(lines.words[i], '.') &&
-				   resource_is_address(plan, lines.words[i]));
-		score += typical && is_valid_name(lines.words[0]) ? 1 : -1;
+				   haresource_word_is_address(plan, lines.words[i]));
+		score += typical && is_valid_host_or_script_name(lines.words[0]) ? 1 : -1;
 	}
 	return score > 0;
 }
@@ -456,7 +458,7 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
 	while (line_tokenizer_next(&lines))
-		if (!line_is_repeated(plan, lines.words))
+		if (!record_line_and_check_repeat(plan, lines.words))
 			convert_haresources_line(
 				plan, plan_sprintf(plan, "%s:%d", name, lines.line_number),
 				lines.words, lines.word_count);

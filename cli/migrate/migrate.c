@@ -24,7 +24,7 @@
 #define MIGRATE_FILE_SIZE_MAX (1U << 20)
 #define MIGRATE_XML_SIZE_MAX (64U << 20)
 
-struct migration {
+struct migrate_context {
 	const struct command_line *command_line;
 	struct deadline deadline;
 	struct fault fault;
@@ -33,7 +33,7 @@ struct migration {
 	struct buf commands; /* stays empty if there is nothing to convert */
 };
 
-static void migration_release(struct migration *migration)
+static void migrate_context_release(struct migrate_context *migration)
 {
 	plan_release(&migration->plan);
 	agent_catalog_release(&migration->agent_catalog);
@@ -41,7 +41,7 @@ static void migration_release(struct migration *migration)
 }
 
 /* Does not examine a pipe, which can be read only once. */
-static bool migrate_is_xml(const char *file)
+static bool file_looks_like_xml(const char *file)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct stat st;
@@ -52,7 +52,7 @@ static bool migrate_is_xml(const char *file)
 }
 
 /* Converts the CIB in `file`, or the running cluster's CIB if `file` is NULL. */
-static int migrate_cib(struct migration *m, const char *file)
+static int migrate_cib(struct migrate_context *m, const char *file)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
 	const int r = cib_load(file, &m->deadline, &m->fault, &cib, NULL);
@@ -63,7 +63,7 @@ static int migrate_cib(struct migration *m, const char *file)
 				    command_has_option(m->command_line, "crm"), &m->commands);
 }
 
-static int migrate_file(struct migration *m, const char *file, const char *node)
+static int migrate_file(struct migrate_context *m, const char *file, const char *node)
 {
 	AUTO_FREE char *path = realpath(file, NULL);
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -87,7 +87,7 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 }
 
 /* crm needs the operations of all agents, and validate_plan() the parameters of other OCF agents. */
-static void migrate_load_metadata(struct migration *m, const char *agent, bool crm)
+static void migrate_load_metadata(struct migrate_context *m, const char *agent, bool crm)
 {
 	if (crm || (starts_with(agent, "ocf:") && !starts_with(agent, "ocf:quorate:")))
 		agent_catalog_load(&m->agent_catalog, agent, &m->deadline);
@@ -99,7 +99,7 @@ static void migrate_load_metadata(struct migration *m, const char *agent, bool c
 }
 
 /* Each --node applies to the next file. */
-static int migrate_files(struct migration *m)
+static int migrate_files(struct migrate_context *m)
 {
 	const bool crm = command_has_option(m->command_line, "crm");
 	struct plan *plan = &m->plan;
@@ -113,22 +113,22 @@ static int migrate_files(struct migration *m)
 		const struct command_argument *argument = &m->command_line->arguments[i];
 
 		if (!argument->option)
-			r = migrate_file(m, argument->value, TAKE(node));
+			r = migrate_file(m, argument->value, TAKE_PTR(node));
 		else if (!strcmp(argument->option->name, "node"))
 			node = argument->value;
 	}
 	if (r)
 		return r;
-	files_finish_plan(plan);
+	plan_finish_after_last_file(plan);
 	if (plan->error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
 		return plan->error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_metadata(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->agent_catalog);
-	return commands_print(plan, &m->agent_catalog, crm, &m->commands);
+	return print_plan_as_commands(plan, &m->agent_catalog, crm, &m->commands);
 }
 
-static int migrate_print(const struct migration *m)
+static int migrate_print_result(const struct migrate_context *m)
 {
 	const struct plan *plan = &m->plan;
 
@@ -153,10 +153,10 @@ static int migrate_print(const struct migration *m)
 
 static int migrate_run(const struct command_line *line)
 {
-	CLEANUP(migration_release)
-	struct migration m = {.command_line = line,
-			      .deadline = deadline_in(MIGRATE_TIMEOUT_MS),
-			      .commands = BUF_INIT};
+	CLEANUP(migrate_context_release)
+	struct migrate_context m = {.command_line = line,
+				    .deadline = deadline_in(MIGRATE_TIMEOUT_MS),
+				    .commands = BUF_INIT};
 	const char *cib = command_option_value(line, "cib");
 	const bool live = command_has_option(line, "live"),
 		   node = command_option_value(line, "node");
@@ -168,7 +168,7 @@ static int migrate_run(const struct command_line *line)
 		if (!strcmp(line->arguments[i].option->name, "node"))
 			return command_usage_error(
 				line, "--node must precede the file that it applies to");
-	if (line->operand_count == 1 && !node && migrate_is_xml(line->operands[0]))
+	if (line->operand_count == 1 && !node && file_looks_like_xml(line->operands[0]))
 		cib = line->operands[0];
 	plan_init(&m.plan);
 	r = cib || live ? migrate_cib(&m, cib) : migrate_files(&m);
@@ -180,7 +180,7 @@ static int migrate_run(const struct command_line *line)
 	if (r)
 		return fail_cluster_unreadable("quorate migrate",
 					       m.fault.kind ? m.fault.reason : strerror(-r));
-	return migrate_print(&m);
+	return migrate_print_result(&m);
 }
 
 const struct command migrate_command = {
@@ -189,8 +189,9 @@ const struct command migrate_command = {
 	.max_operands = OPERANDS_UNLIMITED,
 	.summary =
 		"convert keepalived, ldirectord, Heartbeat or stock agents into cluster commands",
-	.details = "Prints commands and changes nothing. Settings that are not carried over are\n"
-		   "listed on standard error.",
+	.help_details =
+		"Prints commands and changes nothing. Settings that are not carried over are\n"
+		"listed on standard error.",
 	.options = COMMAND_OPTIONS(
 		{"crm", NULL, "print commands for crm instead of pcs", NULL, 0},
 		{"node", "NAME", "the node that the next FILE was copied from", NULL, 0},

@@ -17,7 +17,7 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .tracker_node_keys = json_object(),
+			      .used_tracker_node_pairs = json_object(),
 			      .nat_real_servers = json_object(),
 			      .dedup_keys = json_object(),
 			      .used_ids = json_object(),
@@ -30,7 +30,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->tracker_node_keys);
+	json_decref(plan->used_tracker_node_pairs);
 	json_decref(plan->nat_real_servers);
 	json_decref(plan->dedup_keys);
 	json_decref(plan->used_ids);
@@ -45,7 +45,7 @@ void plan_release(struct plan *plan)
 	*plan = (struct plan){.interned_strings = NULL};
 }
 
-const char *plan_intern(struct plan *plan, const char *text)
+const char *plan_intern_string(struct plan *plan, const char *text)
 {
 	json_add_to_set(plan->interned_strings, text);
 	return json_object_iter_key(json_object_iter_at(plan->interned_strings, text));
@@ -59,15 +59,15 @@ const char *plan_sprintf(struct plan *plan, const char *format, ...)
 	va_start(arguments, format);
 	text = xvasprintf(format, arguments);
 	va_end(arguments);
-	return plan_intern(plan, text);
+	return plan_intern_string(plan, text);
 }
 
-const char *plan_sanitize(struct plan *plan, const char *text)
+const char *plan_intern_sanitized(struct plan *plan, const char *text)
 {
 	AUTO_FREE char *clean = xstrdup(text);
 
 	line_sanitize(clean);
-	return plan_intern(plan, clean);
+	return plan_intern_string(plan, clean);
 }
 
 const char *plan_append_word(struct plan *plan, const char *list, const char *word)
@@ -75,7 +75,7 @@ const char *plan_append_word(struct plan *plan, const char *list, const char *wo
 	return plan_sprintf(plan, "%s%s%s", list, *list ? " " : "", word);
 }
 
-bool plan_record_if_new(struct plan *plan, const char *list, const char *text)
+bool plan_add_dedup_key(struct plan *plan, const char *list, const char *text)
 {
 	return json_add_to_set(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
 }
@@ -102,13 +102,14 @@ const char *plan_reserve_id(struct plan *plan, const char *name)
 
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent)
 {
-	struct plan_resource *resource = &plan->dummy_resource;
+	struct plan_resource *resource = &plan->overflow_resource;
 
 	if (plan->resource_count == PLAN_RESOURCES_MAX)
 		plan->error = -E2BIG;
 	else
-		resource = check_allocation(ARRAY_APPEND(plan->resources, plan->resource_count));
-	*resource = (struct plan_resource){.id = id, .agent = plan_intern(plan, agent)};
+		resource =
+			exit_if_alloc_failed(ARRAY_APPEND(plan->resources, plan->resource_count));
+	*resource = (struct plan_resource){.id = id, .agent = plan_intern_string(plan, agent)};
 	return resource;
 }
 
@@ -121,7 +122,7 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 			name);
 	if (value && *value && resource->param_count < PLAN_PARAMETERS_MAX)
 		resource->params[resource->param_count++] =
-			(struct plan_parameter){name, plan_intern(plan, value)};
+			(struct plan_parameter){name, plan_intern_string(plan, value)};
 }
 
 bool plan_resources_equivalent(const struct plan_resource *resource,
@@ -131,7 +132,7 @@ bool plan_resources_equivalent(const struct plan_resource *resource,
 
 	if (count && !strcmp(other->params[count - 1].name, "attribute"))
 		count--;
-	/* Equal strings from plan_intern() have the same address. */
+	/* Equal strings from plan_intern_string() have the same address. */
 	if (strcmp(resource->agent, other->agent) ||
 	    resource->monitor_interval != other->monitor_interval || resource->param_count != count)
 		return false;
@@ -193,7 +194,7 @@ void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
 			   const char *position)
 {
 	ARRAY_PUSH(plan->top_resources, plan->top_resource_count,
-		   (struct plan_top_resource){id, plan_intern(plan, name), position,
+		   (struct plan_top_resource){id, plan_intern_string(plan, name), position,
 					      STICKINESS_UNSET});
 }
 
@@ -205,14 +206,14 @@ void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness)
 			plan->top_resources[i].stickiness = stickiness;
 }
 
-bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
+bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constraint)
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
-				       constraint->score, constraint->track_reverse,
-				       constraint->rsc, constraint->target,
+				       constraint->score, constraint->invert_track_attr,
+				       constraint->rsc, constraint->target_clone_node_or_attr,
 				       constraint->only_node ?: "");
 
-	if (!plan_record_if_new(plan, "link", key))
+	if (!plan_add_dedup_key(plan, "link", key))
 		return false;
 	ARRAY_PUSH(plan->constraints, plan->constraint_count, *constraint);
 	return true;
@@ -221,24 +222,24 @@ bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kind,
 		    const char *target, int score)
 {
-	return plan_add_constraint(plan,
-				   &(struct constraint){kind, plan_intern(plan, rsc),
-							plan_intern(plan, target), .score = score});
+	return plan_add_constraint(
+		plan, &(struct plan_constraint){kind, plan_intern_string(plan, rsc),
+						plan_intern_string(plan, target), .score = score});
 }
 
 void plan_record_warning(struct plan *plan, const char *position, const char *text)
 {
 	if (position)
 		text = plan_sprintf(plan, "%s: %s", position, text);
-	if (plan_record_if_new(plan, "message", text))
+	if (plan_add_dedup_key(plan, "message", text))
 		ARRAY_PUSH(plan->warnings, plan->warning_count, text);
 }
 
 void plan_record_problem(struct plan *plan, const char *message)
 {
 	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
-	(void)plan_record_if_new(plan, "message", message);
-	if (plan_record_if_new(plan, "problem", message))
+	(void)plan_add_dedup_key(plan, "message", message);
+	if (plan_add_dedup_key(plan, "problem", message))
 		ARRAY_PUSH(plan->problems, plan->problem_count, message);
 }
 

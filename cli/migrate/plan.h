@@ -48,21 +48,21 @@ struct plan_top_resource {
 
 /* What a constraint says about `rsc`. */
 enum constraint_kind {
-	COLOCATE_WITH_PROMOTED, /* runs where the clone `target` is promoted, and starts after that */
-	ORDER_AFTER_CLONE,	/* starts after the clone `target` if both are starting */
-	LOCATION_TRACK_RULE, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
-	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
-	LOCATION_PREFERS,	  /* prefers the node `target` */
-	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	COLOCATE_NOTIFY_CLONE, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	COLOCATE_WITH_PROMOTED, /* runs where the clone `target_clone_node_or_attr` is promoted, and starts after that */
+	ORDER_AFTER_CLONE, /* starts after the clone `target_clone_node_or_attr` if both are starting */
+	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `target_clone_node_or_attr` is 1 */
+	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target_clone_node_or_attr` */
+	LOCATION_PREFERS,	       /* prefers the node `target_clone_node_or_attr` */
+	LOCATION_AVOIDS,	       /* is banned from the node `target_clone_node_or_attr` */
+	PROMOTE_NOTIFY_CLONE_WITH_RSC, /* the clone `target_clone_node_or_attr` is promoted and demoted after the resource starts and stops */
 };
 
-struct constraint {
+struct plan_constraint {
 	enum constraint_kind kind;
-	const char *rsc, *target;
+	const char *rsc, *target_clone_node_or_attr;
 	int score;
-	bool track_reverse;    /* LOCATION_TRACK_RULE: the attribute must be 0 */
-	const char *only_node; /* LOCATION_TRACK_RULE: NULL if the rule applies to all nodes */
+	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
+	const char *only_node;	/* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
@@ -73,13 +73,13 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *tracker_node_keys; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *used_tracker_node_pairs; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
 	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_top_resource *top_resources;
-	struct constraint *constraints;
+	struct plan_constraint *constraints;
 	struct plan_ipvs_service *ipvs_services;
 	json_t *units_to_disable;	   /* set of the systemd units that the cluster replaces */
 	json_t *ha_cf_nodes;		   /* set of the nodes in ha.cf */
@@ -89,21 +89,21 @@ struct plan {
 	int token_timeout_ms;	       /* milliseconds, derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
-	const char *ping_file_position;
-	struct plan_resource dummy_resource; /* receives the resources beyond the limit */
-	int error;			     /* 0 or -E2BIG */
+	const char *ha_cf_ping_position;
+	struct plan_resource overflow_resource; /* receives the resources beyond the limit */
+	int error;				/* 0 or -E2BIG */
 };
 
 void plan_init(struct plan *plan);
 void plan_release(struct plan *plan);
 
 /* Returns true the first time that it is called with this text for this list. */
-bool plan_record_if_new(struct plan *plan, const char *list, const char *text);
+bool plan_add_dedup_key(struct plan *plan, const char *list, const char *text);
 
 /* These return a string that the plan owns. */
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
-const char *plan_intern(struct plan *plan, const char *text);
-const char *plan_sanitize(struct plan *plan, const char *text); /* see line_sanitize() */
+const char *plan_intern_string(struct plan *plan, const char *text);
+const char *plan_intern_sanitized(struct plan *plan, const char *text); /* see line_sanitize() */
 const char *plan_append_word(struct plan *plan, const char *list, const char *word);
 
 /* These derive a valid, unused id from the name. */
@@ -130,7 +130,7 @@ void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
 void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness); /* unless set */
 
 /* These add a constraint, or return false for a duplicate. Only the second copies the strings. */
-bool plan_add_constraint(struct plan *plan, const struct constraint *constraint);
+bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constraint);
 bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kind,
 		    const char *target, int score);
 

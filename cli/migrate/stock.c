@@ -29,7 +29,7 @@ struct agent_conversion {
 };
 
 struct stock_agent {
-	const char *old_agent, *new_type;
+	const char *old_agent, *new_agent_type;
 	const char *kept_parameters; /* those with the same name and meaning, separated by spaces */
 
 	/*
@@ -41,11 +41,11 @@ struct stock_agent {
 	} * dropped_parameters;
 
 	/* Returns why the resource cannot be converted, or NULL. */
-	const char *(*find_blocker)(const struct agent_conversion *change);
+	const char *(*find_conversion_blocker)(const struct agent_conversion *change);
 
 	void (*adjust_params)(struct agent_conversion *change);
-	bool needs_stop;	  /* the old agent must stop the resource before the change */
-	const char *manual_steps; /* comment lines that list manual steps, or NULL */
+	bool must_stop_before_conversion; /* the old agent must stop the resource before the change */
+	const char *manual_steps;	  /* comment lines that list manual steps, or NULL */
 };
 
 /* The patch for one resource ------------------------------------------------------------------- */
@@ -56,7 +56,8 @@ struct stock_agent {
 static void set_xml_attr(xmlNode *node, const char *name, const char *value)
 {
 	if (value)
-		check_allocation(xmlSetProp(node, (const xmlChar *)name, (const xmlChar *)value));
+		exit_if_alloc_failed(
+			xmlSetProp(node, (const xmlChar *)name, (const xmlChar *)value));
 }
 
 /* A NULL id matches any. */
@@ -67,7 +68,7 @@ static xmlNode *find_or_add_child(xmlNode *parent, const char *name, const char 
 
 	if (child)
 		return child;
-	child = check_allocation(xmlNewChild(parent, NULL, (const xmlChar *)name, NULL));
+	child = exit_if_alloc_failed(xmlNewChild(parent, NULL, (const xmlChar *)name, NULL));
 	set_xml_attr(child, "id", id);
 	return child;
 }
@@ -97,7 +98,7 @@ static const char *parameter_default(const xmlNode *metadata, const char *name)
 }
 
 /* Returns a parameter's value before the change: as configured, or the old agent's default, or NULL. */
-static const char *old_parameter(const struct agent_conversion *change, const char *name)
+static const char *old_agent_parameter(const struct agent_conversion *change, const char *name)
 {
 	const char *value = cib_parameter(change->cib, change->resource, name);
 
@@ -107,7 +108,8 @@ static const char *old_parameter(const struct agent_conversion *change, const ch
 }
 
 /* Sets a parameter, unless the value is NULL or the new agent would use it anyway. */
-static void set_parameter(struct agent_conversion *change, const char *name, const char *value)
+static void set_new_agent_parameter(struct agent_conversion *change, const char *name,
+				    const char *value)
 {
 	const xmlNode *node = change->resource->element;
 	const xmlNode *old = cib_find_nvpair(change->cib, node, "instance_attributes", name);
@@ -159,7 +161,8 @@ static bool timeout_is_too_short(const struct agent_conversion *change, const ch
 }
 
 /* Pacemaker identifies a monitor by its interval, so a new one needs an unused interval. */
-static const char *unused_interval(const struct agent_conversion *change, const char *advised)
+static const char *find_unused_monitor_interval(const struct agent_conversion *change,
+						const char *advised)
 {
 	long long seconds = parse_ms(advised) / 1000;
 	bool used = seconds;
@@ -183,19 +186,20 @@ static xmlNode *add_op_to_patch(struct agent_conversion *change, const char *id,
 	return op;
 }
 
-static void adjust_operation(struct agent_conversion *change, const char *name, const char *role)
+static void raise_timeout_or_add_op(struct agent_conversion *change, const char *name,
+				    const char *role)
 {
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
 	const char *advised = xml_get_attr(action, "timeout"),
 		   *interval = xml_get_attr(action, "interval");
 	const char *fallback =
-		cib_own_meta(change->cib, cib_section(change->cib, "op_defaults"), "timeout") ?:
+		cib_own_meta_attr(change->cib, cib_section(change->cib, "op_defaults"), "timeout") ?:
 			DEFAULT_OP_TIMEOUT;
 	bool found = false, too_short;
 	xmlNode *added;
 
 	XML_EACH(op, xml_child(change->resource->element, "operations"), "op") {
-		const char *timeout = cib_own_meta(change->cib, op, "timeout") ?: fallback;
+		const char *timeout = cib_own_meta_attr(change->cib, op, "timeout") ?: fallback;
 
 		if (!xml_attr_equals(op, "name", name) ||
 		    role_is_promoted(xml_get_attr(op, "role")) != !!role)
@@ -210,7 +214,7 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 	too_short = !found && timeout_is_too_short(change, name, fallback, advised);
 	if (found || (!interval && !too_short))
 		return;
-	interval = unused_interval(change, interval);
+	interval = find_unused_monitor_interval(change, interval);
 	added = add_op_to_patch(
 		change, unique_cib_id(change, plan_sprintf(change->plan, "%s-%s", name, interval)),
 		too_short ? advised : fallback);
@@ -220,7 +224,7 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 }
 
 /* Raises timeouts to those that the new agent advises, and adds missing operations. */
-static void adjust_operations(struct agent_conversion *change)
+static void raise_timeouts_and_add_ops(struct agent_conversion *change)
 {
 	if (!change->new_metadata) {
 		conversion_warn(
@@ -228,15 +232,15 @@ static void adjust_operations(struct agent_conversion *change)
 			"operations are not adjusted, because the new agent is not installed on this host; run quorate check after the conversion");
 		return;
 	}
-	adjust_operation(change, "start", NULL);
-	adjust_operation(change, "stop", NULL);
-	adjust_operation(change, "monitor", NULL);
+	raise_timeout_or_add_op(change, "start", NULL);
+	raise_timeout_or_add_op(change, "stop", NULL);
+	raise_timeout_or_add_op(change, "monitor", NULL);
 	if (!change->resource->promotable)
 		return;
-	adjust_operation(change, "promote", NULL);
-	adjust_operation(change, "demote", NULL);
-	adjust_operation(change, "notify", NULL);
-	adjust_operation(change, "monitor", "Promoted");
+	raise_timeout_or_add_op(change, "promote", NULL);
+	raise_timeout_or_add_op(change, "demote", NULL);
+	raise_timeout_or_add_op(change, "notify", NULL);
+	raise_timeout_or_add_op(change, "monitor", "Promoted");
 }
 
 /* How the parameters of each agent (resource-agents 4.12) map to Quorate's --------------------- */
@@ -257,7 +261,7 @@ static const struct dropped_parameter ipaddr2_dropped_params[] = {
 
 static const char *vip_conversion_blocker(const struct agent_conversion *change)
 {
-	if (cib_parse_bool(old_parameter(change, "unique_clone_address"), false))
+	if (cib_parse_bool(old_agent_parameter(change, "unique_clone_address"), false))
 		return "unique_clone_address is not supported";
 	return change->resource->clone ? "it is cloned, and " REASON_NO_CLUSTERIP : NULL;
 }
@@ -265,14 +269,14 @@ static const char *vip_conversion_blocker(const struct agent_conversion *change)
 /* Recent releases of IPaddr2 keep an IPv6 address from becoming a source address by default; vip does not. */
 static void adjust_vip_parameters(struct agent_conversion *change)
 {
-	const char *address = old_parameter(change, "ip");
-	const char *label = old_parameter(change, "lvs_ipv6_addrlabel");
+	const char *address = old_agent_parameter(change, "ip");
+	const char *label = old_agent_parameter(change, "lvs_ipv6_addrlabel");
 
 	if (!address || !strchr(address, ':') ||
 	    json_object_get(change->new_params, "lvs_ipv6_addrlabel"))
 		return;
 	if (cib_parse_bool(label, true))
-		set_parameter(change, "lvs_ipv6_addrlabel", "true");
+		set_new_agent_parameter(change, "lvs_ipv6_addrlabel", "true");
 	if (!label)
 		conversion_warn(
 			change,
@@ -291,15 +295,16 @@ static const struct dropped_parameter ldirectord_dropped_params[] = {
 
 static const char *ipvs_conversion_blocker(const struct agent_conversion *change)
 {
-	const char *file = old_parameter(change, "configfile");
+	const char *file = old_agent_parameter(change, "configfile");
 
 	return file && *file != '/' ? "configfile is not an absolute path" : NULL;
 }
 
 static void adjust_ipvs_parameters(struct agent_conversion *change)
 {
-	set_parameter(change, "config",
-		      old_parameter(change, "configfile") ?: "/etc/ha.d/ldirectord.cf");
+	set_new_agent_parameter(change, "config",
+				old_agent_parameter(change, "configfile") ?:
+					"/etc/ha.d/ldirectord.cf");
 }
 
 static const char mysql_kept_params[] =
@@ -326,7 +331,7 @@ static const char mysql_manual_steps[] =
 static const char *mysql_conversion_blocker(const struct agent_conversion *change)
 {
 	const char *max = cib_promoted_max(change->cib, change->resource);
-	const char *role = cib_meta(change->cib, change->resource, "target-role");
+	const char *role = cib_meta_attr(change->cib, change->resource, "target-role");
 
 	if (change->resource->clone && !change->resource->promotable)
 		return "it is a clone that is not promotable";
@@ -379,7 +384,7 @@ static const char *format_node_list_entry(const struct agent_conversion *change,
 static void set_mysql_node_list(struct agent_conversion *change)
 {
 	struct plan *plan = change->plan;
-	const char *names = old_parameter(change, "node_list"), *list = "";
+	const char *names = old_agent_parameter(change, "node_list"), *list = "";
 
 	if (!names) {
 		names = "";
@@ -398,14 +403,14 @@ static void set_mysql_node_list(struct agent_conversion *change)
 		list = plan_append_word(plan, list, format_node_list_entry(change, name));
 		names += strcspn(names, " \t\n");
 	}
-	set_parameter(change, "node_list", list);
+	set_new_agent_parameter(change, "node_list", list);
 }
 
 static void adjust_mysql_parameters(struct agent_conversion *change)
 {
 	static const char *const pinned[] = {"config", "datadir", "user", "log", "pid", "socket"};
-	const char *binary = old_parameter(change, "binary");
-	const char *user = old_parameter(change, "replication_user");
+	const char *binary = old_agent_parameter(change, "binary");
+	const char *user = old_agent_parameter(change, "replication_user");
 
 	if (!binary || *binary != '/' || strcasestr(strrchr(binary, '/'), "safe")) {
 		binary = strcmp(change->resource->type, "mysql") ? "/usr/sbin/mariadbd" :
@@ -415,11 +420,11 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 			"binary is set to %s, because the agent runs the server without mysqld_safe; options in the [mysqld_safe] section no longer apply",
 			binary);
 	}
-	set_parameter(change, "binary", binary);
+	set_new_agent_parameter(change, "binary", binary);
 	for (size_t i = 0; i < ARRAY_SIZE(pinned); i++) {
-		const char *value = old_parameter(change, pinned[i]);
+		const char *value = old_agent_parameter(change, pinned[i]);
 
-		set_parameter(change, pinned[i], value);
+		set_new_agent_parameter(change, pinned[i], value);
 		if (!value)
 			conversion_warn(
 				change,
@@ -428,7 +433,7 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	}
 	if (!change->resource->promotable)
 		return;
-	set_parameter(change, "replication_user", user ? user : "root");
+	set_new_agent_parameter(change, "replication_user", user ? user : "root");
 	set_mysql_node_list(change);
 }
 
@@ -454,14 +459,14 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 /* The script ----------------------------------------------------------------------------------- */
 
 /* Every converted resource adds commands to several steps of the script. */
-struct migration_procedure {
+struct conversion_script {
 	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, change_step,
 		start_step;
 	json_t *referenced_primitives; /* see find_referenced_primitives() */
 	bool use_crmsh;
 };
 
-static void procedure_release(struct migration_procedure *procedure)
+static void conversion_script_release(struct conversion_script *procedure)
 {
 	buf_release(&procedure->prepare_step);
 	buf_release(&procedure->validate_step);
@@ -480,7 +485,8 @@ static json_t *find_referenced_primitives(const struct cib *cib)
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		const xmlNode *target = cib_element(cib, xml_get_attr(node, "id-ref"));
 
-		json_add_to_set(ids, xml_get_attr(xml_enclosing(target, "primitive"), "id"));
+		json_add_to_set(ids,
+				xml_get_attr(xml_find_self_or_ancestor(target, "primitive"), "id"));
 	}
 	return ids;
 }
@@ -492,17 +498,17 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 
 	if (resource->template)
 		return "it is based on a template";
-	if (xml_is(resource->element->parent, "bundle"))
+	if (xml_has_tag(resource->element->parent, "bundle"))
 		return "it runs in a bundle";
-	if (!cib_parse_bool(cib_meta(change->cib, resource, "is-managed"), true) ||
-	    cib_parse_bool(cib_meta(change->cib, resource, "maintenance"), false) ||
+	if (!cib_parse_bool(cib_meta_attr(change->cib, resource, "is-managed"), true) ||
+	    cib_parse_bool(cib_meta_attr(change->cib, resource, "maintenance"), false) ||
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
 		if (cib_parse_bool(cib_own_instance_attr(change->cib, node, "maintenance"), false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
-		if (!agent->needs_stop || xml_is(set, "meta_attributes"))
+		if (!agent->must_stop_before_conversion || xml_has_tag(set, "meta_attributes"))
 			continue;
 		if (xml_get_attr(set, "id-ref") || xml_child(set, "rule"))
 			return "its parameters or operations use rules or references";
@@ -512,9 +518,9 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	}
 	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->needs_stop && json_object_get(referenced, resource->id))
+	if (agent->must_stop_before_conversion && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
-	return agent->find_blocker(change);
+	return agent->find_conversion_blocker(change);
 }
 
 /*
@@ -539,7 +545,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 	if (!dropped->names || dropped->drop_reason)
 		conversion_warn(change, "parameter %s is not carried over: %s", name,
 				dropped->drop_reason ?: "the new agent has no equivalent");
-	if (agent->needs_stop)
+	if (agent->must_stop_before_conversion)
 		json_array_append_new(change->removed_nvpairs,
 				      json_string(xml_attr_or_empty(pair, "id")));
 }
@@ -576,7 +582,7 @@ static void print_validate_cmd(const struct agent_conversion *change,
 	json_t *value;
 
 	shell_format(text, "crm_resource --validate --class ocf --provider quorate --agent %s",
-		     agent->new_type);
+		     agent->new_agent_type);
 	json_object_foreach(change->new_params, name, value)
 	{
 		const char *shown = json_string_value(value);
@@ -607,11 +613,11 @@ static void print_cibadmin_changes(const struct agent_conversion *change, struct
 
 /* A resource that the administrator has disabled stays disabled. */
 static void add_restart_commands(const struct agent_conversion *change,
-				 struct migration_procedure *procedure)
+				 struct conversion_script *procedure)
 {
 	const struct cib_resource *resource = change->resource;
 	const char *id = resource->clone ? xml_attr_or_empty(resource->clone, "id") : resource->id;
-	const char *role = cib_meta(change->cib, resource, "target-role");
+	const char *role = cib_meta_attr(change->cib, resource, "target-role");
 
 	shell_format(&procedure->verify_stopped_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
@@ -624,8 +630,8 @@ static void add_restart_commands(const struct agent_conversion *change,
 		     id);
 }
 
-static void convert_resource(struct agent_conversion *change, const struct stock_agent *agent,
-			     struct migration_procedure *procedure)
+static void convert_stock_resource(struct agent_conversion *change, const struct stock_agent *agent,
+				   struct conversion_script *procedure)
 {
 	const char *obstacle = conversion_blocker(change, agent, procedure->referenced_primitives);
 
@@ -634,16 +640,16 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 				 obstacle);
 		return;
 	}
-	change->cib_patch = check_allocation(xmlNewNode(NULL, (const xmlChar *)"primitive"));
+	change->cib_patch = exit_if_alloc_failed(xmlNewNode(NULL, (const xmlChar *)"primitive"));
 	change->new_params = json_object();
 	change->removed_nvpairs = json_array();
 	set_xml_attr(change->cib_patch, "id", change->resource->id);
 	set_xml_attr(change->cib_patch, "provider", "quorate");
-	set_xml_attr(change->cib_patch, "type", agent->new_type);
+	set_xml_attr(change->cib_patch, "type", agent->new_agent_type);
 	XML_EACH(set, change->resource->element, "instance_attributes")
 		XML_EACH(pair, cib_resolve_id_ref(change->cib, set), "nvpair")
 			convert_parameter(change, agent, cib_resolve_id_ref(change->cib, pair));
-	for (const xmlNode *up = change->resource->element->parent; cib_is_resource(up);
+	for (const xmlNode *up = change->resource->element->parent; cib_element_is_resource(up);
 	     up = up->parent)
 		XML_EACH(set, up, "instance_attributes")
 			if (xml_child(cib_resolve_id_ref(change->cib, set), "nvpair"))
@@ -652,19 +658,20 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 					"the parameters that it inherits from %s are neither converted nor validated",
 					xml_attr_or_empty(up, "id"));
 	agent->adjust_params(change);
-	if (!validate_parameters(change->plan, change->resource->id, agent->new_type,
+	if (!validate_parameters(change->plan, change->resource->id, agent->new_agent_type,
 				 change->new_params, false))
 		return;
-	adjust_operations(change);
+	raise_timeouts_and_add_ops(change);
 	if (agent->manual_steps && !strstr(procedure->prepare_step.data, agent->manual_steps))
 		buf_adds(&procedure->prepare_step, agent->manual_steps);
 	print_validate_cmd(change, agent, &procedure->validate_step);
 	print_cibadmin_changes(change, &procedure->change_step);
-	if (agent->needs_stop)
+	if (agent->must_stop_before_conversion)
 		add_restart_commands(change, procedure);
 }
 
-static void print_step(struct buf *text, int *number, const char *title, const struct buf *commands)
+static void print_script_step(struct buf *text, int *number, const char *title,
+			      const struct buf *commands)
 {
 	buf_addf(text, "\n# %d. %s\n", ++*number, title);
 	if (commands && buf_error(commands))
@@ -674,23 +681,24 @@ static void print_step(struct buf *text, int *number, const char *title, const s
 }
 
 /* The subshell keeps `set -e` from closing an interactive shell that the script is pasted into. */
-static void print_procedure(const struct migration_procedure *procedure, struct buf *text)
+static void print_conversion_script(const struct conversion_script *procedure, struct buf *text)
 {
 	int number = 0;
 
 	buf_adds(
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
-	print_step(text, &number, "Prepare manually:", NULL);
+	print_script_step(text, &number, "Prepare manually:", NULL);
 	buf_addf(text, "#    - Install Quorate on every node.\n%s", procedure->prepare_step.data);
-	print_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-		   &procedure->validate_step);
-	print_step(text, &number, "Save the configuration, which may contain passwords.", NULL);
+	print_script_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
+			  &procedure->validate_step);
+	print_script_step(text, &number, "Save the configuration, which may contain passwords.",
+			  NULL);
 	buf_adds(
 		text,
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
 	if (procedure->verify_stopped_step.length) {
-		print_step(
+		print_script_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
 			&procedure->stop_step);
@@ -699,13 +707,14 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
 			procedure->verify_stopped_step.data);
 	}
-	print_step(
+	print_script_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
 		&procedure->change_step);
 	buf_adds(text, "crm_resource --wait\n");
 	if (procedure->start_step.length)
-		print_step(text, &number, "Start with the new agents.", &procedure->start_step);
+		print_script_step(text, &number, "Start with the new agents.",
+				  &procedure->start_step);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -713,16 +722,16 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
 			 struct agent_catalog *catalog, bool crm, struct buf *text)
 {
-	CLEANUP(procedure_release)
-	struct migration_procedure procedure = {.prepare_step = BUF_INIT,
-						.validate_step = BUF_INIT,
-						.stop_step = BUF_INIT,
-						.verify_stopped_step = BUF_INIT,
-						.change_step = BUF_INIT,
-						.start_step = BUF_INIT,
-						.referenced_primitives =
-							find_referenced_primitives(cib),
-						.use_crmsh = crm};
+	CLEANUP(conversion_script_release)
+	struct conversion_script procedure = {.prepare_step = BUF_INIT,
+					      .validate_step = BUF_INIT,
+					      .stop_step = BUF_INIT,
+					      .verify_stopped_step = BUF_INIT,
+					      .change_step = BUF_INIT,
+					      .start_step = BUF_INIT,
+					      .referenced_primitives =
+						      find_referenced_primitives(cib),
+					      .use_crmsh = crm};
 	size_t count = 0;
 
 	/* Load all metadata first, because the validations may outlast the deadline. */
@@ -731,7 +740,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 
 		if (!agent)
 			continue;
-		agent_catalog_load(catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type),
+		agent_catalog_load(catalog,
+				   plan_sprintf(plan, "ocf:quorate:%s", agent->new_agent_type),
 				   deadline);
 		agent_catalog_load(catalog, primitive->agent, deadline);
 		count++;
@@ -749,13 +759,13 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 			continue;
 		change.old_metadata = agent_catalog_find(catalog, primitive->agent);
 		change.new_metadata = agent_catalog_find(
-			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
-		convert_resource(&change, agent, &procedure);
+			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_agent_type));
+		convert_stock_resource(&change, agent, &procedure);
 	}
 	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.verify_stopped_step) ||
 	    buf_error(&procedure.change_step) || buf_error(&procedure.start_step))
 		return -ENOMEM;
 	if (procedure.change_step.length)
-		print_procedure(&procedure, text);
+		print_conversion_script(&procedure, text);
 	return buf_error(text);
 }

@@ -22,14 +22,14 @@
 #define EXIT_REASON_PREFIX "ocf-exit-reason:"
 
 /* A command that runs from the build directory uses the agents that were built with it. */
-static const char *agent_path(struct plan *plan, const char *type)
+static const char *quorate_agent_path(struct plan *plan, const char *type)
 {
 	const char *root = getenv("OCF_ROOT");
 	char built[COMMAND_PATH_MAX];
 
 	if (!sibling_program_path(plan_sprintf(plan, "../agents/%s", type), built) &&
 	    !access(built, X_OK))
-		return plan_intern(plan, built);
+		return plan_intern_string(plan, built);
 	return plan_sprintf(plan, "%s/resource.d/quorate/%s", root && *root ? root : "/usr/lib/ocf",
 			    type);
 }
@@ -74,7 +74,7 @@ static bool failed_only_on_config_file(struct plan *plan, const char *id, const 
 bool validate_parameters(struct plan *plan, const char *id, const char *type, json_t *params,
 			 bool config_from_copy)
 {
-	const char *program = agent_path(plan, type), *reason;
+	const char *program = quorate_agent_path(plan, type), *reason;
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0;
 	const int r = run_validate_all(plan, params, program, &output, &status);

@@ -30,7 +30,7 @@ static const json_t *vrrp_index_get(struct plan *plan, const json_t *index, cons
 /* One line of a group's list may name several instances. */
 static void index_sync_group(struct plan *plan, json_t *index, const json_t *group)
 {
-	JSON_EACH(line, block_children(block_line(group, "group")))
+	JSON_EACH(line, block_children(block_find_line(group, "group")))
 		for (size_t i = 0; *line_word(line, i); i++)
 			vrrp_index_add(plan, index, "group", line_word(line, i), group);
 }
@@ -76,14 +76,14 @@ static const json_t *vrrp_sync_group_of(struct plan *plan, const struct vrrp_pee
 		vrrp_index_get(plan, peer->lines_by_key, "group", line_word(instance, 1)), 0);
 }
 
-static bool is_unconverted_instance(const json_t *line)
+static bool is_unconverted_vrrp_instance(const json_t *line)
 {
-	return line_keyword_is(line, "vrrp_instance") && !line_is_marked(line);
+	return line_keyword_is(line, "vrrp_instance") && !line_is_converted_or_reported(line);
 }
 
 /* Finds another node's definition of an instance: by a common address, or by name and router ID. */
-static const json_t *find_peer_instance(struct plan *plan, const json_t *instance,
-					const struct vrrp_peer *peer)
+static const json_t *find_peer_vrrp_instance(struct plan *plan, const json_t *instance,
+					     const struct vrrp_peer *peer)
 {
 	const json_t *named = json_array_get(
 		vrrp_index_get(plan, peer->lines_by_key, "name", line_word(instance, 1)), 0);
@@ -92,15 +92,15 @@ static const json_t *find_peer_instance(struct plan *plan, const json_t *instanc
 	JSON_EACH(address, addresses)
 		JSON_EACH(line, vrrp_index_get(plan, peer->lines_by_key, "address",
 					       json_string_value(address)))
-			if (is_unconverted_instance(line))
+			if (is_unconverted_vrrp_instance(line))
 				return line;
-	if (strcmp(block_value(named, "virtual_router_id"),
-		   block_value(instance, "virtual_router_id")))
+	if (strcmp(block_keyword_value(named, "virtual_router_id"),
+		   block_keyword_value(instance, "virtual_router_id")))
 		return NULL;
-	return is_unconverted_instance(named) ? named : NULL;
+	return is_unconverted_vrrp_instance(named) ? named : NULL;
 }
 
-static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
+static struct vrrp_peer vrrp_peer_of_file(struct plan *plan, const json_t *file)
 {
 	const json_t *index = json_object_get(file, "index");
 
@@ -109,12 +109,12 @@ static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
 				  .lines_by_key = index};
 }
 
-static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
-			   const json_t *instance)
+static void add_first_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *file,
+				const json_t *instance)
 {
 	struct vrrp_peer *peer = unit->peers;
 
-	*peer = peer_of_file(unit->plan, file);
+	*peer = vrrp_peer_of_file(unit->plan, file);
 	peer->sync_group = vrrp_sync_group_of(unit->plan, peer, instance);
 	JSON_EACH(line, peer->file_lines) {
 		AUTO_JSON json_t *addresses = NULL;
@@ -122,7 +122,8 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 		if ((line != instance &&
 		     (!peer->sync_group ||
 		      vrrp_sync_group_of(unit->plan, peer, line) != peer->sync_group)) ||
-		    !is_unconverted_instance(line) || unit->instance_count == VRRP_INSTANCES_MAX)
+		    !is_unconverted_vrrp_instance(line) ||
+		    unit->instance_count == VRRP_INSTANCES_MAX)
 			continue;
 		addresses = vrrp_address_keys(unit->plan, line);
 		if (!json_array_size(addresses)) {
@@ -132,13 +133,13 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 				line_word(line, 1));
 			continue;
 		}
-		mark_converted(line);
+		mark_line_converted(line);
 		peer->instances[unit->instance_count++] = line;
 	}
 	unit->peer_count = 1;
 }
 
-static bool can_add_peer(const struct vrrp_failover_unit *unit, const char *node)
+static bool can_add_vrrp_peer(const struct vrrp_failover_unit *unit, const char *node)
 {
 	for (size_t i = 0; i < unit->peer_count; i++)
 		if (!node || !unit->peers[i].node || !strcmp(unit->peers[i].node, node))
@@ -146,22 +147,22 @@ static bool can_add_peer(const struct vrrp_failover_unit *unit, const char *node
 	return unit->peer_count < VRRP_PEERS_MAX;
 }
 
-static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
+static void add_matching_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *file)
 {
-	struct vrrp_peer peer = peer_of_file(unit->plan, file);
+	struct vrrp_peer peer = vrrp_peer_of_file(unit->plan, file);
 	bool found = false;
 
 	for (size_t i = 0; i < unit->instance_count; i++) {
 		const json_t *first = unit->peers[0].instances[i];
-		const json_t *line = find_peer_instance(unit->plan, first, &peer);
+		const json_t *line = find_peer_vrrp_instance(unit->plan, first, &peer);
 
-		if (line && !can_add_peer(unit, peer.node)) {
+		if (line && !can_add_vrrp_peer(unit, peer.node)) {
 			line_warnf(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: %s defines the same instance; to merge them, precede each file with --node and its node's name",
 				line_word(line, 1), line_file_position(first));
 		} else if (line) {
-			mark_converted(line);
+			mark_line_converted(line);
 			peer.instances[i] = line;
 			if (unit->peers[0].sync_group && !peer.sync_group)
 				peer.sync_group = vrrp_sync_group_of(unit->plan, &peer, line);
@@ -172,8 +173,8 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 		unit->peers[unit->peer_count++] = peer;
 }
 
-static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer,
-			      const char *name)
+static bool peer_has_vrrp_instance(const struct vrrp_failover_unit *unit,
+				   const struct vrrp_peer *peer, const char *name)
 {
 	for (size_t i = 0; i < unit->instance_count; i++)
 		if (peer->instances[i] && !strcmp(line_word(peer->instances[i], 1), name))
@@ -184,14 +185,14 @@ static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struc
 static void mark_sync_group_converted(const struct vrrp_failover_unit *unit,
 				      const struct vrrp_peer *peer)
 {
-	const json_t *list = block_line(peer->sync_group, "group");
+	const json_t *list = block_find_line(peer->sync_group, "group");
 
-	mark_converted(peer->sync_group);
-	mark_converted(list);
+	mark_line_converted(peer->sync_group);
+	mark_line_converted(list);
 	JSON_EACH(line, block_children(list)) {
-		mark_converted(line);
+		mark_line_converted(line);
 		for (size_t i = 0; *line_word(line, i); i++)
-			if (!peer_has_instance(unit, peer, line_word(line, i)))
+			if (!peer_has_vrrp_instance(unit, peer, line_word(line, i)))
 				line_warnf(
 					unit->plan, line,
 					"group member %s is not carried over: it is not a converted vrrp_instance of this group in the first file",
@@ -202,19 +203,19 @@ static void mark_sync_group_converted(const struct vrrp_failover_unit *unit,
 /* Returns the interface if all nodes use the same one, otherwise "". */
 static const char *convert_common_interface(const struct vrrp_failover_unit *unit, size_t member)
 {
-	const char *name = block_value(unit->peers[0].instances[member], "interface");
+	const char *name = block_keyword_value(unit->peers[0].instances[member], "interface");
 	bool same = true;
 
 	for (size_t i = 1; i < unit->peer_count; i++) {
 		const json_t *other = unit->peers[i].instances[member];
 
-		same = same && (!other || !strcmp(name, block_value(other, "interface")));
+		same = same && (!other || !strcmp(name, block_keyword_value(other, "interface")));
 	}
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		const json_t *line = block_line(unit->peers[i].instances[member], "interface");
+		const json_t *line = block_find_line(unit->peers[i].instances[member], "interface");
 
 		if (same)
-			mark_converted(line);
+			mark_line_converted(line);
 		else if (line)
 			line_warnf(
 				unit->plan, line,
@@ -224,7 +225,7 @@ static const char *convert_common_interface(const struct vrrp_failover_unit *uni
 	return same ? name : "";
 }
 
-static void convert_addresses(struct vrrp_failover_unit *unit)
+static void convert_failover_unit_addrs(struct vrrp_failover_unit *unit)
 {
 	const struct vrrp_peer *first = unit->peers;
 	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
@@ -250,7 +251,7 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
 static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
 {
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *line = block_line(peer->instances[i], "priority");
+		const json_t *line = block_find_line(peer->instances[i], "priority");
 		long long value;
 
 		if (peer->instances[i] && !peer->priority)
@@ -265,7 +266,7 @@ static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrr
 			line_warnf(unit->plan, line,
 				   "priority %s is not carried over: node %s uses priority %d",
 				   line_word(line, 1), peer->node, peer->priority);
-		mark_converted(line);
+		mark_line_converted(line);
 	}
 }
 
@@ -279,13 +280,14 @@ static bool read_and_mark_nopreempt(const struct vrrp_failover_unit *unit,
 	bool found = false;
 
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *line = block_line(peer->instances[i], "nopreempt");
-		const bool master = !strcmp(block_value(peer->instances[i], "state"), "MASTER");
+		const json_t *line = block_find_line(peer->instances[i], "nopreempt");
+		const bool master =
+			!strcmp(block_keyword_value(peer->instances[i], "state"), "MASTER");
 
 		if (line && (master || reason))
 			line_warnf(unit->plan, line, "nopreempt is not carried over: %s",
 				   master ? "keepalived ignores it with state MASTER" : reason);
-		mark_converted(line);
+		mark_line_converted(line);
 		found = found || (line && !master);
 	}
 	return found;
@@ -340,13 +342,13 @@ static void convert_failover_unit(struct plan *plan, const json_t *file, const j
 	AUTO_FREE struct vrrp_failover_unit *unit = xcalloc(1, sizeof(*unit));
 
 	unit->plan = plan;
-	add_first_peer(unit, file, instance);
+	add_first_vrrp_peer(unit, file, instance);
 	if (!unit->instance_count)
 		return;
 	JSON_EACH(other, plan->keepalived_files)
 		if (other != file)
-			add_other_peer(unit, other);
-	convert_addresses(unit);
+			add_matching_vrrp_peer(unit, other);
+	convert_failover_unit_addrs(unit);
 	for (size_t i = 0; i < unit->peer_count; i++) {
 		mark_sync_group_converted(unit, &unit->peers[i]);
 		vrrp_read_priority(unit, &unit->peers[i]);
@@ -363,7 +365,7 @@ void vrrp_convert(struct plan *plan)
 		vrrp_build_index(plan, json_array_get(plan->keepalived_files, i));
 	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
-			if (!plan->error && is_unconverted_instance(line))
+			if (!plan->error && is_unconverted_vrrp_instance(line))
 				convert_failover_unit(plan, file, line);
-	vrrp_ban_unused_trackers(plan);
+	vrrp_ban_trackers_where_unused(plan);
 }

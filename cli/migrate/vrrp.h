@@ -21,7 +21,7 @@ struct vrrp_tracker {
 	const char *id; /* id of the ocf:quorate:track resource, and name of its node attribute */
 	int weight;	/* 0: the check is mandatory */
 	bool reverse;
-	const json_t *definition; /* NULL for an interface */
+	const json_t *definition_block; /* NULL for an interface */
 };
 
 /* The unit's definition in one node's keepalived.conf. */
@@ -94,7 +94,7 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 void vrrp_track_convert(struct vrrp_failover_unit *unit);
 
 /* Keeps each check off the nodes whose file does not use it. Call it after the last unit. */
-void vrrp_ban_unused_trackers(struct plan *plan);
+void vrrp_ban_trackers_where_unused(struct plan *plan);
 
 /*
  * Adds one notify clone for each instance or sync group, or several if the nodes differ. Call

@@ -16,7 +16,7 @@
 
 /* The options of an address that ocf:quorate:vip supports, and those that have no value. */
 #define SUPPORTED_ADDRESS_OPTIONS "dev brd broadcast label preferred_lft noprefixroute"
-#define ADDRESS_FLAGS "noprefixroute home -nodad mngtmpaddr autojoin no_track use_vmac"
+#define VALUELESS_ADDRESS_OPTIONS "noprefixroute home -nodad mngtmpaddr autojoin no_track use_vmac"
 
 #define ADDRESS_BLOCK_COUNT 2 /* the first blocks of this list contain addresses */
 static const char *const address_and_routing_blocks[] = {
@@ -80,7 +80,7 @@ static bool merge_address_settings(struct address_settings *kind,
 }
 
 /* Returns the lines of a block that contains addresses, otherwise NULL. */
-static const json_t *address_lines(const json_t *block)
+static const json_t *lines_of_address_block(const json_t *block)
 {
 	return line_keyword_is(block, "virtual_ipaddress virtual_ipaddress_excluded") ?
 		       block_children(block) :
@@ -89,20 +89,21 @@ static const json_t *address_lines(const json_t *block)
 
 static const char *address_device(struct plan *plan, const json_t *instance, const json_t *line)
 {
-	return vrrp_resolve_vmac(
-		plan, instance, line_word_after(line, "dev") ?: block_value(instance, "interface"));
+	return vrrp_resolve_vmac(plan, instance,
+				 line_word_after(line, "dev") ?:
+					 block_keyword_value(instance, "interface"));
 }
 
 json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 {
-	const char *router = block_value(instance, "virtual_router_id");
+	const char *router = block_keyword_value(instance, "virtual_router_id");
 	json_t *list = json_array();
 	char text[INET_TEXT_MAX];
 	struct inet address;
 	size_t global = 0;
 
 	JSON_EACH(block, block_children(instance))
-		JSON_EACH(line, address_lines(block)) {
+		JSON_EACH(line, lines_of_address_block(block)) {
 			if (inet_parse(line_word(line, 0), &address))
 				continue;
 			(void)inet_text_no_prefix(&address, text);
@@ -121,19 +122,20 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices)
 {
 	JSON_EACH(block, block_children(instance))
-		JSON_EACH(line, address_lines(block))
+		JSON_EACH(line, lines_of_address_block(block))
 			if (address_of_line(line).family)
 				json_add_to_set(devices, address_device(plan, instance, line));
 }
 
 /* Marks a line as carried over, and reports its unsupported options. */
-static void report_unsupported_options(struct plan *plan, const json_t *line)
+static void report_unsupported_addr_options(struct plan *plan, const json_t *line)
 {
 	const char *word;
 
-	mark_converted(line);
+	mark_line_converted(line);
 	for (size_t i = 1; *(word = line_word(line, i)); i++) {
-		const char *value = word_is_in(word, ADDRESS_FLAGS) ? word : line_word(line, ++i);
+		const char *value =
+			word_is_in(word, VALUELESS_ADDRESS_OPTIONS) ? word : line_word(line, ++i);
 
 		if ((!word_is_in(word, SUPPORTED_ADDRESS_OPTIONS) || !*value) &&
 		    (strcmp(word, "scope") || strcmp(value, "global")))
@@ -157,7 +159,7 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 			const char *label = line_word_after(line, "label");
 
 			if (address_of_line(line).family) {
-				report_unsupported_options(plan, line);
+				report_unsupported_addr_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
 				line_warnf(plan, line, "%s is not carried over: invalid address",
@@ -174,8 +176,8 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 }
 
 /* keepalived accepts any label, while ocf:quorate:vip derives its first part from the interface. */
-static void report_label_change(struct plan *plan, const json_t *line, const char *device,
-				const char *suffix)
+static void report_addr_label_change(struct plan *plan, const json_t *line, const char *device,
+				     const char *suffix)
 {
 	const char *label = line_word_after(line, "label");
 	const char *new_label = plan_sprintf(plan, "%s%s", *device ? device : "INTERFACE", suffix);
@@ -187,7 +189,7 @@ static void report_label_change(struct plan *plan, const json_t *line, const cha
 			label, new_label);
 }
 
-static void report_scope_change(struct plan *plan, const json_t *line, const char *device)
+static void report_addr_scope_change(struct plan *plan, const json_t *line, const char *device)
 {
 	if (!strcmp(device, "lo") && address_of_line(line).family == AF_INET &&
 	    strcmp(line_word_after(line, "scope") ?: "", "host"))
@@ -198,7 +200,7 @@ static void report_scope_change(struct plan *plan, const json_t *line, const cha
 }
 
 /* Returns a key for the line's IPv4 subnet, or NULL if it cannot contain a second address. */
-static const char *address_subnet(struct plan *plan, const json_t *line, const char *device)
+static const char *address_subnet_key(struct plan *plan, const json_t *line, const char *device)
 {
 	char text[INET_TEXT_MAX];
 	struct inet address, subnet;
@@ -230,7 +232,7 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 		const json_t *line = json_array_get(lines, i);
 		const struct inet address = address_of_line(line);
 		const struct address_settings own = settings_of_address(interface, line);
-		const char *subnet = address_subnet(plan, line, own.interface);
+		const char *subnet = address_subnet_key(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
 				   merge_address_settings(&kind, &own);
@@ -238,8 +240,8 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);
 		if (joins) {
-			report_label_change(plan, line, device, own.label);
-			report_scope_change(plan, line, device);
+			report_addr_label_change(plan, line, device, own.label);
+			report_addr_scope_change(plan, line, device);
 			buf_addf(&addresses, "%s%s", addresses.length ? " " : "",
 				 inet_text(&address, text));
 			(void)json_array_remove(lines, i);
@@ -265,7 +267,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group)
 {
 	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
-	struct plan_resource *resource = &plan->dummy_resource;
+	struct plan_resource *resource = &plan->overflow_resource;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
@@ -286,9 +288,9 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 static const char *config_line_key(struct plan *plan, const json_t *line)
 {
 	AUTO_FREE char *words =
-		check_allocation(json_dumps(json_object_get(line, "words"), JSON_COMPACT));
+		exit_if_alloc_failed(json_dumps(json_object_get(line, "words"), JSON_COMPACT));
 
-	return plan_intern(plan, words);
+	return plan_intern_string(plan, words);
 }
 
 /* Returns a new object with the first line for each config_line_key(). */
@@ -350,7 +352,7 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 static const json_t *find_garp_line(struct plan *plan, const struct vrrp_peer *peer, size_t member,
 				    const char *keyword)
 {
-	const json_t *line = block_line(peer->instances[member], keyword);
+	const json_t *line = block_find_line(peer->instances[member], keyword);
 
 	if (line || !peer->instances[member])
 		return line;
@@ -365,7 +367,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 	const json_t *line = find_garp_line(plan, unit->peers, member, keyword);
 	long long value = fallback;
 
-	mark_converted(line);
+	mark_line_converted(line);
 	if (line && num_parse(line_word(line, 1), 0, UINT_MAX, &value))
 		report_invalid_value(plan, line);
 	else if (value > max)
@@ -376,7 +378,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 		const json_t *other = find_garp_line(plan, peer, member, keyword);
 
 		if (!strcmp(line_word(other, 1), line_word(line, 1)))
-			mark_converted(other);
+			mark_line_converted(other);
 		else if (other)
 			line_warnf(plan, other,
 				   "%s is not carried over: all nodes use the setting of node %s",
@@ -389,7 +391,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 }
 
 /* Returns whether vrrp_min_garp changes the defaults to a single announcement. */
-static bool uses_min_garp(const struct vrrp_failover_unit *unit)
+static bool uses_vrrp_min_garp(const struct vrrp_failover_unit *unit)
 {
 	const json_t *line = global_defs_line(unit->peers->file_lines, "vrrp_min_garp");
 
@@ -397,7 +399,7 @@ static bool uses_min_garp(const struct vrrp_failover_unit *unit)
 		const json_t *other = global_defs_line(unit->peers[i].file_lines, "vrrp_min_garp");
 
 		if (line && !strcmp(line_word(other, 1), line_word(line, 1)))
-			mark_converted(other);
+			mark_line_converted(other);
 	}
 	return line && !word_is_in(line_word(line, 1), "false no off");
 }
@@ -426,7 +428,7 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 	struct plan *plan = unit->plan;
 	const char *position = line_file_position(
 		find_garp_line(plan, unit->peers, member, "garp_master_refresh"));
-	const bool minimal = uses_min_garp(unit);
+	const bool minimal = uses_vrrp_min_garp(unit);
 	const long long repeat = read_garp_setting(unit, member, "garp_master_repeat",
 						   minimal ? 1 : GARP_REPEAT_DEFAULT,
 						   GARP_REPEAT_MAX);

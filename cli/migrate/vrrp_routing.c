@@ -17,16 +17,16 @@
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"
 
-#define FIRST_RULE_PRIORITY 16384 /* of a rule; keepalived counts down for each family */
+#define FIRST_ROUTING_RULE_PRIORITY 16384 /* of a rule; keepalived counts down for each family */
 
 enum routing_option_kind {
-	OPTION_WITH_VALUE, /* carried over with the next word */
-	OPTION_DEVICE,	   /* the same, for an interface */
-	OPTION_NETWORK,	   /* the same, for a network */
-	OPTION_FLAG,	   /* carried over */
-	OPTION_ROUTE_TYPE, /* of a route; precedes the destination */
-	OPTION_IGNORED,	   /* has no effect, or only on the address family */
-	OPTION_NEXTHOP,	   /* starts a next hop; only the first is carried over */
+	OPTION_WITH_VALUE,   /* carried over with the next word */
+	OPTION_WITH_DEVICE,  /* the same, for an interface */
+	OPTION_WITH_NETWORK, /* the same, for a network */
+	OPTION_FLAG,	     /* carried over */
+	OPTION_ROUTE_TYPE,   /* of a route; precedes the destination */
+	OPTION_IGNORED,	     /* has no effect, or only on the address family */
+	OPTION_NEXTHOP,	     /* starts a next hop; only the first is carried over */
 	OPTION_UNSUPPORTED_FLAG,
 	OPTION_UNSUPPORTED_WITH_VALUE,
 };
@@ -42,7 +42,7 @@ static const struct routing_option route_options[] = {
 	{"via gw", OPTION_WITH_VALUE, "via"},
 	{"metric priority preference", OPTION_WITH_VALUE, "metric"},
 	{"table src scope mtu", OPTION_WITH_VALUE, NULL},
-	{"dev oif", OPTION_DEVICE, "dev"},
+	{"dev oif", OPTION_WITH_DEVICE, "dev"},
 	{"onlink", OPTION_FLAG, NULL},
 	{"blackhole unreachable prohibit throw local", OPTION_ROUTE_TYPE, NULL},
 	{"to unicast inet inet6 add", OPTION_IGNORED, NULL},
@@ -54,15 +54,15 @@ static const struct routing_option route_options[] = {
 	{NULL, 0, NULL},
 };
 
-static const struct routing_option rule_options[] = {
-	{"from to", OPTION_NETWORK, NULL},
+static const struct routing_option routing_rule_options[] = {
+	{"from to", OPTION_WITH_NETWORK, NULL},
 	{"table lookup", OPTION_WITH_VALUE, "table"},
 	{"priority preference order pref", OPTION_WITH_VALUE, "priority"},
 	{"tos dsfield", OPTION_WITH_VALUE, "tos"},
 	{"suppress_prefixlength sup_pl", OPTION_WITH_VALUE, "suppress_prefixlength"},
 	{"fwmark ipproto sport dport uidrange", OPTION_WITH_VALUE, NULL},
-	{"iif dev", OPTION_DEVICE, "iif"},
-	{"oif", OPTION_DEVICE, NULL},
+	{"iif dev", OPTION_WITH_DEVICE, "iif"},
+	{"oif", OPTION_WITH_DEVICE, NULL},
 	{"not blackhole unreachable prohibit", OPTION_FLAG, NULL},
 	{"type inet inet6", OPTION_IGNORED, NULL},
 	{"no_track", OPTION_UNSUPPORTED_FLAG, NULL},
@@ -73,9 +73,9 @@ static const struct routing_option rule_options[] = {
 /* A route or rule while it is translated. The strings belong to the plan. */
 struct routing_parser {
 	struct plan *plan;
-	const json_t *instance, *line;
+	const json_t *vrrp_instance, *line;
 	const struct inet_list *instance_vips; /* of the instance */
-	size_t next_word;		       /* index of the next word */
+	size_t next_word_index;		       /* index of the next word */
 	const char *route_type, *network, *output_options;
 	const char *table, *metric, *via; /* NULL if absent */
 	bool is_rule, has_nexthop;
@@ -95,7 +95,7 @@ static bool routing_is_ipv6(const json_t *line)
 }
 
 /* The agent would take the family of "default" from the resource's addresses. */
-static const char *translate_network(const struct routing_parser *r, const char *word)
+static const char *expand_default_network(const struct routing_parser *r, const char *word)
 {
 	if (!word_is_in(word, "default default6 all any"))
 		return word;
@@ -104,15 +104,16 @@ static const char *translate_network(const struct routing_parser *r, const char 
 
 const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const char *name)
 {
-	const json_t *vmac = block_line(instance, "use_vmac");
+	const json_t *vmac = block_find_line(instance, "use_vmac");
 	const char *own = line_word(vmac, 1);
 
 	if (vmac && !*own)
-		own = plan_sprintf(plan, "vrrp.%s", block_value(instance, "virtual_router_id"));
-	return vmac && !strcmp(name, own) ? block_value(instance, "interface") : name;
+		own = plan_sprintf(plan, "vrrp.%s",
+				   block_keyword_value(instance, "virtual_router_id"));
+	return vmac && !strcmp(name, own) ? block_keyword_value(instance, "interface") : name;
 }
 
-static void report_unsupported(const struct routing_parser *r, const char *option)
+static void report_unsupported_route_option(const struct routing_parser *r, const char *option)
 {
 	line_warnf(r->plan, r->line,
 		   "option %s is not carried over: ocf:quorate:vip does not support it", option);
@@ -121,17 +122,17 @@ static void report_unsupported(const struct routing_parser *r, const char *optio
 /* Returns the value of an option, without the family of a gateway or the "lock" of a route's metric. */
 static const char *next_option_value(struct routing_parser *r)
 {
-	const char *value = line_word(r->line, r->next_word++);
+	const char *value = line_word(r->line, r->next_word_index++);
 
 	if (!strcmp(value, "lock"))
-		report_unsupported(r, value);
+		report_unsupported_route_option(r, value);
 	else if (!word_is_in(value, "inet inet6"))
 		return value;
-	return line_word(r->line, r->next_word++);
+	return line_word(r->line, r->next_word_index++);
 }
 
-static void translate_option(struct routing_parser *r, const struct routing_option *option,
-			     const char *word)
+static void translate_routing_option(struct routing_parser *r, const struct routing_option *option,
+				     const char *word)
 {
 	const char *value = NULL;
 
@@ -139,11 +140,11 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 	case OPTION_WITH_VALUE:
 		value = next_option_value(r);
 		break;
-	case OPTION_DEVICE:
-		value = vrrp_resolve_vmac(r->plan, r->instance, next_option_value(r));
+	case OPTION_WITH_DEVICE:
+		value = vrrp_resolve_vmac(r->plan, r->vrrp_instance, next_option_value(r));
 		break;
-	case OPTION_NETWORK:
-		value = r->network = translate_network(r, next_option_value(r));
+	case OPTION_WITH_NETWORK:
+		value = r->network = expand_default_network(r, next_option_value(r));
 		break;
 	case OPTION_FLAG:
 		break;
@@ -157,7 +158,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 			line_warnf(
 				r->plan, r->line,
 				"only the first nexthop is carried over: ocf:quorate:vip does not support multipath routes");
-			r->next_word = json_array_size(json_object_get(r->line, "words"));
+			r->next_word_index = json_array_size(json_object_get(r->line, "words"));
 		}
 		r->has_nexthop = true;
 		return;
@@ -165,7 +166,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		(void)next_option_value(r);
 		/* fall through */
 	case OPTION_UNSUPPORTED_FLAG:
-		report_unsupported(r, word);
+		report_unsupported_route_option(r, word);
 		return;
 	}
 	word = option->vip_keyword ? option->vip_keyword : word;
@@ -184,7 +185,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		r->output_options = plan_append_word(r->plan, r->output_options, value);
 }
 
-static const char *report_untranslatable(const struct routing_parser *r, const char *reason)
+static const char *report_skipped_route_or_rule(const struct routing_parser *r, const char *reason)
 {
 	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", line_file_position(r->line),
 			 r->is_rule ? "rule" : "route", reason);
@@ -225,7 +226,7 @@ static const char *format_route(struct routing_parser *r)
 	const char *word;
 
 	if (!r->network)
-		return report_untranslatable(r, "it has no destination");
+		return report_skipped_route_or_rule(r, "it has no destination");
 	if (may_collide_with_host_route(r))
 		plan_warn(
 			r->plan, line_file_position(r->line),
@@ -235,13 +236,13 @@ static const char *format_route(struct routing_parser *r)
 	return *r->output_options ? plan_append_word(r->plan, word, r->output_options) : word;
 }
 
-static const char *format_rule(struct routing_parser *r)
+static const char *format_routing_rule(struct routing_parser *r)
 {
 	const json_t *priority = json_object_get(r->line, "priority");
 
 	if (!r->network)
-		r->output_options = plan_sprintf(r->plan, "from %s %s", translate_network(r, "all"),
-						 r->output_options);
+		r->output_options = plan_sprintf(
+			r->plan, "from %s %s", expand_default_network(r, "all"), r->output_options);
 	return priority ? plan_sprintf(r->plan, "%s priority %d", r->output_options,
 				       (int)json_integer_value(priority)) :
 			  r->output_options;
@@ -253,22 +254,23 @@ static const char *routing_translate(struct routing_parser *r)
 	struct inet address;
 	const char *word;
 
-	while (*(word = line_word(r->line, r->next_word++))) {
-		const struct routing_option *option = r->is_rule ? rule_options : route_options;
+	while (*(word = line_word(r->line, r->next_word_index++))) {
+		const struct routing_option *option = r->is_rule ? routing_rule_options :
+								   route_options;
 
 		while (option->keepalived_words && !word_is_in(word, option->keepalived_words))
 			option++;
 		if (option->keepalived_words)
-			translate_option(r, option, word);
+			translate_routing_option(r, option, word);
 		else if (!r->is_rule && !r->network &&
-			 !inet_parse(translate_network(r, word), &address))
-			r->network = translate_network(r, word);
+			 !inet_parse(expand_default_network(r, word), &address))
+			r->network = expand_default_network(r, word);
 		else
-			return report_untranslatable(
+			return report_skipped_route_or_rule(
 				r, plan_sprintf(r->plan, "ocf:quorate:vip does not support '%s'",
 						word));
 	}
-	return r->is_rule ? format_rule(r) : format_route(r);
+	return r->is_rule ? format_routing_rule(r) : format_route(r);
 }
 
 static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
@@ -282,9 +284,9 @@ static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
 	JSON_EACH(line, lines) {
 		const char *item;
 
-		mark_converted(line);
+		mark_line_converted(line);
 		item = routing_translate(&(struct routing_parser){.plan = plan,
-								  .instance = instance,
+								  .vrrp_instance = instance,
 								  .line = line,
 								  .instance_vips = addresses,
 								  .is_rule = rules,
@@ -314,7 +316,7 @@ static void assign_rule_priorities(const json_t *block, int priorities[2])
 
 void vrrp_assign_rule_priorities(const json_t *lines)
 {
-	int priorities[2] = {FIRST_RULE_PRIORITY, FIRST_RULE_PRIORITY};
+	int priorities[2] = {FIRST_ROUTING_RULE_PRIORITY, FIRST_ROUTING_RULE_PRIORITY};
 
 	JSON_EACH(line, lines) {
 		if (line_keyword_is(line, "static_rules"))

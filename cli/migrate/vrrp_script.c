@@ -49,7 +49,7 @@ static enum script_syntax classify_shell_char(const char *command, const char *c
 }
 
 /* Splits the command as keepalived 2 does, and appends its words quoted for a shell. */
-static enum script_syntax script_split(const char *command, struct buf *quoted)
+static enum script_syntax split_and_quote_script_command(const char *command, struct buf *quoted)
 {
 	enum script_syntax syntax = SCRIPT_PLAIN;
 	const char *c = command;
@@ -98,16 +98,18 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 	};
 	const char *command = line_script_arg(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
-	const enum script_syntax syntax =
-		shell_can_quote(command) ? script_split(command, &quoted) : SCRIPT_UNPRINTABLE;
+	const enum script_syntax syntax = shell_can_quote(command) ?
+						  split_and_quote_script_command(command, &quoted) :
+						  SCRIPT_UNPRINTABLE;
 
 	if (syntax != SCRIPT_PLAIN)
 		line_warnf(plan, line, "%s %s", line_word(line, 0), remarks[syntax]);
 	if (syntax >= SCRIPT_MALFORMED || !*command)
 		return "";
-	mark_converted(line);
-	return syntax == SCRIPT_NEEDS_QUOTING ? plan_intern(plan, buf_text_or_exit(&quoted)) :
-						command;
+	mark_line_converted(line);
+	return syntax == SCRIPT_NEEDS_QUOTING ?
+		       plan_intern_string(plan, buf_text_or_exit(&quoted)) :
+		       command;
 }
 
 /*
@@ -121,7 +123,7 @@ static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_
 		line = global_defs_line(lines, "script_user");
 		index = 1;
 	}
-	mark_converted(line);
+	mark_line_converted(line);
 	return plan_sprintf(plan, "%s%s%s", line_script_arg(line, index),
 			    *line_script_arg(line, index + 1) ? " " : "",
 			    line_script_arg(line, index + 1));
@@ -141,8 +143,8 @@ struct track_conversion {
 	struct plan *plan;
 	struct vrrp_peer *peer;
 	const json_t *vrrp_block; /* the instance or sync group */
-	const json_t *line;
-	const json_t *definition; /* the vrrp_script or vrrp_track_process, or NULL */
+	const json_t *track_line;
+	const json_t *definition_block; /* the vrrp_script or vrrp_track_process, or NULL */
 	struct plan_resource resource;
 };
 
@@ -156,11 +158,11 @@ static const char *format_duration(struct plan *plan, long long milliseconds)
 static long long read_duration_ms(const struct track_conversion *track, const char *keyword,
 				  long long fallback)
 {
-	const json_t *line = block_line(track->definition, keyword);
+	const json_t *line = block_find_line(track->definition_block, keyword);
 	char *end;
 	const double seconds = strtod(line_word(line, 1), &end);
 
-	mark_converted(line);
+	mark_line_converted(line);
 	if (!*end && seconds >= 0.001 && seconds <= TRACK_DURATION_MAX_S)
 		return (long long)(seconds * 1000 + 0.5);
 	if (line)
@@ -170,10 +172,10 @@ static long long read_duration_ms(const struct track_conversion *track, const ch
 
 static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)
 {
-	const json_t *line = block_line(track->definition, keyword);
+	const json_t *line = block_find_line(track->definition_block, keyword);
 	long long count;
 
-	mark_converted(line);
+	mark_line_converted(line);
 	if (!num_parse(line_word(line, 1), 1, INT_MAX, &count))
 		plan_set_parameter(track->plan, &track->resource, keyword,
 				   plan_sprintf(track->plan, "%lld", count));
@@ -197,8 +199,8 @@ static void track_set_command(struct track_conversion *track, const char *comman
 static const char *convert_track_script(struct track_conversion *track)
 {
 	struct plan *plan = track->plan;
-	const json_t *script = block_line(track->definition, "script");
-	const json_t *init_fail = block_line(track->definition, "init_fail");
+	const json_t *script = block_find_line(track->definition_block, "script");
+	const json_t *init_fail = block_find_line(track->definition_block, "init_fail");
 	const char *command = vrrp_script_command(plan, script);
 	long long interval;
 
@@ -213,11 +215,11 @@ static const char *convert_track_script(struct track_conversion *track)
 	convert_rise_or_fall(track, "rise");
 	convert_rise_or_fall(track, "fall");
 	plan_set_parameter(plan, &track->resource, "user",
-			   vrrp_script_user(plan, block_line(track->definition, "user"), 1,
-					    track->peer->file_lines));
+			   vrrp_script_user(plan, block_find_line(track->definition_block, "user"),
+					    1, track->peer->file_lines));
 	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
-	mark_converted(init_fail);
-	return line_word(track->line, 0);
+	mark_line_converted(init_fail);
+	return line_word(track->track_line, 0);
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
@@ -232,7 +234,7 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 			  10 * TRACK_INTERVAL_MS);
 }
 
-static const char *track_set_link_command(struct track_conversion *track, const char *name)
+static const char *track_set_link_check_command(struct track_conversion *track, const char *name)
 {
 	track_set_poll_command(track, "grep -qx -e up -e unknown ",
 			       plan_sprintf(track->plan, "/sys/class/net/%s/operstate", name));
@@ -241,12 +243,12 @@ static const char *track_set_link_command(struct track_conversion *track, const 
 
 static const char *convert_track_interface(struct track_conversion *track)
 {
-	return track_set_link_command(track, line_word(track->line, 0));
+	return track_set_link_check_command(track, line_word(track->track_line, 0));
 }
 
 static const char *convert_track_process(struct track_conversion *track)
 {
-	const json_t *process = block_line(track->definition, "process");
+	const json_t *process = block_find_line(track->definition_block, "process");
 	const char *name = line_word(process, 1), *slash = strrchr(name, '/');
 
 	if (!*name)
@@ -254,12 +256,12 @@ static const char *convert_track_process(struct track_conversion *track)
 	track_set_poll_command(track, "pgrep -x -- ",
 			       plan_sprintf(track->plan, "%.*s", TRACK_PROCESS_NAME_MAX,
 					    slash ? slash + 1 : name));
-	mark_converted(process);
+	mark_line_converted(process);
 	if (slash || *line_word(process, 2))
 		line_warnf(
 			track->plan, process,
 			"the path and arguments of process are not carried over: the check matches the process name");
-	return line_word(track->line, 0);
+	return line_word(track->track_line, 0);
 }
 
 static const struct track_kind {
@@ -276,14 +278,15 @@ static const struct track_kind {
 /* Reads "weight N [reverse|noreverse]" from the tracking line, or else from the definition. */
 static void convert_track_weight(const struct track_conversion *track, struct vrrp_tracker *tracker)
 {
-	const json_t *line = track->line, *own = block_line(track->definition, "weight");
+	const json_t *line = track->track_line,
+		     *own = block_find_line(track->definition_block, "weight");
 	const char *text = line_word_after(line, "weight"), *direction;
 	long long weight = 0;
 
 	if (!text && own) {
 		line = own;
 		text = line_word(own, 1);
-		mark_converted(own);
+		mark_line_converted(own);
 	}
 	if (text && num_parse(text, -TRACK_WEIGHT_MAX, TRACK_WEIGHT_MAX, &weight))
 		line_warnf(track->plan, line, "weight is not carried over: invalid value '%s'",
@@ -291,30 +294,30 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 	direction = text ? line_word_after(line, text) : NULL;
 	tracker->weight = (int)weight;
 	tracker->reverse = direction && !strcmp(direction, "reverse");
-	if (*line_word(track->line, 1) && strcmp(line_word(track->line, 1), "weight"))
-		line_warnf(track->plan, track->line,
+	if (*line_word(track->track_line, 1) && strcmp(line_word(track->track_line, 1), "weight"))
+		line_warnf(track->plan, track->track_line,
 			   "%s is not carried over: each line must name one check",
-			   line_word(track->line, 1));
+			   line_word(track->track_line, 1));
 }
 
 static bool track_ignores_weights(const struct track_conversion *track)
 {
 	const json_t *group = track->peer->sync_group;
-	const json_t *allowed = block_line(group, "sync_group_tracking_weight") ?:
-					block_line(group, "global_tracking");
+	const json_t *allowed = block_find_line(group, "sync_group_tracking_weight") ?:
+					block_find_line(group, "global_tracking");
 
-	mark_converted(allowed);
+	mark_line_converted(allowed);
 	return track->peer->priority == VRRP_PRIORITY_OWNER ||
 	       (group && track->vrrp_block != group && !allowed);
 }
 
 /* The weights of two definitions add up even if their commands are equal, so each needs its own rule. */
-static bool used_by_other_weighted_check(const struct track_conversion *track, const char *id)
+static bool used_by_other_weighted_tracker(const struct track_conversion *track, const char *id)
 {
 	for (size_t i = 0; i < track->peer->tracker_count; i++) {
 		const struct vrrp_tracker *other = &track->peer->trackers[i];
 
-		if (other->weight && other->definition != track->definition &&
+		if (other->weight && other->definition_block != track->definition_block &&
 		    !strcmp(other->id, id))
 			return true;
 	}
@@ -329,7 +332,7 @@ static const char *find_or_add_track_resource(struct track_conversion *track, co
 
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (plan_resources_equivalent(&track->resource, &plan->resources[i]) &&
-		    !used_by_other_weighted_check(track, plan->resources[i].id))
+		    !used_by_other_weighted_tracker(track, plan->resources[i].id))
 			return plan->resources[i].id;
 	track->resource.id = plan_reserve_id(plan, name);
 	if (node_attribute_is_reserved(track->resource.id))
@@ -355,8 +358,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_to_set(track->plan->tracker_node_keys, tracker->id);
-		json_add_to_set(track->plan->tracker_node_keys,
+		json_add_to_set(track->plan->used_tracker_node_pairs, tracker->id);
+		json_add_to_set(track->plan->used_tracker_node_pairs,
 				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -366,41 +369,41 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 static void convert_track_line(struct track_conversion *track, const struct track_kind *kind)
 {
 	struct vrrp_peer *peer = track->peer;
-	const char *name = line_word(track->line, 0), *id;
+	const char *name = line_word(track->track_line, 0), *id;
 	struct vrrp_tracker tracker;
 
 	if (peer->tracker_count == VRRP_TRACKERS_MAX)
 		return;
-	track->definition =
+	track->definition_block =
 		kind->definition_keyword ?
 			find_last_line(peer->file_lines, kind->definition_keyword, name) :
 			NULL;
 	convert_track_weight(track, &tracker);
 	if (tracker.weight && track_ignores_weights(track)) {
 		line_warnf(
-			track->plan, track->line,
+			track->plan, track->track_line,
 			"the weight of %s is not carried over: keepalived ignores it with priority 255, and in a sync group without sync_group_tracking_weight",
 			name);
 		if (kind->definition_keyword || peer->priority == VRRP_PRIORITY_OWNER)
 			return;
 		tracker.weight = 0;
 	}
-	mark_converted(track->line);
+	mark_line_converted(track->track_line);
 	if (!kind->definition_keyword && !tracker.weight &&
-	    !strcmp(name, block_value(track->vrrp_block, "interface")))
+	    !strcmp(name, block_keyword_value(track->vrrp_block, "interface")))
 		return; /* keepalived ignores the line; see add_implicit_link_trackers() */
 	id = kind->convert(track);
 	if (!id) {
-		line_warnf(track->plan, track->line,
+		line_warnf(track->plan, track->track_line,
 			   "%s is not carried over: there is no usable %s of that name", name,
 			   kind->definition_keyword);
 		return;
 	}
-	mark_converted(track->definition);
-	tracker.definition = track->definition;
+	mark_line_converted(track->definition_block);
+	tracker.definition_block = track->definition_block;
 	tracker.id = find_or_add_track_resource(track, id);
 	if (tracker.reverse)
-		line_warnf(track->plan, track->line,
+		line_warnf(track->plan, track->track_line,
 			   "%s has a reverse weight: its rule favors nodes where the check fails",
 			   name);
 	add_tracker(track, &tracker);
@@ -413,7 +416,7 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 
 		JSON_EACH(line, lines)
 			convert_track_line(&(struct track_conversion){plan, peer, owner,
-								      .line = line},
+								      .track_line = line},
 					   &track_kinds[i]);
 	}
 }
@@ -435,9 +438,10 @@ static void add_link_tracker_for_option(const struct track_conversion *instance,
 			   "tracking of %s is not carried over: the limit is %d checks", name,
 			   VRRP_TRACKERS_MAX);
 	else
-		add_tracker(&track, &(struct vrrp_tracker){
-					    .id = find_or_add_track_resource(
-						    &track, track_set_link_command(&track, name))});
+		add_tracker(&track,
+			    &(struct vrrp_tracker){
+				    .id = find_or_add_track_resource(
+					    &track, track_set_link_check_command(&track, name))});
 }
 
 /*
@@ -453,8 +457,9 @@ static void add_implicit_link_trackers(const struct vrrp_failover_unit *unit,
 	for (size_t i = 0; i < unit->instance_count; i++)
 		vrrp_collect_interfaces(plan, peer->instances[i], covered);
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *owner = peer->instances[i], *own = block_line(owner, "interface");
-		const json_t *untracked = block_line(owner, "dont_track_primary");
+		const json_t *owner = peer->instances[i],
+			     *own = block_find_line(owner, "interface");
+		const json_t *untracked = block_find_line(owner, "dont_track_primary");
 		const struct track_conversion track = {plan, peer, .vrrp_block = owner};
 		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
 		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
@@ -470,7 +475,7 @@ static void add_implicit_link_trackers(const struct vrrp_failover_unit *unit,
 		if (!untracked)
 			add_link_tracker_for_option(&track, own, "interface", covered);
 		else if (!json_object_get(covered, line_word(own, 1)))
-			mark_converted(untracked);
+			mark_line_converted(untracked);
 	}
 }
 
@@ -488,12 +493,12 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 	if (!everywhere && (tracker->weight < 0) != tracker->reverse)
 		peer->priority -= abs(tracker->weight);
 	plan_add_constraint(unit->plan,
-			    &(struct constraint){.kind = LOCATION_TRACK_RULE,
-						 .rsc = unit->rsc,
-						 .target = tracker->id,
-						 .score = abs(tracker->weight),
-						 .track_reverse = tracker->reverse,
-						 .only_node = everywhere ? NULL : peer->node});
+			    &(struct plan_constraint){.kind = LOCATION_IF_TRACK_ATTR,
+						      .rsc = unit->rsc,
+						      .target_clone_node_or_attr = tracker->id,
+						      .score = abs(tracker->weight),
+						      .invert_track_attr = tracker->reverse,
+						      .only_node = everywhere ? NULL : peer->node});
 	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
@@ -512,17 +517,17 @@ void vrrp_track_convert(struct vrrp_failover_unit *unit)
 			add_tracker_constraints(unit, peer, &peer->trackers[i]);
 }
 
-void vrrp_ban_unused_trackers(struct plan *plan)
+void vrrp_ban_trackers_where_unused(struct plan *plan)
 {
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->tracker_node_keys, id))
+		if (!json_object_get(plan->used_tracker_node_pairs, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node && !json_object_get(plan->tracker_node_keys,
+			if (node && !json_object_get(plan->used_tracker_node_pairs,
 						     plan_append_word(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
@@ -570,7 +575,7 @@ static const char *format_tracker_list(struct plan *plan, const struct vrrp_peer
 
 static bool notify_needs_priority(const json_t *owner)
 {
-	return line_keyword_is(owner, "vrrp_instance") && block_line(owner, "notify");
+	return line_keyword_is(owner, "vrrp_instance") && block_find_line(owner, "notify");
 }
 
 /*
@@ -586,7 +591,7 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 					 .starts_disabled = true};
 
 	for (size_t i = 0; i < ARRAY_SIZE(notify_keywords); i++) {
-		const json_t *line = block_line(owner, notify_keywords[i]);
+		const json_t *line = block_find_line(owner, notify_keywords[i]);
 		const char *command = vrrp_script_command(plan, line);
 
 		if (!*command)
@@ -644,7 +649,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", line_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_constrain(plan, unit->rsc, COLOCATE_NOTIFY_CLONE, resource.id, 0);
+	plan_constrain(plan, unit->rsc, PROMOTE_NOTIFY_CLONE_WITH_RSC, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
 		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
 			       unit->peers[first].trackers[i].id, 0);

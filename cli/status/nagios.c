@@ -16,8 +16,8 @@
 struct nagios_report {
 	const struct status_input *input;
 	struct buf problems[NAGIOS_STATE_COUNT];
-	size_t online_nodes, resource_count, serving_count, down_count, disabled_count,
-		failure_count;
+	size_t online_node_count, resource_count, serving_resource_count, down_resource_count,
+		disabled_resource_count, failure_count;
 };
 
 static void nagios_add_problem(struct nagios_report *n, enum nagios_state state, const char *name,
@@ -55,7 +55,7 @@ static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const
 
 /* Pacemaker regards a hung or dead primary as serving until its monitor fails, and throughout maintenance. */
 static enum nagios_state nagios_state_of_database(struct nagios_report *n,
-						  const struct state_resource *resource,
+						  const struct resource_state *resource,
 						  const json_t *status)
 {
 	enum nagios_state state = NAGIOS_CRITICAL;
@@ -91,17 +91,17 @@ static bool nagios_has_replica_out_of_sync(const json_t *item)
 static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const char *id,
 						  const json_t *item)
 {
-	const struct state_resource *resource = state_resource(n->input->state, id);
+	const struct resource_state *resource = state_find_resource(n->input->state, id);
 	const json_t *status = json_object_get(n->input->daemon_statuses, id);
 	const json_t *promoted = json_object_get(item, "promoted");
 	enum nagios_state state = NAGIOS_OK;
 
 	n->resource_count++;
 	if (json_get_bool(item, "disabled")) {
-		n->disabled_count++;
+		n->disabled_resource_count++;
 		return NAGIOS_OK;
 	}
-	if (!state_is_serving(resource) || (json_is_array(promoted) && !resource->promoted))
+	if (!resource_is_serving(resource) || (json_is_array(promoted) && !resource->promoted))
 		state = NAGIOS_CRITICAL;
 	else if (json_is_string(status))
 		state = NAGIOS_UNKNOWN;
@@ -111,8 +111,8 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 		state = nagios_state_of_balancer(n, id, status);
 	if (state == NAGIOS_OK && nagios_has_replica_out_of_sync(item))
 		state = NAGIOS_WARNING;
-	n->serving_count += state <= NAGIOS_WARNING;
-	n->down_count += state == NAGIOS_CRITICAL;
+	n->serving_resource_count += state <= NAGIOS_WARNING;
+	n->down_resource_count += state == NAGIOS_CRITICAL;
 	return state;
 }
 
@@ -126,7 +126,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (!strcmp(list->json_path, "nodes")) {
-			n->online_nodes += json_member_equals(item, "state", "online");
+			n->online_node_count += json_member_equals(item, "state", "online");
 			/* A guest node is offline, and healthy, while its resource is disabled. */
 			if (!word_is_in(json_string_or_empty(item, "state"), "online offline"))
 				state = NAGIOS_WARNING;
@@ -143,7 +143,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 /* Appends text that can neither end the line nor start the performance data. */
 static void nagios_append_sanitized(const char *text, struct buf *line)
 {
-	const size_t length = line_truncated_length(text, NAGIOS_TEXT_MAX);
+	const size_t length = utf8_truncated_length(text, NAGIOS_TEXT_MAX);
 	char clean[NAGIOS_TEXT_MAX + 1] = "";
 
 	memcpy(clean, text, length);
@@ -158,7 +158,7 @@ enum nagios_state nagios_print_error(const char *reason, struct buf *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	nagios_append_sanitized(reason, &text);
-	buf_addf(line, NAGIOS_UNKNOWN_LINE("%s"), text.data);
+	buf_addf(line, NAGIOS_UNKNOWN_OUTPUT("%s"), text.data);
 	return NAGIOS_UNKNOWN;
 }
 
@@ -205,14 +205,15 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 		return nagios_print_error("the status is incomplete; run quorate status", line);
 	if (state == NAGIOS_OK)
 		buf_addf(&text, "nodes online: %zu, resources serving: %zu, disabled: %zu%s",
-			 n.online_nodes, n.serving_count, n.disabled_count,
+			 n.online_node_count, n.serving_resource_count, n.disabled_resource_count,
 			 state_fencing_enabled(input->state) ? "" : ", fencing is off");
 	buf_addf(line, "QUORATE %s - ", names[state]);
 	nagios_append_sanitized(text.data, line);
 	buf_addf(
 		line,
 		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0\n",
-		n.online_nodes, json_array_size(json_object_get(summary, "nodes")), n.serving_count,
-		n.down_count, n.disabled_count, n.failure_count);
+		n.online_node_count, json_array_size(json_object_get(summary, "nodes")),
+		n.serving_resource_count, n.down_resource_count, n.disabled_resource_count,
+		n.failure_count);
 	return state;
 }

@@ -8,35 +8,37 @@
 #include "cli/json_members.h"
 
 #define SCREEN_COLUMNS 80
-#define NAME_COLUMN 12 /* column of a resource's name */
-#define TEXT_COLUMN 28 /* column of its text */
+#define STATUS_NAME_COLUMN 12 /* column of a resource's name */
+#define STATUS_TEXT_COLUMN 28 /* column of its text */
 
-struct screen {
+struct status_screen {
 	struct buf *output;
-	bool colours;
+	bool use_colours;
 	const char *heading; /* of the lines that follow; printed once */
 };
 
 /* Prints one row, wrapping its text at spaces. */
-static void print_row(struct screen *screen, const char *name, const char *text, bool unhealthy)
+static void print_status_row(struct status_screen *screen, const char *name, const char *text,
+			     bool unhealthy)
 {
-	size_t at = TEXT_COLUMN;
+	size_t at = STATUS_TEXT_COLUMN;
 
-	buf_addf(screen->output, "%-*s ", NAME_COLUMN - 1, screen->heading);
+	buf_addf(screen->output, "%-*s ", STATUS_NAME_COLUMN - 1, screen->heading);
 	screen->heading = "";
-	buf_adds(screen->output, unhealthy && screen->colours ? "\033[31m" : "");
+	buf_adds(screen->output, unhealthy && screen->use_colours ? "\033[31m" : "");
 	if (*text)
-		buf_addf(screen->output, "%-*s ", TEXT_COLUMN - NAME_COLUMN - 1, name);
+		buf_addf(screen->output, "%-*s ", STATUS_TEXT_COLUMN - STATUS_NAME_COLUMN - 1,
+			 name);
 	else
 		buf_adds(screen->output, name);
-	if (NAME_COLUMN + strlen(name) >= TEXT_COLUMN)
-		at = NAME_COLUMN + strlen(name) + 1;
+	if (STATUS_NAME_COLUMN + strlen(name) >= STATUS_TEXT_COLUMN)
+		at = STATUS_NAME_COLUMN + strlen(name) + 1;
 	while (*text) {
 		const size_t length = strcspn(text, " ");
 
-		if (at > TEXT_COLUMN && at + length > SCREEN_COLUMNS) {
-			buf_addf(screen->output, "\n%*s", TEXT_COLUMN, "");
-			at = TEXT_COLUMN;
+		if (at > STATUS_TEXT_COLUMN && at + length > SCREEN_COLUMNS) {
+			buf_addf(screen->output, "\n%*s", STATUS_TEXT_COLUMN, "");
+			at = STATUS_TEXT_COLUMN;
 		}
 		buf_add(screen->output, text, length);
 		text += length + strspn(text + length, " ");
@@ -44,7 +46,7 @@ static void print_row(struct screen *screen, const char *name, const char *text,
 		if (*text && at + strcspn(text, " ") <= SCREEN_COLUMNS)
 			buf_adds(screen->output, " ");
 	}
-	buf_adds(screen->output, unhealthy && screen->colours ? "\033[m\n" : "\n");
+	buf_adds(screen->output, unhealthy && screen->use_colours ? "\033[m\n" : "\n");
 }
 
 /* Returns whether an array contains the node's name, or an object about that node. */
@@ -65,7 +67,7 @@ static const json_t *serving_nodes(const json_t *item)
 }
 
 /* Prints some of the item's nodes, or why there is none. */
-static void print_nodes_or_reason(const json_t *item, const json_t *nodes, struct buf *text)
+static void print_nodes_or_why_none(const json_t *item, const json_t *nodes, struct buf *text)
 {
 	if (json_array_size(nodes))
 		json_join(nodes, "", " ", text);
@@ -77,7 +79,7 @@ static void print_nodes_or_reason(const json_t *item, const json_t *nodes, struc
 }
 
 /* Prints the active nodes that neither serve nor appear in the list of copies, which may be NULL. */
-static void print_unpromoted(const json_t *item, const json_t *copies, struct buf *text)
+static void print_unpromoted_nodes(const json_t *item, const json_t *copies, struct buf *text)
 {
 	const char *before = "; unpromoted on";
 
@@ -90,29 +92,29 @@ static void print_unpromoted(const json_t *item, const json_t *copies, struct bu
 	}
 }
 
-static void print_promoted(const json_t *item, struct buf *text)
+static void print_promoted_nodes(const json_t *item, struct buf *text)
 {
 	json_join(json_object_get(item, "promoted"), "; promoted on ", " ", text);
 }
 
 static void print_other_resource(const json_t *item, struct buf *text)
 {
-	print_nodes_or_reason(item, json_object_get(item, "nodes"), text);
+	print_nodes_or_why_none(item, json_object_get(item, "nodes"), text);
 	buf_addf(text, " %s", json_string_or_empty(item, "agent"));
-	print_promoted(item, text);
+	print_promoted_nodes(item, text);
 }
 
 static void print_vip_resource(const json_t *item, struct buf *text)
 {
-	print_nodes_or_reason(item, serving_nodes(item), text);
+	print_nodes_or_why_none(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_string_or_empty(item, "ip"));
-	print_promoted(item, text);
-	print_unpromoted(item, NULL, text);
+	print_promoted_nodes(item, text);
+	print_unpromoted_nodes(item, NULL, text);
 }
 
 static void print_ipvs_resource(const json_t *item, struct buf *text)
 {
-	print_nodes_or_reason(item, serving_nodes(item), text);
+	print_nodes_or_why_none(item, serving_nodes(item), text);
 	JSON_EACH(service, json_object_get(item, "services")) {
 		buf_addf(text, "; %s: %lld of %lld servers up",
 			 json_string_or_empty(service, "service"),
@@ -121,8 +123,8 @@ static void print_ipvs_resource(const json_t *item, struct buf *text)
 			buf_addf(text, ", %s is down: %s", json_string_or_empty(server, "server"),
 				 json_string_or_empty(server, "reason"));
 	}
-	print_promoted(item, text);
-	print_unpromoted(item, NULL, text);
+	print_promoted_nodes(item, text);
+	print_unpromoted_nodes(item, NULL, text);
 }
 
 static void print_replicas(const json_t *copies, struct buf *text)
@@ -147,10 +149,10 @@ static void print_replicas(const json_t *copies, struct buf *text)
 
 static void print_rsync_resource(const json_t *item, struct buf *text)
 {
-	print_nodes_or_reason(item, serving_nodes(item), text);
+	print_nodes_or_why_none(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_string_or_empty(item, "directory"));
 	print_replicas(json_object_get(item, "copies"), text);
-	print_unpromoted(item, json_object_get(item, "copies"), text);
+	print_unpromoted_nodes(item, json_object_get(item, "copies"), text);
 	JSON_EACH(omission, json_object_get(item, "omitted"))
 		buf_addf(text, "; not replicated on %s: %s", json_string_or_empty(omission, "node"),
 			 json_string_or_empty(omission, "paths"));
@@ -159,9 +161,9 @@ static void print_rsync_resource(const json_t *item, struct buf *text)
 static void print_mysql_resource(const json_t *item, struct buf *text)
 {
 	buf_adds(text, *json_string_or_empty(item, "node") ? "primary " : "");
-	print_nodes_or_reason(item, serving_nodes(item), text);
+	print_nodes_or_why_none(item, serving_nodes(item), text);
 	print_replicas(json_object_get(item, "replicas"), text);
-	print_unpromoted(item, json_object_get(item, "replicas"), text);
+	print_unpromoted_nodes(item, json_object_get(item, "replicas"), text);
 }
 
 static void print_failure(const json_t *item, struct buf *text)
@@ -203,24 +205,25 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 void screen_print(const json_t *summary, bool colours, struct buf *text)
 {
 	const bool quorum = json_get_bool(summary, "quorum");
-	struct screen screen = {text, colours, "Quorum"};
+	struct status_screen screen = {text, colours, "Quorum"};
 
-	print_row(&screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"), !quorum);
+	print_status_row(&screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"),
+			 !quorum);
 	for (const struct screen_section *list = screen_sections; list->heading; list++) {
 		const json_t *items = json_at(summary, list->json_path);
 		const bool fencing = !strcmp(list->heading, "Fencing");
 
 		screen.heading = list->heading;
 		if (fencing && !json_is_true(json_at(summary, "fencing.enabled")))
-			print_row(&screen, "off", "", true);
+			print_status_row(&screen, "off", "", true);
 		else if (fencing && !json_array_size(items))
-			print_row(&screen, "on", "without a device", true);
+			print_status_row(&screen, "on", "without a device", true);
 		JSON_EACH(item, items) {
 			AUTO_BUF struct buf row = BUF_INIT;
 
-			print_row(&screen, json_string_or_empty(item, list->name_key),
-				  screen_item_text(summary, list, item, &row),
-				  !json_get_bool(item, "healthy"));
+			print_status_row(&screen, json_string_or_empty(item, list->name_key),
+					 screen_item_text(summary, list, item, &row),
+					 !json_get_bool(item, "healthy"));
 		}
 	}
 }

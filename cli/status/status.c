@@ -29,7 +29,7 @@
 static int status_write_nagios(enum nagios_state state, const struct buf *text)
 {
 	(void)alarm(0);
-	(void)fputs(buf_error(text) ? NAGIOS_UNKNOWN_LINE("out of memory") : text->data, stdout);
+	(void)fputs(buf_error(text) ? NAGIOS_UNKNOWN_OUTPUT("out of memory") : text->data, stdout);
 	return fflush(stdout) || ferror(stdout) || buf_error(text) ? NAGIOS_UNKNOWN : (int)state;
 }
 
@@ -83,10 +83,10 @@ static int status_query_and_print(const struct command_line *line)
 	if (!r)
 		r = state_read(NULL, &deadline, &fault, &state);
 	if (r) {
-		fault_prefix(&fault, "cannot determine the state of the cluster: ");
+		fault_prepend(&fault, "cannot determine the state of the cluster: ");
 		return status_fail(line, fault.kind ? fault.reason : strerror(-r));
 	}
-	state_set_stale_reason(&state, &deadline);
+	state_detect_staleness(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_statuses_query(&daemons, &state.resources[i], &deadline);
@@ -96,7 +96,7 @@ static int status_query_and_print(const struct command_line *line)
 static void on_nagios_timeout(int number)
 {
 	static const char text[] =
-		NAGIOS_UNKNOWN_LINE("timed out while querying the cluster; run quorate status");
+		NAGIOS_UNKNOWN_OUTPUT("timed out while querying the cluster; run quorate status");
 
 	(void)!write(STDOUT_FILENO, text, sizeof(text) - 1);
 	_exit(NAGIOS_UNKNOWN);
@@ -106,7 +106,7 @@ static void on_nagios_timeout(int number)
 static void status_on_exit(void)
 {
 	if (alarm(0))
-		(void)fputs(NAGIOS_UNKNOWN_LINE("out of memory"), stdout);
+		(void)fputs(NAGIOS_UNKNOWN_OUTPUT("out of memory"), stdout);
 }
 
 static int status_run(const struct command_line *line)
@@ -139,8 +139,8 @@ int status_usage_error(const struct command_line *line, char **argv, const char 
 const struct command status_command = {
 	.name = "status",
 	.summary = "show nodes, addresses, load balancers, replication and failures",
-	.details = "Exit status with --nagios: 0 healthy, 1 degraded or in maintenance,\n"
-		   "2 a service is down, 3 unknown.",
+	.help_details = "Exit status with --nagios: 0 healthy, 1 degraded or in maintenance,\n"
+			"2 a service is down, 3 unknown.",
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION,
 				   {.name = "nagios",
 				    .help = "print one line, as a plugin for Icinga or Nagios"}),

@@ -14,22 +14,23 @@
 #include "cli/json_members.h"
 #include "cli/text.h"
 
-struct summary {
+struct status_summary {
 	const struct status_input *input;
 	json_t *json;
 	bool healthy;
 };
 
-static void set_healthy(json_t *object, bool healthy)
+static void set_json_healthy_keys(json_t *object, bool healthy)
 {
 	json_put(object, "healthy", json_boolean(healthy));
 	json_put(object, "well", json_boolean(healthy));
 }
 
 /* Appends an item to the array at that path. One unhealthy item makes the cluster unhealthy. */
-static void summary_add(struct summary *summary, const char *list, bool healthy, json_t *item)
+static void summary_add_item(struct status_summary *summary, const char *list, bool healthy,
+			     json_t *item)
 {
-	set_healthy(item, healthy);
+	set_json_healthy_keys(item, healthy);
 	json_append((json_t *)json_at(summary->json, list), item);
 	summary->healthy &= healthy;
 }
@@ -37,7 +38,7 @@ static void summary_add(struct summary *summary, const char *list, bool healthy,
 /* One line of the status: the instances that crm_mon prints with the same id. */
 struct resource_row {
 	const struct status_input *input;
-	const struct state_resource *resource;
+	const struct resource_state *resource;
 	const struct cib_resource *primitive; /* NULL for an orphan or a bundle's own resource */
 	const char *id, *agent;
 	const json_t *daemon_status; /* see status_input */
@@ -117,7 +118,7 @@ static json_t *row_node_attr_number(const struct resource_row *entry, const char
 	return json_integer(number);
 }
 
-static json_t *summarize_address(struct resource_row *entry)
+static json_t *summarize_vip_resource(struct resource_row *entry)
 {
 	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "ip",
 			 row_resource_parameter(entry, "ip"), "node", serving_node(entry));
@@ -146,7 +147,7 @@ static json_t *summarize_ipvs_service(const json_t *service)
 			 (int)count, "dead", dead);
 }
 
-static json_t *summarize_balancer(struct resource_row *entry)
+static json_t *summarize_ipvs_resource(struct resource_row *entry)
 {
 	json_t *list = json_array();
 
@@ -162,8 +163,8 @@ static json_t *summarize_balancer(struct resource_row *entry)
  */
 static json_t *summarize_rsync_target(const struct resource_row *entry, const char *node)
 {
-	const json_t *report = node_report_by_id_or_name(entry->daemon_status,
-							 state_node(entry->input->state, node));
+	const json_t *report = node_report_by_id_or_name(
+		entry->daemon_status, state_find_node(entry->input->state, node));
 	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
 
 	if (!entry->daemon_status)
@@ -192,10 +193,10 @@ static json_t *row_unreplicated_paths(const struct resource_row *entry)
 							 json_string_or_empty(report, "node"),
 							 "paths", paths));
 	}
-	return json_array_size(omissions) ? TAKE(omissions) : NULL;
+	return json_array_size(omissions) ? TAKE_PTR(omissions) : NULL;
 }
 
-static json_t *summarize_directory(struct resource_row *entry)
+static json_t *summarize_rsync_resource(struct resource_row *entry)
 {
 	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
 	json_t *copies = json_array();
@@ -208,7 +209,7 @@ static json_t *summarize_directory(struct resource_row *entry)
 }
 
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */
-static json_t *summarize_database(struct resource_row *entry)
+static json_t *summarize_mysql_resource(struct resource_row *entry)
 {
 	const char *copy = json_string_or_empty(entry->daemon_status, "copy");
 	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
@@ -246,18 +247,18 @@ static const struct resource_kind {
 	const char *agent_prefix, *json_path;
 	json_t *(*summarize)(struct resource_row *entry);
 } resource_kinds[] = {
-	{"ocf:quorate:vip", "addresses", summarize_address},
-	{"ocf:quorate:floatip", "addresses", summarize_address},
-	{"ocf:heartbeat:IPaddr", "addresses", summarize_address},
-	{"ocf:quorate:ipvs", "balancers", summarize_balancer},
-	{"ocf:quorate:rsync", "directories", summarize_directory},
-	{"ocf:quorate:mysql", "databases", summarize_database},
+	{"ocf:quorate:vip", "addresses", summarize_vip_resource},
+	{"ocf:quorate:floatip", "addresses", summarize_vip_resource},
+	{"ocf:heartbeat:IPaddr", "addresses", summarize_vip_resource},
+	{"ocf:quorate:ipvs", "balancers", summarize_ipvs_resource},
+	{"ocf:quorate:rsync", "directories", summarize_rsync_resource},
+	{"ocf:quorate:mysql", "databases", summarize_mysql_resource},
 	{"stonith:", "fencing.devices", summarize_fence_device},
 	{"", "others", summarize_other_resource},
 };
 
 static void add_instance_status_notes(struct resource_row *entry,
-				      const struct state_instance *instance)
+				      const struct instance_state *instance)
 {
 	const xmlNode *element = instance->element;
 	AUTO_BUF struct buf nodes = BUF_INIT;
@@ -270,7 +271,7 @@ static void add_instance_status_notes(struct resource_row *entry,
 		if (!state_node_is_online(entry->input->state, name))
 			row_add_status_note(
 				entry, false, "%s is %s", name,
-				state_node_status(state_node(entry->input->state, name)));
+				state_node_status(state_find_node(entry->input->state, name)));
 	}
 	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
@@ -315,7 +316,7 @@ static bool add_resource_status_notes(struct resource_row *entry)
 		count++;
 	}
 	if (!role && entry->primitive)
-		role = cib_meta(entry->input->cib, entry->primitive, "target-role");
+		role = cib_meta_attr(entry->input->cib, entry->primitive, "target-role");
 	disabled = !count || (role && !strcasecmp(role, "Stopped"));
 	if (disabled && running)
 		row_add_status_note(entry, true, "disabled");
@@ -324,7 +325,7 @@ static bool add_resource_status_notes(struct resource_row *entry)
 	if (!disabled && running && row_is_promotable(entry) && !entry->resource->promoted)
 		row_add_status_note(entry, false, "not promoted");
 	if (row_is_promotable(entry) &&
-	    state_is_multiply_active(entry->input->state, entry->input->cib, entry->resource))
+	    resource_is_multiply_active(entry->input->state, entry->input->cib, entry->resource))
 		row_add_status_note(entry, false,
 				    "promoted on more nodes than promoted-max allows");
 	JSON_EACH(problem, problems)
@@ -333,10 +334,10 @@ static bool add_resource_status_notes(struct resource_row *entry)
 	return disabled;
 }
 
-static void summary_add_resource(struct summary *summary, const struct state_instance *first)
+static void summary_add_resource(struct status_summary *summary, const struct instance_state *first)
 {
 	const struct status_input *input = summary->input;
-	const struct state_resource *resource = state_resource(input->state, first->id);
+	const struct resource_state *resource = state_find_resource(input->state, first->id);
 	struct resource_row entry = {
 		.input = input,
 		.resource = resource,
@@ -359,12 +360,12 @@ static void summary_add_resource(struct summary *summary, const struct state_ins
 		 row_is_promotable(&entry) ? active_nodes(&entry, role_is_promoted) : json_null());
 	json_put(item, "disabled", json_boolean(disabled));
 	json_put(item, "conditions", entry.status_notes);
-	summary_add(summary, resource_kinds[kind].json_path, entry.healthy, item);
+	summary_add_item(summary, resource_kinds[kind].json_path, entry.healthy, item);
 }
 
 /* Notices are abnormal states that crm_mon shows outside its lists of nodes, resources and failures. */
 PRINTF_LIKE(4, 5)
-static void add_notice(struct summary *summary, const char *subject, bool healthy,
+static void add_notice(struct status_summary *summary, const char *subject, bool healthy,
 		       const char *format, ...)
 {
 	AUTO_FREE char *text = NULL;
@@ -373,12 +374,12 @@ static void add_notice(struct summary *summary, const char *subject, bool health
 	va_start(arguments, format);
 	text = xvasprintf(format, arguments);
 	va_end(arguments);
-	summary_add(summary, "notices", healthy,
-		    json_pack("{s:o, s:o}", "subject", json_sanitized_string(subject), "text",
-			      json_sanitized_string(text)));
+	summary_add_item(summary, "notices", healthy,
+			 json_pack("{s:o, s:o}", "subject", json_sanitized_string(subject), "text",
+				   json_sanitized_string(text)));
 }
 
-static void add_cluster_notices(const struct cluster_state *state, struct summary *summary)
+static void add_cluster_notices(const struct cluster_state *state, struct status_summary *summary)
 {
 	const xmlNode *dc = xml_child(state_section(state, "summary"), "current_dc");
 
@@ -406,7 +407,7 @@ static void add_cluster_notices(const struct cluster_state *state, struct summar
 }
 
 /* A failure stays in the history, so it counts as a current problem only while its target is unclean. */
-static void add_fencing_notices(const struct status_input *input, struct summary *summary)
+static void add_fencing_notices(const struct status_input *input, struct status_summary *summary)
 {
 	const xmlNode *history = state_section(input->state, "fence_history");
 
@@ -426,7 +427,7 @@ static void add_fencing_notices(const struct status_input *input, struct summary
 				   "fencing (%s) is pending", xml_attr_or_empty(event, "action"));
 }
 
-static void add_node_notices(const struct cluster_state *state, struct summary *summary)
+static void add_node_notices(const struct cluster_state *state, struct status_summary *summary)
 {
 	XML_EACH(node, state_section(state, "node_history"), "node")
 		XML_EACH(history, node, "resource_history")
@@ -448,11 +449,11 @@ static void add_node_notices(const struct cluster_state *state, struct summary *
 					   xml_get_attr(attribute, "expected"));
 }
 
-static void summary_add_nodes(const struct cluster_state *state, struct summary *summary)
+static void summary_add_nodes(const struct cluster_state *state, struct status_summary *summary)
 {
 	static const struct node_condition {
 		const char *attribute, *value, *label;
-		bool healthy;
+		bool counts_as_healthy;
 	} conditions[] = {
 		{"standby", "true", "standby", true},
 		{"standby_onfail", "true", "on-fail=standby", false},
@@ -474,12 +475,13 @@ static void summary_add_nodes(const struct cluster_state *state, struct summary 
 			if (!xml_attr_equals(node, conditions[i].attribute, conditions[i].value) ||
 			    !strcmp(conditions[i].label, status))
 				continue;
-			healthy &= conditions[i].healthy;
+			healthy &= conditions[i].counts_as_healthy;
 			json_append(texts, json_string(conditions[i].label));
 		}
-		summary_add(summary, "nodes", healthy,
-			    json_pack("{s:s, s:s, s:o}", "name", xml_attr_or_empty(node, "name"),
-				      "state", status, "conditions", texts));
+		summary_add_item(summary, "nodes", healthy,
+				 json_pack("{s:s, s:s, s:o}", "name",
+					   xml_attr_or_empty(node, "name"), "state", status,
+					   "conditions", texts));
 	}
 }
 
@@ -492,7 +494,8 @@ static json_t *failure_to_json(const char *id, size_t id_length, const char *nod
 }
 
 /* Lists the node attributes RESOURCE-degraded, which are current problems. */
-static void summary_add_degraded_attrs(const struct cluster_state *state, struct summary *summary)
+static void summary_add_degraded_attrs(const struct cluster_state *state,
+				       struct status_summary *summary)
 {
 	static const char suffix[] = "-degraded";
 
@@ -506,26 +509,26 @@ static void summary_add_degraded_attrs(const struct cluster_state *state, struct
 			    strcmp(name + length - strlen(suffix), suffix) != 0)
 				continue;
 			unescape_xml_entities(xml_attr_or_empty(attribute, "value"), &plain);
-			summary_add(summary, "failures", false,
-				    failure_to_json(name, length - strlen(suffix),
-						    xml_attr_or_empty(node, "name"), "monitor",
-						    plain.data, true));
+			summary_add_item(summary, "failures", false,
+					 failure_to_json(name, length - strlen(suffix),
+							 xml_attr_or_empty(node, "name"), "monitor",
+							 plain.data, true));
 		}
 	}
 }
 
 /* A "degraded" result (exit code 190 or 191) stays listed until a cleanup, so it is not a current problem. */
-static void summary_add_failures(const struct cluster_state *state, struct summary *summary)
+static void summary_add_failures(const struct cluster_state *state, struct status_summary *summary)
 {
 	XML_EACH(failure, state_section(state, "failures"), "failure") {
 		const bool degraded = state_failure_is_degraded(failure);
 
-		summary_add(summary, "failures", degraded,
-			    failure_to_json(state_failure_op_key(failure),
-					    failed_resource_id_length(failure),
-					    xml_attr_or_empty(failure, "node"),
-					    xml_attr_or_empty(failure, "task"),
-					    state_failure_reason(failure), degraded));
+		summary_add_item(summary, "failures", degraded,
+				 failure_to_json(state_failure_op_key(failure),
+						 failed_resource_id_length(failure),
+						 xml_attr_or_empty(failure, "node"),
+						 xml_attr_or_empty(failure, "task"),
+						 state_failure_reason(failure), degraded));
 	}
 }
 
@@ -543,12 +546,13 @@ json_t *summary_make(const struct status_input *input)
 		xml_attr_or_empty(update, "time"), "nodes", "addresses", "balancers", "trees",
 		directories, "databases", "others", "directories", directories, "fencing", fencing,
 		"failures", "notices");
-	struct summary summary = {input, json, state->has_quorum};
+	struct status_summary summary = {input, json, state->has_quorum};
 
 	summary_add_nodes(state, &summary);
 	for (size_t i = 0; i < state->instance_count; i++) {
-		const struct state_instance *instance = &state->instances[i];
-		const struct state_instance *first = state_resource(state, instance->id)->instances;
+		const struct instance_state *instance = &state->instances[i];
+		const struct instance_state *first =
+			state_find_resource(state, instance->id)->instances;
 
 		while (strcmp(first->id, instance->id) != 0)
 			first = first->next;
@@ -560,6 +564,6 @@ json_t *summary_make(const struct status_input *input)
 	add_cluster_notices(state, &summary);
 	add_fencing_notices(input, &summary);
 	add_node_notices(state, &summary);
-	set_healthy(json, summary.healthy);
+	set_json_healthy_keys(json, summary.healthy);
 	return json;
 }

@@ -27,7 +27,7 @@
 
 #define candidate_reject(fault, ...) fault_set(fault, FAULT_GENERIC, -EPERM, __VA_ARGS__)
 
-enum candidate_result {
+enum simulated_move_result {
 	RESOURCE_STAYS_ON_CANDIDATE,
 	RESOURCE_NOT_MOVED,
 	RESOURCE_MOVES_AWAY_AGAIN,
@@ -43,7 +43,7 @@ static int await_rsync_target_in_sync(const struct move *move, const char *id, c
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double wanted =
-		json_get_number(daemon_primary_report(DAEMON_RSYNC, status), "sequence");
+		json_get_number(primary_node_report(DAEMON_RSYNC, status), "sequence");
 	double reached = json_get_number(node_report_by_name(status, node), "sequence");
 
 	while (reached < wanted) {
@@ -61,8 +61,8 @@ static int await_rsync_target_in_sync(const struct move *move, const char *id, c
 	return 0;
 }
 
-static int candidate_check_replica(const struct move *move, enum daemon_agent agent, const char *id,
-				   const char *node, struct fault *fault)
+static int check_replica_in_sync(const struct move *move, enum agent_with_daemon agent,
+				 const char *id, const char *node, struct fault *fault)
 {
 	AUTO_JSON json_t *status = NULL;
 	struct fault query = FAULT_INIT;
@@ -75,7 +75,7 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 			fault,
 			"cannot verify that %s is in sync: %s; run this command as root on %s", id,
 			query.reason, node);
-	if (json_get_bool(daemon_primary_report(agent, status), "stale"))
+	if (json_get_bool(primary_node_report(agent, status), "stale"))
 		return candidate_reject(
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
@@ -99,26 +99,26 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
  * agents that report no replication status, the score and the RESOURCE-degraded attribute are the
  * only evidence.
  */
-static int candidate_check_promotion(const struct move *move, const char *id, const char *node,
-				     struct fault *fault)
+static int check_promotion_allowed(const struct move *move, const char *id, const char *node,
+				   struct fault *fault)
 {
 	const struct cluster_state *state = &move->cluster_before->state;
 	const char *from = first_serving_node(state, id),
 		   *score = promotion_score_on(state, id, node);
-	const struct state_instance *standby = NULL;
-	enum daemon_agent agent;
+	const struct instance_state *standby = NULL;
+	enum agent_with_daemon agent;
 	char degraded[300];
 	int r = 0;
 
-	STATE_EACH_INSTANCE(instance, state_resource(state, id))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
 		if (instance->running && !strcmp(instance->node, node))
 			standby = instance;
 	if (!standby)
 		return candidate_reject(fault, "%s is not running on %s", id, node);
 	agent = daemon_agent_of(standby->agent);
-	(void)LINE_JOIN(degraded, id, "-degraded");
+	(void)STR_CONCAT(degraded, id, "-degraded");
 	if (agent == DAEMON_MYSQL || agent == DAEMON_RSYNC)
-		r = candidate_check_replica(move, agent, id, node, fault);
+		r = check_replica_in_sync(move, agent, id, node, fault);
 	else if (state_node_attr(state, node, degraded) && !state_node_attr(state, from, degraded))
 		r = candidate_reject(fault, "%s is degraded on %s: %s", id, node,
 				     state_node_attr(state, node, degraded));
@@ -141,20 +141,22 @@ static int check_dependent_promotions(const struct move *move,
 		return candidate_reject(
 			fault, "%s would be left stopped or unpromoted; check its constraints",
 			stopped);
-	for (size_t i = 0; !r && i < cib->resource_count; i++) {
-		const char *id = cib->resources[i].id, *to = first_serving_node(predicted, id);
+	for (size_t i = 0; !r && i < cib->primitive_count; i++) {
+		const char *id = cib->primitives[i].id, *to = first_serving_node(predicted, id);
 
-		if (cib->resources[i].promotable && !move_includes(move, &cib->resources[i]) &&
-		    to && first_serving_node(&move->cluster_before->state, id) &&
+		if (cib->primitives[i].promotable &&
+		    !move_includes_primitive(move, &cib->primitives[i]) && to &&
+		    first_serving_node(&move->cluster_before->state, id) &&
 		    !is_serving_on(&move->cluster_before->state, id, to))
-			r = candidate_check_promotion(move, id, to, fault);
+			r = check_promotion_allowed(move, id, to, fault);
 	}
 	return r;
 }
 
-/* Simulates adding and then removing the constraint. Returns an enum candidate_result, or -errno. */
-static int candidate_simulate(const struct move *move, const struct move_constraint *constraint,
-			      const char *without, struct fault *fault, struct placement *ret_end)
+/* Simulates adding and then removing the constraint. Returns an enum simulated_move_result, or -errno. */
+static int simulate_move_to_candidate(const struct move *move,
+				      const struct move_constraint *constraint, const char *without,
+				      struct fault *fault, struct placement *ret_end)
 {
 	const struct placement_change add = {constraint->xml.data, {MOVE_CONSTRAINT_ID, without}};
 	const struct placement_change remove = {NULL, {MOVE_CONSTRAINT_ID, NULL}};
@@ -199,7 +201,8 @@ static const char *find_blocking_constraint(const struct move *move,
 			continue;
 		if (tested++ == TESTED_CONSTRAINTS_MAX)
 			break;
-		r = candidate_simulate(move, constraint, xml_get_attr(suspect, "id"), NULL, &end);
+		r = simulate_move_to_candidate(move, constraint, xml_get_attr(suspect, "id"), NULL,
+					       &end);
 		if (r == RESOURCE_STAYS_ON_CANDIDATE ||
 		    (r == RESOURCE_MOVES_AWAY_AGAIN && r != result))
 			return xml_get_attr(suspect, "id");
@@ -207,8 +210,8 @@ static const char *find_blocking_constraint(const struct move *move,
 	return NULL;
 }
 
-static int explain_rejection(const struct move *move, const struct move_constraint *constraint,
-			     int result, struct fault *fault)
+static int explain_rejected_move(const struct move *move, const struct move_constraint *constraint,
+				 int result, struct fault *fault)
 {
 	const char *obstacle = find_blocking_constraint(move, constraint, result);
 
@@ -229,10 +232,10 @@ static int explain_rejection(const struct move *move, const struct move_constrai
 		fault, "Pacemaker would move it away again; set a higher resource-stickiness");
 }
 
-int candidate_check(const struct move *move, struct move_constraint *constraint,
-		    struct fault *fault, struct placement *ret_predicted)
+int check_switchover_candidate(const struct move *move, struct move_constraint *constraint,
+			       struct fault *fault, struct placement *ret_predicted)
 {
-	const xmlNode *node = state_node(&move->cluster_before->state, move->to);
+	const xmlNode *node = state_find_node(&move->cluster_before->state, move->to);
 	const struct cib *cib = &move->cluster_before->cib;
 	int r = 0;
 
@@ -240,16 +243,16 @@ int candidate_check(const struct move *move, struct move_constraint *constraint,
 		return candidate_reject(fault, "it is not a node of this cluster");
 	if (strcmp(state_node_status(node), "online") != 0)
 		return candidate_reject(fault, "its status is %s", state_node_status(node));
-	for (size_t i = 0; !r && move->promotable && i < cib->resource_count; i++)
-		if (move_includes(move, &cib->resources[i]))
-			r = candidate_check_promotion(move, cib->resources[i].id, move->to, fault);
+	for (size_t i = 0; !r && move->promotable && i < cib->primitive_count; i++)
+		if (move_includes_primitive(move, &cib->primitives[i]))
+			r = check_promotion_allowed(move, cib->primitives[i].id, move->to, fault);
 	if (r)
 		return r;
 	constraint_build(constraint, move);
 
-	r = candidate_simulate(move, constraint, NULL, fault, ret_predicted);
+	r = simulate_move_to_candidate(move, constraint, NULL, fault, ret_predicted);
 	if (r > 0)
-		return explain_rejection(move, constraint, r, fault);
+		return explain_rejected_move(move, constraint, r, fault);
 	return r ? r : check_dependent_promotions(move, &ret_predicted->state, fault);
 }
 
@@ -258,7 +261,7 @@ static long total_promotion_score(const struct move *move, const char *node)
 	long score = 0;
 
 	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
-		if (move_includes(move, primitive))
+		if (move_includes_primitive(move, primitive))
 			score += cib_parse_score(promotion_score_on(&move->cluster_before->state,
 								    primitive->id, node));
 	return score;

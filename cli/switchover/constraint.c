@@ -17,16 +17,17 @@
 #include "cli/memory.h"
 
 #define CIBADMIN_TIMEOUT_MS 30000
-#define EXPIRY_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */
+#define CONSTRAINT_EXPIRY_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */
 #define DATE_TEXT_MAX 32
 
 #define MOVE_POLL_INTERVAL_MS 500
-#define GUARD_EXIT_POLL_NS 50000000L
+#define REMOVER_EXIT_POLL_NS 50000000L
 /* A request of the dead command to create the constraint may still take effect for this long. */
-#define PENDING_CREATION_WAIT_MS 6000
-#define EXPIRY_EXTENSION_MAX_MS 3600000 /* how long an unfinished move may postpone the expiry */
-#define REMOVAL_ATTEMPTS_MAX 3
-#define REMOVAL_RETRY_DELAY_MS 2000
+#define CONSTRAINT_CREATE_WAIT_MS 6000
+#define CONSTRAINT_EXTENSION_MAX_MS                                                                \
+	3600000 /* how long an unfinished move may postpone the expiry */
+#define CONSTRAINT_REMOVE_ATTEMPTS_MAX 3
+#define CONSTRAINT_REMOVE_RETRY_MS 2000
 
 /* In this format, dates sort as strings. */
 static void format_utc_date(time_t when, char text[DATE_TEXT_MAX])
@@ -45,7 +46,7 @@ void constraint_build(struct move_constraint *constraint, const struct move *mov
 	char end[DATE_TEXT_MAX];
 
 	constraint_free(constraint);
-	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + EXPIRY_MARGIN_S;
+	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + CONSTRAINT_EXPIRY_MARGIN_S;
 	format_utc_date(constraint->expiry, end);
 	buf_addf(rule, "%s-%lld-%d", MOVE_CONSTRAINT_ID, (long long)now, (int)getpid());
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
@@ -140,11 +141,11 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 static void constraint_extend_expiry(struct move_constraint *constraint)
 {
 	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
-	const time_t expiry = time(NULL) + EXPIRY_MARGIN_S;
+	const time_t expiry = time(NULL) + CONSTRAINT_EXPIRY_MARGIN_S;
 	AUTO_BUF struct buf xml = BUF_INIT;
 	char end[DATE_TEXT_MAX];
 
-	if (expiry - constraint->expiry < EXPIRY_MARGIN_S / 2)
+	if (expiry - constraint->expiry < CONSTRAINT_EXPIRY_MARGIN_S / 2)
 		return;
 	format_utc_date(expiry, end);
 	buf_addf(&xml, "<date_expression id=\"%s-end\" end=\"%s\"/>", constraint->rule_id.data,
@@ -173,7 +174,8 @@ void constraint_free(struct move_constraint *constraint)
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
 static bool constraint_keep_if_needed(const struct move *move, struct move_constraint *constraint,
 				      const struct deadline *creation,
-				      const struct deadline *renewal, struct move_watch *watch)
+				      const struct deadline *renewal,
+				      struct move_failure_detector *watch)
 {
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 
@@ -191,24 +193,24 @@ static bool constraint_keep_if_needed(const struct move *move, struct move_const
 /* Returns 0 once the constraint is removed, or -errno. */
 static int remove_constraint_after_move(const struct move *move, struct move_constraint *constraint)
 {
-	const struct deadline creation = deadline_in(PENDING_CREATION_WAIT_MS);
-	const struct deadline renewal = deadline_in(EXPIRY_EXTENSION_MAX_MS);
-	struct move_watch watch = MOVE_WATCH_INIT;
+	const struct deadline creation = deadline_in(CONSTRAINT_CREATE_WAIT_MS);
+	const struct deadline renewal = deadline_in(CONSTRAINT_EXTENSION_MAX_MS);
+	struct move_failure_detector watch = MOVE_FAILURE_DETECTOR_INIT;
 	int r = -EAGAIN;
 
 	while (constraint_keep_if_needed(move, constraint, &creation, &renewal, &watch) &&
 	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
-	for (int attempt = 0; r && attempt < REMOVAL_ATTEMPTS_MAX; attempt++) {
-		(void)poll(NULL, 0, attempt * REMOVAL_RETRY_DELAY_MS);
+	for (int attempt = 0; r && attempt < CONSTRAINT_REMOVE_ATTEMPTS_MAX; attempt++) {
+		(void)poll(NULL, 0, attempt * CONSTRAINT_REMOVE_RETRY_MS);
 		r = constraint_remove(constraint->rule_id.data, NULL);
 	}
 	return r;
 }
 
 /* Leaves the terminal, reports that to the command, and waits. One byte from the command dismisses it. */
-static int cleanup_guard_main(const struct move *move, struct move_constraint *constraint,
-			      int command)
+static int constraint_remover_main(const struct move *move, struct move_constraint *constraint,
+				   int command)
 {
 	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	char byte;
@@ -220,8 +222,8 @@ static int cleanup_guard_main(const struct move *move, struct move_constraint *c
 	return read(command, &byte, 1) == 1 ? 0 : remove_constraint_after_move(move, constraint);
 }
 
-static int cleanup_guard_fork(struct cleanup_guard *guard, const struct move *move,
-			      struct move_constraint *constraint)
+static int constraint_remover_fork(struct constraint_remover *guard, const struct move *move,
+				   struct move_constraint *constraint)
 {
 	int ends[2], r;
 	char byte;
@@ -233,41 +235,41 @@ static int cleanup_guard_fork(struct cleanup_guard *guard, const struct move *mo
 	r = guard->pid < 0 ? -errno : 0;
 	if (!guard->pid) {
 		(void)close(ends[0]);
-		_exit(cleanup_guard_main(move, constraint, ends[1]) != 0);
+		_exit(constraint_remover_main(move, constraint, ends[1]) != 0);
 	}
 	(void)close(ends[1]);
 	/* Until it answers, a SIGKILL for this process group would end the guard as well. */
 	return r ? r : read(guard->socket, &byte, 1) == 1 ? 0 : -ECHILD;
 }
 
-int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
-			struct move_constraint *constraint, struct fault *fault)
+int constraint_remover_start(struct constraint_remover *guard, const struct move *move,
+			     struct move_constraint *constraint, struct fault *fault)
 {
 	return fault_set_errno(
-		fault, cleanup_guard_fork(guard, move, constraint),
+		fault, constraint_remover_fork(guard, move, constraint),
 		"cannot start the process that removes the temporary constraint if this command is killed");
 }
 
-void cleanup_guard_cancel(struct cleanup_guard *guard)
+void constraint_remover_cancel(struct constraint_remover *guard)
 {
 	if (send(guard->socket, "", 1, MSG_NOSIGNAL) == 1)
 		(void)waitpid(guard->pid, NULL, 0);
 }
 
-bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts,
-			 const struct deadline *deadline)
+bool constraint_remover_await(struct constraint_remover *guard, const sigset_t *interrupts,
+			      const struct deadline *deadline)
 {
-	const struct timespec pause = {.tv_nsec = GUARD_EXIT_POLL_NS};
+	const struct timespec pause = {.tv_nsec = REMOVER_EXIT_POLL_NS};
 	int status = -1;
 
-	cleanup_guard_hand_over(guard);
+	constraint_remover_activate(guard);
 	while (!waitpid(guard->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void cleanup_guard_hand_over(struct cleanup_guard *guard)
+void constraint_remover_activate(struct constraint_remover *guard)
 {
 	cleanup_close(&guard->socket);
 	guard->socket = -1;

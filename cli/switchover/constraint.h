@@ -44,28 +44,28 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 int constraint_remove(const char *rule, struct fault *fault);
 void constraint_free(struct move_constraint *constraint);
 
-struct cleanup_guard {
+struct constraint_remover {
 	pid_t pid;
 	int socket; /* the guard takes over when this is closed */
 };
 
-#define CLEANUP_GUARD_INIT ((struct cleanup_guard){0, -1})
+#define CONSTRAINT_REMOVER_INIT ((struct constraint_remover){0, -1})
 
 /* Starts the guard, before the constraint is created. Returns 0, or -errno with the fault set. */
-int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
-			struct move_constraint *constraint, struct fault *fault);
+int constraint_remover_start(struct constraint_remover *guard, const struct move *move,
+			     struct move_constraint *constraint, struct fault *fault);
 
 /* Ends the guard, because the command has removed the constraint. */
-void cleanup_guard_cancel(struct cleanup_guard *guard);
+void constraint_remover_cancel(struct constraint_remover *guard);
 
 /*
  * Lets the guard take over, and waits for it until the deadline or one of the blocked signals. Returns
  * whether it has removed the constraint.
  */
-bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts,
-			 const struct deadline *deadline);
+bool constraint_remover_await(struct constraint_remover *guard, const sigset_t *interrupts,
+			      const struct deadline *deadline);
 
 /* A guard that has not been dismissed takes over. */
-void cleanup_guard_hand_over(struct cleanup_guard *guard);
+void constraint_remover_activate(struct constraint_remover *guard);
 
-#define AUTO_CLEANUP_GUARD CLEANUP(cleanup_guard_hand_over)
+#define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_activate)

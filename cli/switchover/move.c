@@ -14,16 +14,16 @@
 #define SCORE_ATTRIBUTE_NAME_MAX 300
 
 /* Promotion scores can be low for a moment while roles change, so one simulation proves nothing. */
-#define SIMULATED_REJECTIONS_MAX 3
+#define SIMULATED_MOVE_FAILURES_MAX 3
 
-static bool instance_is_serving(const struct state_instance *instance)
+static bool instance_is_serving(const struct instance_state *instance)
 {
 	return instance->promotable ? instance->promoted : instance->running;
 }
 
 const char *first_serving_node(const struct cluster_state *state, const char *primitive)
 {
-	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, primitive))
 		if (instance_is_serving(instance))
 			return instance->node;
 	return NULL;
@@ -33,14 +33,14 @@ size_t serving_instance_count(const struct cluster_state *state, const char *pri
 {
 	size_t count = 0;
 
-	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, primitive))
 		count += instance_is_serving(instance);
 	return count;
 }
 
 bool is_serving_on(const struct cluster_state *state, const char *primitive, const char *node)
 {
-	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, primitive))
 		if (instance_is_serving(instance) && !strcmp(instance->node, node) &&
 		    (!instance->pending_op || !strcmp(instance->pending_op, "Monitoring")))
 			return true;
@@ -52,7 +52,7 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 {
 	char name[SCORE_ATTRIBUTE_NAME_MAX];
 
-	(void)LINE_JOIN(name, "master-", primitive);
+	(void)STR_CONCAT(name, "master-", primitive);
 	return state_node_attr(state, node, name);
 }
 
@@ -69,7 +69,7 @@ static void set_cib_promotion_score(struct cib *cib, const char *primitive, cons
 {
 	char name[SCORE_ATTRIBUTE_NAME_MAX];
 
-	(void)LINE_JOIN(name, "master-", primitive);
+	(void)STR_CONCAT(name, "master-", primitive);
 	XML_EACH(state, cib->status, "node_state") {
 		const xmlNode *pair = cib_find_nvpair(cib, xml_child(state, "transient_attributes"),
 						      "instance_attributes", name);
@@ -103,9 +103,9 @@ static bool change_omits_constraint(const xmlNode *node, const void *context)
 {
 	const struct placement_change *change = context;
 
-	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_ids); i++)
-		if (change->omitted_ids[i] && xml_is(node->parent, "constraints") &&
-		    xml_attr_equals(node, "id", change->omitted_ids[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_constraint_ids); i++)
+		if (change->omitted_constraint_ids[i] && xml_has_tag(node->parent, "constraints") &&
+		    xml_attr_equals(node, "id", change->omitted_constraint_ids[i]))
 			return true;
 	return false;
 }
@@ -116,8 +116,9 @@ static int print_changed_cib(const struct cib *cib, const struct placement_chang
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
 
-	xml_print(cib->root, change_omits_constraint, change, change->added_xml ? &copy : text);
-	if (!change->added_xml)
+	xml_print(cib->root, change_omits_constraint, change,
+		  change->added_constraint_xml ? &copy : text);
+	if (!change->added_constraint_xml)
 		return 0;
 	/* xml_print() writes every end tag, and escapes "<" elsewhere. */
 	end = strstr(copy.data, "</constraints>");
@@ -125,7 +126,7 @@ static int print_changed_cib(const struct cib *cib, const struct placement_chang
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM,
 				 "cannot add a constraint to the copy of the CIB");
 	buf_add(text, copy.data, (size_t)(end - copy.data));
-	buf_addf(text, "%s%s", change->added_xml, end);
+	buf_addf(text, "%s%s", change->added_constraint_xml, end);
 	return 0;
 }
 
@@ -166,7 +167,7 @@ void placement_release(struct placement *placement)
 	cib_release(&placement->cib);
 }
 
-bool move_includes(const struct move *move, const struct cib_resource *primitive)
+bool move_includes_primitive(const struct move *move, const struct cib_resource *primitive)
 {
 	return resource_or_ancestor_has_id(primitive->element, move->resource) &&
 	       first_serving_node(&move->cluster_before->state, primitive->id);
@@ -175,7 +176,7 @@ bool move_includes(const struct move *move, const struct cib_resource *primitive
 bool move_has_arrived(const struct move *move, const struct cluster_state *state)
 {
 	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
-		if (move_includes(move, primitive) &&
+		if (move_includes_primitive(move, primitive) &&
 		    !is_serving_on(state, primitive->id, move->to))
 			return false;
 	return true;
@@ -198,7 +199,7 @@ const char *find_stopped_resource(const struct move *move, const struct cluster_
 static bool is_assigned_to_target(const struct move *move, const struct cluster_state *state,
 				  const char *id)
 {
-	STATE_EACH_INSTANCE(instance, state_resource(state, id))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
 		if (instance->node && !instance->failed && !strcmp(instance->node, move->to) &&
 		    (!move->promotable || instance->promoted ||
 		     !strcmp(instance->role, "Promoting")))
@@ -215,7 +216,7 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 		    serving_instance_count(state, primitive->id) <
 			    serving_instance_count(&move->cluster_before->state, primitive->id))
 			return false;
-		begun |= move_includes(move, primitive) &&
+		begun |= move_includes_primitive(move, primitive) &&
 			 is_assigned_to_target(move, state, primitive->id);
 	}
 	return begun;
@@ -231,14 +232,14 @@ int move_would_reach_target(const struct move *move, const struct placement *now
 	if (r)
 		return r;
 	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
-		if (move_includes(move, primitive) &&
+		if (move_includes_primitive(move, primitive) &&
 		    !is_assigned_to_target(move, &next.state, primitive->id))
 			return 0;
 	return 1;
 }
 
-int move_has_failed(const struct move *move, const struct placement *now, struct move_watch *watch,
-		    struct fault *fault)
+int move_has_failed(const struct move *move, const struct placement *now,
+		    struct move_failure_detector *watch, struct fault *fault)
 {
 	int r;
 
@@ -247,12 +248,12 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 	r = move_would_reach_target(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	watch->simulated_rejections = r ? 0 : watch->simulated_rejections + 1;
+	watch->failures_in_a_row = r ? 0 : watch->failures_in_a_row + 1;
 	watch->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return watch->simulated_rejections >= SIMULATED_REJECTIONS_MAX;
+	return watch->failures_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
 }
 
-static int move_check_cluster(const struct cluster_state *state, struct fault *fault)
+static int check_cluster_allows_move(const struct cluster_state *state, struct fault *fault)
 {
 	if (!state->dc)
 		return fault_set(
@@ -269,8 +270,8 @@ static int move_check_cluster(const struct cluster_state *state, struct fault *f
 	return 0;
 }
 
-static int move_check_primitive(struct move *move, const struct cib_resource *primitive,
-				struct fault *fault)
+static int check_primitive_is_movable(struct move *move, const struct cib_resource *primitive,
+				      struct fault *fault)
 {
 	const struct cluster_state *state = &move->cluster_before->state;
 
@@ -278,7 +279,7 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"the resource is a clone without a promoted role; to vacate a node, put the node in standby");
-	STATE_EACH_INSTANCE(instance, state_resource(state, primitive->id)) {
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, primitive->id)) {
 		if (!instance->node || instance->managed)
 			continue;
 		if (instance->failed)
@@ -305,8 +306,8 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
  * Refuses to move clients from one of two database primaries to the other. No promotion would make
  * that one apply their last commits first, which could then overwrite later ones.
  */
-static int refuse_dual_primary(const struct move *move, const struct cib_resource *database,
-			       struct fault *fault)
+static int refuse_move_between_primaries(const struct move *move,
+					 const struct cib_resource *database, struct fault *fault)
 {
 	const struct cib *cib = &move->cluster_before->cib;
 
@@ -330,21 +331,22 @@ static int refuse_dual_primary(const struct move *move, const struct cib_resourc
 int move_resolve_resource(struct move *move, const char *id, struct fault *fault)
 {
 	const struct cib *cib = &move->cluster_before->cib;
-	const struct state_resource *instance = state_resource(&move->cluster_before->state, id);
+	const struct resource_state *instance =
+		state_find_resource(&move->cluster_before->state, id);
 	const xmlNode *element = cib_element(cib, instance ? instance->id : id);
 	int r;
 
-	if (!cib_is_resource(element))
+	if (!cib_element_is_resource(element))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource");
 	move->resource = cib_top_resource_id(cib, xml_get_attr(element, "id"));
-	if (xml_is(cib_element(cib, move->resource), "bundle"))
+	if (xml_has_tag(cib_element(cib, move->resource), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
-	r = move_check_cluster(&move->cluster_before->state, fault);
-	for (size_t i = 0; !r && i < cib->resource_count; i++)
-		if (resource_or_ancestor_has_id(cib->resources[i].element, move->resource))
-			r = move_check_primitive(move, &cib->resources[i], fault);
+	r = check_cluster_allows_move(&move->cluster_before->state, fault);
+	for (size_t i = 0; !r && i < cib->primitive_count; i++)
+		if (resource_or_ancestor_has_id(cib->primitives[i].element, move->resource))
+			r = check_primitive_is_movable(move, &cib->primitives[i], fault);
 		else
-			r = refuse_dual_primary(move, &cib->resources[i], fault);
+			r = refuse_move_between_primaries(move, &cib->primitives[i], fault);
 	if (!r && !move->from)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "it is not %s on any node; run quorate why",

@@ -23,8 +23,8 @@ struct placement {
 int placement_read(struct fault *fault, struct placement *ret_placement);
 
 struct placement_change {
-	const char *added_xml;	    /* XML of a constraint to add, or NULL */
-	const char *omitted_ids[2]; /* ids of constraints to omit, or NULL */
+	const char *added_constraint_xml;      /* XML of a constraint to add, or NULL */
+	const char *omitted_constraint_ids[2]; /* ids of constraints to omit, or NULL */
 };
 
 /*
@@ -71,10 +71,10 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
  * Returns whether the primitive is part of the moved resource and was running (if promotable:
  * promoted) before the move.
  */
-bool move_includes(const struct move *move, const struct cib_resource *primitive);
+bool move_includes_primitive(const struct move *move, const struct cib_resource *primitive);
 
 /*
- * Returns whether all primitives of the move (see move_includes()) are running or promoted on the
+ * Returns whether all primitives of the move (see move_includes_primitive()) are running or promoted on the
  * destination.
  */
 bool move_has_arrived(const struct move *move, const struct cluster_state *state);
@@ -98,27 +98,28 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 int move_would_reach_target(const struct move *move, const struct placement *now,
 			    const char *without, struct fault *fault);
 
-struct move_watch {
+struct move_failure_detector {
 	struct deadline next_simulation;
-	int simulated_rejections; /* consecutive simulations that rejected the destination */
+	int failures_in_a_row; /* consecutive simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000
-#define MOVE_WATCH_INIT ((struct move_watch){deadline_in(MOVE_SIMULATION_INTERVAL_MS), 0})
+#define MOVE_FAILURE_DETECTOR_INIT                                                                 \
+	((struct move_failure_detector){deadline_in(MOVE_SIMULATION_INTERVAL_MS), 0})
 
 /*
  * Call this repeatedly while the move is incomplete. Returns 1 once Pacemaker has kept rejecting the
  * destination despite the constraint, otherwise 0, or -errno with the fault set.
  */
-int move_has_failed(const struct move *move, const struct placement *now, struct move_watch *watch,
-		    struct fault *fault);
+int move_has_failed(const struct move *move, const struct placement *now,
+		    struct move_failure_detector *watch, struct fault *fault);
 
 /*
  * candidate.c checks move->to. Returns 0 with the constraint built and the predicted placement, -EPERM with the reason
  * in the fault if the node is unsuitable, or another -errno with the fault set.
  */
-int candidate_check(const struct move *move, struct move_constraint *constraint,
-		    struct fault *fault, struct placement *ret_predicted);
+int check_switchover_candidate(const struct move *move, struct move_constraint *constraint,
+			       struct fault *fault, struct placement *ret_predicted);
 
 /* Returns the other nodes by descending promotion score, followed by NULL. The caller frees the array. */
 const char **candidate_nodes_by_score(const struct move *move);

@@ -20,7 +20,7 @@
 #include "cli/switchover/move.h"
 
 #define PROGRESS_POLL_INTERVAL_MS 250
-#define VERIFY_TIMEOUT_MS 30000
+#define MOVE_VERIFY_TIMEOUT_MS 30000
 /* how long the command waits for the guard after a signal, and after a timeout or an error */
 #define SIGNAL_CLEANUP_TIMEOUT_MS 30000
 #define ERROR_CLEANUP_TIMEOUT_MS 10000
@@ -110,7 +110,7 @@ static const char *instance_role(const struct placement *placement, const char *
 	const xmlNode *state = xml_find_child(placement->cib.status, "node_state", "uname", node);
 	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
 
-	STATE_EACH_INSTANCE(instance, state_resource(&placement->state, id))
+	STATE_EACH_INSTANCE(instance, state_find_resource(&placement->state, id))
 		if (instance->node && !strcmp(instance->node, node))
 			return instance->failed ? "FAILED" : instance->role;
 	/* Pacemaker 2.1 can report a resource as stopped while it is being demoted or stopped. */
@@ -180,14 +180,14 @@ static int explain_failed_move(struct switchover *s)
 	const struct cib *cib = &move->cluster_before->cib;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t i = 0; !reason.length && i < cib->resource_count; i++) {
-		const char *id = cib->resources[i].id;
+	for (size_t i = 0; !reason.length && i < cib->primitive_count; i++) {
+		const char *id = cib->primitives[i].id;
 		/* A failed stop or demotion on the old node also blocks the move. */
 		const xmlNode *failure =
 			state_last_failure(&s->last_placement.state, id, move->to) ?:
 				state_last_failure(&s->last_placement.state, id, move->from);
 
-		if (failure && move_includes(move, &cib->resources[i]))
+		if (failure && move_includes_primitive(move, &cib->primitives[i]))
 			buf_addf(&reason, " (%s on %s: %s)", xml_attr_or_empty(failure, "op_key"),
 				 xml_attr_or_empty(failure, "node"), state_failure_reason(failure));
 	}
@@ -196,9 +196,9 @@ static int explain_failed_move(struct switchover *s)
 			 reason.data);
 }
 
-static int await_arrival(struct switchover *s)
+static int await_move_to_target(struct switchover *s)
 {
-	struct move_watch watch = MOVE_WATCH_INIT;
+	struct move_failure_detector watch = MOVE_FAILURE_DETECTOR_INIT;
 	int r = 0;
 
 	while (!r) {
@@ -263,7 +263,7 @@ static void block_signals(struct switchover *s)
 }
 
 /* Leaves a move of unknown outcome to the guard. A short one still ends before the command does. */
-static void await_background_move(const struct switchover *s, struct cleanup_guard *guard,
+static void await_background_move(const struct switchover *s, struct constraint_remover *guard,
 				  int error)
 {
 	const struct deadline deadline =
@@ -274,7 +274,7 @@ static void await_background_move(const struct switchover *s, struct cleanup_gua
 		stderr,
 		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
 		to);
-	if (!cleanup_guard_await(guard, &s->interrupt_signals, &deadline))
+	if (!constraint_remover_await(guard, &s->interrupt_signals, &deadline))
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
@@ -288,22 +288,22 @@ static void await_background_move(const struct switchover *s, struct cleanup_gua
  */
 static int move_resource(struct switchover *s)
 {
-	AUTO_CLEANUP_GUARD struct cleanup_guard guard = CLEANUP_GUARD_INIT;
+	AUTO_CONSTRAINT_REMOVER struct constraint_remover guard = CONSTRAINT_REMOVER_INIT;
 	struct fault removal = FAULT_INIT;
 	int r, removed;
 
 	s->deadline = deadline_in(s->move.timeout_ms);
 	s->start_time_ms = clock_ms(CLOCK_MONOTONIC);
 	block_signals(s);
-	r = cleanup_guard_start(&guard, &s->move, &s->constraint, &s->fault);
+	r = constraint_remover_start(&guard, &s->move, &s->constraint, &s->fault);
 	if (r)
 		return r;
 	r = constraint_create(&s->constraint, &s->move, &s->fault);
 	if (r == -EBUSY)
-		cleanup_guard_cancel(&guard);
+		constraint_remover_cancel(&guard);
 	if (r)
 		return r;
-	r = await_arrival(s);
+	r = await_move_to_target(s);
 	if (!r)
 		r = await_stable_placement(s);
 	if (r && r != -ECANCELED) {
@@ -318,8 +318,8 @@ static int move_resource(struct switchover *s)
 				 "cannot remove constraint %s, which will expire: %s",
 				 MOVE_CONSTRAINT_ID, removal.reason);
 	}
-	cleanup_guard_cancel(&guard);
-	s->deadline = deadline_in(VERIFY_TIMEOUT_MS);
+	constraint_remover_cancel(&guard);
+	s->deadline = deadline_in(MOVE_VERIFY_TIMEOUT_MS);
 	if (!r)
 		r = poll_cluster(s, "cannot verify the result");
 	return r ? r : await_stable_placement(s);
@@ -348,7 +348,8 @@ static int choose_destination(struct switchover *s)
 
 	for (const char **node = nodes; *node; node++) {
 		move->to = *node;
-		r = candidate_check(move, &s->constraint, &s->fault, &s->predicted_placement);
+		r = check_switchover_candidate(move, &s->constraint, &s->fault,
+					       &s->predicted_placement);
 		if (r != -EPERM)
 			return r;
 		report_add_or_print(s, "skipped",
@@ -406,7 +407,8 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
-	r = move->to ? candidate_check(move, &s->constraint, &s->fault, &s->predicted_placement) :
+	r = move->to ? check_switchover_candidate(move, &s->constraint, &s->fault,
+						  &s->predicted_placement) :
 		       choose_destination(s);
 	if (r)
 		return r;
@@ -421,7 +423,7 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	return r;
 }
 
-static json_t *report_json(const struct switchover *s, const char *error)
+static json_t *switchover_to_json(const struct switchover *s, const char *error)
 {
 	static const char *const results[] = {
 		[SWITCHOVER_REFUSED] = "refused",     [SWITCHOVER_FAILED] = "failed",
@@ -449,7 +451,7 @@ static int switchover_report_result(const struct command_line *line, const struc
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (s->json_report)
-		json_dump_and_free(report_json(s, error), JSON_INDENT(2), &text);
+		json_dump_and_free(switchover_to_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
 		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
 	else if (s->result == SWITCHOVER_DRY_RUN)
@@ -504,7 +506,7 @@ const struct command switchover_command = {
 	.min_operands = 1,
 	.max_operands = 1,
 	.summary = "move a resource, or its promoted role, to another node",
-	.details =
+	.help_details =
 		"The destination is checked first. A move that has begun is finished even after\nan interruption, and no constraint is left.",
 	.options = COMMAND_OPTIONS(
 		COMMAND_JSON_OPTION,

@@ -20,7 +20,7 @@
 #define TIMESTAMP_UNIX_DIGITS 10
 
 #define FENCE_ERROR_AGE_MAX_MS 60000
-#define SILENT_AGENT_ERROR_PREFIX                                                                  \
+#define FALLBACK_FENCE_ERROR_PREFIX                                                                \
 	"the agent " /* precedes the result of an agent that printed no error */
 
 /* Adds a fraction of a second of any length. Returns the text after it. */
@@ -149,16 +149,16 @@ static struct fence_agent_error *fence_error_find_or_add(struct fence_agent_erro
 	struct fence_agent_error *output = fence_error_find(outputs, &event->error_source);
 
 	if (!output) {
-		output = &outputs->items[outputs->next_slot++ % ARRAY_SIZE(outputs->items)];
+		output = &outputs->items[outputs->next_ring_index++ % ARRAY_SIZE(outputs->items)];
 		*output = (struct fence_agent_error){.event = *event};
-		*output->event.detail = '\0';
+		*output->event.node_or_reason = '\0';
 	}
 	output->event.timestamp = event->timestamp;
 	return output;
 }
 
 /* Copies the text up to the last occurrence of a phrase, or else up to the end of the line. */
-static void copy_until_last(const char *text, const char *end, char to[EVENT_DETAIL_MAX])
+static void copy_until_last_match(const char *text, const char *end, char to[EVENT_DETAIL_MAX])
 {
 	size_t length = strcspn(text, "\r\n");
 
@@ -185,12 +185,14 @@ static bool parse_fence_agent_stderr(struct fence_agent_errors *outputs, const c
 		return false;
 	text += strlen(marker);
 	error_marker = text_after(text, "ERROR: ");
-	copy_until_last(error_marker ?: text, " ]", event->detail);
+	copy_until_last_match(error_marker ?: text, " ]", event->node_or_reason);
 	output = fence_error_find_or_add(outputs, event);
 	/* Stock agents warn about the options that Pacemaker adds, whether or not they fail. */
-	if (!output->has_error_prefix && event->detail[strspn(event->detail, " ]")] &&
-	    !strstr(event->detail, "Ignoring unknown option")) {
-		memcpy(output->event.detail, event->detail, sizeof(event->detail));
+	if (!output->has_error_prefix &&
+	    event->node_or_reason[strspn(event->node_or_reason, " ]")] &&
+	    !strstr(event->node_or_reason, "Ignoring unknown option")) {
+		memcpy(output->event.node_or_reason, event->node_or_reason,
+		       sizeof(event->node_or_reason));
 		output->has_error_prefix = error_marker;
 	}
 	return true;
@@ -210,8 +212,8 @@ static bool parse_fence_error_attr(struct fence_agent_errors *outputs, const cha
 		   event->subject, &start) != 3 ||
 	    !start)
 		return name;
-	copy_until_last(value + start, strstr(value, " | from ") ? " | from " : " from ",
-			event->detail);
+	copy_until_last_match(value + start, strstr(value, " | from ") ? " | from " : " from ",
+			      event->node_or_reason);
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
 	*fence_error_find_or_add(outputs, event) = (struct fence_agent_error){
@@ -242,17 +244,18 @@ static bool parse_fence_agent_result(struct fence_agent_errors *outputs, const c
 	if (output) {
 		output->event_emitted = true;
 		memcpy(source->agent, output->event.error_source.agent, sizeof(source->agent));
-		memcpy(event->detail, output->event.detail, sizeof(event->detail));
+		memcpy(event->node_or_reason, output->event.node_or_reason,
+		       sizeof(event->node_or_reason));
 	}
 	if (starts_with(rest, unfinished)) {
-		copy_until_last(rest + strlen(unfinished), " | ", result);
-		(void)LINE_JOIN(event->detail, result, output ? ": " : "",
-				output ? output->event.detail : "");
+		copy_until_last_match(rest + strlen(unfinished), " | ", result);
+		(void)STR_CONCAT(event->node_or_reason, result, output ? ": " : "",
+				 output ? output->event.node_or_reason : "");
 	} else if (!starts_with(rest, "returned ") || rest[strlen("returned ")] == '0') {
 		return true;
-	} else if (!output || !*event->detail) {
-		copy_until_last(rest, " | ", result);
-		(void)LINE_JOIN(event->detail, SILENT_AGENT_ERROR_PREFIX, result);
+	} else if (!output || !*event->node_or_reason) {
+		copy_until_last_match(rest, " | ", result);
+		(void)STR_CONCAT(event->node_or_reason, FALLBACK_FENCE_ERROR_PREFIX, result);
 	}
 	event->kind = EVENT_FENCE_DEVICE_ERROR;
 	return true;
@@ -264,19 +267,19 @@ static bool parse_fence_agent_result(struct fence_agent_errors *outputs, const c
  */
 static bool fill_fence_error_text(const char *line, struct event *error)
 {
-	char prefix[EVENT_NAME_MAX + 32];
+	char prefix[LOGGED_NAME_MAX + 32];
 	const char *text;
 
 	if (error->kind != EVENT_FENCE_DEVICE_ERROR ||
-	    !starts_with(error->detail, SILENT_AGENT_ERROR_PREFIX))
+	    !starts_with(error->node_or_reason, FALLBACK_FENCE_ERROR_PREFIX))
 		return false;
-	(void)LINE_JOIN(prefix, " ", error->error_source.device, "[", error->error_source.pid,
-			"] [ ");
+	(void)STR_CONCAT(prefix, " ", error->error_source.device, "[", error->error_source.pid,
+			 "] [ ");
 	text = strstr(line, prefix);
 	if (!text)
 		return false;
-	copy_until_last(text + strlen(prefix), " ]", error->detail);
-	line_sanitize(error->detail);
+	copy_until_last_match(text + strlen(prefix), " ]", error->node_or_reason);
+	line_sanitize(error->node_or_reason);
 	return true;
 }
 
@@ -309,7 +312,7 @@ static bool pop_untargeted_fence_error(struct fence_agent_errors *outputs,
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
 		struct fence_agent_error *output = &outputs->items[i];
 
-		if (output->event_emitted || !*output->event.detail ||
+		if (output->event_emitted || !*output->event.node_or_reason ||
 		    llabs(failure->timestamp.local_time_ms -
 			  output->event.timestamp.local_time_ms) > FENCE_ERROR_AGE_MAX_MS)
 			continue;
@@ -330,7 +333,7 @@ static const struct node_log_pattern {
 } node_log_patterns[] = {
 	{"Node ", " state is now lost", EVENT_NODE_LOST},
 	{"Node ", " state is now member", EVENT_NODE_JOINED},
-	{" node ", " will be fenced: ", EVENT_UNCLEAN},
+	{" node ", " will be fenced: ", EVENT_NODE_UNCLEAN},
 	{"Scheduling shutdown of node ", "", EVENT_SHUTDOWN_REQUESTED},
 	{"* Shutdown ", "", EVENT_SHUTDOWN_REQUESTED},
 	{"Creating shutdown request for ", "", EVENT_SHUTDOWN_REQUESTED},
@@ -338,10 +341,10 @@ static const struct node_log_pattern {
 };
 
 /* Messages about the node that logged them. */
-static const struct local_log_pattern {
+static const struct local_node_log_pattern {
 	const char *text;
 	enum event_kind kind;
-} local_log_patterns[] = {
+} local_node_log_patterns[] = {
 	{"Shutting down Pacemaker", EVENT_SHUTDOWN_REQUESTED},
 	{"Quorum lost", EVENT_NO_QUORUM},
 	{"Calculated transition ", EVENT_TRANSITION},
@@ -349,16 +352,17 @@ static const struct local_log_pattern {
 };
 
 /* Copies the text up to one of the delimiters. Returns the rest. */
-static const char *copy_until(const char *text, const char *delimiters, char to[EVENT_NAME_MAX])
+static const char *copy_until_delimiter(const char *text, const char *delimiters,
+					char to[LOGGED_NAME_MAX])
 {
 	const size_t length = strcspn(text, delimiters);
 
-	(void)snprintf(to, EVENT_NAME_MAX, "%.*s", (int)length, text);
+	(void)snprintf(to, LOGGED_NAME_MAX, "%.*s", (int)length, text);
 	return text + length;
 }
 
 /* Splits an operation key such as "web-ip_monitor_5000". Returns false for a probe. */
-static bool parse_operation_key(const char *key, struct event *event, char task[EVENT_NAME_MAX])
+static bool parse_operation_key(const char *key, struct event *event, char task[LOGGED_NAME_MAX])
 {
 	const char *interval = strrchr(key, '_');
 	const char *name = interval ? memrchr(key, '_', (size_t)(interval - key)) : NULL;
@@ -366,7 +370,7 @@ static bool parse_operation_key(const char *key, struct event *event, char task[
 	if (!name || name == key)
 		return false;
 	(void)snprintf(event->subject, sizeof(event->subject), "%.*s", (int)(name - key), key);
-	(void)snprintf(task, EVENT_NAME_MAX, "%.*s", (int)(interval - name - 1), name + 1);
+	(void)snprintf(task, LOGGED_NAME_MAX, "%.*s", (int)(interval - name - 1), name + 1);
 	return strcmp(interval, "_0") || strcmp(task, "monitor");
 }
 
@@ -394,16 +398,16 @@ static bool classify_op_result(const char *task, const char *result, struct even
 /* Both the node that ran an operation and the DC log its result, in different words. */
 static bool parse_op_result(const char *line, struct event *event)
 {
-	char key[EVENT_NAME_MAX] = "", task[EVENT_NAME_MAX] = "", result[32] = "failed";
+	char key[LOGGED_NAME_MAX] = "", task[LOGGED_NAME_MAX] = "", result[32] = "failed";
 	const char *local = strstr(line, "Result of "), *remote = strstr(line, "Transition ");
 
 	if (local && sscanf(local, "Result of %127s operation for %127s on %127[^:]: %31s", task,
-			    event->subject, event->detail, result) == 4)
+			    event->subject, event->node_or_reason, result) == 4)
 		return classify_op_result(task, result, event);
 	if (!remote || (!strstr(remote, ") confirmed: ") && !strstr(remote, "): expected ")))
 		return false;
 	return sscanf(remote, "Transition %*d action %*d (%127s on %127[^)]) confirmed: %31s", key,
-		      event->detail, result) >= 2 &&
+		      event->node_or_reason, result) >= 2 &&
 	       parse_operation_key(key, event, task) && classify_op_result(task, result, event);
 }
 
@@ -415,7 +419,7 @@ static bool parse_op_request(const char *line, struct event *event)
 	event->kind = EVENT_OP_REQUESTED;
 	return rest &&
 	       sscanf(rest, "%15s operation for %127s on %127s", task, event->subject,
-		      event->detail) == 3 &&
+		      event->node_or_reason) == 3 &&
 	       word_is_in(task, "start promote");
 }
 
@@ -427,8 +431,8 @@ static bool parse_fail_count(const char *line, struct event *event)
 
 	event->kind = EVENT_MONITOR_FAILED;
 	return value && *value >= '1' && *value <= '9' &&
-	       sscanf(rest, "%127[^#]#monitor_%*[0-9][%127[^]]", event->subject, event->detail) ==
-		       2;
+	       sscanf(rest, "%127[^#]#monitor_%*[0-9][%127[^]]", event->subject,
+		      event->node_or_reason) == 2;
 }
 
 /* "Peer n1 was [not] terminated (reboot) by n2 on behalf of CLIENT: RESULT" */
@@ -439,18 +443,18 @@ static bool parse_fencing_result(const char *line, struct event *event)
 
 	if (!rest)
 		return false;
-	rest = copy_until(rest, " ", event->subject);
+	rest = copy_until_delimiter(rest, " ", event->subject);
 	by = text_after(rest, ") by ");
 	result = by ? text_after(by, ": ") : NULL;
 	if (!result || !starts_with(rest, " was "))
 		return false;
 	event->kind = starts_with(rest, " was not ") ? EVENT_FENCE_FAILED : EVENT_FENCED;
 	if (event->kind == EVENT_FENCED)
-		(void)copy_until(by, ":", event->detail);
+		(void)copy_until_delimiter(by, ":", event->node_or_reason);
 	else
-		(void)snprintf(event->detail, sizeof(event->detail), "%.*s",
+		(void)snprintf(event->node_or_reason, sizeof(event->node_or_reason), "%.*s",
 			       (int)strcspn(result, "|"), result);
-	behalf = strstr(event->detail, " on behalf of ");
+	behalf = strstr(event->node_or_reason, " on behalf of ");
 	if (behalf)
 		*behalf = '\0';
 	return true;
@@ -464,13 +468,14 @@ static bool parse_fencing_result(const char *line, struct event *event)
 static bool parse_shutdown_attribute(const char *line, struct event *event)
 {
 	const char *rest = text_after(line, "Setting shutdown[");
-	const char *value = rest ? text_after(copy_until(rest, "]", event->subject), "-> ") : NULL;
+	const char *value =
+		rest ? text_after(copy_until_delimiter(rest, "]", event->subject), "-> ") : NULL;
 
 	event->kind = EVENT_SHUTDOWN_REQUESTED;
 	return value && *value >= '1' && *value <= '9';
 }
 
-static bool parse_node_message(const char *line, struct event *event)
+static bool parse_named_node_event(const char *line, struct event *event)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(node_log_patterns); i++) {
 		const char *rest = text_after(line, node_log_patterns[i].prefix);
@@ -478,11 +483,11 @@ static bool parse_node_message(const char *line, struct event *event)
 
 		if (!rest)
 			continue;
-		rest = copy_until(rest, " \t\r\n", event->subject);
+		rest = copy_until_delimiter(rest, " \t\r\n", event->subject);
 		if (strncmp(rest, node_log_patterns[i].suffix, length))
 			continue;
 		event->kind = node_log_patterns[i].kind;
-		(void)copy_until(rest + length, "|", event->detail);
+		(void)copy_until_delimiter(rest + length, "|", event->node_or_reason);
 		/* A starting daemon marks the nodes that it has never seen as lost. */
 		return event->kind != EVENT_NODE_LOST || !strstr(rest, "previous=unknown");
 	}
@@ -490,12 +495,12 @@ static bool parse_node_message(const char *line, struct event *event)
 }
 
 /* The host name follows the timestamp. */
-static bool parse_local_message(const char *line, struct event *event)
+static bool parse_local_node_event(const char *line, struct event *event)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(local_log_patterns); i++)
-		if (strstr(line, local_log_patterns[i].text)) {
-			event->kind = local_log_patterns[i].kind;
-			(void)copy_until(line + strspn(line, " "), " ", event->subject);
+	for (size_t i = 0; i < ARRAY_SIZE(local_node_log_patterns); i++)
+		if (strstr(line, local_node_log_patterns[i].text)) {
+			event->kind = local_node_log_patterns[i].kind;
+			(void)copy_until_delimiter(line + strspn(line, " "), " ", event->subject);
 			return true;
 		}
 	return false;
@@ -505,7 +510,7 @@ static void events_append(struct events *events, struct event *event)
 {
 	event->time_ms = timestamp_epoch_ms(&event->timestamp);
 	line_sanitize(event->subject);
-	line_sanitize(event->detail);
+	line_sanitize(event->node_or_reason);
 	line_sanitize(event->error_source.device);
 	line_sanitize(event->error_source.node);
 	line_sanitize(event->error_source.agent);
@@ -519,7 +524,8 @@ const char *event_fence_device(const struct event *error)
 
 bool event_lacks_fence_device(const struct event *event)
 {
-	return event->kind == EVENT_FENCE_FAILED && strcasestr(event->detail, "no fence device");
+	return event->kind == EVENT_FENCE_FAILED &&
+	       strcasestr(event->node_or_reason, "no fence device");
 }
 
 bool event_is_same_fence_device(const struct event *one, const struct event *other)
@@ -554,9 +560,9 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 		return;
 	}
 	if (parse_op_result(line, &event) || parse_fencing_result(line, &event) ||
-	    parse_node_message(line, &event) || parse_shutdown_attribute(line, &event) ||
+	    parse_named_node_event(line, &event) || parse_shutdown_attribute(line, &event) ||
 	    parse_op_request(line, &event) || parse_fail_count(line, &event) ||
-	    parse_local_message(line, &event))
+	    parse_local_node_event(line, &event))
 		events_append(events, &event);
 	while (event_lacks_fence_device(&event) &&
 	       pop_untargeted_fence_error(&events->fence_agent_errors, &event, &error))

@@ -31,7 +31,7 @@ long long timestamp_epoch_ms(const struct timestamp *stamp);
 /* Formats the time as the log shows it, for example "Dec 20 10:22:04". Returns text. */
 const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX]);
 
-#define EVENT_NAME_MAX 128
+#define LOGGED_NAME_MAX 128
 #define EVENT_DETAIL_MAX 384
 
 /* Events with equal timestamps are sorted in this order. */
@@ -40,7 +40,7 @@ enum event_kind {
 	EVENT_SHUTDOWN_REQUESTED, /* the node requested an orderly shutdown */
 	EVENT_NODE_LOST,	  /* the node left the cluster membership */
 	EVENT_NO_QUORUM,	  /* the node lost quorum */
-	EVENT_UNCLEAN,		  /* the scheduler decided to fence it; detail: the reason */
+	EVENT_NODE_UNCLEAN,	  /* the scheduler decided to fence it; detail: the reason */
 	EVENT_FENCE_DEVICE_ERROR, /* one device failed to fence it; detail: the agent's error */
 	EVENT_FENCE_FAILED,	  /* detail: the error */
 	EVENT_FENCED,		  /* detail: the node that fenced it */
@@ -60,14 +60,14 @@ enum event_kind {
 
 /* The fence agent that reported an error. Unknown members are empty. */
 struct fence_error_source {
-	char device[EVENT_NAME_MAX], node[EVENT_NAME_MAX], agent[64], pid[12];
+	char device[LOGGED_NAME_MAX], node[LOGGED_NAME_MAX], agent[64], pid[12];
 };
 
 struct event {
 	long long time_ms; /* milliseconds since the epoch */
 	struct timestamp timestamp;
 	enum event_kind kind;
-	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
+	char subject[LOGGED_NAME_MAX], node_or_reason[EVENT_DETAIL_MAX];
 	struct fence_error_source error_source; /* only for EVENT_FENCE_DEVICE_ERROR */
 };
 
@@ -77,7 +77,7 @@ struct fence_agent_errors {
 		struct event event;
 		bool has_error_prefix, event_emitted;
 	} items[8];
-	size_t next_slot;
+	size_t next_ring_index;
 };
 
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */

@@ -13,7 +13,7 @@
  */
 #define FAILOVER_EVENT_GAP_MAX_MS 600000
 /* How long after the end of a transition a promotion still counts: agents may hold an election first. */
-#define LATE_EVENT_WINDOW_MS 60000
+#define LATE_FAILOVER_STEP_WINDOW_MS 60000
 /* Without the DC's log, recovery has ended if no operation begins for this long after a step. */
 #define RECOVERY_IDLE_TIMEOUT_MS 30000
 /* A resource failure this soon after the loss or the fencing precedes the recovery instead of ending it. */
@@ -62,7 +62,7 @@ static bool failover_has_step(const struct failover *failover, enum event_kind k
 	return false;
 }
 
-static bool failover_recovered_resource(const struct failover *failover, const char *resource)
+static bool failover_has_recovered(const struct failover *failover, const char *resource)
 {
 	return failover_has_step(failover, EVENT_STARTED, resource) ||
 	       failover_has_step(failover, EVENT_PROMOTED, resource);
@@ -82,7 +82,7 @@ static bool is_same_error_text(const char *one, const char *other)
  * Returns whether the failover already contains this step. Fencing is retried and may fail for a new reason,
  * which is a new step. One run of a fence agent is logged several times, and the last message is the best.
  */
-static bool failover_merge_step(struct failover *failover, const struct event *event)
+static bool failover_merge_repeated_step(struct failover *failover, const struct event *event)
 {
 	const bool error = event->kind == EVENT_FENCE_DEVICE_ERROR;
 
@@ -94,13 +94,14 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
 		    failover->step_count >= FENCING_RETRY_STEPS_MAX)
 			return true;
-		if (!is_same_error_text(step->detail, event->detail) &&
+		if (!is_same_error_text(step->node_or_reason, event->node_or_reason) &&
 		    (!*event->error_source.pid ||
 		     strcmp(step->error_source.pid, event->error_source.pid) != 0))
 			continue;
 		if (error && !*step->error_source.device) {
 			step->error_source = event->error_source;
-			memcpy(step->detail, event->detail, sizeof(step->detail));
+			memcpy(step->node_or_reason, event->node_or_reason,
+			       sizeof(step->node_or_reason));
 		}
 		return true;
 	}
@@ -109,7 +110,7 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 
 static void failover_add_step(struct failover *failover, const struct event *event)
 {
-	if (failover_merge_step(failover, event))
+	if (failover_merge_repeated_step(failover, event))
 		return;
 	if (failover->step_count == FAILOVER_STEPS_MAX)
 		failover->steps_truncated = true;
@@ -128,7 +129,7 @@ static void failover_track_recovery(struct failover *failover, const struct even
 	failover->controller_idle |= event->kind == EVENT_CONTROLLER_IDLE;
 	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
 	if (event->kind == EVENT_MONITOR_FAILED && !failover->unrelated_failure_at_ms &&
-	    (failover_recovered_resource(failover, NULL) ||
+	    (failover_has_recovered(failover, NULL) ||
 	     event->time_ms - failover->last_step_at_ms >= RELATED_FAILURE_WINDOW_MS))
 		failover->unrelated_failure_at_ms = event->time_ms;
 }
@@ -142,7 +143,7 @@ static long long operation_start_time(const struct failover *failover, const str
 		const struct event *event = &events->items[i];
 
 		if (event->kind == EVENT_OP_REQUESTED && !strcmp(event->subject, result->subject) &&
-		    !strcmp(event->detail, result->detail))
+		    !strcmp(event->node_or_reason, result->node_or_reason))
 			return event->time_ms;
 	}
 	return result->time_ms;
@@ -169,15 +170,15 @@ static bool failover_includes_event(const struct failover *failover, const struc
 	const long long pause = event->time_ms - failover->last_step_at_ms;
 
 	if (event->kind == EVENT_NO_QUORUM)
-		return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS;
+		return !failover->node_rejoined && pause < LATE_FAILOVER_STEP_WINDOW_MS;
 	if (failover->awaits_fencing || pause >= FAILOVER_EVENT_GAP_MAX_MS ||
-	    !strcmp(event->detail, failover->first_event.subject))
+	    !strcmp(event->node_or_reason, failover->first_event.subject))
 		return false;
 	if (event->kind == EVENT_MONITOR_OK)
-		return failover_recovered_resource(failover, event->subject);
+		return failover_has_recovered(failover, event->subject);
 	if (!failover_has_ended(failover, events, event))
 		return true;
-	return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS &&
+	return !failover->node_rejoined && pause < LATE_FAILOVER_STEP_WINDOW_MS &&
 	       (!failover->step_count || event->kind == EVENT_PROMOTED ||
 		event->kind == EVENT_PROMOTE_FAILED);
 }
@@ -186,7 +187,8 @@ static void failover_add_for_node(struct failover_search *search, struct cluster
 				  const struct event *event)
 {
 	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
-	const bool crashed = member->membership == MEMBERSHIP_LEFT && event->kind == EVENT_UNCLEAN;
+	const bool crashed = member->membership == MEMBERSHIP_LEFT &&
+			     event->kind == EVENT_NODE_UNCLEAN;
 	struct failovers *failovers = search->failovers;
 
 	failovers->planned_shutdown_count -= crashed;
@@ -199,8 +201,8 @@ static void failover_add_for_node(struct failover_search *search, struct cluster
 }
 
 /* Returns the node's latest failover, or NULL if it has none or has since shut down as planned. */
-static struct failover *member_failover(const struct failover_search *search,
-					const struct cluster_member *member)
+static struct failover *member_latest_failover(const struct failover_search *search,
+					       const struct cluster_member *member)
 {
 	return member->membership == MEMBERSHIP_FAILED ?
 		       &search->failovers->items[member->failover_index] :
@@ -216,14 +218,14 @@ static bool event_continues_failover(const struct failover *failover, const stru
 		return true;
 	if (failover->awaits_fencing)
 		return pause < FAILOVER_EVENT_GAP_MAX_MS;
-	return event->kind == EVENT_FENCED && pause < LATE_EVENT_WINDOW_MS;
+	return event->kind == EVENT_FENCED && pause < LATE_FAILOVER_STEP_WINDOW_MS;
 }
 
 /* Handles a loss or a fencing event. Several daemons on several nodes log each one. */
 static void track_node_failure(struct failover_search *search, struct cluster_member *member,
 			       const struct event *event)
 {
-	struct failover *failover = member_failover(search, member);
+	struct failover *failover = member_latest_failover(search, member);
 
 	if (event->kind == EVENT_NODE_LOST &&
 	    (member->membership == MEMBERSHIP_LEAVING || member->membership == MEMBERSHIP_LEFT)) {
@@ -241,7 +243,7 @@ static void track_node_failure(struct failover_search *search, struct cluster_me
 		return;
 	}
 	/* The reason for fencing is obvious if the node was lost. */
-	if (event->kind != EVENT_UNCLEAN || !failover->node_lost)
+	if (event->kind != EVENT_NODE_UNCLEAN || !failover->node_lost)
 		failover_add_step(failover, event);
 	failover->awaits_fencing = !failover_has_step(failover, EVENT_FENCED, member->name);
 }
@@ -251,7 +253,7 @@ static void track_node_membership(struct failover_search *search, const char *na
 				  const struct event *event)
 {
 	struct cluster_member *member = find_or_add_member(search, name);
-	struct failover *failover = member_failover(search, member);
+	struct failover *failover = member_latest_failover(search, member);
 
 	if (event->kind == EVENT_SHUTDOWN_REQUESTED) {
 		if (member->membership == MEMBERSHIP_MEMBER ||
@@ -299,7 +301,7 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 		else if (current && failover_includes_event(current, events, event))
 			failover_add_step(current, event);
 		if (event->kind == EVENT_STARTED)
-			track_node_membership(&search, event->detail, event);
+			track_node_membership(&search, event->node_or_reason, event);
 	}
 	free(search.members);
 }
@@ -324,13 +326,13 @@ static bool failover_lacks_fence_error(const struct failover *failover)
 {
 	for (size_t i = 0; i < failover->step_count; i++)
 		if (failover->steps[i].kind == EVENT_FENCE_FAILED &&
-		    !strcasecmp(failover->steps[i].detail, "error"))
+		    !strcasecmp(failover->steps[i].node_or_reason, "error"))
 			return !failover_has_step(failover, EVENT_FENCE_DEVICE_ERROR,
 						  failover->first_event.subject);
 	return false;
 }
 
-const char *failover_closing_remark(const struct failover *failover)
+const char *incomplete_recovery_remark(const struct failover *failover)
 {
 	if (failover->awaits_fencing && failover_lacks_fence_error(failover))
 		return "These logs show no successful fencing. The node's resources are not recovered without it. For the device's error, add the log of the node that ran it.";
@@ -338,7 +340,7 @@ const char *failover_closing_remark(const struct failover *failover)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
 	if (failover->steps_truncated)
 		return "Further steps are omitted.";
-	if (failover_recovered_resource(failover, NULL))
+	if (failover_has_recovered(failover, NULL))
 		return NULL;
 	return "These logs show no resource that was started or promoted on another node.";
 }

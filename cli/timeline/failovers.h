@@ -46,4 +46,4 @@ void failovers_release(struct failovers *failovers);
 void failover_title(const struct failover *failover, struct buf *text);
 
 /* Returns a remark if the steps do not show a complete recovery, otherwise NULL. */
-const char *failover_closing_remark(const struct failover *failover);
+const char *incomplete_recovery_remark(const struct failover *failover);

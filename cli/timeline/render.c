@@ -18,13 +18,14 @@
 #define CHART_BARS_WIDTH 380
 
 /* How each kind of step is presented. */
-static const struct step_format {
+static const struct failover_step_format {
 	const char *json_event_name, *json_subject_key, *json_detail_key;
 	const char *text_after_subject; /* between the subject and the detail */
 	const char *colour;		/* NULL: black */
-} step_formats[] = {
+} failover_step_formats[] = {
 	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, " lost quorum", NULL},
-	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason", " scheduled for fencing: ", NULL},
+	[EVENT_NODE_UNCLEAN] = {"fencing-scheduled", "node", "reason",
+				" scheduled for fencing: ", NULL},
 	[EVENT_FENCE_DEVICE_ERROR] = {"fence-device-failed", "node", "reason", NULL, NULL},
 	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason", " could not be fenced: ", NULL},
 	[EVENT_FENCED] = {"fenced", "node", "by", " fenced by ", "#c0392b"},
@@ -42,22 +43,23 @@ void describe_failover_step(const struct event *step, struct buf *text)
 
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
 		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
-			 step->error_source.node, step->subject, step->detail);
+			 step->error_source.node, step->subject, step->node_or_reason);
 	else
-		buf_addf(text, "%s%s%s", step->subject, step_formats[step->kind].text_after_subject,
-			 detailed ? step->detail : "");
+		buf_addf(text, "%s%s%s", step->subject,
+			 failover_step_formats[step->kind].text_after_subject,
+			 detailed ? step->node_or_reason : "");
 }
 
 static json_t *step_to_json(const struct event *step, long long start)
 {
-	const char *detail = step_formats[step->kind].json_detail_key;
+	const char *detail = failover_step_formats[step->kind].json_detail_key;
 	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->time_ms - start),
-				 "event", step_formats[step->kind].json_event_name,
-				 step_formats[step->kind].json_subject_key,
+				 "event", failover_step_formats[step->kind].json_event_name,
+				 failover_step_formats[step->kind].json_subject_key,
 				 json_sanitized_string(step->subject));
 
 	if (detail)
-		json_put(json, detail, json_sanitized_string(step->detail));
+		json_put(json, detail, json_sanitized_string(step->node_or_reason));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
 		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
 		json_put(json, "by", json_sanitized_string(step->error_source.node));
@@ -76,7 +78,7 @@ static json_t *failover_to_json(const struct failover *failover)
 			 json_sanitized_string(failover->first_event.subject), "time_ms",
 			 (json_int_t)failover->first_event.time_ms, "lost", failover->node_lost,
 			 "unfenced", failover->awaits_fencing, "truncated",
-			 failover->steps_truncated, "remark", failover_closing_remark(failover),
+			 failover->steps_truncated, "remark", incomplete_recovery_remark(failover),
 			 "steps", steps);
 }
 
@@ -131,7 +133,7 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	svg_set_int_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
 	svg_set_int_attribute(bar, "width", right > left ? right - left : 1);
 	svg_set_int_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
-	xml_set_attr(bar, "fill", step_formats[step->kind].colour ?: "black");
+	xml_set_attr(bar, "fill", failover_step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
 }
@@ -142,7 +144,7 @@ static void chart_draw_failover(struct chart *chart, const struct failover *fail
 	const long long last = failover->step_count ?
 				       failover->steps[failover->step_count - 1].time_ms - start :
 				       0;
-	const char *remark = failover_closing_remark(failover);
+	const char *remark = incomplete_recovery_remark(failover);
 	AUTO_BUF struct buf title = BUF_INIT;
 	long long before = 0;
 

@@ -51,7 +51,7 @@ static int timeline_read_logs(const struct command_line *line, struct events *ev
 
 static void timeline_print_failover(const struct failover *failover, struct buf *text)
 {
-	const char *remark = failover_closing_remark(failover);
+	const char *remark = incomplete_recovery_remark(failover);
 
 	failover_title(failover, text);
 	buf_adds(text, "\n");
@@ -130,7 +130,7 @@ const struct command timeline_command = {
 	.operand_usage = "[LOG]...",
 	.max_operands = OPERANDS_UNLIMITED,
 	.summary = "show recent failovers and the duration of each step",
-	.details =
+	.help_details =
 		"A LOG is a Pacemaker or system log, optionally compressed with gzip; - is standard input.\n"
 		"The default is " PACEMAKER_LOG_PATH
 		" with its rotated copies, or else the journal.\n",

@@ -20,7 +20,8 @@
 #define FIX_SIMULATIONS_MAX 8
 
 /* Reports the devices whose own operations have failed. */
-static void append_failed_fence_devices(const struct evidence *evidence, struct findings *findings)
+static void append_failed_fence_devices(const struct cluster_snapshot *evidence,
+					struct findings *findings)
 {
 	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
 		const char *id = primitive->id;
@@ -41,13 +42,13 @@ static void append_failed_fence_devices(const struct evidence *evidence, struct 
 }
 
 /* Offers to declare the node powered off, unless something suggests that it is running. */
-static void suggest_manual_fencing(const struct evidence *evidence, const char *node,
+static void suggest_manual_fencing(const struct cluster_snapshot *evidence, const char *node,
 				   struct findings *findings)
 {
-	if (xml_attr_is_true(state_node(&evidence->state, node), "online")) {
+	if (xml_attr_is_true(state_find_node(&evidence->state, node), "online")) {
 		findings_append_text(findings, "; %s is still running as a member of the cluster",
 				     node);
-	} else if (evidence_lacks_quorum(evidence)) {
+	} else if (snapshot_lacks_quorum(evidence)) {
 		findings_append_text(
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
@@ -63,7 +64,7 @@ static void suggest_manual_fencing(const struct evidence *evidence, const char *
 	}
 }
 
-void append_fencing_advice(const struct evidence *evidence, const char *node,
+void append_fencing_advice(const struct cluster_snapshot *evidence, const char *node,
 			   struct findings *findings)
 {
 	const json_t *failure = fencing_find_failure(evidence->fencing_failures, node, false);
@@ -84,7 +85,7 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 		findings_add_fix(findings, "quorate check");
 	}
 	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
-	if (failure && !evidence_lacks_quorum(evidence))
+	if (failure && !snapshot_lacks_quorum(evidence))
 		findings_add_fix(findings,
 				 "stonith_admin --%s %s   # tries again, after the repair",
 				 json_member_equals(failure, "action", "off") ? "fence" : "reboot",
@@ -92,18 +93,19 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 	suggest_manual_fencing(evidence, node, findings);
 }
 
-static bool diagnose_instance_on_unclean(const struct diagnosis *diagnosis)
+static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 {
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		if (!instance->node ||
-		    !xml_attr_is_true(state_node(diagnosis->state, instance->node), "unclean") ||
-		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
+		    !xml_attr_is_true(state_find_node(diagnosis->state, instance->node),
+				      "unclean") ||
+		    (diagnosis->is_about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		findings_add(
 			diagnosis->findings,
 			"%s was active on %s, which is unclean: it cannot be recovered until %s is fenced",
 			diagnosis->rsc_id, instance->node, instance->node);
-		append_fencing_advice(diagnosis->evidence, instance->node, diagnosis->findings);
+		append_fencing_advice(diagnosis->snapshot, instance->node, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -121,8 +123,8 @@ static bool diagnose_any_unclean_node(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
-			diagnosis->rsc_id, diagnosis->goal_verb, name);
-		append_fencing_advice(diagnosis->evidence, name, diagnosis->findings);
+			diagnosis->rsc_id, diagnosis->start_or_promote_verb, name);
+		append_fencing_advice(diagnosis->snapshot, name, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -130,8 +132,8 @@ static bool diagnose_any_unclean_node(const struct diagnosis *diagnosis)
 
 static const xmlNode *scheduled_start_or_promote(const struct diagnosis *diagnosis)
 {
-	return schedule_find_activation(diagnosis->schedule, diagnosis->rsc_id,
-					diagnosis->about_promotion);
+	return schedule_find_start_or_promote(diagnosis->schedule, diagnosis->rsc_id,
+					      diagnosis->is_about_promotion);
 }
 
 /* Fence devices start without waiting for fencing. */
@@ -148,7 +150,7 @@ static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 	if (diagnose_by_simulation(diagnosis))
 		return true;
 	findings_add(diagnosis->findings, "%s cannot %s: it is waiting for an ordering loop",
-		     diagnosis->rsc_id, diagnosis->goal_verb);
+		     diagnosis->rsc_id, diagnosis->start_or_promote_verb);
 	findings_add_fix(diagnosis->findings, "cibadmin --query --xpath //rsc_order");
 	return true;
 }
@@ -162,7 +164,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		const xmlNode *failure;
 
 		if (!instance->failed || !instance->node ||
-		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
+		    (diagnosis->is_about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		failure = state_last_failure(diagnosis->state, diagnosis->rsc_id, instance->node);
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->rsc_id,
@@ -180,7 +182,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 					     "; Pacemaker is recovering it on %s",
 					     schedule_action_node(action));
 		findings_add_fix_of_kind(
-			diagnosis->findings, FIX_CLEANUP,
+			diagnosis->findings, FIX_CLEANUP_FAILURE,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
 			diagnosis->rsc_id);
 		return true;
@@ -188,10 +190,10 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 	return false;
 }
 
-bool diagnose_lost_instance(const struct diagnosis *diagnosis)
+bool diagnose_failed_or_unclean(const struct diagnosis *diagnosis)
 {
 	diagnosis->findings->current_rule = "fencing-pending";
-	if (diagnose_instance_on_unclean(diagnosis))
+	if (diagnose_on_unclean_node(diagnosis))
 		return true;
 	diagnosis->findings->current_rule = "failed";
 	return diagnose_failed_instance(diagnosis);
@@ -199,12 +201,12 @@ bool diagnose_lost_instance(const struct diagnosis *diagnosis)
 
 bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 {
-	const struct evidence *evidence = diagnosis->evidence;
+	const struct cluster_snapshot *evidence = diagnosis->snapshot;
 	const bool promotable = diagnosis->resource->promotable;
 	struct findings *findings = diagnosis->findings;
 	size_t count = 0;
 
-	if (!state_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
+	if (!resource_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
 		return false;
 	findings->current_rule = "multiple-active";
 	findings_add(findings, "%s is %s on", diagnosis->rsc_id,
@@ -227,8 +229,8 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 static bool diagnose_starting(const struct diagnosis *diagnosis)
 {
 	const xmlNode *action = scheduled_start_or_promote(diagnosis);
-	const struct state_instance *pending = NULL;
-	const json_t *unfencing = fencing_find_failure(diagnosis->evidence->fencing_failures,
+	const struct instance_state *pending = NULL;
+	const json_t *unfencing = fencing_find_failure(diagnosis->snapshot->fencing_failures,
 						       schedule_action_node(action), true);
 	AUTO_BUF struct buf text = BUF_INIT;
 
@@ -240,7 +242,8 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 			     diagnosis->rsc_id, pending->node, pending->role);
 	else if (action)
 		findings_add(diagnosis->findings, "%s is scheduled to %s on %s%s",
-			     diagnosis->rsc_id, diagnosis->goal_verb, schedule_action_node(action),
+			     diagnosis->rsc_id, diagnosis->start_or_promote_verb,
+			     schedule_action_node(action),
 			     diagnosis->state->dc ? "" : ", once the cluster has elected a DC");
 	else
 		return false;
@@ -263,20 +266,20 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 	if (!pair || !xml_attr_is_true(diagnosis->state->cluster_options, option))
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
-		     diagnosis->rsc_id, diagnosis->goal_verb, option);
-	findings_suggest_nvpair(diagnosis->findings, pair, "false");
+		     diagnosis->rsc_id, diagnosis->start_or_promote_verb, option);
+	findings_suggest_nvpair_value(diagnosis->findings, pair, "false");
 	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
 }
 
 static bool diagnose_quorum(const struct diagnosis *diagnosis)
 {
-	if (!evidence_lacks_quorum(diagnosis->evidence))
+	if (!snapshot_lacks_quorum(diagnosis->snapshot))
 		return false;
 	findings_add(
 		diagnosis->findings,
 		"%s cannot %s: this partition does not have quorum; start more nodes or restore the network between them",
-		diagnosis->rsc_id, diagnosis->goal_verb);
+		diagnosis->rsc_id, diagnosis->start_or_promote_verb);
 	findings_add_fix(diagnosis->findings, "corosync-quorumtool -s");
 	return true;
 }
@@ -290,7 +293,7 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 		return false;
 	findings_add(diagnosis->findings,
 		     "%s cannot %s: fencing is enabled, but no fence device is configured",
-		     diagnosis->rsc_id, diagnosis->goal_verb);
+		     diagnosis->rsc_id, diagnosis->start_or_promote_verb);
 	findings_add_fix(diagnosis->findings, "quorate check");
 	return true;
 }
@@ -308,7 +311,7 @@ static bool report_blocking_option(const struct diagnosis *diagnosis, const char
 {
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->rsc_id, effect,
 		     xml_attr_or_empty(pair, "name"), xml_attr_or_empty(pair, "value"),
-		     cib_nvpair_owner(pair));
+		     cib_nvpair_owner_id(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
 	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
@@ -322,7 +325,7 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 
 	if (!strcasecmp(role, "Stopped"))
 		return report_blocking_option(diagnosis, "is disabled", pair);
-	return diagnosis->about_promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
+	return diagnosis->is_about_promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
 	       report_blocking_option(diagnosis, "cannot be promoted", pair);
 }
 
@@ -340,7 +343,7 @@ static const struct direct_cause {
 	const char *rule_name;
 	bool (*diagnose)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
-	{"fencing-pending", diagnose_instance_on_unclean},
+	{"fencing-pending", diagnose_on_unclean_node},
 	{"fencing-pending", diagnose_pending_fencing},
 	{"ordering-loop", diagnose_ordering_loop},
 	{"failed", diagnose_failed_instance},
@@ -376,35 +379,37 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 
 /* An inactive resource that the search has reached. */
 struct queued_dependency {
-	const struct state_resource *resource;
-	const struct state_resource *direct_dependency; /* the one that leads to it */
+	const struct resource_state *resource;
+	const struct resource_state *first_hop_resource; /* the one that leads to it */
 	const struct dependency
-		*direct_link; /* to that dependency; NULL within a bundle's replica */
+		*first_hop_link; /* to that dependency; NULL within a bundle's replica */
 };
 
 struct dependency_search {
-	const struct evidence *evidence;
+	const struct cluster_snapshot *snapshot;
 	struct queued_dependency *queue;
 	size_t queue_length;
 	bool *is_queued; /* by resource */
 };
 
-static const struct dependency_result *examine_dependency(const struct evidence *evidence,
-							  const struct state_resource *resource)
+static const struct dependency_status *examine_dependency(const struct cluster_snapshot *evidence,
+							  const struct resource_state *resource)
 {
-	struct dependency_result *result =
+	struct dependency_status *result =
 		&evidence->dependency_cache[resource - evidence->state.resources];
 	AUTO_FINDINGS struct findings scratch = FINDINGS_INIT;
-	const struct diagnosis diagnosis = diagnosis_of(evidence, resource, &scratch);
+	const struct diagnosis diagnosis = diagnosis_prepare(evidence, resource, &scratch);
 
 	if (result->is_cached)
 		return result;
 	result->is_cached = true;
 	result->will_run = resource->running ||
-			   schedule_find_activation(&evidence->schedule, resource->id, false);
-	result->will_promote = resource->promoted ||
-			       schedule_find_activation(&evidence->schedule, resource->id, true);
-	result->has_direct_cause = !state_is_serving(resource) && diagnose_direct_cause(&diagnosis);
+			   schedule_find_start_or_promote(&evidence->schedule, resource->id, false);
+	result->will_be_promoted =
+		resource->promoted ||
+		schedule_find_start_or_promote(&evidence->schedule, resource->id, true);
+	result->has_own_inactive_cause = !resource_is_serving(resource) &&
+					 diagnose_direct_cause(&diagnosis);
 	return result;
 }
 
@@ -415,22 +420,22 @@ static const struct dependency_result *examine_dependency(const struct evidence 
 static bool queue_dependency(struct dependency_search *search, const struct queued_dependency *from,
 			     const char *id, const struct dependency *link)
 {
-	const struct state_resource *resource = state_resource(&search->evidence->state, id);
-	const struct dependency_result *result =
-		resource ? examine_dependency(search->evidence, resource) : NULL;
+	const struct resource_state *resource = state_find_resource(&search->snapshot->state, id);
+	const struct dependency_status *result =
+		resource ? examine_dependency(search->snapshot, resource) : NULL;
 	struct queued_dependency step = *from;
 
-	if (!result ||
-	    (link && link->primary_promoted && resource->promotable ? result->will_promote :
-								      result->will_run))
+	if (!result || (link && link->prerequisite_promoted && resource->promotable ?
+				result->will_be_promoted :
+				result->will_run))
 		return false;
-	if (!from->direct_dependency)
-		step = (struct queued_dependency){.direct_dependency = resource,
-						  .direct_link = link};
+	if (!from->first_hop_resource)
+		step = (struct queued_dependency){.first_hop_resource = resource,
+						  .first_hop_link = link};
 	step.resource = resource;
-	if (!search->is_queued[resource - search->evidence->state.resources])
+	if (!search->is_queued[resource - search->snapshot->state.resources])
 		search->queue[search->queue_length++] = step;
-	search->is_queued[resource - search->evidence->state.resources] = true;
+	search->is_queued[resource - search->snapshot->state.resources] = true;
 	return true;
 }
 
@@ -450,31 +455,34 @@ static int bundle_start_order(const struct cib *cib, const xmlNode *instance)
 static bool queue_dependencies(struct dependency_search *search,
 			       const struct queued_dependency *from)
 {
-	const struct evidence *evidence = search->evidence;
-	const struct diagnosis diagnosis = diagnosis_of(evidence, from->resource, NULL);
+	const struct cluster_snapshot *evidence = search->snapshot;
+	const struct diagnosis diagnosis = diagnosis_prepare(evidence, from->resource, NULL);
 	const xmlNode *own = from->resource->instances->element;
 	bool waits = false;
 
 	XML_EACH(part,
-		 xml_is(own->parent, "replica") && !diagnosis.about_promotion ? own->parent : NULL,
+		 xml_has_tag(own->parent, "replica") && !diagnosis.is_about_promotion ?
+			 own->parent :
+			 NULL,
 		 "resource")
 		if (bundle_start_order(evidence->cib, part) <
 		    bundle_start_order(evidence->cib, own))
 			waits |=
 				queue_dependency(search, from, xml_attr_or_empty(part, "id"), NULL);
-	for (const xmlNode *up = diagnosis.rsc_element; cib_is_resource(up); up = up->parent) {
+	for (const xmlNode *up = diagnosis.rsc_element; cib_element_is_resource(up);
+	     up = up->parent) {
 		const struct dependency *link = NULL;
 
-		while ((link = dependencies_next(&evidence->resource_links,
+		while ((link = dependencies_next(&evidence->dependencies,
 						 xml_attr_or_empty(up, "id"), link))) {
-			const xmlNode *primary = cib_element(evidence->cib, link->primary);
+			const xmlNode *primary = cib_element(evidence->cib, link->prerequisite);
 
 			if (!link->mandatory ||
-			    link->dependent_promoted != diagnosis.about_promotion)
+			    link->dependent_promoted != diagnosis.is_about_promotion)
 				continue;
 			for (const xmlNode *node = primary; node;
 			     node = xml_next_in_tree(primary, node))
-				if (xml_is(node, "primitive"))
+				if (xml_has_tag(node, "primitive"))
 					waits |= queue_dependency(
 						search, from, xml_attr_or_empty(node, "id"), link);
 		}
@@ -482,29 +490,31 @@ static bool queue_dependencies(struct dependency_search *search,
 	return waits;
 }
 
-static void report_dependency(const struct diagnosis *diagnosis,
-			      const struct queued_dependency *root)
+static void report_blocking_dependency(const struct diagnosis *diagnosis,
+				       const struct queued_dependency *root)
 {
-	const xmlNode *source = root->direct_link ? root->direct_link->constraint_or_group : NULL;
-	const bool colocation = xml_is(source, "rsc_colocation");
+	const xmlNode *source = root->first_hop_link ? root->first_hop_link->constraint_or_group :
+						       NULL;
+	const bool colocation = xml_has_tag(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
 	findings->current_rule = colocation ? "colocation" : "order";
-	findings_add(findings, "%s cannot %s: ", diagnosis->rsc_id, diagnosis->goal_verb);
+	findings_add(findings, "%s cannot %s: ", diagnosis->rsc_id,
+		     diagnosis->start_or_promote_verb);
 	if (!source)
 		findings_append_text(findings, "its bundle requires");
-	else if (xml_is(source, "group"))
+	else if (xml_has_tag(source, "group"))
 		findings_append_text(findings, "in group %s it follows",
 				     xml_attr_or_empty(source, "id"));
 	else
 		findings_append_text(findings, "constraint %s %s", xml_attr_or_empty(source, "id"),
 				     colocation ? "colocates it with" : "orders it after");
-	findings_append_text(findings, " %s, which is not %s", root->direct_dependency->id,
-			     root->direct_dependency->running ? "promoted" : "running");
-	if (root->resource != root->direct_dependency)
+	findings_append_text(findings, " %s, which is not %s", root->first_hop_resource->id,
+			     root->first_hop_resource->running ? "promoted" : "running");
+	if (root->resource != root->first_hop_resource)
 		findings_append_text(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
-	    examine_dependency(diagnosis->evidence, root->resource)->will_run)
+	    examine_dependency(diagnosis->snapshot, root->resource)->will_run)
 		findings_append_text(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
@@ -515,18 +525,19 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	const struct cluster_state *state = diagnosis->state;
 	AUTO_FREE struct queued_dependency *steps = xcalloc(state->resource_count, sizeof(*steps));
 	AUTO_FREE bool *seen = xcalloc(state->resource_count, sizeof(*seen));
-	struct dependency_search search = {diagnosis->evidence, steps, 0, seen};
+	struct dependency_search search = {diagnosis->snapshot, steps, 0, seen};
 
-	if (deadline_passed(diagnosis->evidence->deadline))
+	if (deadline_passed(diagnosis->snapshot->deadline))
 		return false;
 	seen[diagnosis->resource - state->resources] = true;
 	(void)queue_dependencies(
 		&search, &(const struct queued_dependency){.resource = diagnosis->resource});
 	for (size_t i = 0; i < search.queue_length; i++) {
-		if (!examine_dependency(search.evidence, steps[i].resource)->has_direct_cause &&
+		if (!examine_dependency(search.snapshot, steps[i].resource)
+			     ->has_own_inactive_cause &&
 		    queue_dependencies(&search, &steps[i]))
 			continue;
-		report_dependency(diagnosis, &steps[i]);
+		report_blocking_dependency(diagnosis, &steps[i]);
 		return true;
 	}
 	return false;
@@ -544,16 +555,16 @@ void diagnose_first_cause(const struct diagnosis *diagnosis)
 	if (xml_get_attr(blocked, "reason")) {
 		findings->current_rule = "blocked";
 		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->rsc_id, diagnosis->goal_verb,
+			     diagnosis->rsc_id, diagnosis->start_or_promote_verb,
 			     xml_attr_or_empty(blocked, "action"), schedule_action_node(blocked),
 			     xml_get_attr(blocked, "reason"));
 	} else {
 		findings->current_rule = "unexplained";
 		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->rsc_id,
-			     diagnosis->about_promotion ? "promoted" : "running",
-			     diagnosis->cib->tool_support == CIB_NO_TOOLS ?
+			     diagnosis->is_about_promotion ? "promoted" : "running",
+			     diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ?
 				     " without Pacemaker's scheduler" :
-			     deadline_passed(diagnosis->evidence->deadline) ?
+			     deadline_passed(diagnosis->snapshot->deadline) ?
 				     " within the time limit" :
 				     "");
 	}
@@ -569,8 +580,8 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 				   struct fault *fault)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
-	CLEANUP(evidence_release)
-	struct evidence evidence = {.cib = &cib, .deadline = diagnosis->evidence->deadline};
+	CLEANUP(cluster_snapshot_release)
+	struct cluster_snapshot evidence = {.cib = &cib, .deadline = diagnosis->snapshot->deadline};
 	AUTO_FINDINGS struct findings next = {.use_crmsh = diagnosis->findings->use_crmsh};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct blocking_settings blockers = {.count = 0};
@@ -582,21 +593,21 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 				 "too many separate causes keep the resource inactive");
 	print_cib_after_fix(diagnosis, &text);
 	r = schedule_simulate(&text, evidence.deadline, fault, &evidence.schedule);
-	if (r || (schedule_find_activation(&evidence.schedule, diagnosis->rsc_id,
-					   diagnosis->about_promotion) &&
+	if (r || (schedule_find_start_or_promote(&evidence.schedule, diagnosis->rsc_id,
+						 diagnosis->is_about_promotion) &&
 		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->rsc_id)))
 		return r;
 	r = cib_parse(text.data, text.length, fault, &cib);
 	if (!r)
-		r = evidence_read(&evidence, fault);
+		r = cluster_snapshot_read(&evidence, fault);
 	if (r)
 		return r;
-	if (!state_resource(&evidence.state, diagnosis->rsc_id))
+	if (!state_find_resource(&evidence.state, diagnosis->rsc_id))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "Pacemaker would create no instance of it");
 
-	after_fix =
-		diagnosis_of(&evidence, state_resource(&evidence.state, diagnosis->rsc_id), &next);
+	after_fix = diagnosis_prepare(
+		&evidence, state_find_resource(&evidence.state, diagnosis->rsc_id), &next);
 	after_fix.blockers = &blockers;
 	diagnose_first_cause(&after_fix);
 	findings_append_text(diagnosis->findings, ". After that is fixed, %s",

@@ -10,10 +10,10 @@
 #include "cli/daemons.h"
 #include "cli/memory.h"
 
-int evidence_read(struct evidence *evidence, struct fault *fault)
+int cluster_snapshot_read(struct cluster_snapshot *evidence, struct fault *fault)
 {
 	const struct cib *cib = evidence->cib;
-	const bool tools = cib->tool_support != CIB_NO_TOOLS;
+	const bool tools = cib->tool_support != CIB_TOOLS_UNAVAILABLE;
 	int r = tools ? state_read(cib, evidence->deadline, fault, &evidence->state) :
 			state_from_saved_cib(cib, fault, &evidence->state);
 
@@ -29,7 +29,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		xcalloc(evidence->state.resource_count + 1, sizeof(*evidence->dependency_cache));
 	evidence->schedule_without_utilization =
 		xcalloc(1, sizeof(*evidence->schedule_without_utilization));
-	dependencies_read(cib, &evidence->resource_links);
+	dependencies_read(cib, &evidence->dependencies);
 	xml_index_build(state_section(&evidence->state, "bans"), "ban", "resource",
 			&evidence->bans);
 	xml_index_build(state_section(&evidence->state, "node_history"), "resource_history", "id",
@@ -40,17 +40,17 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		const struct cib_resource *primitive =
 			cib_find_primitive(cib, evidence->state.resources[i].id);
 
-		if (primitive && (!tools || xml_is(primitive->element->parent, "bundle")))
+		if (primitive && (!tools || xml_has_tag(primitive->element->parent, "bundle")))
 			evidence->state.resources[i].promotable = primitive->promotable;
 	}
 	return 0;
 }
 
-void evidence_release(struct evidence *evidence)
+void cluster_snapshot_release(struct cluster_snapshot *evidence)
 {
 	state_release(&evidence->state);
 	schedule_release(&evidence->schedule);
-	dependencies_release(&evidence->resource_links);
+	dependencies_release(&evidence->dependencies);
 	xml_index_release(&evidence->bans);
 	xml_index_release(&evidence->fail_counts);
 	xml_index_release(&evidence->op_histories);
@@ -64,10 +64,10 @@ void evidence_release(struct evidence *evidence)
  * crm_mon reports quorum only if there is a DC; the scheduler goes by the CIB's attribute, which a
  * configuration that has never run lacks.
  */
-bool evidence_lacks_quorum(const struct evidence *evidence)
+bool snapshot_lacks_quorum(const struct cluster_snapshot *evidence)
 {
 	return !cib_parse_bool(xml_get_attr(evidence->cib->root, "have-quorum"),
-			       evidence->cib->tool_support == CIB_NO_TOOLS) &&
+			       evidence->cib->tool_support == CIB_TOOLS_UNAVAILABLE) &&
 	       !xml_attr_equals(evidence->state.cluster_options, "no-quorum-policy", "ignore");
 }
 
@@ -77,14 +77,14 @@ void blocking_settings_add(struct blocking_settings *settings, const xmlNode *el
 		settings->items[settings->count++] = element;
 }
 
-struct diagnosis diagnosis_of(const struct evidence *evidence,
-			      const struct state_resource *resource, struct findings *findings)
+struct diagnosis diagnosis_prepare(const struct cluster_snapshot *evidence,
+				   const struct resource_state *resource, struct findings *findings)
 {
 	const struct cib_resource *primitive = cib_find_primitive(evidence->cib, resource->id);
-	const xmlNode *bundle = xml_enclosing(resource->instances->element, "bundle");
+	const xmlNode *bundle = xml_find_self_or_ancestor(resource->instances->element, "bundle");
 
 	return (struct diagnosis){
-		.evidence = evidence,
+		.snapshot = evidence,
 		.cib = evidence->cib,
 		.state = &evidence->state,
 		.schedule = &evidence->schedule,
@@ -92,8 +92,8 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 		.rsc_id = resource->id,
 		.rsc_element = primitive ? primitive->element :
 					   cib_element(evidence->cib, xml_get_attr(bundle, "id")),
-		.about_promotion = resource->running,
-		.goal_verb = resource->running ? "be promoted" : "start",
+		.is_about_promotion = resource->running,
+		.start_or_promote_verb = resource->running ? "be promoted" : "start",
 		.findings = findings,
 	};
 }
@@ -129,12 +129,12 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 
 bool suggest_status_command(const struct diagnosis *diagnosis)
 {
-	const enum daemon_agent agent = daemon_agent_of(diagnosis->resource->instances->agent);
+	const enum agent_with_daemon agent = daemon_agent_of(diagnosis->resource->instances->agent);
 
 	if (agent != DAEMON_NONE)
 		findings_add_fix(diagnosis->findings,
 				 agent == DAEMON_IPVS ? "quorate-%s -r %s status" :
 							"quorate-%s status %s",
-				 daemon_agent_type(agent), diagnosis->rsc_id);
+				 daemon_agent_short_name(agent), diagnosis->rsc_id);
 	return agent != DAEMON_NONE;
 }

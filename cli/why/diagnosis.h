@@ -15,28 +15,28 @@
 #include "cli/cluster/state.h"
 
 /* One snapshot of the CIB, and what Pacemaker's tools report about it. */
-struct evidence {
+struct cluster_snapshot {
 	const struct cib *cib;
 	struct cluster_state state;
-	struct schedule schedule;
-	struct dependencies resource_links;
-	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
-	struct xml_index op_histories;		       /* the CIB's <lrm_resource> */
-	const struct deadline *deadline;	       /* for further simulations */
-	struct schedule *schedule_without_utilization; /* the last such simulation; owned */
-	struct dependency_result *dependency_cache;    /* by resource of the state; owned */
+	struct scheduler_result schedule;
+	struct dependencies dependencies;
+	struct xml_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
+	struct xml_index op_histories;	    /* the CIB's <lrm_resource> */
+	const struct deadline *deadline;    /* for further simulations */
+	struct scheduler_result *schedule_without_utilization; /* the last such simulation; owned */
+	struct dependency_status *dependency_cache;	       /* by resource of the state; owned */
 	const json_t *fencing_failures; /* see fencing/fencing.h; NULL for a saved CIB */
 };
 
 /*
  * Fills in the rest of the evidence. The caller must set `cib` and `deadline`, and may set
- * `schedule`. Returns 0, or -errno with the fault set. Call evidence_release() in either case.
+ * `schedule`. Returns 0, or -errno with the fault set. Call cluster_snapshot_release() in either case.
  */
-int evidence_read(struct evidence *evidence, struct fault *fault);
-void evidence_release(struct evidence *evidence);
+int cluster_snapshot_read(struct cluster_snapshot *evidence, struct fault *fault);
+void cluster_snapshot_release(struct cluster_snapshot *evidence);
 
 /* Returns whether the partition needs quorum to start and to fence, and does not have it. */
-bool evidence_lacks_quorum(const struct evidence *evidence);
+bool snapshot_lacks_quorum(const struct cluster_snapshot *evidence);
 
 /* The options, node attributes and constraints that a suggested fix removes. */
 struct blocking_settings {
@@ -53,39 +53,40 @@ struct inactive_reason {
 	const char *rule_name; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
-	const char *node;		 /* the excluded node */
+	const char *excluded_node;	 /* the excluded node */
 	const xmlNode *blocking_setting; /* the CIB element that the fix removes, or NULL */
 };
 
 void inactive_reason_release(struct inactive_reason *reason);
 
 /* What the search through dependencies has learned about a resource. */
-struct dependency_result {
+struct dependency_status {
 	bool is_cached;
 	/* whether the resource is, or is about to be, started or promoted */
-	bool will_run, will_promote;
-	bool has_direct_cause;
+	bool will_run, will_be_promoted;
+	bool has_own_inactive_cause;
 };
 
 struct diagnosis {
-	const struct evidence *evidence;
+	const struct cluster_snapshot *snapshot;
 	/* shortcuts into the evidence */
 	const struct cib *cib;
 	const struct cluster_state *state;
-	const struct schedule *schedule;
+	const struct scheduler_result *schedule;
 
-	const struct state_resource *resource;
+	const struct resource_state *resource;
 	const char *rsc_id;
 	const xmlNode *rsc_element; /* its <primitive>, or the <bundle> that creates it */
-	bool about_promotion;  /* the resource is running; the question is why it is not promoted */
-	const char *goal_verb; /* "start" or "be promoted" */
+	bool is_about_promotion; /* the resource is running; the question is why it is not promoted */
+	const char *start_or_promote_verb; /* "start" or "be promoted" */
 	struct findings *findings;
 	/* filled by causes that do not simulate their fix; may be NULL */
 	struct blocking_settings *blockers;
 };
 
-struct diagnosis diagnosis_of(const struct evidence *evidence,
-			      const struct state_resource *resource, struct findings *findings);
+struct diagnosis diagnosis_prepare(const struct cluster_snapshot *evidence,
+				   const struct resource_state *resource,
+				   struct findings *findings);
 
 /* Applies if simulations find configuration elements without which the resource would start. */
 bool diagnose_by_simulation(const struct diagnosis *diagnosis);
@@ -109,11 +110,11 @@ void diagnose_first_cause(const struct diagnosis *diagnosis);
 void simulate_suggested_fix(const struct diagnosis *diagnosis);
 
 /* Adds to the last finding why the node has not been fenced, and what to do about it. */
-void append_fencing_advice(const struct evidence *evidence, const char *node,
+void append_fencing_advice(const struct cluster_snapshot *evidence, const char *node,
 			   struct findings *findings);
 
 /* Applies if an instance has failed or is on an unclean node. */
-bool diagnose_lost_instance(const struct diagnosis *diagnosis);
+bool diagnose_failed_or_unclean(const struct diagnosis *diagnosis);
 
 /* Applies if the resource is active, or promoted, on more nodes than it may be. */
 bool diagnose_multiply_active(const struct diagnosis *diagnosis);

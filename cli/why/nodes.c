@@ -10,17 +10,18 @@
 static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlNode *node,
 				   struct inactive_reason *exclusion)
 {
-	const char *status = state_node_status(node), *name = exclusion->node;
+	const char *status = state_node_status(node), *name = exclusion->excluded_node;
 
 	if (!strcmp(status, "online"))
 		return false;
 	if (xml_attr_is_true(node, "standby_onfail")) {
 		buf_adds(&exclusion->text, "in standby after a failure (on-fail=standby)");
-		fixes_add(&exclusion->fixes, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
+		fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
+			  "crm_resource --cleanup --node %s", name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->text, "in %s", status);
 		exclusion->blocking_setting =
-			cib_true_node_attr_nvpair(diagnosis->cib, name, status);
+			cib_node_attr_nvpair_if_true(diagnosis->cib, name, status);
 		fixes_add_deletion(&exclusion->fixes, exclusion->blocking_setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
@@ -40,7 +41,7 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 				   struct inactive_reason *exclusion)
 {
 	const xmlNode *element = cib_element(diagnosis->cib, xml_get_attr(ban, "id"));
-	const xmlNode *location = xml_enclosing(element, "rsc_location");
+	const xmlNode *location = xml_find_self_or_ancestor(element, "rsc_location");
 	const char *id = xml_attr_or_empty(location ? location : ban, "id");
 
 	buf_addf(&exclusion->text, "banned by %s", id);
@@ -50,7 +51,8 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 		if (*name == '#')
 			continue;
 		buf_addf(&exclusion->text, " (node attribute %s is %s)", name,
-			 state_node_attr(diagnosis->state, exclusion->node, name) ?: "not set");
+			 state_node_attr(diagnosis->state, exclusion->excluded_node, name) ?:
+				 "not set");
 		fixes_add(&exclusion->fixes, FIX_OTHER, "attrd_updater --query --all --name %s",
 			  name);
 		return;
@@ -59,19 +61,19 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 	fixes_add_deletion(&exclusion->fixes, location);
 }
 
-static bool excluded_by_ban_on_id(const struct diagnosis *diagnosis, const char *resource,
-				  struct inactive_reason *exclusion)
+static bool excluded_by_ban_of_resource(const struct diagnosis *diagnosis, const char *resource,
+					struct inactive_reason *exclusion)
 {
 	const xmlNode *ban;
 
-	for (size_t at = 0; (ban = xml_index_next(&diagnosis->evidence->bans, resource, &at));) {
-		if (!xml_attr_equals(ban, "node", exclusion->node) ||
-		    (xml_attr_is_true(ban, "promoted-only") && !diagnosis->about_promotion))
+	for (size_t at = 0; (ban = xml_index_next(&diagnosis->snapshot->bans, resource, &at));) {
+		if (!xml_attr_equals(ban, "node", exclusion->excluded_node) ||
+		    (xml_attr_is_true(ban, "promoted-only") && !diagnosis->is_about_promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
 		if (cib_parse_score(xml_get_attr(ban, "weight")) > -CIB_INFINITY &&
-		    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >=
-			    0)
+		    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id,
+					exclusion->excluded_node) >= 0)
 			continue;
 		exclusion_describe_ban(diagnosis, ban, exclusion);
 		return true;
@@ -81,12 +83,13 @@ static bool excluded_by_ban_on_id(const struct diagnosis *diagnosis, const char 
 
 static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_reason *exclusion)
 {
-	for (const xmlNode *up = diagnosis->rsc_element; cib_is_resource(up); up = up->parent)
-		if (excluded_by_ban_on_id(diagnosis, xml_attr_or_empty(up, "id"), exclusion))
+	for (const xmlNode *up = diagnosis->rsc_element; cib_element_is_resource(up);
+	     up = up->parent)
+		if (excluded_by_ban_of_resource(diagnosis, xml_attr_or_empty(up, "id"), exclusion))
 			return true;
 	/* The resources that a bundle creates have no element of their own. */
-	return xml_is(diagnosis->rsc_element, "bundle") &&
-	       excluded_by_ban_on_id(diagnosis, diagnosis->rsc_id, exclusion);
+	return xml_has_tag(diagnosis->rsc_element, "bundle") &&
+	       excluded_by_ban_of_resource(diagnosis, diagnosis->rsc_id, exclusion);
 }
 
 static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
@@ -94,7 +97,7 @@ static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, c
 	const xmlNode *history;
 
 	for (size_t at = 0;
-	     (history = xml_index_next(&diagnosis->evidence->fail_counts, diagnosis->rsc_id, &at));)
+	     (history = xml_index_next(&diagnosis->snapshot->fail_counts, diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(history->parent, "name", node))
 			break;
 	return history;
@@ -105,8 +108,8 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 				struct inactive_reason *exclusion)
 {
 	const xmlNode *failure =
-		state_last_failure(diagnosis->state, diagnosis->rsc_id, exclusion->node);
-	const xmlNode *history = find_resource_history(diagnosis, exclusion->node);
+		state_last_failure(diagnosis->state, diagnosis->rsc_id, exclusion->excluded_node);
+	const xmlNode *history = find_resource_history(diagnosis, exclusion->excluded_node);
 	const long code = cib_parse_score(xml_get_attr(failure, "exitcode"));
 	const long count = cib_parse_score(xml_get_attr(history, "fail-count"));
 	const long threshold = cib_parse_score(xml_get_attr(history, "migration-threshold"));
@@ -124,7 +127,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 		buf_adds(&exclusion->text, "fail count is INFINITY");
 	if (failure)
 		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure));
-	fixes_add(&exclusion->fixes, FIX_CLEANUP,
+	fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
 		  "crm_resource --cleanup --resource %s   # after fixing the cause",
 		  diagnosis->rsc_id);
 	return true;
@@ -156,21 +159,23 @@ const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 		       "invalid parameter";
 }
 
-static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive_reason *exclusion)
+static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
+				     struct inactive_reason *exclusion)
 {
 	const xmlNode *probe = NULL, *history;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->op_histories,
+	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->snapshot->op_histories,
 								diagnosis->rsc_id, &at));)
-		if (xml_attr_equals(xml_enclosing(history, "node_state"), "uname", exclusion->node))
+		if (xml_attr_equals(xml_find_self_or_ancestor(history, "node_state"), "uname",
+				    exclusion->excluded_node))
 			probe = find_hard_probe_failure(history);
-	if (!probe ||
-	    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
+	if (!probe || schedule_node_score(diagnosis->schedule, diagnosis->rsc_id,
+					  exclusion->excluded_node) >= 0)
 		return false;
 	exclusion->rule_name = "failed";
 	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
-	fixes_add(&exclusion->fixes, FIX_CLEANUP,
+	fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
 		  "crm_resource --refresh --resource %s   # after fixing the cause",
 		  diagnosis->rsc_id);
 	return true;
@@ -179,15 +184,16 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive
 /* A bundle's primitive runs only on the bundle's nodes, and nothing else does. */
 static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *node)
 {
-	const struct state_instance *instance = diagnosis->resource->instances;
+	const struct instance_state *instance = diagnosis->resource->instances;
 	const char *container = xml_get_attr(node, "id_as_resource");
-	const struct state_resource *host =
-		container ? state_resource(diagnosis->state, container) : NULL;
-	const xmlNode *bundle = host ? xml_enclosing(host->instances->element, "bundle") : NULL;
+	const struct resource_state *host =
+		container ? state_find_resource(diagnosis->state, container) : NULL;
+	const xmlNode *bundle =
+		host ? xml_find_self_or_ancestor(host->instances->element, "bundle") : NULL;
 
-	if (xml_is(diagnosis->rsc_element, "primitive") &&
-	    xml_is(diagnosis->rsc_element->parent, "bundle"))
-		return bundle == xml_enclosing(instance->element, "bundle") &&
+	if (xml_has_tag(diagnosis->rsc_element, "primitive") &&
+	    xml_has_tag(diagnosis->rsc_element->parent, "bundle"))
+		return bundle == xml_find_self_or_ancestor(instance->element, "bundle") &&
 		       xml_attr_is_true(node, "online");
 	if (starts_with(instance->agent, "stonith:") ||
 	    !strcmp(instance->agent, "ocf:pacemaker:remote"))
@@ -196,14 +202,14 @@ static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *
 }
 
 /* Collects the reasons of all excluded nodes. Returns whether there are candidates, and all are excluded. */
-static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactive_reason *all,
-			       struct blocking_settings *settings)
+static bool collect_node_exclusions(const struct diagnosis *diagnosis, struct inactive_reason *all,
+				    struct blocking_settings *settings)
 {
 	size_t candidates = 0, excluded = 0;
 
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		CLEANUP(inactive_reason_release)
-		struct inactive_reason reason = {.node = xml_attr_or_empty(node, "name"),
+		struct inactive_reason reason = {.excluded_node = xml_attr_or_empty(node, "name"),
 						 .text = BUF_INIT};
 
 		if (!is_candidate_node(diagnosis, node))
@@ -212,10 +218,10 @@ static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactiv
 		if (!excluded_by_node_state(diagnosis, node, &reason) &&
 		    !excluded_by_ban(diagnosis, &reason) &&
 		    !excluded_by_failure(diagnosis, &reason) &&
-		    !excluded_by_probe(diagnosis, &reason))
+		    !excluded_by_failed_probe(diagnosis, &reason))
 			continue;
 		all->rule_name = reason.rule_name ? reason.rule_name : all->rule_name;
-		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.node,
+		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.excluded_node,
 			 reason.text.data);
 		blocking_settings_add(settings, reason.blocking_setting);
 		fixes_merge(&all->fixes, &reason.fixes);
@@ -227,7 +233,7 @@ void append_excluded_nodes(const struct diagnosis *diagnosis)
 {
 	CLEANUP(inactive_reason_release) struct inactive_reason all = {.text = BUF_INIT};
 
-	(void)collect_exclusions(diagnosis, &all, NULL);
+	(void)collect_node_exclusions(diagnosis, &all, NULL);
 	if (!all.text.length)
 		return;
 	findings_append_text(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
@@ -238,14 +244,14 @@ void append_excluded_nodes(const struct diagnosis *diagnosis)
 static bool explain_missing_instance(const struct diagnosis *diagnosis, const xmlNode *node,
 				     struct inactive_reason *exclusion)
 {
-	const struct schedule *schedule = diagnosis->schedule;
+	const struct scheduler_result *schedule = diagnosis->schedule;
 	const xmlNode *action;
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
-		if (instance->node && !strcmp(instance->node, exclusion->node))
+		if (instance->node && !strcmp(instance->node, exclusion->excluded_node))
 			return false;
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at));)
-		if (!strcmp(schedule_action_node(action), exclusion->node) &&
+		if (!strcmp(schedule_action_node(action), exclusion->excluded_node) &&
 		    !xml_attr_is_true(action, "blocked")) {
 			buf_adds(&exclusion->text, "it is scheduled to start");
 			return true;
@@ -254,7 +260,7 @@ static bool explain_missing_instance(const struct diagnosis *diagnosis, const xm
 		exclusion->rule_name = "failed";
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
-	       excluded_by_probe(diagnosis, exclusion) ||
+	       excluded_by_failed_probe(diagnosis, exclusion) ||
 	       excluded_by_node_state(diagnosis, node, exclusion) ||
 	       excluded_by_ban(diagnosis, exclusion);
 }
@@ -266,10 +272,10 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		stopped += !instance->node && !instance->orphaned &&
-			   xml_enclosing(instance->element, "clone");
+			   xml_find_self_or_ancestor(instance->element, "clone");
 	XML_EACH(node, stopped ? state_section(diagnosis->state, "nodes") : NULL, "node") {
 		CLEANUP(inactive_reason_release)
-		struct inactive_reason reason = {.node = xml_attr_or_empty(node, "name"),
+		struct inactive_reason reason = {.excluded_node = xml_attr_or_empty(node, "name"),
 						 .text = BUF_INIT};
 		AUTO_BUF struct buf text = BUF_INIT;
 
@@ -277,7 +283,7 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		    !explain_missing_instance(diagnosis, node, &reason))
 			continue;
 		explained++;
-		buf_addf(&text, " %s: %s", reason.node, reason.text.data);
+		buf_addf(&text, " %s: %s", reason.excluded_node, reason.text.data);
 		if (strstr(reported, text.data))
 			continue;
 		if (reason.rule_name) {
@@ -305,11 +311,11 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 
 	if (!xml_child(state_section(diagnosis->state, "nodes"), "node"))
 		buf_adds(&all.text, " The cluster has no nodes");
-	else if (!collect_exclusions(diagnosis, &all, &settings))
+	else if (!collect_node_exclusions(diagnosis, &all, &settings))
 		return false;
 	diagnosis->findings->current_rule = all.rule_name;
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->rsc_id,
-		     diagnosis->goal_verb, all.text.data);
+		     diagnosis->start_or_promote_verb, all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
 	if (diagnosis->blockers)
 		*diagnosis->blockers = settings;
@@ -328,10 +334,10 @@ bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
-			diagnosis->rsc_id, diagnosis->goal_verb, name,
+			diagnosis->rsc_id, diagnosis->start_or_promote_verb, name,
 			state_failure_reason(failure));
 		findings_add_fix_of_kind(
-			diagnosis->findings, FIX_CLEANUP,
+			diagnosis->findings, FIX_CLEANUP_FAILURE,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
 			diagnosis->rsc_id);
 		return true;
@@ -344,7 +350,7 @@ static bool is_promotion_score(const struct diagnosis *diagnosis, const xmlNode 
 {
 	const struct cib *cib = diagnosis->cib;
 	const char *id = skip_prefix(xml_attr_or_empty(attribute, "name"), "master-");
-	const struct state_resource *owner = id ? state_resource(diagnosis->state, id) : NULL;
+	const struct resource_state *owner = id ? state_find_resource(diagnosis->state, id) : NULL;
 
 	return owner && !strcmp(cib_top_resource_id(cib, owner->id),
 				cib_top_resource_id(cib, diagnosis->rsc_id));
@@ -370,12 +376,12 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 	const struct cluster_state *state = diagnosis->state;
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
-	if (!diagnosis->about_promotion ||
+	if (!diagnosis->is_about_promotion ||
 	    schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id))
 		return false;
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {
 		/* A bundle's scores may be stored on the host instead of the bundle node. */
-		bool hosts = xml_enclosing(diagnosis->rsc_element, "bundle") != NULL;
+		bool hosts = xml_find_self_or_ancestor(diagnosis->rsc_element, "bundle") != NULL;
 
 		STATE_EACH_INSTANCE(instance, diagnosis->resource)
 			hosts |= instance->running && xml_attr_equals(node, "name", instance->node);

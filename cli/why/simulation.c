@@ -25,10 +25,10 @@ struct simulation_scope {
 };
 
 /* Resources, templates, constraints and tags are included or excluded as a whole. */
-static bool is_top_level_object(const xmlNode *element)
+static bool is_top_level_cib_object(const xmlNode *element)
 {
-	return xml_is(element->parent, "resources") || xml_is(element->parent, "constraints") ||
-	       xml_is(element->parent, "tags");
+	return xml_has_tag(element->parent, "resources") ||
+	       xml_has_tag(element->parent, "constraints") || xml_has_tag(element->parent, "tags");
 }
 
 /*
@@ -39,7 +39,7 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 {
 	size_t set;
 
-	while (element && !is_top_level_object(element))
+	while (element && !is_top_level_cib_object(element))
 		element = element->parent;
 	set = cib_element_index(scope->cib, xml_get_attr(element, "id"));
 	while (scope->union_find[set] != set) {
@@ -59,13 +59,14 @@ static void scope_union(const struct simulation_scope *scope, const xmlNode *ele
 
 static bool is_always_in_scope(const xmlNode *element)
 {
-	return xml_attr_equals(element, "class", "stonith") || xml_is(element, "bundle") ||
+	return xml_attr_equals(element, "class", "stonith") || xml_has_tag(element, "bundle") ||
 	       (xml_get_attr(element, "class") && xml_attr_equals(element, "type", "remote")) ||
 	       xml_attr_equals(element, "name", "remote-node") ||
 	       xml_get_attr(element, "rsc-pattern");
 }
 
-static struct simulation_scope scope_of_resource(const struct cib *cib, const xmlNode *resource)
+static struct simulation_scope simulation_scope_of_resource(const struct cib *cib,
+							    const xmlNode *resource)
 {
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
@@ -80,7 +81,7 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 			if (xml_get_attr(element, references[i]))
 				scope_union(&scope, element,
 					    cib_element(cib, xml_get_attr(element, references[i])));
-		if (xml_is(element, "resource_ref") || xml_is(element, "obj_ref"))
+		if (xml_has_tag(element, "resource_ref") || xml_has_tag(element, "obj_ref"))
 			scope_union(&scope, element, cib_element(cib, xml_get_attr(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
 			scope_union(&scope, element,
@@ -103,14 +104,14 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	if (!scope->union_find)
 		return false;
 	/* ACLs may refer to any element, and do not affect the scheduler. */
-	if (xml_is(element, "acls"))
+	if (xml_has_tag(element, "acls"))
 		return true;
-	if (xml_is(element, "lrm_resource")) {
+	if (xml_has_tag(element, "lrm_resource")) {
 		const char *instance = xml_attr_or_empty(element, "id");
 		AUTO_FREE char *id = strndup(instance, resource_name_length(instance));
 
 		element = cib_element(scope->cib, id);
-	} else if (!is_top_level_object(element)) {
+	} else if (!is_top_level_cib_object(element)) {
 		return false;
 	}
 	return scope_find_root(scope, element) != scope_find_root(scope, NULL);
@@ -121,7 +122,7 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
 {
 	XML_EACH(resource, cib_section(scope->cib, "resources"), NULL)
 		XML_EACH_IN_TREE(element, scope_excludes(scope, resource) ? NULL : resource)
-			if (xml_is(element, "utilization"))
+			if (xml_has_tag(element, "utilization"))
 				return cib_nondefault_placement_nvpair(scope->cib) != NULL;
 	return false;
 }
@@ -131,21 +132,21 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
  * The scheduler prints only final scores, which do not identify the constraint that produced them.
  */
 
-#define OBSTACLES_MAX 8
+#define REPORTED_BLOCKERS_MAX 8
 
 /*
  * Suspects of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
  * the fix. Among the protections that remain, the one nearest to the resource explains it best.
  */
-enum suspect_rank {
-	RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
-	RANK_INSTANCE_LIMIT,
-	RANK_OTHER_CONSTRAINT,
-	RANK_LOCATION,
-	RANK_NONE,
+enum blocker_rank {
+	BLOCKER_RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
+	BLOCKER_RANK_INSTANCE_LIMIT,
+	BLOCKER_RANK_OTHER_CONSTRAINT,
+	BLOCKER_RANK_LOCATION,
+	BLOCKER_RANK_NONE,
 };
 
-struct simulation_trial {
+struct blocker_search {
 	const struct diagnosis *diagnosis;
 	struct simulation_scope scope;
 	const xmlNode **suspects; /* owned */
@@ -153,13 +154,12 @@ struct simulation_trial {
 	struct hash_index suspect_index; /* over the suspects */
 	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
-	struct blocking_settings obstacles;
+	struct blocking_settings blockers;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
 	bool has_ordering_loop;
 };
 
-static bool constraint_names_resource(const struct simulation_trial *trial,
-				      const xmlNode *constraint)
+static bool constraint_names_resource(const struct blocker_search *trial, const xmlNode *constraint)
 {
 	const xmlNode *resource = trial->diagnosis->rsc_element;
 
@@ -170,47 +170,47 @@ static bool constraint_names_resource(const struct simulation_trial *trial,
 		resource, xml_attr_or(constraint, "rsc", xml_attr_or_empty(constraint, "then")));
 }
 
-static int rank_nvpair(const xmlNode *pair)
+static int rank_nvpair_as_blocker(const xmlNode *pair)
 {
 	const char *name = xml_attr_or_empty(pair, "name");
 	const enum fix_kind kind = fix_kind_of_deletion(pair);
 
 	if (starts_with(name, "fail-count-"))
-		return FIX_CLEANUP;
+		return FIX_CLEANUP_FAILURE;
 	if (word_is_in(name, "placement-strategy symmetric-cluster node-health-strategy"))
 		return FIX_OTHER;
 	return kind == FIX_RETURN_TO_SERVICE   ? FIX_RETURN_TO_SERVICE :
-	       kind == FIX_LIFT_INSTANCE_LIMIT ? RANK_INSTANCE_LIMIT :
-						 RANK_NONE;
+	       kind == FIX_LIFT_INSTANCE_LIMIT ? BLOCKER_RANK_INSTANCE_LIMIT :
+						 BLOCKER_RANK_NONE;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
-static bool history_records_failure(const struct simulation_trial *trial, const xmlNode *history)
+static bool history_records_failure(const struct blocker_search *trial, const xmlNode *history)
 {
 	const struct cluster_state *state = trial->diagnosis->state;
-	const char *node = xml_get_attr(xml_enclosing(history, "node_state"), "uname");
+	const char *node = xml_get_attr(xml_find_self_or_ancestor(history, "node_state"), "uname");
 	const char *id = xml_attr_or_empty(history, "id");
 
 	if (!node || (!find_hard_probe_failure(history) && !state_last_failure(state, id, node)))
 		return false;
-	STATE_EACH_INSTANCE(instance, state_resource(state, id))
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
 		if (instance->running && !strcmp(instance->node, node))
 			return false;
 	return true;
 }
 
-static int rank_suspect(const struct simulation_trial *trial, const xmlNode *element)
+static int rank_suspected_blocker(const struct blocker_search *trial, const xmlNode *element)
 {
-	if (xml_is(element, "rsc_location"))
+	if (xml_has_tag(element, "rsc_location"))
 		return fix_kind_of_deletion(element) <= FIX_OTHER ?
 			       (int)fix_kind_of_deletion(element) :
-			       RANK_LOCATION;
-	if (xml_is(element->parent, "constraints"))
-		return constraint_names_resource(trial, element) ? RANK_OWN_CONSTRAINT :
-								   RANK_OTHER_CONSTRAINT;
-	if (xml_is(element, "lrm_resource") && history_records_failure(trial, element))
-		return FIX_CLEANUP;
-	return xml_is(element, "nvpair") ? rank_nvpair(element) : RANK_NONE;
+			       BLOCKER_RANK_LOCATION;
+	if (xml_has_tag(element->parent, "constraints"))
+		return constraint_names_resource(trial, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
+								   BLOCKER_RANK_OTHER_CONSTRAINT;
+	if (xml_has_tag(element, "lrm_resource") && history_records_failure(trial, element))
+		return FIX_CLEANUP_FAILURE;
+	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) : BLOCKER_RANK_NONE;
 }
 
 static uint64_t hash_element(const xmlNode *element)
@@ -220,7 +220,7 @@ static uint64_t hash_element(const xmlNode *element)
 	return hash_update(HASH_SEED, &address, sizeof(address));
 }
 
-static bool trial_scope_contains(const struct simulation_trial *trial, const xmlNode *element)
+static bool is_in_simulation_scope(const struct blocker_search *trial, const xmlNode *element)
 {
 	for (; element; element = element->parent)
 		if (scope_excludes(&trial->scope, element))
@@ -229,32 +229,32 @@ static bool trial_scope_contains(const struct simulation_trial *trial, const xml
 }
 
 /* Sorts the suspects by rank, and keeps the order of the document within a rank. */
-static void trial_collect_suspects(struct simulation_trial *trial)
+static void collect_suspected_blockers(struct blocker_search *trial)
 {
 	AUTO_FREE const xmlNode **unsorted = NULL;
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(element, trial->diagnosis->cib->root)
-		if (rank_suspect(trial, element) != RANK_NONE &&
-		    trial_scope_contains(trial, element))
+		if (rank_suspected_blocker(trial, element) != BLOCKER_RANK_NONE &&
+		    is_in_simulation_scope(trial, element))
 			ARRAY_PUSH(unsorted, count, element);
-	for (int rank = 0; rank < RANK_NONE; rank++)
+	for (int rank = 0; rank < BLOCKER_RANK_NONE; rank++)
 		for (size_t i = 0; i < count; i++)
-			if (rank_suspect(trial, unsorted[i]) == rank)
+			if (rank_suspected_blocker(trial, unsorted[i]) == rank)
 				ARRAY_PUSH(trial->suspects, trial->suspect_count, unsorted[i]);
 	hash_index_allocate(&trial->suspect_index, trial->suspect_count);
 	for (size_t i = 0; i < trial->suspect_count; i++)
 		hash_index_add(&trial->suspect_index, hash_element(trial->suspects[i]), i);
 }
 
-static bool trial_omits_element(const xmlNode *element, const void *context)
+static bool simulation_omits_element(const xmlNode *element, const void *context)
 {
-	const struct simulation_trial *trial = context;
+	const struct blocker_search *trial = context;
 	/* A reference must go together with its target. */
 	const xmlNode *target = cib_resolve_id_ref(trial->diagnosis->cib, element);
 
-	for (size_t i = 0; i < trial->obstacles.count; i++)
-		if (target == trial->obstacles.items[i])
+	for (size_t i = 0; i < trial->blockers.count; i++)
+		if (target == trial->blockers.items[i])
 			return true;
 	for (size_t i = hash_index_first(&trial->suspect_index, hash_element(target));
 	     i < trial->suspect_count; i = hash_index_next(&trial->suspect_index, i))
@@ -265,61 +265,64 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 
 void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 {
-	struct simulation_trial trial = {.diagnosis = diagnosis, .obstacles = *diagnosis->blockers};
+	struct blocker_search trial = {.diagnosis = diagnosis, .blockers = *diagnosis->blockers};
 
-	trial.scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
+	trial.scope = simulation_scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
 	/* Without a scope, everything is printed. */
 	if (scope_uses_utilization(&trial.scope))
 		scope_release(&trial.scope);
-	xml_print(diagnosis->cib->root, trial_omits_element, &trial, text);
+	xml_print(diagnosis->cib->root, simulation_omits_element, &trial, text);
 	scope_release(&trial.scope);
 }
 
-static bool trial_succeeded(const struct simulation_trial *trial, const struct schedule *schedule)
+static bool simulation_succeeded(const struct blocker_search *trial,
+				 const struct scheduler_result *schedule)
 {
 	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	return schedule_find_activation(schedule, diagnosis->rsc_id, diagnosis->about_promotion) &&
+	return schedule_find_start_or_promote(schedule, diagnosis->rsc_id,
+					      diagnosis->is_about_promotion) &&
 	       !(trial->has_ordering_loop ? schedule->deadlocked_count :
 					    schedule_is_deadlocked(schedule, diagnosis->rsc_id));
 }
 
-static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
-			   struct schedule *schedule)
+static bool simulate_without_suspects(struct blocker_search *trial, size_t omitted,
+				      struct scheduler_result *schedule)
 {
-	const struct evidence *evidence = trial->diagnosis->evidence;
+	const struct cluster_snapshot *evidence = trial->diagnosis->snapshot;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (deadline_passed(evidence->deadline))
 		return false;
 	trial->omitted_suspect_count = omitted;
-	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
+	xml_print(evidence->cib->root, simulation_omits_element, trial, &text);
 	return !schedule_simulate(&text, evidence->deadline, NULL, schedule) &&
-	       trial_succeeded(trial, schedule);
+	       simulation_succeeded(trial, schedule);
 }
 
-static bool trial_activates_resource(struct simulation_trial *trial, size_t omitted)
+static bool activates_without_suspects(struct blocker_search *trial, size_t omitted)
 {
-	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
+	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 
-	return trial_simulate(trial, omitted, &schedule);
+	return simulate_without_suspects(trial, omitted, &schedule);
 }
 
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
-static bool trial_lacks_capacity(struct simulation_trial *trial)
+static bool is_blocked_by_utilization(struct blocker_search *trial)
 {
 	const xmlNode *strategy = cib_nondefault_placement_nvpair(trial->diagnosis->cib);
-	struct schedule *last_schedule = trial->diagnosis->evidence->schedule_without_utilization;
+	struct scheduler_result *last_schedule =
+		trial->diagnosis->snapshot->schedule_without_utilization;
 
 	if (!strategy)
 		return false;
-	trial->obstacles = (struct blocking_settings){{strategy}, 1};
-	if (trial_succeeded(trial, last_schedule))
+	trial->blockers = (struct blocking_settings){{strategy}, 1};
+	if (simulation_succeeded(trial, last_schedule))
 		return true;
 	schedule_release(last_schedule);
-	if (trial_simulate(trial, 0, last_schedule))
+	if (simulate_without_suspects(trial, 0, last_schedule))
 		return true;
-	trial->obstacles.count = 0;
+	trial->blockers.count = 0;
 	return false;
 }
 
@@ -327,11 +330,11 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
  * Returns the shortest prefix of the suspects, from 1 to limit, whose omission activates the resource,
  * or 0. Short prefixes are the likeliest, so the length doubles before it is bisected.
  */
-static size_t count_suspects_to_omit(struct simulation_trial *trial, size_t limit)
+static size_t count_suspects_to_omit(struct blocker_search *trial, size_t limit)
 {
 	size_t failing = 0, working = 1;
 
-	while (working <= limit && !trial_activates_resource(trial, working)) {
+	while (working <= limit && !activates_without_suspects(trial, working)) {
 		failing = working;
 		working = working < limit && working * 2 > limit ? limit : working * 2;
 	}
@@ -340,7 +343,7 @@ static size_t count_suspects_to_omit(struct simulation_trial *trial, size_t limi
 	while (working - failing > 1) {
 		const size_t middle = failing + (working - failing) / 2;
 
-		if (trial_activates_resource(trial, middle))
+		if (activates_without_suspects(trial, middle))
 			working = middle;
 		else
 			failing = middle;
@@ -348,7 +351,7 @@ static size_t count_suspects_to_omit(struct simulation_trial *trial, size_t limi
 	return working;
 }
 
-static void trial_release(struct simulation_trial *trial)
+static void blocker_search_release(struct blocker_search *trial)
 {
 	scope_release(&trial->scope);
 	hash_index_release(&trial->suspect_index);
@@ -359,44 +362,44 @@ static void trial_release(struct simulation_trial *trial)
  * Stores in trial->obstacles a set of elements without which the scheduler activates the resource. It
  * returns false if there is no such set, or if the deadline passes.
  */
-static bool trial_find_obstacles(struct simulation_trial *trial)
+static bool blocker_search_run(struct blocker_search *trial)
 {
 	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	if (diagnosis->cib->tool_support == CIB_NO_TOOLS ||
-	    deadline_passed(diagnosis->evidence->deadline))
+	if (diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ||
+	    deadline_passed(diagnosis->snapshot->deadline))
 		return false;
 	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
-	trial->scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
-	if (trial_lacks_capacity(trial))
+	trial->scope = simulation_scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
+	if (is_blocked_by_utilization(trial))
 		return true;
 	/*
 	 * If the resource starts once the elements outside its scope are omitted, those elements do
 	 * matter, so search the whole CIB.
 	 */
-	if (trial_activates_resource(trial, 0))
+	if (activates_without_suspects(trial, 0))
 		scope_release(&trial->scope);
-	trial_collect_suspects(trial);
+	collect_suspected_blockers(trial);
 	/*
 	 * The last suspect of the shortest sufficient prefix is an obstacle. Any further
 	 * obstacles are among the suspects before it.
 	 */
-	for (size_t limit = trial->suspect_count; trial->obstacles.count < OBSTACLES_MAX;) {
+	for (size_t limit = trial->suspect_count; trial->blockers.count < REPORTED_BLOCKERS_MAX;) {
 		limit = count_suspects_to_omit(trial, limit);
 		if (!limit)
 			return false;
-		blocking_settings_add(&trial->obstacles, trial->suspects[--limit]);
-		if (trial_activates_resource(trial, 0))
-			return !deadline_passed(diagnosis->evidence->deadline);
+		blocking_settings_add(&trial->blockers, trial->suspects[--limit]);
+		if (activates_without_suspects(trial, 0))
+			return !deadline_passed(diagnosis->snapshot->deadline);
 	}
 	return false;
 }
 
-static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode *constraint,
-				struct inactive_reason *to)
+static void describe_blocking_constraint(const struct diagnosis *diagnosis,
+					 const xmlNode *constraint, struct inactive_reason *to)
 {
-	const struct dependencies *links = &diagnosis->evidence->resource_links;
-	const bool order = xml_is(constraint, "rsc_order");
+	const struct dependencies *links = &diagnosis->snapshot->dependencies;
+	const bool order = xml_has_tag(constraint, "rsc_order");
 	const struct dependency *best = NULL;
 
 	for (size_t i = 0; i < links->count; i++)
@@ -412,7 +415,7 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 			 order		 ? "after" :
 			 best->score < 0 ? "apart from" :
 					   "with",
-			 best->primary);
+			 best->prerequisite);
 	if (order && schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id)) {
 		to->rule_name = "ordering-loop";
 		buf_adds(&to->text, " is part of an ordering loop");
@@ -423,11 +426,12 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 }
 
 /* The element is a resource's operation history on one node, or its fail count there. */
-static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *element,
-			     struct inactive_reason *to)
+static void describe_blocking_failure(const struct diagnosis *diagnosis, const xmlNode *element,
+				      struct inactive_reason *to)
 {
-	const char *node = xml_attr_or_empty(xml_enclosing(element, "node_state"), "uname");
-	const char *name = xml_is(element, "nvpair") ?
+	const char *node =
+		xml_attr_or_empty(xml_find_self_or_ancestor(element, "node_state"), "uname");
+	const char *name = xml_has_tag(element, "nvpair") ?
 				   xml_attr_or_empty(element, "name") + strlen("fail-count-") :
 				   xml_attr_or_empty(element, "id");
 	AUTO_BUF struct buf id = BUF_INIT, reason = BUF_INIT;
@@ -442,18 +446,19 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 			 state_failure_reason(failure));
 	else if (probe)
 		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
-	fixes_add(&to->fixes, FIX_CLEANUP,
+	fixes_add(&to->fixes, FIX_CLEANUP_FAILURE,
 		  "crm_resource --%s --resource %s   # after fixing the cause",
 		  probe ? "refresh" : "cleanup", id.data);
 }
 
-static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pair,
-			    struct inactive_reason *to)
+static void describe_blocking_option(const struct diagnosis *diagnosis, const xmlNode *pair,
+				     struct inactive_reason *to)
 {
 	const char *name = xml_attr_or_empty(pair, "name"),
 		   *value = xml_attr_or_empty(pair, "value");
-	const char *node = xml_attr_or(xml_enclosing(pair, "node"), "uname",
-				       xml_get_attr(xml_enclosing(pair, "node_state"), "uname"));
+	const char *node =
+		xml_attr_or(xml_find_self_or_ancestor(pair, "node"), "uname",
+			    xml_get_attr(xml_find_self_or_ancestor(pair, "node_state"), "uname"));
 
 	to->rule_name = "no-node";
 	if (node) {
@@ -483,15 +488,15 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 			  "cibadmin --query --xpath '//nvpair[starts-with(@name, \"#health\")]'");
 	} else {
 		to->rule_name = "option";
-		buf_addf(&to->text, "%s is %s in %s", name, value, cib_nvpair_owner(pair));
+		buf_addf(&to->text, "%s is %s in %s", name, value, cib_nvpair_owner_id(pair));
 		fixes_add_deletion(&to->fixes, pair);
 	}
 }
 
-static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *element,
-			      struct inactive_reason *to)
+static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *element,
+			     struct inactive_reason *to)
 {
-	if (xml_is(element, "rsc_ticket")) {
+	if (xml_has_tag(element, "rsc_ticket")) {
 		const char *ticket = xml_attr_or_empty(element, "ticket");
 
 		to->rule_name = "ticket";
@@ -499,7 +504,7 @@ static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *
 			 "constraint %s requires ticket %s, which is not granted or is in standby",
 			 xml_attr_or_empty(element, "id"), ticket);
 		fixes_add(&to->fixes, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
-	} else if (xml_is(element, "rsc_location")) {
+	} else if (xml_has_tag(element, "rsc_location")) {
 		to->rule_name = "no-node";
 		buf_addf(
 			&to->text,
@@ -508,13 +513,13 @@ static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *
 				"location constraint %s excludes a required node",
 			xml_attr_or_empty(element, "id"));
 		fixes_add_deletion(&to->fixes, element);
-	} else if (xml_is(element->parent, "constraints")) {
-		describe_constraint(diagnosis, element, to);
-	} else if (xml_is(element, "lrm_resource") ||
+	} else if (xml_has_tag(element->parent, "constraints")) {
+		describe_blocking_constraint(diagnosis, element, to);
+	} else if (xml_has_tag(element, "lrm_resource") ||
 		   starts_with(xml_attr_or_empty(element, "name"), "fail-count-")) {
-		describe_failure(diagnosis, element, to);
+		describe_blocking_failure(diagnosis, element, to);
 	} else {
-		describe_option(diagnosis, element, to);
+		describe_blocking_option(diagnosis, element, to);
 	}
 }
 
@@ -523,40 +528,41 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 {
 	size_t count = 0;
 
-	for (const xmlNode *up = diagnosis->rsc_element; cib_is_resource(up); up = up->parent) {
+	for (const xmlNode *up = diagnosis->rsc_element; cib_element_is_resource(up);
+	     up = up->parent) {
 		const struct dependency *link = NULL;
 
-		while ((link = dependencies_next(&diagnosis->evidence->resource_links,
+		while ((link = dependencies_next(&diagnosis->snapshot->dependencies,
 						 xml_attr_or_empty(up, "id"), link)))
-			if (xml_is(link->constraint_or_group, "rsc_colocation") &&
-			    labs(link->score) == CIB_INFINITY && count++ < OBSTACLES_MAX)
+			if (xml_has_tag(link->constraint_or_group, "rsc_colocation") &&
+			    labs(link->score) == CIB_INFINITY && count++ < REPORTED_BLOCKERS_MAX)
 				findings_append_text(diagnosis->findings, "%s constraint %s %s %s",
 						     count > 1 ? "," : ", and",
 						     xml_attr_or_empty(link->constraint_or_group,
 								       "id"),
 						     link->score < 0 ? "keeps it apart from" :
 								       "colocates it with",
-						     link->primary);
+						     link->prerequisite);
 	}
 }
 
 bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 {
 	AUTO_BUF struct buf described = BUF_INIT;
-	CLEANUP(trial_release) struct simulation_trial trial = {.diagnosis = diagnosis};
+	CLEANUP(blocker_search_release) struct blocker_search trial = {.diagnosis = diagnosis};
 
-	if (!trial_find_obstacles(&trial))
+	if (!blocker_search_run(&trial))
 		return false;
-	for (size_t i = trial.obstacles.count; i--;) {
+	for (size_t i = trial.blockers.count; i--;) {
 		CLEANUP(inactive_reason_release) struct inactive_reason reason = {.text = BUF_INIT};
 
-		describe_obstacle(diagnosis, trial.obstacles.items[i], &reason);
+		describe_blocker(diagnosis, trial.blockers.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
 			diagnosis->findings->current_rule = reason.rule_name;
 			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->rsc_id,
-				     diagnosis->goal_verb);
+				     diagnosis->start_or_promote_verb);
 		}
 		findings_append_text(diagnosis->findings, "%s %s", described.length ? ";" : ":",
 				     reason.text.data);

@@ -19,16 +19,16 @@
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */
 #define VERIFIED_FIXES_MAX 16
 
-#define WHY_TIMEOUT_MS 60000
+#define WHY_COMMAND_TIMEOUT_MS 60000
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
 static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnosis)
 {
-	const struct schedule *schedule = diagnosis->schedule;
+	const struct scheduler_result *schedule = diagnosis->schedule;
 	const bool promotable = diagnosis->resource->promotable;
 	const xmlNode *stop = NULL;
 
-	if (schedule_find_activation(schedule, diagnosis->rsc_id, promotable))
+	if (schedule_find_start_or_promote(schedule, diagnosis->rsc_id, promotable))
 		return NULL;
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		size_t at = 0;
@@ -45,7 +45,8 @@ static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnos
 	return stop;
 }
 
-static void explain_active(const struct diagnosis *diagnosis, struct explanation *explanation)
+static void explain_active_resource(const struct diagnosis *diagnosis,
+				    struct explanation *explanation)
 {
 	const bool promotable = diagnosis->resource->promotable;
 	const xmlNode *stop = find_stop_of_last_instance(diagnosis);
@@ -60,7 +61,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 					 xml_attr_or_empty(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
-		buf_addf(&explanation->running_on_text, "%s.\n", where.data);
+		buf_addf(&explanation->informational_text, "%s.\n", where.data);
 		return;
 	}
 	explanation->stopping_findings.current_rule = "stopping";
@@ -77,31 +78,31 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 /* The state of a clone as a whole says nothing about its individual instances. */
 static void explain_instance_problems(struct diagnosis diagnosis, struct explanation *explanation)
 {
-	const bool serving = state_is_serving(diagnosis.resource);
+	const bool serving = resource_is_serving(diagnosis.resource);
 	const struct findings *earlier = diagnosis.findings;
 	struct findings *findings = &explanation->instance_findings;
 
-	diagnosis.about_promotion = false;
-	diagnosis.goal_verb = "start";
+	diagnosis.is_about_promotion = false;
+	diagnosis.start_or_promote_verb = "start";
 	diagnosis.findings = findings;
 	findings->current_resource = diagnosis.rsc_id;
 	(void)diagnose_multiply_active(&diagnosis);
 	if (serving)
-		(void)diagnose_lost_instance(&diagnosis);
+		(void)diagnose_failed_or_unclean(&diagnosis);
 	diagnose_stopped_instances(
 		&diagnosis,
 		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
-		&explanation->running_on_text);
+		&explanation->informational_text);
 	findings->current_resource = NULL;
 }
 
-static void explain_inactive(struct diagnosis diagnosis, struct explanation *explanation)
+static void explain_inactive_resource(struct diagnosis diagnosis, struct explanation *explanation)
 {
 	struct blocking_settings settings = {.count = 0};
 
 	diagnosis.blockers = &settings;
 	diagnose_first_cause(&diagnosis);
-	if (!settings.count || diagnosis.evidence->cib->tool_support == CIB_NO_TOOLS)
+	if (!settings.count || diagnosis.snapshot->cib->tool_support == CIB_TOOLS_UNAVAILABLE)
 		return;
 	if (explanation->verified_fix_count++ < VERIFIED_FIXES_MAX)
 		simulate_suggested_fix(&diagnosis);
@@ -115,10 +116,10 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
 	diagnosis->findings->current_resource = diagnosis->rsc_id;
-	if (state_is_serving(diagnosis->resource))
-		explain_active(diagnosis, explanation);
+	if (resource_is_serving(diagnosis->resource))
+		explain_active_resource(diagnosis, explanation);
 	else
-		explain_inactive(*diagnosis, explanation);
+		explain_inactive_resource(*diagnosis, explanation);
 	explain_instance_problems(*diagnosis, explanation);
 	append_degraded_reasons(diagnosis, &reasons);
 	if (!reasons.length)
@@ -133,12 +134,12 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 static void explain_daemon_problems(const struct diagnosis *diagnosis,
 				    struct daemon_statuses *daemons, struct buf *notes)
 {
-	const struct state_resource *resource = diagnosis->resource;
+	const struct resource_state *resource = diagnosis->resource;
 	const json_t *last = NULL;
 
 	if (!resource->running || daemon_agent_of(resource->instances->agent) == DAEMON_NONE)
 		return;
-	daemon_statuses_query(daemons, resource, diagnosis->evidence->deadline);
+	daemon_statuses_query(daemons, resource, diagnosis->snapshot->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *status = json_object_get(daemons->by_instance_id, instance->id);
 		AUTO_JSON json_t *problems = NULL;
@@ -165,13 +166,13 @@ static void explain_daemon_problems(const struct diagnosis *diagnosis,
 }
 
 /* crm_mon lists no instance of a resource that the scheduler ignores as invalid. */
-static size_t explain_ignored_resources(const struct evidence *evidence, const char *name,
+static size_t explain_ignored_resources(const struct cluster_snapshot *evidence, const char *name,
 					struct findings *findings)
 {
 	size_t count = 0;
 
 	CIB_EACH_PRIMITIVE(resource, evidence->cib) {
-		if (state_resource(&evidence->state, resource->id) ||
+		if (state_find_resource(&evidence->state, resource->id) ||
 		    (name && !resource_or_ancestor_has_id(resource->element, name)))
 			continue;
 		count++;
@@ -185,7 +186,7 @@ static size_t explain_ignored_resources(const struct evidence *evidence, const c
 }
 
 /* The fencing history is not part of the CIB. Returns NULL if it cannot be read. */
-static json_t *read_fencing_history(const struct evidence *evidence)
+static json_t *read_fencing_history(const struct cluster_snapshot *evidence)
 {
 	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
 
@@ -195,7 +196,7 @@ static json_t *read_fencing_history(const struct evidence *evidence)
 	return fencing_read_failures(&live, evidence->deadline);
 }
 
-static bool findings_mention(const struct findings *findings, const char *text)
+static bool findings_contain_text(const struct findings *findings, const char *text)
 {
 	for (size_t i = 0; i < findings->count; i++)
 		if (strstr(findings->items[i].text.data, text))
@@ -203,7 +204,7 @@ static bool findings_mention(const struct findings *findings, const char *text)
 	return false;
 }
 
-static void explain_unclean_node(const struct evidence *evidence, const char *node,
+static void explain_unclean_node(const struct cluster_snapshot *evidence, const char *node,
 				 struct findings *findings)
 {
 	findings->current_rule = "fencing-pending";
@@ -213,7 +214,8 @@ static void explain_unclean_node(const struct evidence *evidence, const char *no
 }
 
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
-static void explain_failed_fencing(const struct evidence *evidence, struct explanation *explanation)
+static void explain_failed_fencing(const struct cluster_snapshot *evidence,
+				   struct explanation *explanation)
 {
 	JSON_EACH(failure, evidence->fencing_failures) {
 		const char *node = json_string_or_empty(failure, "node");
@@ -221,19 +223,20 @@ static void explain_failed_fencing(const struct evidence *evidence, struct expla
 
 		fencing_describe_failure(failure, &text);
 		if (json_get_bool(failure, "blocking") &&
-		    !findings_mention(&explanation->findings, text.data) &&
-		    !findings_mention(&explanation->instance_findings, text.data))
+		    !findings_contain_text(&explanation->findings, text.data) &&
+		    !findings_contain_text(&explanation->instance_findings, text.data))
 			explain_unclean_node(evidence, node, &explanation->findings);
 	}
 }
 
 /* All resources may be running in a cluster that could not recover any of them. */
-static void explain_blocked_recovery(const struct evidence *evidence, struct findings *findings)
+static void explain_blocked_recovery(const struct cluster_snapshot *evidence,
+				     struct findings *findings)
 {
 	XML_EACH(node, state_section(&evidence->state, "nodes"), "node")
 		if (xml_attr_is_true(node, "unclean") && xml_attr_equals(node, "type", "member"))
 			explain_unclean_node(evidence, xml_attr_or_empty(node, "name"), findings);
-	if (findings->count || !evidence->state.dc || !evidence_lacks_quorum(evidence))
+	if (findings->count || !evidence->state.dc || !snapshot_lacks_quorum(evidence))
 		return;
 	findings->current_rule = "no-quorum";
 	findings_add(findings,
@@ -241,9 +244,9 @@ static void explain_blocked_recovery(const struct evidence *evidence, struct fin
 	findings_add_fix(findings, "corosync-quorumtool -s");
 }
 
-static void explain_stale_state(struct evidence *evidence, struct findings *findings)
+static void explain_stale_state(struct cluster_snapshot *evidence, struct findings *findings)
 {
-	state_set_stale_reason(&evidence->state, evidence->deadline);
+	state_detect_staleness(&evidence->state, evidence->deadline);
 	if (!evidence->state.stale_reason)
 		return;
 	findings->current_rule = "cannot-determine";
@@ -259,26 +262,27 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		[CIB_TOOLS_COMPATIBLE] = NULL,
 		[CIB_NEWER_THAN_TOOLS] =
 			"The installed Pacemaker does not support this CIB's schema or feature set, and may decide differently than the cluster. Not examined: settings that only a newer Pacemaker knows.",
-		[CIB_NO_TOOLS] =
+		[CIB_TOOLS_UNAVAILABLE] =
 			"Pacemaker's tools are not installed or cannot read this CIB, so only its settings and recorded results were used. Not examined: pending actions, rules, scores, anti-colocation, tickets, utilization, stopped clone instances, and whether a fix is sufficient.",
 	};
-	CLEANUP(evidence_release) struct evidence evidence = {.cib = cib, .deadline = deadline};
+	CLEANUP(cluster_snapshot_release)
+	struct cluster_snapshot evidence = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
-	const int r = evidence_read(&evidence, fault);
+	const int r = cluster_snapshot_read(&evidence, fault);
 	AUTO_JSON json_t *fencing = !r && daemons ? read_fencing_history(&evidence) : NULL;
 	size_t count = 0;
 
 	if (r) {
-		fault_prefix(fault, "cannot determine the state of the cluster: ");
+		fault_prepend(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
-	findings->not_examined_note = not_examined[cib->tool_support];
+	findings->skipped_checks_note = not_examined[cib->tool_support];
 	evidence.fencing_failures = fencing;
 	if (daemons)
 		explain_stale_state(&evidence, findings);
 	for (size_t i = 0; i < evidence.state.resource_count; i++) {
 		const struct diagnosis diagnosis =
-			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
+			diagnosis_prepare(&evidence, &evidence.state.resources[i], findings);
 
 		if (!diagnosis.rsc_element ||
 		    (name && !is_instance_of(name, diagnosis.rsc_id) &&
@@ -287,7 +291,8 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		count++;
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
-			explain_daemon_problems(&diagnosis, daemons, &explanation->running_on_text);
+			explain_daemon_problems(&diagnosis, daemons,
+						&explanation->informational_text);
 	}
 	count += explain_ignored_resources(&evidence, name, findings);
 	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
@@ -296,7 +301,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	return buf_error(&explanation->running_on_text) ? fault_no_memory(fault) : 0;
+	return buf_error(&explanation->informational_text) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
@@ -304,10 +309,10 @@ void explanation_release(struct explanation *explanation)
 	findings_release(&explanation->findings);
 	findings_release(&explanation->stopping_findings);
 	findings_release(&explanation->instance_findings);
-	buf_release(&explanation->running_on_text);
+	buf_release(&explanation->informational_text);
 }
 
-static int why_print(const struct command_line *line, const struct explanation *explanation)
+static int print_explanation(const struct command_line *line, const struct explanation *explanation)
 {
 	const size_t count = explanation->findings.count + explanation->stopping_findings.count +
 			     explanation->instance_findings.count;
@@ -319,25 +324,25 @@ static int why_print(const struct command_line *line, const struct explanation *
 					 findings_to_json(&explanation->stopping_findings),
 					 "instances",
 					 findings_to_json(&explanation->instance_findings),
-					 "not_examined", explanation->findings.not_examined_note);
+					 "not_examined", explanation->findings.skipped_checks_note);
 
 		json_dump_and_free(json, JSON_INDENT(2), &text);
 	} else {
 		if (line->operands[0])
-			buf_adds(&text, explanation->running_on_text.data);
+			buf_adds(&text, explanation->informational_text.data);
 		report_findings(&explanation->findings, &text);
 		report_findings(&explanation->stopping_findings, &text);
 		report_findings(&explanation->instance_findings, &text);
-		report_finding_count(count, explanation->findings.not_examined_note, &text);
+		report_finding_count(count, explanation->findings.skipped_checks_note, &text);
 	}
 	if (command_print(line, &text))
 		return CLI_EXIT_CLUSTER_UNREADABLE;
 	return count ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
 }
 
-static int why_run(const struct command_line *line)
+static int why_command_run(const struct command_line *line)
 {
-	const struct deadline deadline = deadline_in(WHY_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(WHY_COMMAND_TIMEOUT_MS);
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *statuses = json_object();
@@ -347,14 +352,14 @@ static int why_run(const struct command_line *line)
 	int r = cib_load(file, &deadline, &fault, &cib, NULL);
 
 	if (!r && file)
-		saved_cib_adapt_to_tools(&cib, &deadline);
+		adapt_cib_to_local_pacemaker(&cib, &deadline);
 	if (!r)
 		skip_probes_if_too_many(&cib);
 	explanation.findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
 	if (r || explain_resources(&cib, line->operands[0], file ? NULL : &daemons, &deadline,
 				   &fault, &explanation))
 		return fail_cluster_unreadable("quorate", fault.reason);
-	return why_print(line, &explanation);
+	return print_explanation(line, &explanation);
 }
 
 const struct command why_command = {
@@ -367,5 +372,5 @@ const struct command why_command = {
 				   {"cib", "FILE", "read a saved CIB instead of the cluster",
 				    command_complete_files, 0}),
 	.complete_operand = complete_resource_ids,
-	.run = why_run,
+	.run = why_command_run,
 };

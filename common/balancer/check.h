@@ -27,9 +27,9 @@ struct check_url {
 /* How external programs are called. */
 enum external_check_style {
 	/* the virtual and real addresses and ports are appended as arguments */
-	EXTERNAL_LDIRECTORD,
-	EXTERNAL_MISC_CHECK,   /* keepalived's MISC_CHECK: run as written; exit 0 is healthy */
-	EXTERNAL_MISC_DYNAMIC, /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
+	EXTERNAL_STYLE_LDIRECTORD,
+	EXTERNAL_STYLE_MISC_CHECK, /* keepalived's MISC_CHECK: run as written; exit 0 is healthy */
+	EXTERNAL_STYLE_MISC_DYNAMIC, /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
 };
 
 /* The certificate that a TLS check presents to the server. */
@@ -56,7 +56,7 @@ struct lb_check {
 	 */
 	long long retry_interval_ms;
 	/* after the first round, checks are staggered over this time; 0: over `interval_ms` */
-	long long warmup_ms;
+	long long stagger_period_ms;
 	int fall; /* consecutive failures that mark the server down: 1 + retries */
 	int rise; /* consecutive successes that mark the server up again */
 	/* also require `rise` successes before the server is first used */
@@ -78,7 +78,7 @@ struct lb_check {
 	const char *dns_type;	 /* DNS: "A", "SOA" */
 	bool allow_empty_answer; /* DNS: accept any response without an error code */
 	/* UDP: `request` and `reply_pattern` are hexadecimal; ?? in `reply_pattern` matches any byte */
-	bool hex_payload;
+	bool payload_is_hex;
 	bool require_reply;    /* UDP: no reply counts as a failure */
 	bool omit_line_ending; /* TEXT: send the request without appending a line ending */
 	bool use_tcp;	       /* use TCP for a protocol that defaults to UDP */
@@ -93,7 +93,7 @@ struct lb_check {
 	const char *run_as_user;    /* user that runs the external program, or NULL */
 };
 
-static inline const char *check_password_or_empty(const struct lb_check *check)
+static inline const char *lb_check_password_or_empty(const struct lb_check *check)
 {
 	return check->password ? check->password : "";
 }

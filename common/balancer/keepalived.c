@@ -10,7 +10,7 @@
 #include "balancer/pool.h"
 
 /* Parses any subset of "tcp 900 tcpfin 120 udp 300". */
-static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *line)
+static int read_lvs_timeouts(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct lb_config *lb_config = p->reader->lb_config;
 
@@ -34,18 +34,18 @@ static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *lin
 }
 
 /* Like read_string_value(), but a line without a value cancels an earlier one. */
-static int read_string_or_unset(struct parser *p, const struct keepalived_line *line)
+static int read_string_or_unset(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	(void)store_string(p, NULL);
 	return read_string_value(p, line);
 }
 
-#define NOTE_VRRP "Pacemaker replaces VRRP"
+#define NOTE_VRRP_REPLACED "Pacemaker replaces VRRP"
 #define NOTE_DAEMON_TUNING "it configures keepalived's own processes"
-#define NOTE_SNMP "use quorate-ipvs status --json for monitoring"
-#define NOTE_NOT_IPVS "only virtual_server is read"
-#define NOTE_LVS_FLUSH "services that this resource did not create are never removed"
-#define NOTE_SERVER_GROUPS "each address of a group becomes a separate service"
+#define NOTE_USE_STATUS_JSON "use quorate-ipvs status --json for monitoring"
+#define NOTE_ONLY_IPVS_READ "only virtual_server is read"
+#define NOTE_NEVER_FLUSHED "services that this resource did not create are never removed"
+#define NOTE_GROUPS_ARE_SPLIT "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
 		name, .read_line = skip_silently, .note = (reason)                                 \
@@ -53,19 +53,20 @@ static int read_string_or_unset(struct parser *p, const struct keepalived_line *
 
 static const struct keyword_def global_keywords[] = {
 	{"lvs_timeouts", "the kernel's defaults", .read_line = read_lvs_timeouts},
-	{"script_user", "root", .read_line = read_string_or_unset, FIELD_OF(globals, script_user)},
-	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
-	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
-	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
+	{"script_user", "root", .read_line = read_string_or_unset,
+	 TARGET_FIELD(globals, script_user)},
+	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
+	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
+	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
 	{"lvs_sync_daemon", .read_line = warn_and_skip,
 	 .note = "use the resource's sync_* parameters"},
 	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
-	SKIPPED_KEYWORD("nftables_ipvs", NOTE_SERVER_GROUPS),
-	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_SERVER_GROUPS),
-	SKIPPED_KEYWORD("nftables_ipvs_start_fwmark", NOTE_SERVER_GROUPS),
+	SKIPPED_KEYWORD("nftables_ipvs", NOTE_GROUPS_ARE_SPLIT),
+	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_GROUPS_ARE_SPLIT),
+	SKIPPED_KEYWORD("nftables_ipvs_start_fwmark", NOTE_GROUPS_ARE_SPLIT),
 	SKIPPED_KEYWORD("notification_email", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("notification_email_from", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("smtp_server", NOTE_USE_NOTIFY_PARAM),
@@ -78,19 +79,19 @@ static const struct keyword_def global_keywords[] = {
 	SKIPPED_KEYWORD("no_email_faults", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("notify_fifo", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("notify_fifo_script", NOTE_USE_NOTIFY_PARAM),
-	SKIPPED_KEYWORD("snmp_socket", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_traps", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_keepalived", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_rfc", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_rfcv2", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_rfcv3", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_snmp_checker", NOTE_SNMP),
-	SKIPPED_KEYWORD("snmp_vs_stats_update_interval", NOTE_SNMP),
-	SKIPPED_KEYWORD("snmp_rs_stats_update_interval", NOTE_SNMP),
-	SKIPPED_KEYWORD("enable_dbus", NOTE_SNMP),
-	SKIPPED_KEYWORD("dbus_service_name", NOTE_SNMP),
-	SKIPPED_KEYWORD("dbus_no_interface_name", NOTE_SNMP),
+	SKIPPED_KEYWORD("snmp_socket", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_traps", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_keepalived", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_rfc", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_rfcv2", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_rfcv3", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_snmp_checker", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("snmp_vs_stats_update_interval", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("snmp_rs_stats_update_interval", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("enable_dbus", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("dbus_service_name", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("dbus_no_interface_name", NOTE_USE_STATUS_JSON),
 	{.name = NULL},
 };
 
@@ -148,57 +149,57 @@ static const struct keyword_def global_daemon_keywords[] = {
 };
 
 static const struct keyword_def global_vrrp_keywords[] = {
-	SKIPPED_KEYWORD("dynamic_interfaces", NOTE_VRRP),
-	SKIPPED_KEYWORD("default_interface", NOTE_VRRP),
-	SKIPPED_KEYWORD("disable_local_igmp", NOTE_VRRP),
-	SKIPPED_KEYWORD("v3_checksum_as_v2", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_mcast_group4", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_mcast_group6", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_master_delay", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_master_repeat", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_master_refresh", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_master_refresh_repeat", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_lower_prio_delay", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_lower_prio_repeat", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_down_timer_adverts", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_interval", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_gna_interval", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_min_garp", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_garp_extra_if", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_vmac_garp_intvl", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_lower_prio_no_advert", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_higher_prio_send_advert", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_version", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_iptables", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_ipsets", NOTE_VRRP),
-	SKIPPED_KEYWORD("nftables", NOTE_VRRP),
-	SKIPPED_KEYWORD("nftables_priority", NOTE_VRRP),
-	SKIPPED_KEYWORD("nftables_ifindex", NOTE_VRRP),
-	SKIPPED_KEYWORD("nftables_counters", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_check_unicast_src", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_skip_check_adv_addr", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_strict", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_priority", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_no_swap", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_rt_priority", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_cpu_affinity", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_rlimit_rttime", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_rlimit_rtime", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_notify_fifo", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_notify_fifo_script", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_notify_priority_changes", NOTE_VRRP),
-	SKIPPED_KEYWORD("fifo_write_vrrp_states_on_reload", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_netlink_cmd_rcv_bufs", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_netlink_cmd_rcv_bufs_force", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_netlink_monitor_rcv_bufs", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_netlink_monitor_rcv_bufs_force", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_rx_bufs_policy", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_rx_bufs_multiplier", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_startup_delay", NOTE_VRRP),
-	SKIPPED_KEYWORD("vrrp_owner_ignore_adverts", NOTE_VRRP),
-	SKIPPED_KEYWORD("log_unknown_vrids", NOTE_VRRP),
-	SKIPPED_KEYWORD("vmac_prefix", NOTE_VRRP),
-	SKIPPED_KEYWORD("vmac_addr_prefix", NOTE_VRRP),
+	SKIPPED_KEYWORD("dynamic_interfaces", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("default_interface", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("disable_local_igmp", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("v3_checksum_as_v2", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_mcast_group4", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_mcast_group6", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_master_delay", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_master_repeat", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_master_refresh", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_master_refresh_repeat", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_lower_prio_delay", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_lower_prio_repeat", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_down_timer_adverts", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_interval", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_gna_interval", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_min_garp", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_garp_extra_if", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_vmac_garp_intvl", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_lower_prio_no_advert", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_higher_prio_send_advert", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_version", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_iptables", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_ipsets", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("nftables", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("nftables_priority", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("nftables_ifindex", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("nftables_counters", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_check_unicast_src", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_skip_check_adv_addr", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_strict", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_priority", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_no_swap", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_rt_priority", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_cpu_affinity", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_rlimit_rttime", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_rlimit_rtime", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_notify_fifo", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_notify_fifo_script", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_notify_priority_changes", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("fifo_write_vrrp_states_on_reload", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_netlink_cmd_rcv_bufs", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_netlink_cmd_rcv_bufs_force", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_netlink_monitor_rcv_bufs", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_netlink_monitor_rcv_bufs_force", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_rx_bufs_policy", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_rx_bufs_multiplier", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_startup_delay", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vrrp_owner_ignore_adverts", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("log_unknown_vrids", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vmac_prefix", NOTE_VRRP_REPLACED),
+	SKIPPED_KEYWORD("vmac_addr_prefix", NOTE_VRRP_REPLACED),
 	{.name = NULL},
 };
 
@@ -206,8 +207,8 @@ static const struct block_type global_defs_block_type = {
 	"global_defs", {global_keywords, global_daemon_keywords, global_vrrp_keywords}};
 
 static const struct keyword_def track_file_keywords[] = {
-	{"file", .read_line = read_string_or_unset, FIELD_OF(track_file, path)},
-	{"weight", "1", .read_line = read_weight_factor, FIELD_OF(track_file, weight_factor)},
+	{"file", .read_line = read_string_or_unset, TARGET_FIELD(track_file, path)},
+	{"weight", "1", .read_line = read_weight_factor, TARGET_FIELD(track_file, weight_factor)},
 	{"init_file", .read_line = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
@@ -215,7 +216,7 @@ static const struct keyword_def track_file_keywords[] = {
 
 static const struct block_type track_file_block_type = {"track_file", {track_file_keywords}};
 
-static int read_track_file(struct parser *p, const struct keepalived_line *line)
+static int read_track_file(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const struct track_file file = {.name = line_single_value(p, line), .weight_factor = "1"};
 	int r;
@@ -232,7 +233,7 @@ static int read_track_file(struct parser *p, const struct keepalived_line *line)
 }
 
 /* Does not use line_single_value(), whose warning about surplus words would log part of the password. */
-static int read_ssl_password(struct parser *p, const struct keepalived_line *line)
+static int read_ssl_password(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count != 2)
 		reader_warn(p->reader, "password takes one value: quote it if it contains spaces");
@@ -241,10 +242,10 @@ static int read_ssl_password(struct parser *p, const struct keepalived_line *lin
 }
 
 static const struct keyword_def ssl_keywords[] = {
-	{"ca", .read_line = read_string_or_unset, FIELD_OF(globals, ca_file)},
-	{"certificate", .read_line = read_string_or_unset, FIELD_OF(globals, client_cert.file)},
+	{"ca", .read_line = read_string_or_unset, TARGET_FIELD(globals, ca_file)},
+	{"certificate", .read_line = read_string_or_unset, TARGET_FIELD(globals, client_cert.file)},
 	{"key", "the certificate's file", .read_line = read_string_or_unset,
-	 FIELD_OF(globals, client_cert.key_file)},
+	 TARGET_FIELD(globals, client_cert.key_file)},
 	{"password", .read_line = read_ssl_password},
 	{.name = NULL},
 };
@@ -266,19 +267,19 @@ static const struct keyword_def top_level_keywords[] = {
 	SKIPPED_KEYWORD("instance", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("use_pid_dir", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("child_wait_time", NOTE_DAEMON_TUNING),
-	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"track_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"garp_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_routes", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_rules", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"track_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"garp_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"static_routes", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"static_rules", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
 	{.name = NULL},
 };
 
@@ -306,7 +307,7 @@ const struct block_type *const all_block_types[] = {&top_level_block_type,
 int keepalived_read(struct config_reader *reader, const char *text)
 {
 	struct global_options globals = {.script_user = NULL};
-	struct parser p = {.reader = reader, .globals = &globals};
+	struct keepalived_parser p = {.reader = reader, .globals = &globals};
 	int r = keepalived_lines_read(reader, text, &p.lines);
 
 	reader->lb_config->files_read = p.lines.autoreload_paths;

@@ -37,7 +37,7 @@ static const char *pad_reply_pattern(const struct check_block *from)
 
 	if (!reply || min_length <= length)
 		return reply;
-	padded = pool_alloc(from->position.lb_config, min_length + 1);
+	padded = pool_alloc(from->defined_at.lb_config, min_length + 1);
 	if (!padded)
 		return NULL;
 	memset(padded, '?', min_length);
@@ -57,15 +57,15 @@ static int build_file_check(const struct check_block *from, int weight, struct l
 		"case $2 in 0) [ \"$n\" = 0 ]; exit;; -0) [ \"$n\" != 0 ]; exit;; esac; "
 		"[ \"$n\" != 0 ] || exit 0; n=$(($3 + n * $2)); "
 		"[ $n -ge 0 ] || n=0; [ $n -le 253 ] || n=253; exit $((n + 2))";
-	const char *base_weight = pool_format(from->position.lb_config, "%d", weight);
+	const char *base_weight = pool_format(from->defined_at.lb_config, "%d", weight);
 	const char *argv[] = {
 		"/bin/sh",	     "-c",	  script, "track_file", from->track_file_path,
 		from->weight_factor, base_weight, NULL};
 
-	check->command = pool_memdup(from->position.lb_config, argv, sizeof(argv));
-	check->external_style = EXTERNAL_MISC_DYNAMIC;
+	check->command = pool_memdup(from->defined_at.lb_config, argv, sizeof(argv));
+	check->external_style = EXTERNAL_STYLE_MISC_DYNAMIC;
 	check->interval_ms = TRACK_FILE_POLL_MS;
-	check->warmup_ms = 0;
+	check->stagger_period_ms = 0;
 	check->retry_interval_ms = TRACK_FILE_POLL_MS;
 	check->timeout_ms = 5000;
 	check->fall = 1;
@@ -102,7 +102,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	check->retry_interval_ms = inherited_value(
 		c->delay_before_retry_ms, s->delay_before_retry_ms, v->delay_before_retry_ms,
 		from->default_retry_delay_ms ?: check->interval_ms);
-	check->warmup_ms =
+	check->stagger_period_ms =
 		inherited_value(c->warmup_ms, s->warmup_ms, v->warmup_ms, check->interval_ms);
 	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->reply_pattern = pad_reply_pattern(from);
@@ -127,7 +127,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	return 0;
 }
 
-static bool targets_real_server(const struct check_block *from)
+static bool check_targets_real_server(const struct check_block *from)
 {
 	const struct lb_check *connection = &from->config;
 
@@ -146,11 +146,11 @@ static int add_checks(const struct check_block *from, const struct real_server *
 
 	to->needs_rise_at_start |= inherited_value(from->inherited.alpha, server->inherited.alpha,
 						   virtual->inherited.alpha, 0) == 1;
-	if (!r && targets_real_server(from))
-		r = reader_add_check(&from->position, to, &check);
+	if (!r && check_targets_real_server(from))
+		r = reader_add_check(&from->defined_at, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
 		apply_connect_options(&from->smtp_hosts[i], server, virtual, &check);
-		r = reader_add_check(&from->position, to, &check);
+		r = reader_add_check(&from->defined_at, to, &check);
 	}
 	return r;
 }
@@ -168,7 +168,7 @@ struct service_build {
 	bool is_first_service; /* warn about the servers only for the first service */
 };
 
-static void copy_forwarding(const struct ipvs_server *method, struct ipvs_server *server)
+static void copy_forwarding_method(const struct ipvs_server *method, struct ipvs_server *server)
 {
 	server->forward_method = method->forward_method;
 	server->tunnel_type = method->tunnel_type;
@@ -176,8 +176,8 @@ static void copy_forwarding(const struct ipvs_server *method, struct ipvs_server
 	server->tunnel_flags = method->tunnel_flags;
 }
 
-static bool family_matches(const struct service_build *build, const struct config_reader *at,
-			   const struct lb_server *server)
+static bool server_family_is_allowed(const struct service_build *build,
+				     const struct config_reader *at, const struct lb_server *server)
 {
 	char text[INET_TEXT_MAX];
 
@@ -200,30 +200,30 @@ static int add_real_server(const struct service_build *build, const struct real_
 	int r = 0;
 
 	if (!from->has_lvs_method)
-		copy_forwarding(&virtual->lvs_method, s);
+		copy_forwarding_method(&virtual->lvs_method, s);
 	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit_on_failure,
 					   virtual->inherited.inhibit_on_failure, 0);
-	if (!family_matches(build, &from->position, &server))
+	if (!server_family_is_allowed(build, &from->defined_at, &server))
 		return 0;
 	if (s->lower_threshold > s->upper_threshold) {
 		if (build->is_first_service)
 			reader_warn(
-				&from->position,
+				&from->defined_at,
 				"lthreshold %u is ignored: the kernel requires it to be below uthreshold",
 				s->lower_threshold);
 		s->lower_threshold = 0;
 	}
 	/* Duplicates share one entry in the kernel, which is marked down if a check of either fails. */
-	to = reader_find_server(&from->position, build->service, build->service->servers,
+	to = reader_find_server(&from->defined_at, build->service, build->service->servers,
 				build->service->server_count, &server);
 	if (!to) {
-		to = reader_add_server(&from->position, build->service, false);
+		to = reader_add_server(&from->defined_at, build->service, false);
 		if (!to)
 			return -ENOMEM;
 		*to = server;
 	} else if (build->is_first_service) {
 		reader_warn(
-			&from->position,
+			&from->defined_at,
 			"duplicate real_server: using the first one's weight and forwarding method, and the checks of both");
 	}
 	for (size_t i = 0; !r && i < from->check_count; i++)
@@ -239,10 +239,10 @@ static int add_sorry_server(const struct service_build *build)
 	if ((!sorry.ipvs.address.family && !sorry.host_name) || build->service->fallback_count)
 		return 0;
 	if (!virtual->has_sorry_lvs_method)
-		copy_forwarding(&virtual->lvs_method, &sorry.ipvs);
-	if (!family_matches(build, &virtual->position, &sorry))
+		copy_forwarding_method(&virtual->lvs_method, &sorry.ipvs);
+	if (!server_family_is_allowed(build, &virtual->defined_at, &sorry))
 		return 0;
-	to = reader_add_server(&virtual->position, build->service, true);
+	to = reader_add_server(&virtual->defined_at, build->service, true);
 	if (!to)
 		return -ENOMEM;
 	*to = sorry;
@@ -253,18 +253,18 @@ static int add_sorry_server(const struct service_build *build)
 static int add_service(struct service_build *build, const struct ipvs_key *key)
 {
 	const struct virtual_server *virtual = build->virtual_server;
-	struct lb_config *lb_config = virtual->position.lb_config;
+	struct lb_config *lb_config = virtual->defined_at.lb_config;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
 
 	build->service = lb_config_find_service(lb_config, lb_config->service_count, key);
 	if (build->service) {
 		reader_warn(
-			&virtual->position,
+			&virtual->defined_at,
 			"%s is already defined in line %d: using the settings from there, and the real servers of both",
 			ipvs_key_text(key, text), build->service->line);
 	} else {
-		build->service = reader_add_service(&virtual->position);
+		build->service = reader_add_service(&virtual->defined_at);
 		if (!build->service)
 			return -ENOMEM;
 		*build->service = virtual->config;
@@ -275,7 +275,7 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
 	if (!r)
 		r = add_sorry_server(build);
 	if (!r && !build->service->server_count) {
-		reader_warn(&virtual->position, "%s is ignored: it has no real servers",
+		reader_warn(&virtual->defined_at, "%s is ignored: it has no real servers",
 			    ipvs_key_text(key, text));
 		/* It was just added, so it is not indexed yet. */
 		lb_config->service_count--;
@@ -305,13 +305,13 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 		sum += server->config.ipvs.weight;
 	}
 	if (service->quorum_weight > sum && service->quorum_weight > 1) {
-		reader_warn(&virtual->position,
+		reader_warn(&virtual->defined_at,
 			    "quorum %d exceeds the total weight of the real servers: using %lld",
 			    service->quorum_weight, sum);
 		service->quorum_weight = sum ? (int)sum : 1;
 	}
 	if (service->hysteresis >= service->quorum_weight) {
-		reader_warn(&virtual->position, "hysteresis %d must be below quorum: using %d",
+		reader_warn(&virtual->defined_at, "hysteresis %d must be below quorum: using %d",
 			    service->hysteresis, service->quorum_weight - 1);
 		service->hysteresis = service->quorum_weight - 1;
 	}
@@ -331,39 +331,40 @@ static void apply_non_fwmark_defaults(struct virtual_server *virtual, const stru
 		return;
 	if (!s->key.protocol) {
 		reader_warn(
-			&virtual->position,
+			&virtual->defined_at,
 			"virtual_server has no protocol: using UDP, as keepalived does; write protocol TCP for a TCP service");
 		s->key.protocol = IPPROTO_UDP;
 	}
 	if (s->flags & IP_VS_SVC_F_ONEPACKET && s->key.protocol != IPPROTO_UDP) {
-		reader_warn(&virtual->position, "ops has no effect: it needs protocol UDP");
+		reader_warn(&virtual->defined_at, "ops has no effect: it needs protocol UDP");
 		s->flags &= ~(uint32_t)IP_VS_SVC_F_ONEPACKET;
 	}
-	if (all_ports && !s->persistence_s) {
+	if (all_ports && !s->persistence_timeout_s) {
 		reader_warn(
-			&virtual->position,
+			&virtual->defined_at,
 			"virtual_server has no port, so it must be persistent: using persistence_timeout 360");
-		s->persistence_s = 360;
+		s->persistence_timeout_s = 360;
 	}
 }
 
-static const struct virtual_server_group *find_group(const struct parser *p,
-						     const struct virtual_server *virtual)
+static const struct virtual_server_group *find_server_group(const struct keepalived_parser *p,
+							    const struct virtual_server *virtual)
 {
-	for (size_t i = 0; i < p->group_count; i++)
+	for (size_t i = 0; i < p->server_group_count; i++)
 		if (!strcmp(p->server_groups[i].name, virtual->group_name))
 			return &p->server_groups[i];
-	reader_warn(&virtual->position, "virtual_server is ignored: group %.60s is not defined",
+	reader_warn(&virtual->defined_at, "virtual_server is ignored: group %.60s is not defined",
 		    virtual->group_name);
 	return NULL;
 }
 
-static int build_virtual_server(struct parser *p, struct virtual_server *virtual)
+static int build_virtual_server(struct keepalived_parser *p, struct virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
 	struct service_build build = {.virtual_server = virtual, .is_first_service = true};
-	const struct virtual_server_group *group = virtual->group_name ? find_group(p, virtual) :
-									 NULL;
+	const struct virtual_server_group *group = virtual->group_name ?
+							   find_server_group(p, virtual) :
+							   NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->service_keys : &own;
 	const size_t count = group ? group->key_count : virtual->group_name ? 0 : 1;
 	int r = 0;
@@ -372,22 +373,22 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 	p->real_server_total += count * virtual->server_count;
 	if (virtual->server_count > SERVERS_PER_SERVICE_MAX ||
 	    p->real_server_total > TOTAL_SERVERS_MAX ||
-	    virtual->position.lb_config->service_count + count > SERVICES_MAX)
+	    virtual->defined_at.lb_config->service_count + count > SERVICES_MAX)
 		r = reader_error(
-			&virtual->position,
+			&virtual->defined_at,
 			"the configuration is too large: the limits are %d services, %d real servers per service and %d real servers in total",
 			SERVICES_MAX, SERVERS_PER_SERVICE_MAX, TOTAL_SERVERS_MAX);
 
 	apply_weights_and_quorum(virtual);
 	apply_non_fwmark_defaults(virtual, keys, count);
-	if (s->persistence_s)
+	if (s->persistence_timeout_s)
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
 	/* A group may mix address families, and a mask applies to only one. */
-	if (group && s->client_host_mask)
-		reader_warn(&virtual->position,
+	if (group && s->persistence_host_mask)
+		reader_warn(&virtual->defined_at,
 			    "persistence_granularity has no effect in a group, as with keepalived");
-	if (group || !s->persistence_s)
-		s->client_host_mask = 0;
+	if (group || !s->persistence_timeout_s)
+		s->persistence_host_mask = 0;
 	for (size_t i = 0; !r && i < count; i++) {
 		struct ipvs_key key = keys[i];
 
@@ -399,7 +400,7 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 	return r;
 }
 
-int keepalived_build_services(struct parser *p)
+int keepalived_build_services(struct keepalived_parser *p)
 {
 	const struct lb_config *lb_config = p->reader->lb_config;
 	int r = 0;

@@ -16,7 +16,7 @@
 
 #define REGEX_OFFSET_MAX 65535 /* largest repeat count in a regular expression */
 
-static int set_digest(struct parser *p, const char *value)
+static int set_digest(struct keepalived_parser *p, const char *value)
 {
 	char lower[33] = "";
 
@@ -34,7 +34,7 @@ static int set_digest(struct parser *p, const char *value)
 }
 
 /* Converts status codes and ranges such as "200 300-399" to a comma-separated list. */
-static int read_status_code(struct parser *p, const struct keepalived_line *line)
+static int read_status_code(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
@@ -59,7 +59,7 @@ static int read_status_code(struct parser *p, const struct keepalived_line *line
 	return p->url->status_codes ? 0 : -ENOMEM;
 }
 
-static int read_regex(struct parser *p, const struct keepalived_line *line)
+static int read_regex(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *const *words = keepalived_split_quoted(p->reader->lb_config, line->text);
 
@@ -75,7 +75,7 @@ static int read_regex(struct parser *p, const struct keepalived_line *line)
 }
 
 /* Converts regex_options to PCRE2's inline syntax. */
-static int read_regex_options(struct parser *p, const struct keepalived_line *line)
+static int read_regex_options(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	static const struct {
 		const char *name, *flag_letter, *pcre_verb;
@@ -115,13 +115,13 @@ static int read_regex_options(struct parser *p, const struct keepalived_line *li
 }
 
 static const struct keyword_def url_keywords[] = {
-	{"path", .set_value = store_string, FIELD_OF(url, path)},
+	{"path", .set_value = store_string, TARGET_FIELD(url, path)},
 	{"digest", "none", .set_value = set_digest},
 	{"status_code", "200-299", .read_line = read_status_code},
 	{"virtualhost", "inherited from the check", .read_line = read_string_value,
-	 FIELD_OF(url, host_header)},
+	 TARGET_FIELD(url, host_header)},
 	{"regex", "none", .read_line = read_regex},
-	{"regex_no_match", "off", .read_line = enable_flag, FIELD_OF(url, negate_body_regex)},
+	{"regex_no_match", "off", .read_line = enable_flag, TARGET_FIELD(url, negate_body_regex)},
 	{"regex_options", "none", .read_line = read_regex_options},
 	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
@@ -133,7 +133,7 @@ static const struct keyword_def url_keywords[] = {
 
 const struct block_type url_block_type = {"url", {url_keywords}};
 
-static int build_url_pattern(struct parser *p)
+static int build_url_pattern(struct keepalived_parser *p)
 {
 	const struct url_regex *regex = p->regex;
 	const bool has_max_offset = regex->max_offset != VALUE_UNSET &&
@@ -159,7 +159,7 @@ static int build_url_pattern(struct parser *p)
 	return p->url->body_regex && !buf_error(&text) ? 0 : -ENOMEM;
 }
 
-static int read_url_block(struct parser *p, const struct keepalived_line *line)
+static int read_url_block(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct lb_check *check = &p->check->config;
 	struct url_regex regex = {.max_offset = VALUE_UNSET};
@@ -184,27 +184,28 @@ static int read_url_block(struct parser *p, const struct keepalived_line *line)
 
 /* The check blocks ----------------------------------------------------------------------------- */
 
-static int set_check_address(struct parser *p, const char *value)
+static int set_check_address(struct keepalived_parser *p, const char *value)
 {
 	struct inet address;
 
 	if (parse_lenient_address(value, &address))
-		*(struct inet *)keyword_field(p) = address;
+		*(struct inet *)keyword_target_field(p) = address;
 	else
 		reader_warn(p->reader, "%s is ignored: '%.40s' is not a valid address",
 			    p->keyword->name, value);
 	return 0;
 }
 
-#define INHERITED_DOC_TEXT "inherited from real_server"
+#define INHERITED_DEFAULT_TEXT "inherited from real_server"
 
-static const struct keyword_def any_check_keywords[] = {
-	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"delay_before_retry", INHERITED_DOC_TEXT,
+static const struct keyword_def common_check_keywords[] = {
+	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"delay_before_retry", INHERITED_DEFAULT_TEXT,
 	 DURATION_FIELD(inherited, delay_before_retry_ms)},
-	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup_ms)},
-	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
-	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
+	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, warmup_ms)},
+	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
+	{"alpha", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
+	 TARGET_FIELD(inherited, alpha)},
 	{"log_all_failures", .read_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
@@ -212,19 +213,21 @@ static const struct keyword_def any_check_keywords[] = {
 
 static const struct keyword_def connect_keywords[] = {
 	{"connect_ip", "the real server", .set_value = set_check_address,
-	 FIELD_OF(connect_options, address)},
+	 TARGET_FIELD(connect_options, address)},
 	{"connect_port", "the real server's port",
 	 NUMBER_FIELD(connect_options, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set_value = set_check_address, FIELD_OF(connect_options, bind_address)},
+	{"bindto", "any", .set_value = set_check_address,
+	 TARGET_FIELD(connect_options, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
-	{"bind_if", "any", .set_value = store_string, FIELD_OF(connect_options, bind_interface)},
-	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(connect_options, timeout_ms),
+	{"bind_if", "any", .set_value = store_string,
+	 TARGET_FIELD(connect_options, bind_interface)},
+	{"connect_timeout", INHERITED_DEFAULT_TEXT, DURATION_FIELD(connect_options, timeout_ms),
 	 .min = 1},
 	{"fwmark", "0: none", NUMBER_FIELD(connect_options, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
 
-static int read_http_protocol(struct parser *p, const struct keepalived_line *line)
+static int read_http_protocol(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->word_count > 1 ? line_single_value(p, line) : NULL;
 
@@ -242,13 +245,13 @@ static int read_http_protocol(struct parser *p, const struct keepalived_line *li
 
 static const struct keyword_def http_keywords[] = {
 	{"url", .read_line = read_url_block},
-	{"nb_get_retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"virtualhost", INHERITED_DOC_TEXT, .read_line = read_string_value,
-	 FIELD_OF(inherited, virtualhost)},
+	{"nb_get_retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"virtualhost", INHERITED_DEFAULT_TEXT, .read_line = read_string_value,
+	 TARGET_FIELD(inherited, virtualhost)},
 	{"http_protocol", "1.0", .read_line = read_http_protocol},
-	{"enable_sni", "off", .read_line = read_boolean, FIELD_OF(check, config.send_sni)},
+	{"enable_sni", "off", .read_line = read_boolean, TARGET_FIELD(check, config.send_sni)},
 	{"sni_name", "virtualhost", .read_line = read_string_value,
-	 FIELD_OF(check, config.tls_server_name)},
+	 TARGET_FIELD(check, config.tls_server_name)},
 	{"fast_recovery", .read_line = skip_silently, .note = "all URLs are checked concurrently"},
 	{"tls_compliant", .read_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
@@ -259,7 +262,7 @@ static const struct keyword_def http_keywords[] = {
  * A host block adds an address to check. It replaces the real server's address unless SMTP_CHECK
  * has connection settings of its own.
  */
-static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
+static int read_smtp_host(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const struct lb_check host = {.timeout_ms = VALUE_UNSET};
 	struct check_block *check = p->check;
@@ -276,12 +279,12 @@ static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 
 static const struct keyword_def smtp_keywords[] = {
 	{"helo_name", "quorate", .read_line = read_string_value,
-	 FIELD_OF(check, config.vhost_or_helo)},
+	 TARGET_FIELD(check, config.vhost_or_helo)},
 	{"host", "the real server", .read_line = read_smtp_host},
 	{.name = NULL},
 };
 
-static int set_dns_type(struct parser *p, const char *value)
+static int set_dns_type(struct keepalived_parser *p, const char *value)
 {
 	static const char *const known[] = {"A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA"};
 
@@ -297,7 +300,8 @@ static int set_dns_type(struct parser *p, const char *value)
 
 static const struct keyword_def dns_keywords[] = {
 	{"type", "SOA", .set_value = set_dns_type},
-	{"name", "the root zone", .read_line = read_string_value, FIELD_OF(check, config.request)},
+	{"name", "the root zone", .read_line = read_string_value,
+	 TARGET_FIELD(check, config.request)},
 	{.name = NULL},
 };
 
@@ -324,7 +328,7 @@ static bool normalize_hex(const char *text, bool wildcards, struct buf *to)
 	return to->length > 0;
 }
 
-static int read_hex_bytes(struct parser *p, const struct keepalived_line *line)
+static int read_hex_bytes(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT, bytes = BUF_INIT;
 	const bool reply = !strcmp(p->keyword->name, "require_reply");
@@ -345,16 +349,17 @@ static int read_hex_bytes(struct parser *p, const struct keepalived_line *line)
 }
 
 static const struct keyword_def udp_keywords[] = {
-	{"payload", "one zero byte", .read_line = read_hex_bytes, FIELD_OF(check, config.request)},
+	{"payload", "one zero byte", .read_line = read_hex_bytes,
+	 TARGET_FIELD(check, config.request)},
 	{"require_reply", "off", .read_line = read_hex_bytes,
-	 FIELD_OF(check, config.reply_pattern)},
+	 TARGET_FIELD(check, config.reply_pattern)},
 	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
 	{"max_reply_length", "255", .read_line = warn_and_skip,
 	 .note = "longer replies are accepted too"},
 	{.name = NULL},
 };
 
-static int read_misc_path(struct parser *p, const struct keepalived_line *line)
+static int read_misc_path(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *rest;
 	int r = parse_script_command(p, line, &p->check->config.command, &rest);
@@ -374,7 +379,7 @@ static int read_misc_path(struct parser *p, const struct keepalived_line *line)
 }
 
 /* Parses "user USER" or "user USER GROUP". */
-static int read_misc_check_user(struct parser *p, const struct keepalived_line *line)
+static int read_misc_check_user(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count > 2)
 		reader_warn(p->reader, "group %.40s is ignored: the user's primary group is used",
@@ -387,12 +392,12 @@ static const struct keyword_def misc_check_keywords[] = {
 	{"misc_path", .read_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
 	 NUMBER_FIELD(check, misc_timeout_s, 0, 86400)},
-	{"misc_dynamic", "off", .read_line = enable_flag, FIELD_OF(check, misc_dynamic)},
+	{"misc_dynamic", "off", .read_line = enable_flag, TARGET_FIELD(check, misc_dynamic)},
 	{"user", "script_user, or root", .read_line = read_misc_check_user},
 	{.name = NULL},
 };
 
-static int set_track_file(struct parser *p, const char *value)
+static int set_track_file(struct keepalived_parser *p, const char *value)
 {
 	for (size_t i = 0; i < p->track_file_count; i++)
 		if (!strcmp(p->track_files[i].name, value)) {
@@ -408,24 +413,25 @@ static int set_track_file(struct parser *p, const char *value)
 static const struct keyword_def file_check_keywords[] = {
 	{"track_file", .set_value = set_track_file},
 	{"weight", "inherited from track_file", .read_line = read_weight_factor,
-	 FIELD_OF(check, weight_factor)},
+	 TARGET_FIELD(check, weight_factor)},
 	{.name = NULL},
 };
 
 const struct block_type check_block_types[] = {
-	[BLOCK_HTTP_GET] = {"HTTP_GET", {http_keywords, connect_keywords, any_check_keywords}},
-	[BLOCK_SSL_GET] = {"SSL_GET", {http_keywords, connect_keywords, any_check_keywords}},
-	[BLOCK_TCP_CHECK] = {"TCP_CHECK", {connect_keywords, any_check_keywords}},
-	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", {smtp_keywords, connect_keywords, any_check_keywords}},
-	[BLOCK_DNS_CHECK] = {"DNS_CHECK", {dns_keywords, connect_keywords, any_check_keywords}},
-	[BLOCK_UDP_CHECK] = {"UDP_CHECK", {udp_keywords, connect_keywords, any_check_keywords}},
-	[BLOCK_PING_CHECK] = {"PING_CHECK", {connect_keywords, any_check_keywords}},
-	[BLOCK_MISC_CHECK] = {"MISC_CHECK", {misc_check_keywords, any_check_keywords}},
+	[BLOCK_HTTP_GET] = {"HTTP_GET", {http_keywords, connect_keywords, common_check_keywords}},
+	[BLOCK_SSL_GET] = {"SSL_GET", {http_keywords, connect_keywords, common_check_keywords}},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", {connect_keywords, common_check_keywords}},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK",
+			      {smtp_keywords, connect_keywords, common_check_keywords}},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", {dns_keywords, connect_keywords, common_check_keywords}},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", {udp_keywords, connect_keywords, common_check_keywords}},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", {connect_keywords, common_check_keywords}},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", {misc_check_keywords, common_check_keywords}},
 	[BLOCK_FILE_CHECK] = {"FILE_CHECK", {file_check_keywords}},
 };
 
 const struct block_type smtp_host_block_type = {"SMTP_CHECK host",
-						{connect_keywords, any_check_keywords}};
+						{connect_keywords, common_check_keywords}};
 
 static const struct check_defaults {
 	enum check_kind kind;
@@ -443,7 +449,7 @@ static const struct check_defaults {
 	[BLOCK_FILE_CHECK] = {CHECK_EXTERNAL, 0, 1000},
 };
 
-static int read_check_block(struct parser *p, const struct keepalived_line *line)
+static int read_check_block(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const enum check_block_type type =
 		(enum check_block_type)(p->keyword - check_block_keywords);
@@ -458,7 +464,7 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		return -ENOMEM;
 	p->check = &server->checks[server->check_count];
 	*p->check = (struct check_block){
-		.position = at,
+		.defined_at = at,
 		.config = default_health_check(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
 		.default_retries = defaults->retries,
@@ -470,12 +476,12 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 	p->check->config.tls = type == BLOCK_SSL_GET;
 	if (type == BLOCK_FILE_CHECK)
 		p->check->inherited.alpha = 0;
-	p->check->config.hex_payload = type == BLOCK_UDP_CHECK;
+	p->check->config.payload_is_hex = type == BLOCK_UDP_CHECK;
 	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
 	p->check->config.dns_type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
 	r = parse_block(p, &check_block_types[type], line);
-	p->check->config.external_style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
-								   EXTERNAL_MISC_CHECK;
+	p->check->config.external_style = p->check->misc_dynamic ? EXTERNAL_STYLE_MISC_DYNAMIC :
+								   EXTERNAL_STYLE_MISC_CHECK;
 	if (defaults->kind == CHECK_HTTP && !p->check->config.url_count)
 		missing = "url";
 	else if (type == BLOCK_MISC_CHECK && !p->check->config.command)

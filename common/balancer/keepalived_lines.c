@@ -43,7 +43,7 @@ struct lexer {
 	struct variable *variables;
 	size_t variable_count;
 	const char *local_host_name; /* short host name, which @ conditions are compared with */
-	bool warned_about_conditions;
+	bool warned_about_host_conditions;
 };
 
 /* Definitions ($NAME=TEXT), references ($NAME, ${NAME}) and conditions (@HOST TEXT) ------------ */
@@ -86,8 +86,8 @@ static int define_variable(struct lexer *lexer, const char *name, const char *va
 }
 
 /* Appends a continuation line to a definition. Returns 1 or -ENOMEM. */
-static int extend_definition(struct lexer *lexer, struct variable *definition, const char *line,
-			     bool continues)
+static int append_to_variable(struct lexer *lexer, struct variable *definition, const char *line,
+			      bool continues)
 {
 	definition->has_continuation = continues;
 	definition->value = pool_format(lexer->reader->lb_config, "%s%s%s", definition->value,
@@ -96,14 +96,14 @@ static int extend_definition(struct lexer *lexer, struct variable *definition, c
 }
 
 /* Consumes a line that starts or continues a definition. Returns 1 if it did, otherwise 0. */
-static int parse_definition(struct lexer *lexer, const char *line, bool continues)
+static int parse_variable_definition(struct lexer *lexer, const char *line, bool continues)
 {
 	struct variable *definition;
 	size_t length;
 
 	for (size_t i = 0; i < lexer->variable_count; i++)
 		if (lexer->variables[i].has_continuation)
-			return extend_definition(lexer, &lexer->variables[i], line, continues);
+			return append_to_variable(lexer, &lexer->variables[i], line, continues);
 	if (line[0] != '$')
 		return 0;
 	length = variable_name_length(++line);
@@ -116,7 +116,7 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 		return -ENOMEM;
 	definition = find_variable(lexer, line, length);
 	line += length + 1;
-	return extend_definition(lexer, definition, line + strspn(line, " \t"), continues);
+	return append_to_variable(lexer, definition, line + strspn(line, " \t"), continues);
 }
 
 /* Evaluates the leading @ condition and skips it. Sets *line to NULL if it is false. */
@@ -128,12 +128,12 @@ static void evaluate_host_condition(struct lexer *lexer, const char **line)
 	const bool same = strlen(lexer->local_host_name) == length &&
 			  !strncmp(host, lexer->local_host_name, length);
 
-	if (!lexer->warned_about_conditions)
+	if (!lexer->warned_about_host_conditions)
 		reader_warn(
 			lexer->reader,
 			"@ conditions are compared with this host's name, '%.60s', as keepalived does without --config-id",
 			lexer->local_host_name);
-	lexer->warned_about_conditions = true;
+	lexer->warned_about_host_conditions = true;
 	host += length;
 	*line = *host && same != reverse ? host + strspn(host, " \t") : NULL;
 }
@@ -145,8 +145,8 @@ struct variable_reference {
 };
 
 /* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */
-static bool parse_reference(const struct lexer *lexer, const char *text,
-			    struct variable_reference *ret_reference)
+static bool parse_variable_reference(const struct lexer *lexer, const char *text,
+				     struct variable_reference *ret_reference)
 {
 	const bool braces = text[1] == '{';
 	const char *name = text + 1 + braces;
@@ -175,7 +175,7 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 	return true;
 }
 
-static void warn_unexpanded(const struct lexer *lexer, const char *line)
+static void warn_unexpanded_variables(const struct lexer *lexer, const char *line)
 {
 	while ((line = strchr(line, '$'))) {
 		const char *name = line + 1 + (line[1] == '{');
@@ -196,7 +196,7 @@ static void warn_unexpanded(const struct lexer *lexer, const char *line)
 }
 
 /* Expands the references in `line` into `ret_line`. Returns 1 if it expanded any, otherwise 0. */
-static int expand_references(const struct lexer *lexer, const char *line, struct buf *ret_line)
+static int expand_variables(const struct lexer *lexer, const char *line, struct buf *ret_line)
 {
 	size_t from = 0;
 	int substitutions = 0;
@@ -209,11 +209,11 @@ static int expand_references(const struct lexer *lexer, const char *line, struct
 		struct variable_reference reference;
 
 		if (!text && !substitutions)
-			warn_unexpanded(lexer, line);
+			warn_unexpanded_variables(lexer, line);
 		if (!text)
 			return substitutions > 0;
 		from = (size_t)(text - ret_line->data);
-		if (!parse_reference(lexer, text, &reference)) {
+		if (!parse_variable_reference(lexer, text, &reference)) {
 			from++;
 			continue;
 		}
@@ -241,8 +241,8 @@ static int add_trimmed_word(const struct config_reader *at, struct word_list *wo
 {
 	while (length && strchr(" \t", text[length - 1]))
 		length--;
-	return pool_list_add(at->lb_config, &words->items, &words->count,
-			     pool_strndup(at->lb_config, text, length));
+	return pool_append_string(at->lb_config, &words->items, &words->count,
+				  pool_strndup(at->lb_config, text, length));
 }
 
 /* Parses one value or a set such as {A, B}, and advances *text past it. */
@@ -290,8 +290,8 @@ static int parse_seq_values(const struct config_reader *at, const char **text, b
 			at, "~SEQ must be (NAME, FROM, STEP, TO), with at most %d iterations",
 			SEQUENCE_ITEMS_MAX);
 	for (; step > 0 ? from <= to : from >= to; from += step)
-		if (pool_list_add(at->lb_config, &values->items, &values->count,
-				  pool_format(at->lb_config, hex ? "%lx" : "%ld", from)))
+		if (pool_append_string(at->lb_config, &values->items, &values->count,
+				       pool_format(at->lb_config, hex ? "%lx" : "%ld", from)))
 			return -ENOMEM;
 	return 0;
 }
@@ -335,8 +335,8 @@ static int add_autoreload_path(struct lexer *lexer, const char *path)
 		return make_error_fatal(
 			reader_error(lexer->reader, "the configuration includes more than %d files",
 				     INCLUDED_FILES_MAX));
-	return pool_list_add(lexer->reader->lb_config, &lines->autoreload_paths,
-			     &lines->autoreload_path_count, path);
+	return pool_append_string(lexer->reader->lb_config, &lines->autoreload_paths,
+				  &lines->autoreload_path_count, path);
 }
 
 /* Only a warning, because keepalived also continues without the file. Returns 0 or -ENOMEM. */
@@ -349,12 +349,12 @@ static int warn_missing_include(struct lexer *lexer, const char *path, const cha
 	reader_warn(lexer->reader, "cannot include '%.160s': %s", path, reason);
 	if (lb_config->warning_count == warning)
 		return -ENOMEM;
-	return pool_list_add(lb_config, &lines->missing_include_warnings,
-			     &lines->missing_include_count, lb_config->warnings[warning]);
+	return pool_append_string(lb_config, &lines->missing_include_warnings,
+				  &lines->missing_include_count, lb_config->warnings[warning]);
 }
 
 /* Sets $_PWD to the absolute path of the current file's directory. */
-static int define_pwd(struct lexer *lexer)
+static int define_pwd_variable(struct lexer *lexer)
 {
 	const char *file = lexer->reader->file, *slash = strrchr(file, '/');
 	const char *directory =
@@ -408,11 +408,11 @@ static int include_file(struct lexer *lexer, const char *path)
 	if (r)
 		return r;
 	*lexer->reader = before;
-	return define_pwd(lexer);
+	return define_pwd_variable(lexer);
 }
 
 /* Watches the directory of a wildcard pattern, to notice new files that match it. */
-static int watch_pattern_directory(struct lexer *lexer, const char *path)
+static int watch_glob_directory(struct lexer *lexer, const char *path)
 {
 	const char *slash = strrchr(path, '/');
 	const char *directory;
@@ -437,7 +437,7 @@ static bool is_glob_in_readable_dir(const struct lexer *lexer, const char *path)
 }
 
 /* If `strict` is set, a pattern that matches no file is an error, as in keepalived. */
-static int include_pattern(struct lexer *lexer, const char *pattern, bool strict)
+static int include_matching_files(struct lexer *lexer, const char *pattern, bool strict)
 {
 	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file, '/');
 	const int directory_length = slash ? (int)(slash + 1 - lexer->reader->file) : 0;
@@ -452,7 +452,7 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->reader->file, pattern);
 	if (r >= (int)sizeof(path))
 		return reader_error(lexer->reader, "the name of an included file is too long");
-	r = watch_pattern_directory(lexer, path);
+	r = watch_glob_directory(lexer, path);
 	if (r)
 		return r;
 	if (glob(path, GLOB_BRACE, NULL, &found)) {
@@ -476,7 +476,7 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 	return r;
 }
 
-static int add_line(struct lexer *lexer, struct keepalived_line line)
+static int lexer_append_line(struct lexer *lexer, struct keepalived_line line)
 {
 	struct keepalived_lines *lines = lexer->lines;
 
@@ -486,7 +486,7 @@ static int add_line(struct lexer *lexer, struct keepalived_line line)
 }
 
 /* Splits text into words at whitespace and double quotes. Quoted words may contain whitespace. */
-static int add_line_from_text(struct lexer *lexer, const char *text, size_t length)
+static int lex_words(struct lexer *lexer, const char *text, size_t length)
 {
 	struct lb_config *lb_config = lexer->reader->lb_config;
 	struct keepalived_line line = {.text = pool_strndup(lb_config, text, length)};
@@ -505,21 +505,21 @@ static int add_line_from_text(struct lexer *lexer, const char *text, size_t leng
 			break;
 		}
 		at = begin + size + (*at == '"');
-		if (pool_list_add(lb_config, &words, &line.word_count,
-				  pool_strndup(lb_config, begin, size)))
+		if (pool_append_string(lb_config, &words, &line.word_count,
+				       pool_strndup(lb_config, begin, size)))
 			return -ENOMEM;
 	}
 	line.words = words;
-	return line.word_count ? add_line(lexer, line) : 0;
+	return line.word_count ? lexer_append_line(lexer, line) : 0;
 }
 
-static int add_brace(struct lexer *lexer, char brace)
+static int lex_brace(struct lexer *lexer, char brace)
 {
 	struct keepalived_lines *lines = lexer->lines;
 	struct keepalived_line *last = lines->count ? &lines->items[lines->count - 1] : NULL;
 
 	if (brace == '}')
-		return add_line(lexer, (struct keepalived_line){.closes_block = true});
+		return lexer_append_line(lexer, (struct keepalived_line){.closes_block = true});
 	if (last && !last->closes_block && !last->opens_block)
 		last->opens_block = true;
 	else
@@ -550,10 +550,10 @@ static int split_at_braces(struct lexer *lexer, const char *line)
 		const size_t length = length_to_brace(line);
 
 		if (length)
-			r = add_line_from_text(lexer, line, length);
+			r = lex_words(lexer, line, length);
 		line += length;
 		if (!r && *line)
-			r = add_brace(lexer, *line++);
+			r = lex_brace(lexer, *line++);
 	}
 	return r;
 }
@@ -606,7 +606,7 @@ static int expand_seq_or_lst(struct lexer *lexer, const char *line)
 	if (!end)
 		return reader_error(lexer->reader, "%.4s lacks its closing parenthesis", line);
 	text = pool_strndup(lexer->reader->lb_config, line, (size_t)(end - line));
-	r = text ? expand_references(lexer, text, &expanded) : -ENOMEM;
+	r = text ? expand_variables(lexer, text, &expanded) : -ENOMEM;
 	buf_adds(&expanded, end);
 	if (r < 0 || buf_error(&expanded))
 		return r < 0 ? r : -ENOMEM;
@@ -666,12 +666,12 @@ static int expand_or_split_line(struct lexer *lexer, const char *line)
 		evaluate_host_condition(lexer, &line);
 	if (!line || !*line)
 		return 0;
-	r = parse_definition(lexer, line, false);
+	r = parse_variable_definition(lexer, line, false);
 	if (r)
 		return r < 0 ? r : 0;
 	if (!strncmp(line, "~SEQ", 4) || !strncmp(line, "~LST", 4))
 		return expand_seq_or_lst(lexer, line);
-	r = expand_references(lexer, line, &expanded);
+	r = expand_variables(lexer, line, &expanded);
 	if (r)
 		return r < 0 ? r : lex_expanded_text(lexer, expanded.data);
 	if (strncmp(line, "include", 7) != 0)
@@ -680,7 +680,7 @@ static int expand_or_split_line(struct lexer *lexer, const char *line)
 	pattern = line + 7 + strict;
 	if (*pattern != ' ' && *pattern != '\t')
 		return split_at_braces(lexer, line);
-	return include_pattern(lexer, pattern + strspn(pattern, " \t"), strict);
+	return include_matching_files(lexer, pattern + strspn(pattern, " \t"), strict);
 }
 
 static int lex_line(struct lexer *lexer, const char *line)
@@ -711,10 +711,10 @@ static int lex_raw_line(struct lexer *lexer, char *raw)
 	/* A blank line ends a definition, a comment does not. */
 	if (!*line && !continues && !blank)
 		return 0;
-	r = parse_definition(lexer, line, continues);
+	r = parse_variable_definition(lexer, line, continues);
 	while (!r && line && line[0] == '@') {
 		evaluate_host_condition(lexer, &line);
-		r = line ? parse_definition(lexer, line, continues) : 0;
+		r = line ? parse_variable_definition(lexer, line, continues) : 0;
 	}
 	if (r || !line || !*line)
 		return r < 0 ? r : 0;
@@ -728,7 +728,7 @@ static int lex_raw_line(struct lexer *lexer, char *raw)
 static int lex_file_text(struct lexer *lexer, const char *text)
 {
 	const int expansion_depth = lexer->expansion_depth;
-	int r = define_pwd(lexer);
+	int r = define_pwd_variable(lexer);
 
 	if (!strncmp(text, "\xef\xbb\xbf", 3))
 		text += 3;
@@ -808,7 +808,7 @@ const char **keepalived_split_quoted(struct lb_config *lb_config, const char *te
 		text += strspn(text, " \t\f\n\r\v");
 		if (!*text)
 			return words;
-		if (pool_list_add(lb_config, &words, &count, to))
+		if (pool_append_string(lb_config, &words, &count, to))
 			return NULL;
 		while (*text && (quote || !strchr(" \t\f\n\r\v", *text))) {
 			if (*text == '\\' && text[1]) {

@@ -19,17 +19,17 @@
 
 #define DURATION_MAX_MS 86400000LL
 
-void *keyword_field(const struct parser *p)
+void *keyword_target_field(const struct keepalived_parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)p + p->keyword->object_pointer_offset, sizeof(object));
+	memcpy(&object, (const char *)p + p->keyword->parser_member_offset, sizeof(object));
 	return object + p->keyword->field_offset;
 }
 
-static void store_integer(const struct parser *p, long long number)
+static void store_integer(const struct keepalived_parser *p, long long number)
 {
-	void *field = keyword_field(p);
+	void *field = keyword_target_field(p);
 
 	if (p->keyword->field_size == sizeof(bool))
 		*(bool *)field = number;
@@ -41,7 +41,7 @@ static void store_integer(const struct parser *p, long long number)
 		*(long long *)field = number;
 }
 
-const char *line_single_value(struct parser *p, const struct keepalived_line *line)
+const char *line_single_value(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count < 2) {
 		(void)reader_error(p->reader, "%.40s needs a value", line->words[0]);
@@ -53,13 +53,13 @@ const char *line_single_value(struct parser *p, const struct keepalived_line *li
 	return line->words[1];
 }
 
-int store_string(struct parser *p, const char *value)
+int store_string(struct keepalived_parser *p, const char *value)
 {
-	*(const char **)keyword_field(p) = value;
+	*(const char **)keyword_target_field(p) = value;
 	return 0;
 }
 
-int read_string_value(struct parser *p, const struct keepalived_line *line)
+int read_string_value(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count > 1)
 		return store_string(p, line_single_value(p, line));
@@ -67,8 +67,8 @@ int read_string_value(struct parser *p, const struct keepalived_line *line)
 	return 0;
 }
 
-static void warn_invalid(struct parser *p, const struct keyword_def *key, const char *expected,
-			 const char *text)
+static void warn_invalid_value(struct keepalived_parser *p, const struct keyword_def *key,
+			       const char *expected, const char *text)
 {
 	if (key->default_text)
 		reader_warn(p->reader,
@@ -79,8 +79,8 @@ static void warn_invalid(struct parser *p, const struct keyword_def *key, const 
 			    key->name, expected, text);
 }
 
-bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
-			  long long min, long long max, long long *ret_number)
+bool parse_lenient_number(struct keepalived_parser *p, const struct keyword_def *key,
+			  const char *text, long long min, long long max, long long *ret_number)
 {
 	const size_t digits = strspn(text, "0123456789");
 	const long long number = digits < 18 ? strtoll(text, NULL, 10) : -1;
@@ -95,11 +95,11 @@ bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const
 		return true;
 	}
 	(void)snprintf(range, sizeof(range), "a number from %lld to %lld", min, max);
-	warn_invalid(p, key, range, text);
+	warn_invalid_value(p, key, range, text);
 	return false;
 }
 
-int store_number(struct parser *p, const char *value)
+int store_number(struct keepalived_parser *p, const char *value)
 {
 	long long number;
 
@@ -126,7 +126,7 @@ static long long parse_seconds(const char *text)
 	return *end || seconds > DURATION_MAX_MS ? -1 : seconds * 1000 + fraction;
 }
 
-int store_duration(struct parser *p, const char *value)
+int store_duration(struct keepalived_parser *p, const char *value)
 {
 	const struct keyword_def *key = p->keyword;
 	long long time = parse_seconds(value);
@@ -139,7 +139,8 @@ int store_duration(struct parser *p, const char *value)
 	if (!time && key->min && strpbrk(value, "123456789"))
 		time = key->min;
 	if (time < key->min) {
-		warn_invalid(p, key, key->min ? "a positive number of seconds" : "seconds", value);
+		warn_invalid_value(p, key, key->min ? "a positive number of seconds" : "seconds",
+				   value);
 		return 0;
 	}
 	if (time > DURATION_MAX_MS)
@@ -148,7 +149,7 @@ int store_duration(struct parser *p, const char *value)
 	return 0;
 }
 
-int read_boolean(struct parser *p, const struct keepalived_line *line)
+int read_boolean(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	static const char *const words[] = {"false", "true", "off", "on", "no", "yes"};
 	const char *text = line->word_count > 1 ? line->words[1] : "true";
@@ -158,11 +159,11 @@ int read_boolean(struct parser *p, const struct keepalived_line *line)
 			store_integer(p, i % 2 == 1);
 			return 0;
 		}
-	warn_invalid(p, p->keyword, "true or false", text);
+	warn_invalid_value(p, p->keyword, "true or false", text);
 	return 0;
 }
 
-int enable_flag(struct parser *p, const struct keepalived_line *line)
+int enable_flag(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	store_integer(p, true);
 	return 0;
@@ -173,7 +174,7 @@ bool parse_lenient_address(const char *text, struct inet *ret_address)
 	return ipvs_parse_address(text, strcspn(text, "-/"), ret_address);
 }
 
-bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port)
+bool parse_lenient_port(struct keepalived_parser *p, const char *text, uint16_t *ret_port)
 {
 	const struct servent *found;
 	char *end;
@@ -199,7 +200,7 @@ bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port)
 }
 
 /* Searches keepalived's default path for a program. Returns its full path, or NULL. */
-static const char *find_program(struct parser *p, const char *name)
+static const char *find_program(struct keepalived_parser *p, const char *name)
 {
 	static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
 						  "/usr/bin",	     "/sbin",	       "/bin"};
@@ -213,7 +214,7 @@ static const char *find_program(struct parser *p, const char *name)
 	return NULL;
 }
 
-int parse_script_command(struct parser *p, const struct keepalived_line *line,
+int parse_script_command(struct keepalived_parser *p, const struct keepalived_line *line,
 			 const char *const **ret_command, const char **ret_user)
 {
 	const char *const *words = keepalived_split_quoted(p->reader->lb_config, line->text);
@@ -241,7 +242,7 @@ int parse_script_command(struct parser *p, const struct keepalived_line *line,
 	return 0;
 }
 
-int read_weight_factor(struct parser *p, const struct keepalived_line *line)
+int read_weight_factor(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->word_count > 1 ? line->words[1] : line_single_value(p, line);
 	const bool minus = value && value[0] == '-';
@@ -260,7 +261,7 @@ int read_weight_factor(struct parser *p, const struct keepalived_line *line)
 
 #define SUGGESTION_LENGTH_MAX 40 /* longest word for which a correction is suggested */
 
-const struct keepalived_line *parser_next_line(struct parser *p)
+const struct keepalived_line *parser_next_line(struct keepalived_parser *p)
 {
 	const struct keepalived_line *line;
 
@@ -272,7 +273,7 @@ const struct keepalived_line *parser_next_line(struct parser *p)
 	return line;
 }
 
-static void skip_block(struct parser *p)
+static void skip_block(struct keepalived_parser *p)
 {
 	const struct keepalived_line *line;
 
@@ -336,7 +337,7 @@ static const char *suggest_keyword(const struct block_type *type, const char *wo
 	return found;
 }
 
-static int skip_unknown_keyword(struct parser *p, const struct keepalived_line *line)
+static int skip_unknown_keyword(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *word = line->words[0];
 	const char *similar = suggest_keyword(p->open_block->type, word);
@@ -356,7 +357,7 @@ static int skip_unknown_keyword(struct parser *p, const struct keepalived_line *
 }
 
 /* Returns whether the line opens a block of an outer level, which means that a } is missing. */
-static bool opens_outer_block(const struct parser *p, const struct keepalived_line *line)
+static bool opens_outer_block(const struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (!line->opens_block || find_keyword(p->open_block->type, line->words[0]))
 		return false;
@@ -366,7 +367,7 @@ static bool opens_outer_block(const struct parser *p, const struct keepalived_li
 	return false;
 }
 
-static int parse_line(struct parser *p, const struct keepalived_line *line)
+static int parse_line(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const struct keyword_def *key = find_keyword(p->open_block->type, line->words[0]);
 	const char *value;
@@ -382,7 +383,7 @@ static int parse_line(struct parser *p, const struct keepalived_line *line)
 	return value ? key->set_value(p, value) : -EINVAL;
 }
 
-int parse_block_body(struct parser *p, const struct block_type *type)
+int parse_block_body(struct keepalived_parser *p, const struct block_type *type)
 {
 	const struct open_block level = {.type = type, .parent = p->open_block};
 	const struct config_reader begin = *p->reader;
@@ -428,7 +429,8 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 	return r;
 }
 
-int parse_block(struct parser *p, const struct block_type *type, const struct keepalived_line *line)
+int parse_block(struct keepalived_parser *p, const struct block_type *type,
+		const struct keepalived_line *line)
 {
 	const struct keepalived_line *next =
 		p->next_line_index < p->lines.count ? &p->lines.items[p->next_line_index] : NULL;
@@ -444,13 +446,13 @@ int parse_block(struct parser *p, const struct block_type *type, const struct ke
 	return 0;
 }
 
-int warn_and_skip(struct parser *p, const struct keepalived_line *line)
+int warn_and_skip(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	reader_warn(p->reader, "%s has no effect: %s", line->words[0], p->keyword->note);
 	return skip_silently(p, line);
 }
 
-int skip_silently(struct parser *p, const struct keepalived_line *line)
+int skip_silently(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->opens_block)
 		skip_block(p);

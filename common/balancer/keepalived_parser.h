@@ -14,14 +14,14 @@
 #include "balancer/formats.h"
 #include "balancer/keepalived_lines.h"
 
-struct parser;
+struct keepalived_parser;
 
 /*
  * A keyword has one of two handlers. A value_handler receives the line's single value, whose absence is an
  * error; a line_handler parses the line itself. Both return 0 or -errno.
  */
-typedef int value_handler(struct parser *p, const char *value);
-typedef int line_handler(struct parser *p, const struct keepalived_line *line);
+typedef int value_handler(struct keepalived_parser *p, const char *value);
+typedef int line_handler(struct keepalived_parser *p, const struct keepalived_line *line);
 
 struct keyword_def {
 	const char *name;
@@ -29,19 +29,21 @@ struct keyword_def {
 	value_handler *set_value;
 	line_handler *read_line;
 	const struct block_type *child_block; /* instead of a handler: the block that it opens */
-	size_t object_pointer_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
+	size_t parser_member_offset, field_offset,
+		field_size; /* the field to set; see TARGET_FIELD */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
-/* In a row of a table: names the field p->pointer->member, which keyword_field() then returns. */
-#define FIELD_OF(pointer, member)                                                                  \
-	.object_pointer_offset = offsetof(struct parser, pointer),                                 \
-	.field_offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),           \
-	.field_size = sizeof(((struct parser *)NULL)->pointer->member)
+/* In a row of a table: names the field p->pointer->member, which keyword_target_field() then returns. */
+#define TARGET_FIELD(pointer, member)                                                              \
+	.parser_member_offset = offsetof(struct keepalived_parser, pointer),                       \
+	.field_offset =                                                                            \
+		offsetof(__typeof__(*((struct keepalived_parser *)NULL)->pointer), member),        \
+	.field_size = sizeof(((struct keepalived_parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
-	.set_value = store_number, FIELD_OF(pointer, member), .min = (lowest), .max = (highest)
-#define DURATION_FIELD(pointer, member) .set_value = store_duration, FIELD_OF(pointer, member)
+	.set_value = store_number, TARGET_FIELD(pointer, member), .min = (lowest), .max = (highest)
+#define DURATION_FIELD(pointer, member) .set_value = store_duration, TARGET_FIELD(pointer, member)
 
 struct block_type {
 	const char *name;			     /* NULL: the top level of the file */
@@ -81,7 +83,7 @@ struct inherited_options {
 				    VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
 
 struct check_block {
-	struct config_reader position;
+	struct config_reader defined_at;
 	struct lb_check config; /* its timeout may be VALUE_UNSET */
 	struct inherited_options inherited;
 	struct lb_check
@@ -96,7 +98,7 @@ struct check_block {
 };
 
 struct real_server {
-	struct config_reader position;
+	struct config_reader defined_at;
 	struct lb_server config; /* still without checks; its weight may be VALUE_UNSET */
 	struct inherited_options inherited;
 	bool has_lvs_method; /* the block sets its own forwarding method */
@@ -105,7 +107,7 @@ struct real_server {
 };
 
 struct virtual_server {
-	struct config_reader position; /* position of its first line */
+	struct config_reader defined_at; /* position of its first line */
 	struct lb_service config;
 	const char *group_name;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */
@@ -146,7 +148,7 @@ struct global_options {
 };
 
 /* virtual_server, server, check and the like point to the blocks that are open. */
-struct parser {
+struct keepalived_parser {
 	struct config_reader *reader; /* the current file and line */
 	struct keepalived_lines lines;
 	size_t next_line_index;
@@ -161,7 +163,7 @@ struct parser {
 	struct url_regex *regex;
 	struct inherited_options *inherited; /* of the innermost open block */
 	struct virtual_server_group *server_groups;
-	size_t group_count;
+	size_t server_group_count;
 	struct track_file *track_files, *track_file;
 	size_t track_file_count;
 	struct global_options *globals;
@@ -171,7 +173,7 @@ struct parser {
 	struct config_reader bad_service_position;
 };
 
-void *keyword_field(const struct parser *p);
+void *keyword_target_field(const struct keepalived_parser *p);
 
 /* Handlers that set the keyword's field. An invalid value causes a warning and changes nothing. */
 value_handler store_number, store_string;
@@ -189,7 +191,7 @@ extern const struct block_type check_block_types[CHECK_BLOCK_TYPE_COUNT], url_bl
 line_handler read_virtual_server, read_server_group;
 
 /* Adds the collected services to the configuration. Returns 0 or -errno. */
-int keepalived_build_services(struct parser *p);
+int keepalived_build_services(struct keepalived_parser *p);
 
 /* All block types, NULL-terminated, for keepalived_visit_keywords(). */
 extern const struct block_type *const all_block_types[];
@@ -198,34 +200,34 @@ extern const struct block_type *const all_block_types[];
  * Parses the block that follows `line`. If the { is missing, the block is empty, unless keywords of
  * this block type follow. Returns 0 or -errno.
  */
-int parse_block(struct parser *p, const struct block_type *type,
+int parse_block(struct keepalived_parser *p, const struct block_type *type,
 		const struct keepalived_line *line);
 
 /* Parses lines up to the end of the open block, or of the file at the top level. */
-int parse_block_body(struct parser *p, const struct block_type *type);
+int parse_block_body(struct keepalived_parser *p, const struct block_type *type);
 
 /* Advances to the next line. Returns NULL at the end of the input. */
-const struct keepalived_line *parser_next_line(struct parser *p);
+const struct keepalived_line *parser_next_line(struct keepalived_parser *p);
 
 /* Handlers that skip a keyword that has no effect, and its block. */
 line_handler warn_and_skip, skip_silently;
 
 /* Returns the line's single value, or NULL with the fault set if it is missing. */
-const char *line_single_value(struct parser *p, const struct keepalived_line *line);
+const char *line_single_value(struct keepalived_parser *p, const struct keepalived_line *line);
 
 /* Parses a number as keepalived does. If it is invalid, adds a warning and returns false. */
-bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
-			  long long min, long long max, long long *ret_number);
+bool parse_lenient_number(struct keepalived_parser *p, const struct keyword_def *key,
+			  const char *text, long long min, long long max, long long *ret_number);
 
 /* Parses an address, ignoring any prefix length or range. Adds no warning. */
 bool parse_lenient_address(const char *text, struct inet *ret_address);
 
 /* Parses a port number or service name. A NULL text gives 0. */
-bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port);
+bool parse_lenient_port(struct keepalived_parser *p, const char *text, uint16_t *ret_port);
 
 /*
  * Parses the program after the keyword and the optional user after that. If keepalived would not
  * run the program, adds a warning and leaves *ret_command NULL. Returns 0 or -errno.
  */
-int parse_script_command(struct parser *p, const struct keepalived_line *line,
+int parse_script_command(struct keepalived_parser *p, const struct keepalived_line *line,
 			 const char *const **ret_command, const char **ret_user);

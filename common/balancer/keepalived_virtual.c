@@ -12,7 +12,7 @@
 #include "balancer/pool.h"
 
 /* Parses the options after TUN, such as "type gue port 5555 csum". */
-static void parse_tunnel_options(struct parser *p, const struct keepalived_line *line,
+static void parse_tunnel_options(struct keepalived_parser *p, const struct keepalived_line *line,
 				 struct ipvs_server *to)
 {
 	static const struct keyword_def port_key = {.name = "port"};
@@ -41,10 +41,10 @@ static void parse_tunnel_options(struct parser *p, const struct keepalived_line 
 }
 
 /* Parses NAT, DR or TUN, which must be uppercase, for a service, a server or the sorry server. */
-static int read_forwarding_method(struct parser *p, const struct keepalived_line *line)
+static int read_forwarding_method(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->word_count > 1 ? line->words[1] : line_single_value(p, line);
-	struct ipvs_server *to = keyword_field(p);
+	struct ipvs_server *to = keyword_target_field(p);
 	const bool sorry = to == &p->virtual_server->sorry_server.ipvs;
 
 	if (!value)
@@ -75,9 +75,9 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 	return 0;
 }
 
-static int read_notify_script(struct parser *p, const struct keepalived_line *line)
+static int read_notify_script(struct keepalived_parser *p, const struct keepalived_line *line)
 {
-	const char *const **to = keyword_field(p);
+	const char *const **to = keyword_target_field(p);
 	const char *user = NULL;
 	int r;
 
@@ -92,31 +92,33 @@ static int read_notify_script(struct parser *p, const struct keepalived_line *li
 }
 
 #define NOTE_NO_SNMP "SNMP is not supported"
-#define INHERITED_DOC_TEXT "inherited from virtual_server"
+#define INHERITED_DEFAULT_TEXT "inherited from virtual_server"
 
 static const struct keyword_def real_server_keywords[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
-	{"lvs_method", INHERITED_DOC_TEXT, .read_line = read_forwarding_method,
-	 FIELD_OF(server, config.ipvs)},
+	{"lvs_method", INHERITED_DEFAULT_TEXT, .read_line = read_forwarding_method,
+	 TARGET_FIELD(server, config.ipvs)},
 	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
-	{"inhibit_on_failure", INHERITED_DOC_TEXT, .read_line = read_boolean,
-	 FIELD_OF(inherited, inhibit_on_failure)},
-	{"notify_up", .read_line = read_notify_script, FIELD_OF(server, config.notify_up_command)},
+	{"inhibit_on_failure", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
+	 TARGET_FIELD(inherited, inhibit_on_failure)},
+	{"notify_up", .read_line = read_notify_script,
+	 TARGET_FIELD(server, config.notify_up_command)},
 	{"notify_down", .read_line = read_notify_script,
-	 FIELD_OF(server, config.notify_down_command)},
-	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
-	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", INHERITED_DOC_TEXT,
+	 TARGET_FIELD(server, config.notify_down_command)},
+	{"alpha", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
+	 TARGET_FIELD(inherited, alpha)},
+	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"delay_before_retry", INHERITED_DEFAULT_TEXT,
 	 DURATION_FIELD(inherited, delay_before_retry_ms)},
-	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup_ms)},
-	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, connect_timeout_ms),
+	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, warmup_ms)},
+	{"connect_timeout", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, connect_timeout_ms),
 	 .min = 1},
-	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
+	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
 	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"virtualhost", INHERITED_DOC_TEXT, .read_line = read_string_value,
-	 FIELD_OF(inherited, virtualhost)},
+	{"virtualhost", INHERITED_DEFAULT_TEXT, .read_line = read_string_value,
+	 TARGET_FIELD(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
 };
@@ -125,7 +127,7 @@ const struct block_type real_server_block_type = {"real_server",
 						  {real_server_keywords, check_block_keywords}};
 
 /* Parses a server's address and port. Unlike keepalived, this also accepts a host name. */
-static bool parse_server_address(struct parser *p, const struct keepalived_line *line,
+static bool parse_server_address(struct keepalived_parser *p, const struct keepalived_line *line,
 				 struct lb_server *server)
 {
 	const char *text = line->words[1];
@@ -149,7 +151,7 @@ static bool parse_server_address(struct parser *p, const struct keepalived_line 
 	return !reader_parse_host(p->reader, text, server);
 }
 
-static int read_real_server(struct parser *p, const struct keepalived_line *line)
+static int read_real_server(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct virtual_server *v = p->virtual_server;
 	int r;
@@ -161,7 +163,7 @@ static int read_real_server(struct parser *p, const struct keepalived_line *line
 		return -ENOMEM;
 	p->server = &v->servers[v->server_count];
 	*p->server =
-		(struct real_server){.inherited = INHERITED_OPTIONS_INIT, .position = *p->reader};
+		(struct real_server){.inherited = INHERITED_OPTIONS_INIT, .defined_at = *p->reader};
 	p->server->config.ipvs.weight = VALUE_UNSET;
 	if (parse_server_address(p, line, &p->server->config)) {
 		v->server_count++;
@@ -175,7 +177,7 @@ static int read_real_server(struct parser *p, const struct keepalived_line *line
 	return r;
 }
 
-static int read_sorry_server(struct parser *p, const struct keepalived_line *line)
+static int read_sorry_server(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct lb_server sorry = {.id = 0};
 
@@ -188,7 +190,7 @@ static int read_sorry_server(struct parser *p, const struct keepalived_line *lin
 	return 0;
 }
 
-static int set_scheduler(struct parser *p, const char *value)
+static int set_scheduler(struct keepalived_parser *p, const char *value)
 {
 	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 
@@ -201,7 +203,7 @@ static int set_scheduler(struct parser *p, const char *value)
 	return 0;
 }
 
-static int read_service_flag(struct parser *p, const struct keepalived_line *line)
+static int read_service_flag(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 	const char *flag = line->words[0];
@@ -213,7 +215,7 @@ static int read_service_flag(struct parser *p, const struct keepalived_line *lin
 	return 0;
 }
 
-static int set_protocol(struct parser *p, const char *value)
+static int set_protocol(struct keepalived_parser *p, const char *value)
 {
 	const int protocol = protocol_from_name(value);
 
@@ -224,7 +226,7 @@ static int set_protocol(struct parser *p, const char *value)
 	return 0;
 }
 
-static int set_ip_family(struct parser *p, const char *value)
+static int set_ip_family(struct keepalived_parser *p, const char *value)
 {
 	const int family = !strcmp(value, "inet")  ? AF_INET :
 			   !strcmp(value, "inet6") ? AF_INET6 :
@@ -240,7 +242,7 @@ static int set_ip_family(struct parser *p, const char *value)
 	return 0;
 }
 
-static int read_persistence(struct parser *p, const struct keepalived_line *line)
+static int read_persistence(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 	const char *value = line->words[1];
@@ -250,18 +252,18 @@ static int read_persistence(struct parser *p, const struct keepalived_line *line
 	if (value && !value[strspn(value, "0")])
 		return 0;
 	if (!value || parse_lenient_number(p, p->keyword, value, 1, 31 * 86400LL, &seconds))
-		service->persistence_s = (uint32_t)seconds;
+		service->persistence_timeout_s = (uint32_t)seconds;
 	return 0;
 }
 
-static int set_persistence_granularity(struct parser *p, const char *value)
+static int set_persistence_granularity(struct keepalived_parser *p, const char *value)
 {
 	struct virtual_server *v = p->virtual_server;
 	int family = v->family;
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (netmask_to_host_mask(value, family, &v->config.ipvs.client_host_mask)) {
+	if (netmask_to_host_mask(value, family, &v->config.ipvs.persistence_host_mask)) {
 		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
@@ -272,12 +274,12 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 			"persistence_granularity %s is read as a prefix length; keepalived reads it as the netmask 0.0.0.%s",
 			value, value);
 	v->family = family;
-	if (!v->config.ipvs.persistence_s)
-		v->config.ipvs.persistence_s = 360;
+	if (!v->config.ipvs.persistence_timeout_s)
+		v->config.ipvs.persistence_timeout_s = 360;
 	return 0;
 }
 
-static int set_persistence_engine(struct parser *p, const char *value)
+static int set_persistence_engine(struct keepalived_parser *p, const char *value)
 {
 	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 
@@ -288,12 +290,12 @@ static int set_persistence_engine(struct parser *p, const char *value)
 	return 0;
 }
 
-static int set_quorum(struct parser *p, const char *value)
+static int set_quorum(struct keepalived_parser *p, const char *value)
 {
 	long long number;
 
 	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, UINT32_MAX, &number))
-		*(int *)keyword_field(p) = number < INT32_MAX ? (int)number : INT32_MAX;
+		*(int *)keyword_target_field(p) = number < INT32_MAX ? (int)number : INT32_MAX;
 	return 0;
 }
 
@@ -309,7 +311,7 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout_ms), .min = 1},
 	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
 	{"inhibit_on_failure", "off", .read_line = enable_flag,
-	 FIELD_OF(inherited, inhibit_on_failure)},
+	 TARGET_FIELD(inherited, inhibit_on_failure)},
 	{"lb_algo", "wlc", .set_value = set_scheduler},
 	{"lvs_sched", "wlc", .set_value = set_scheduler},
 	{"hashed", .read_line = warn_and_skip, .note = "the kernel sets it automatically"},
@@ -322,9 +324,9 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"mh-port", "off", .read_line = read_service_flag},
 	{"mh-fallback", "off", .read_line = read_service_flag},
 	{"lb_kind", "NAT", .read_line = read_forwarding_method,
-	 FIELD_OF(virtual_server, lvs_method)},
+	 TARGET_FIELD(virtual_server, lvs_method)},
 	{"lvs_method", "NAT", .read_line = read_forwarding_method,
-	 FIELD_OF(virtual_server, lvs_method)},
+	 TARGET_FIELD(virtual_server, lvs_method)},
 	{"persistence_engine", "none", .set_value = set_persistence_engine},
 	{"persistence_timeout", "0: none; without a value 360 s", .read_line = read_persistence},
 	{"persistence_granularity", "a single address", .set_value = set_persistence_granularity},
@@ -332,29 +334,31 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"ha_suspend", .read_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
 	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"virtualhost", .read_line = read_string_value, FIELD_OF(inherited, virtualhost)},
+	{"virtualhost", .read_line = read_string_value, TARGET_FIELD(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .read_line = enable_flag, FIELD_OF(inherited, alpha)},
-	{"omega", "off", .read_line = enable_flag, FIELD_OF(virtual_server, config.notify_on_stop)},
+	{"alpha", "off", .read_line = enable_flag, TARGET_FIELD(inherited, alpha)},
+	{"omega", "off", .read_line = enable_flag,
+	 TARGET_FIELD(virtual_server, config.notify_on_stop)},
 	{"quorum_up", .read_line = read_notify_script,
-	 FIELD_OF(virtual_server, config.quorum_up_command)},
+	 TARGET_FIELD(virtual_server, config.quorum_up_command)},
 	{"quorum_down", .read_line = read_notify_script,
-	 FIELD_OF(virtual_server, config.quorum_down_command)},
-	{"quorum", "1", .set_value = set_quorum, FIELD_OF(virtual_server, config.quorum_weight),
+	 TARGET_FIELD(virtual_server, config.quorum_down_command)},
+	{"quorum", "1", .set_value = set_quorum, TARGET_FIELD(virtual_server, config.quorum_weight),
 	 .min = 1},
-	{"hysteresis", "0", .set_value = set_quorum, FIELD_OF(virtual_server, config.hysteresis)},
+	{"hysteresis", "0", .set_value = set_quorum,
+	 TARGET_FIELD(virtual_server, config.hysteresis)},
 	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
 	{"sorry_server", "none", .read_line = read_sorry_server},
 	{"sorry_server_inhibit", .read_line = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
 	{"sorry_server_lvs_method", "lb_kind", .read_line = read_forwarding_method,
-	 FIELD_OF(virtual_server, sorry_server.ipvs)},
+	 TARGET_FIELD(virtual_server, sorry_server.ipvs)},
 	{.name = NULL},
 };
 
 const struct block_type virtual_server_block_type = {"virtual_server", {virtual_server_keywords}};
 
-static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *key)
+static bool parse_fwmark(struct keepalived_parser *p, const char *text, struct ipvs_key *key)
 {
 	static const struct keyword_def keyword = {.name = "fwmark"};
 	long long mark;
@@ -366,7 +370,7 @@ static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *ke
 }
 
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
-static bool parse_service_address(struct parser *p, const struct keepalived_line *line)
+static bool parse_service_address(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	struct ipvs_key *key = &p->virtual_server->config.ipvs.key;
 	const char *first = line->words[1], *value = line->word_count > 2 ? line->words[2] : "";
@@ -391,7 +395,7 @@ static bool parse_service_address(struct parser *p, const struct keepalived_line
 	return true;
 }
 
-int read_virtual_server(struct parser *p, const struct keepalived_line *line)
+int read_virtual_server(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count < 2 || (line->word_count < 3 && (!strcmp(line->words[1], "group") ||
 							      !strcmp(line->words[1], "fwmark"))))
@@ -402,7 +406,7 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 			    sizeof(*p->virtual_servers)))
 		return -ENOMEM;
 	p->virtual_server = &p->virtual_servers[p->virtual_server_count];
-	*p->virtual_server = (struct virtual_server){.position = *p->reader,
+	*p->virtual_server = (struct virtual_server){.defined_at = *p->reader,
 						     .inherited = INHERITED_OPTIONS_INIT,
 						     .globals = p->globals,
 						     .default_weight = 1};
@@ -421,7 +425,7 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 
 #define GROUP_ADDRESSES_MAX 4096
 
-static int group_add_service_key(struct parser *p, struct virtual_server_group *group,
+static int group_add_service_key(struct keepalived_parser *p, struct virtual_server_group *group,
 				 const struct ipvs_key *key)
 {
 	if (group->key_count == GROUP_ADDRESSES_MAX)
@@ -469,7 +473,7 @@ static bool network_last_address(const char *text, const struct inet *first, str
 }
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
-static int parse_group_entry(struct parser *p, struct virtual_server_group *group,
+static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_group *group,
 			     const struct keepalived_line *line)
 {
 	const char *text = line->words[0];
@@ -510,7 +514,7 @@ static int parse_group_entry(struct parser *p, struct virtual_server_group *grou
 	}
 }
 
-int read_server_group(struct parser *p, const struct keepalived_line *line)
+int read_server_group(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *name = line_single_value(p, line);
 	struct virtual_server_group *group;
@@ -518,10 +522,10 @@ int read_server_group(struct parser *p, const struct keepalived_line *line)
 
 	if (!name)
 		return -EINVAL;
-	if (pool_grow_array(p->reader->lb_config, &p->server_groups, p->group_count,
+	if (pool_grow_array(p->reader->lb_config, &p->server_groups, p->server_group_count,
 			    sizeof(*group)))
 		return -ENOMEM;
-	group = &p->server_groups[p->group_count++];
+	group = &p->server_groups[p->server_group_count++];
 	*group = (struct virtual_server_group){.name = name};
 	if (!line->opens_block)
 		reader_warn(p->reader, "virtual_server_group %.40s is not followed by a block",

@@ -26,10 +26,10 @@
 enum option_scope {
 	SCOPE_GLOBAL = 1,  /* a global option, not indented */
 	SCOPE_SERVICE = 2, /* indented below virtual= */
-	SCOPE_BOTH = 3
+	SCOPE_ANY_SECTION = 3
 };
 
-struct parser {
+struct ldirectord_parser {
 	struct config_reader *reader;
 	struct inheritable_options global_options;
 	struct virtual_section section;
@@ -111,7 +111,7 @@ static int parse_boolean(const struct config_reader *at, const char *name, char 
 struct option_def {
 	const char *name;
 	enum option_scope scope;
-	int (*set_value)(struct parser *p, const struct option_def *option, char *value);
+	int (*set_value)(struct ldirectord_parser *p, const struct option_def *option, char *value);
 	/*
 	 * field offset: in struct virtual_section for SCOPE_SERVICE options, otherwise in struct inheritable_options
 	 */
@@ -121,7 +121,7 @@ struct option_def {
 	const char *note;
 };
 
-static void *option_field(struct parser *p, const struct option_def *option)
+static void *option_field(struct ldirectord_parser *p, const struct option_def *option)
 {
 	if (option->scope == SCOPE_SERVICE)
 		return (char *)&p->section + option->field_offset;
@@ -129,17 +129,20 @@ static void *option_field(struct parser *p, const struct option_def *option)
 	       option->field_offset;
 }
 
-static int set_seconds(struct parser *p, const struct option_def *option, char *value)
+static int set_seconds_option(struct ldirectord_parser *p, const struct option_def *option,
+			      char *value)
 {
 	return parse_number(p->reader, option->name, value, 1, 86400, option_field(p, option));
 }
 
-static int set_count(struct parser *p, const struct option_def *option, char *value)
+static int set_count_option(struct ldirectord_parser *p, const struct option_def *option,
+			    char *value)
 {
 	return parse_number(p->reader, option->name, value, 1, 1000, option_field(p, option));
 }
 
-static int set_string(struct parser *p, const struct option_def *option, char *value)
+static int set_string_option(struct ldirectord_parser *p, const struct option_def *option,
+			     char *value)
 {
 	struct option_value *field = option_field(p, option);
 
@@ -147,7 +150,8 @@ static int set_string(struct parser *p, const struct option_def *option, char *v
 	return parse_quoted(p->reader, option->name, value, &field->text);
 }
 
-static int set_word(struct parser *p, const struct option_def *option, char *value)
+static int set_word_option(struct ldirectord_parser *p, const struct option_def *option,
+			   char *value)
 {
 	struct option_value *field = option_field(p, option);
 
@@ -156,17 +160,19 @@ static int set_word(struct parser *p, const struct option_def *option, char *val
 	return 0;
 }
 
-static int set_boolean(struct parser *p, const struct option_def *option, char *value)
+static int set_boolean_option(struct ldirectord_parser *p, const struct option_def *option,
+			      char *value)
 {
 	return parse_boolean(p->reader, option->name, value, option_field(p, option));
 }
 
-static int set_autoreload(struct parser *p, const struct option_def *option, char *value)
+static int set_autoreload(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	return parse_boolean(p->reader, option->name, value, &p->reader->lb_config->autoreload);
 }
 
-static int set_reload_callback(struct parser *p, const struct option_def *option, char *value)
+static int set_reload_callback(struct ldirectord_parser *p, const struct option_def *option,
+			       char *value)
 {
 	struct lb_config *lb_config = p->reader->lb_config;
 	const char *const *command;
@@ -177,15 +183,16 @@ static int set_reload_callback(struct parser *p, const struct option_def *option
 	    reader_parse_command(p->reader, text ? text : "", &command))
 		return -EINVAL;
 	for (; *command; command++)
-		if (pool_list_add(lb_config, &words, &count, *command))
+		if (pool_append_string(lb_config, &words, &count, *command))
 			return -ENOMEM;
-	if (pool_list_add(lb_config, &words, &count, p->reader->file))
+	if (pool_append_string(lb_config, &words, &count, p->reader->file))
 		return -ENOMEM;
 	lb_config->after_reload_command = words;
 	return 0;
 }
 
-static int set_maintenancedir(struct parser *p, const struct option_def *option, char *value)
+static int set_maintenancedir(struct ldirectord_parser *p, const struct option_def *option,
+			      char *value)
 {
 	const char **directory = &p->reader->lb_config->maintenance_directory;
 	int r = parse_quoted(p->reader, option->name, value, directory);
@@ -196,7 +203,8 @@ static int set_maintenancedir(struct parser *p, const struct option_def *option,
 	return r;
 }
 
-static int add_nested_config(struct parser *p, const struct option_def *option, char *value)
+static int add_nested_config(struct ldirectord_parser *p, const struct option_def *option,
+			     char *value)
 {
 	const struct option_value file = {.line = p->reader->line};
 	struct option_value *executed =
@@ -207,24 +215,26 @@ static int add_nested_config(struct parser *p, const struct option_def *option, 
 	return parse_quoted(p->reader, option->name, value, &executed->text);
 }
 
-static int set_fork(struct parser *p, const struct option_def *option, char *value)
+static int set_fork_option(struct ldirectord_parser *p, const struct option_def *option,
+			   char *value)
 {
 	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
 	return parse_boolean(p->reader, option->name, value, &p->global_options.fork);
 }
 
-static int ignore_option(struct parser *p, const struct option_def *option, char *value)
+static int ignore_option(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
 	return 0;
 }
 
-static int reject_option(struct parser *p, const struct option_def *option, char *value)
+static int reject_option(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	return reader_error(p->reader, "%s is not supported: %s", option->name, option->note);
 }
 
-static int add_real_server(struct parser *p, const struct option_def *option, char *value)
+static int add_real_server(struct ldirectord_parser *p, const struct option_def *option,
+			   char *value)
 {
 	struct virtual_section *v = &p->section;
 	const struct option_value line = {value, p->reader->line};
@@ -234,7 +244,7 @@ static int add_real_server(struct parser *p, const struct option_def *option, ch
 		       -ENOMEM;
 }
 
-static int set_checkport(struct parser *p, const struct option_def *option, char *value)
+static int set_checkport(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	long port = 0;
 	int r = parse_number(p->reader, option->name, value, 1, 65535, &port);
@@ -244,7 +254,7 @@ static int set_checkport(struct parser *p, const struct option_def *option, char
 }
 
 /* Accepts only known schedulers, so that a typing error shows before the service is created. */
-static int set_scheduler(struct parser *p, const struct option_def *option, char *value)
+static int set_scheduler(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	struct ipvs_service *service = &p->section.ipvs;
 	const char *const *words = pool_split_words(p->reader->lb_config, value);
@@ -263,7 +273,7 @@ static int set_scheduler(struct parser *p, const struct option_def *option, char
 	return 0;
 }
 
-static int set_schedflags(struct parser *p, const struct option_def *option, char *value)
+static int set_schedflags(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	const char *flag;
 
@@ -273,18 +283,18 @@ static int set_schedflags(struct parser *p, const struct option_def *option, cha
 	return 0;
 }
 
-static int set_persistent(struct parser *p, const struct option_def *option, char *value)
+static int set_persistent(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->reader, option->name, value);
 	long seconds = 0;
 
 	if (reader_parse_number(p->reader, "persistence", word, 0, 2678400, &seconds))
 		return -EINVAL;
-	p->section.ipvs.persistence_s = (uint32_t)seconds;
+	p->section.ipvs.persistence_timeout_s = (uint32_t)seconds;
 	return 0;
 }
 
-static int set_netmask(struct parser *p, const struct option_def *option, char *value)
+static int set_netmask(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->reader, option->name, value);
 	struct ipvs_service *service = &p->section.ipvs;
@@ -293,11 +303,11 @@ static int set_netmask(struct parser *p, const struct option_def *option, char *
 	 * A valid mask depends on the family, and the address is parsed only at the end of the
 	 * section.
 	 */
-	service->key.family = p->section.ipv6 ? AF_INET6 : AF_INET;
+	service->key.family = p->section.is_ipv6 ? AF_INET6 : AF_INET;
 	return reader_parse_netmask(p->reader, word, service);
 }
 
-static int set_protocol(struct parser *p, const struct option_def *option, char *value)
+static int set_protocol(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->reader, option->name, value);
 	const int protocol = protocol_from_name(word);
@@ -308,7 +318,7 @@ static int set_protocol(struct parser *p, const struct option_def *option, char 
 	return 0;
 }
 
-static int set_httpmethod(struct parser *p, const struct option_def *option, char *value)
+static int set_httpmethod(struct ldirectord_parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->reader, option->name, value);
 
@@ -326,68 +336,74 @@ static int set_httpmethod(struct parser *p, const struct option_def *option, cha
 #define NOTE_ONLY_A_COMMENT "it is a comment"
 
 static const struct option_def option_table[] = {
-	{"checktimeout", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(checktimeout),
+	{"checktimeout", SCOPE_ANY_SECTION, set_seconds_option, INHERITABLE_OFFSET(checktimeout),
 	 "negotiatetimeout, or 5", "seconds"},
-	{"negotiatetimeout", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(negotiatetimeout),
-	 "checktimeout, or 30", "seconds"},
-	{"checkinterval", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(checkinterval), "10",
-	 "seconds"},
-	{"checkcount", SCOPE_BOTH, set_count, INHERITABLE_OFFSET(pings_per_check), "1",
-	 "pings per check"},
-	{"failurecount", SCOPE_BOTH, set_count, INHERITABLE_OFFSET(failurecount), "1", NULL},
-	{"quiescent", SCOPE_BOTH, set_boolean, INHERITABLE_OFFSET(quiescent), "no", NULL},
-	{"fallback", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallback), NULL, NULL},
-	{"fallback6", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallback6), NULL, NULL},
-	{"fallbackcommand", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallbackcommand), NULL,
+	{"negotiatetimeout", SCOPE_ANY_SECTION, set_seconds_option,
+	 INHERITABLE_OFFSET(negotiatetimeout), "checktimeout, or 30", "seconds"},
+	{"checkinterval", SCOPE_ANY_SECTION, set_seconds_option, INHERITABLE_OFFSET(checkinterval),
+	 "10", "seconds"},
+	{"checkcount", SCOPE_ANY_SECTION, set_count_option, INHERITABLE_OFFSET(pings_per_check),
+	 "1", "pings per check"},
+	{"failurecount", SCOPE_ANY_SECTION, set_count_option, INHERITABLE_OFFSET(failurecount), "1",
 	 NULL},
+	{"quiescent", SCOPE_ANY_SECTION, set_boolean_option, INHERITABLE_OFFSET(quiescent), "no",
+	 NULL},
+	{"fallback", SCOPE_ANY_SECTION, set_string_option, INHERITABLE_OFFSET(fallback), NULL,
+	 NULL},
+	{"fallback6", SCOPE_ANY_SECTION, set_string_option, INHERITABLE_OFFSET(fallback6), NULL,
+	 NULL},
+	{"fallbackcommand", SCOPE_ANY_SECTION, set_string_option,
+	 INHERITABLE_OFFSET(fallbackcommand), NULL, NULL},
 	{"autoreload", SCOPE_GLOBAL, set_autoreload, 0, "no", NULL},
 	{"callback", SCOPE_GLOBAL, set_reload_callback, 0, NULL, NULL},
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
 	{"execute", SCOPE_GLOBAL, add_nested_config, 0, NULL,
 	 "the services of that file are added"},
-	{"cleanstop", SCOPE_BOTH, ignore_option, 0, "yes", "stop removes the services"},
+	{"cleanstop", SCOPE_ANY_SECTION, ignore_option, 0, "yes", "stop removes the services"},
 	{"readdquiescent", SCOPE_GLOBAL, ignore_option, 0, "no",
 	 "missing servers are always added back"},
 	{"logfile", SCOPE_GLOBAL, ignore_option, 0, "/var/log/ldirectord.log",
 	 "messages go to the cluster's log"},
 	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_PACEMAKER_SUPERVISES},
-	{"fork", SCOPE_GLOBAL, set_fork, 0, "no", "checks always run concurrently"},
-	{"emailalert", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"emailalertfreq", SCOPE_BOTH, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
-	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
+	{"fork", SCOPE_GLOBAL, set_fork_option, 0, "no", "checks always run concurrently"},
+	{"emailalert", SCOPE_ANY_SECTION, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfreq", SCOPE_ANY_SECTION, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertstatus", SCOPE_ANY_SECTION, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
 	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"smtp", SCOPE_ANY_SECTION, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
-	{"connecttimeout", SCOPE_BOTH, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
+	{"connecttimeout", SCOPE_ANY_SECTION, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
 	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"load", SCOPE_SERVICE, ignore_option, 0, NULL, "ldirectord ignores it too"},
 	{"real", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
 	{"real6", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
-	{"checktype", SCOPE_SERVICE, set_word, SECTION_OFFSET(checktype), "negotiate", NULL},
-	{"service", SCOPE_SERVICE, set_word, SECTION_OFFSET(checked_protocol),
+	{"checktype", SCOPE_SERVICE, set_word_option, SECTION_OFFSET(checktype), "negotiate", NULL},
+	{"service", SCOPE_SERVICE, set_word_option, SECTION_OFFSET(checked_protocol),
 	 "derived from the port", NULL},
-	{"checkcommand", SCOPE_SERVICE, set_string, SECTION_OFFSET(checkcommand), "/bin/true",
-	 NULL},
+	{"checkcommand", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(checkcommand),
+	 "/bin/true", NULL},
 	{"checkport", SCOPE_SERVICE, set_checkport, 0, "the real server's port", NULL},
-	{"request", SCOPE_SERVICE, set_string, SECTION_OFFSET(request), "/", NULL},
-	{"receive", SCOPE_SERVICE, set_string, SECTION_OFFSET(receive), NULL,
+	{"request", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(request), "/", NULL},
+	{"receive", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(receive), NULL,
 	 "a regular expression"},
-	{"virtualhost", SCOPE_SERVICE, set_string, SECTION_OFFSET(virtualhost),
+	{"virtualhost", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(virtualhost),
 	 "the server's address", NULL},
 	{"httpmethod", SCOPE_SERVICE, set_httpmethod, 0, "GET", "GET or HEAD"},
-	{"login", SCOPE_SERVICE, set_string, SECTION_OFFSET(login), "anonymous for ftp", NULL},
-	{"passwd", SCOPE_SERVICE, set_string, SECTION_OFFSET(passwd), NULL, NULL},
-	{"database", SCOPE_SERVICE, set_string, SECTION_OFFSET(database), NULL, NULL},
-	{"secret", SCOPE_SERVICE, set_string, SECTION_OFFSET(radius_secret), NULL,
+	{"login", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(login), "anonymous for ftp",
+	 NULL},
+	{"passwd", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(passwd), NULL, NULL},
+	{"database", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(database), NULL, NULL},
+	{"secret", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(radius_secret), NULL,
 	 "RADIUS shared secret"},
 	{"scheduler", SCOPE_SERVICE, set_scheduler, 0, "wrr", NULL},
 	{"schedflags", SCOPE_SERVICE, set_schedflags, 0, NULL, NULL},
 	{"persistent", SCOPE_SERVICE, set_persistent, 0, NULL, "seconds"},
 	{"netmask", SCOPE_SERVICE, set_netmask, 0, "a single address", NULL},
 	{"protocol", SCOPE_SERVICE, set_protocol, 0, "tcp, and udp for port 53", "tcp, udp or fwm"},
-	{"ops", SCOPE_SERVICE, set_boolean, SECTION_OFFSET(one_packet), "no", "UDP only"},
+	{"ops", SCOPE_SERVICE, set_boolean_option, SECTION_OFFSET(one_packet_scheduling), "no",
+	 "UDP only"},
 };
 
 static const struct option_def *find_option(const char *name)
@@ -401,7 +417,8 @@ static const struct option_def *find_option(const char *name)
 static void visit_option(const struct option_def *option, const char *block, keyword_visitor visit,
 			 void *data)
 {
-	const bool ignored = option->set_value == ignore_option || option->set_value == set_fork;
+	const bool ignored = option->set_value == ignore_option ||
+			     option->set_value == set_fork_option;
 	struct keyword_doc keyword = {
 		.parent_block = block,
 		.name = option->name,
@@ -412,7 +429,7 @@ static void visit_option(const struct option_def *option, const char *block, key
 		.note = option->note,
 	};
 
-	if (block && option->scope == SCOPE_BOTH && option->default_text)
+	if (block && option->scope == SCOPE_ANY_SECTION && option->default_text)
 		keyword.default_text = "the global value";
 	visit(&keyword, data);
 }
@@ -442,8 +459,8 @@ void ldirectord_visit_keywords(keyword_visitor visit, void *data)
  * second pass.
  */
 enum parser_pass {
-	PASS_GLOBALS,
-	PASS_SERVICES
+	PARSER_PASS_GLOBALS,
+	PARSER_PASS_SERVICES
 };
 
 /* Strips the comment and the whitespace in place. Returns the rest. */
@@ -469,18 +486,19 @@ static char *strip_line(char *line)
 	return line + strspn(line, BLANKS);
 }
 
-static int finish_virtual_service(struct parser *p)
+static int finish_virtual_service(struct ldirectord_parser *p)
 {
 	if (!p->in_virtual_section)
 		return 0;
 	p->in_virtual_section = false;
-	p->section.address = first_word(&p->section.position, "virtual", p->section.address);
+	p->section.address = first_word(&p->section.defined_at, "virtual", p->section.address);
 	return reader_continue_after_error(p->reader, ldirectord_build_service(&p->section,
 									       &p->global_options));
 }
 
 /* Reports an option that is unknown or in the wrong section, with the fix. */
-static int reject_misplaced(const struct parser *p, const char *name, int scope, bool indented)
+static int reject_misplaced_option(const struct ldirectord_parser *p, const char *name, int scope,
+				   bool indented)
 {
 	if (!indented && scope)
 		return reader_error(
@@ -499,35 +517,35 @@ static int reject_misplaced(const struct parser *p, const char *name, int scope,
 	return reader_error(p->reader, "unknown option '%.60s' in a virtual service", name);
 }
 
-static int assign_option(struct parser *p, enum parser_pass pass, const char *name, char *value,
-			 bool indented)
+static int assign_option(struct ldirectord_parser *p, enum parser_pass pass, const char *name,
+			 char *value, bool indented)
 {
 	const struct option_def *option = find_option(name);
 	const int scope = option ? (int)option->scope : 0;
 	const bool ipv6 = !strcmp(name, "virtual6");
 
 	if (!indented && (ipv6 || !strcmp(name, "virtual"))) {
-		if (pass == PASS_SERVICES)
-			p->section = (struct virtual_section){.position = *p->reader,
+		if (pass == PARSER_PASS_SERVICES)
+			p->section = (struct virtual_section){.defined_at = *p->reader,
 							      .address = value,
-							      .ipv6 = ipv6,
+							      .is_ipv6 = ipv6,
 							      .protocol = OPTION_UNSET,
 							      .ipvs.scheduler = "wrr",
 							      .options.quiescent =
 								      p->global_options.quiescent};
-		p->in_virtual_section = pass == PASS_SERVICES;
+		p->in_virtual_section = pass == PARSER_PASS_SERVICES;
 		return 0;
 	}
-	if (indented != (pass == PASS_SERVICES))
+	if (indented != (pass == PARSER_PASS_SERVICES))
 		return 0;
 	if (!(scope & (indented ? SCOPE_SERVICE : SCOPE_GLOBAL)) ||
 	    indented != p->in_virtual_section)
-		return reject_misplaced(p, name, scope, indented);
+		return reject_misplaced_option(p, name, scope, indented);
 	return option->set_value(p, option, value);
 }
 
 /* Parses "name = value". Only "supervised" needs no value. */
-static int parse_line(struct parser *p, enum parser_pass pass, char *line)
+static int parse_line(struct ldirectord_parser *p, enum parser_pass pass, char *line)
 {
 	const bool indented = *line == ' ' || *line == '\t';
 	char *name = strip_line(line);
@@ -542,13 +560,14 @@ static int parse_line(struct parser *p, enum parser_pass pass, char *line)
 		return r;
 	if (*value == '=')
 		value += 1 + strspn(value + 1, " \t");
-	else if ((*value || strcmp(name, "supervised") != 0) && indented == (pass == PASS_SERVICES))
+	else if ((*value || strcmp(name, "supervised") != 0) &&
+		 indented == (pass == PARSER_PASS_SERVICES))
 		return reader_error(p->reader, "'%.60s' is not NAME = VALUE", name);
 	*end = '\0';
 	return assign_option(p, pass, name, value, indented);
 }
 
-static int run_parser_pass(struct parser *p, enum parser_pass pass, const char *text)
+static int run_parser_pass(struct ldirectord_parser *p, enum parser_pass pass, const char *text)
 {
 	/* CR ends a line only in a classic Mac file, which contains no LF. */
 	const char *const ends = strchr(text, '\n') ? "\n" : "\r";
@@ -574,7 +593,7 @@ static int add_autoreload_file(struct lb_config *lb_config, const char *name)
 	for (; lb_config->files_read && lb_config->files_read[count]; count++)
 		if (!strcmp(lb_config->files_read[count], name))
 			return -EEXIST;
-	return pool_list_add(lb_config, &lb_config->files_read, &count, name);
+	return pool_append_string(lb_config, &lb_config->files_read, &count, name);
 }
 
 /* Reads the file of an execute= option into `text`, and points `at` to it. */
@@ -600,14 +619,14 @@ static int read_nested_config(struct config_reader *at, const struct option_valu
 
 static int parse_file(struct config_reader *at, const char *text)
 {
-	struct parser p = {.reader = at};
+	struct ldirectord_parser p = {.reader = at};
 	int r = add_autoreload_file(at->lb_config, at->file);
 
 	if (r)
 		return r == -EEXIST ? 0 : r;
-	r = run_parser_pass(&p, PASS_GLOBALS, text);
+	r = run_parser_pass(&p, PARSER_PASS_GLOBALS, text);
 	if (!r)
-		r = run_parser_pass(&p, PASS_SERVICES, text);
+		r = run_parser_pass(&p, PARSER_PASS_SERVICES, text);
 	/* ldirectord starts a separate process for each execute= file. Here their services are merged. */
 	for (size_t i = 0; !r && i < p.nested_config_count; i++) {
 		AUTO_BUF struct buf contents = BUF_INIT;

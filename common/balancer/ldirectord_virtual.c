@@ -71,10 +71,10 @@ static const struct known_protocol *find_protocol(const struct virtual_section *
 	return NULL;
 }
 
-static struct config_reader option_position(const struct virtual_section *v,
-					    const struct option_value *option)
+static struct config_reader option_defined_at(const struct virtual_section *v,
+					      const struct option_value *option)
 {
-	struct config_reader at = v->position;
+	struct config_reader at = v->defined_at;
 
 	if (option->line)
 		at.line = option->line;
@@ -89,7 +89,7 @@ static bool is_udp(const struct virtual_section *v)
 static int use_negotiate_check(const struct virtual_section *v, struct lb_check *check)
 {
 	const struct known_protocol *service = find_protocol(v);
-	const struct config_reader at = option_position(v, &v->checked_protocol);
+	const struct config_reader at = option_defined_at(v, &v->checked_protocol);
 
 	if (!service && v->checked_protocol.text)
 		return reader_error(
@@ -100,7 +100,7 @@ static int use_negotiate_check(const struct virtual_section *v, struct lb_check 
 		/* ldirectord would run no check, and keep sending clients to failed servers. */
 		check->kind = is_udp(v) ? CHECK_UDP : CHECK_CONNECT;
 		reader_warn(
-			&v->position,
+			&v->defined_at,
 			"service= is not set; using a %s health check (set checktype=on to disable checks)",
 			is_udp(v) ? "UDP" : "TCP connect");
 		return 0;
@@ -124,7 +124,7 @@ static int use_negotiate_check(const struct virtual_section *v, struct lb_check 
 
 static int use_external_check(const struct virtual_section *v, bool perl, struct lb_check *check)
 {
-	const struct config_reader at = option_position(v, &v->checkcommand);
+	const struct config_reader at = option_defined_at(v, &v->checkcommand);
 	const char *command = v->checkcommand.text ? v->checkcommand.text : "/bin/true";
 	const char *const *words = pool_split_words(at.lb_config, command);
 	const char **argv = NULL;
@@ -134,11 +134,12 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 	if (!words || !words[0])
 		return reader_error(&at, INVALID_COMMAND_MESSAGE, command);
 	if (perl || !strchr(words[0], '/')) /* env searches PATH */
-		r = pool_list_add(at.lb_config, &argv, &count, perl ? PERL_PATH : "/usr/bin/env");
+		r = pool_append_string(at.lb_config, &argv, &count,
+				       perl ? PERL_PATH : "/usr/bin/env");
 	for (; !r && *words; words++)
-		r = pool_list_add(at.lb_config, &argv, &count, *words);
+		r = pool_append_string(at.lb_config, &argv, &count, *words);
 	check->kind = CHECK_EXTERNAL;
-	check->external_style = EXTERNAL_LDIRECTORD;
+	check->external_style = EXTERNAL_STYLE_LDIRECTORD;
 	check->command = argv;
 	return r;
 }
@@ -146,7 +147,7 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 static int select_check_type(const struct virtual_section *v, struct lb_check *check)
 {
 	const char *type = v->checktype.text ? v->checktype.text : "negotiate";
-	const struct config_reader at = option_position(v, &v->checktype);
+	const struct config_reader at = option_defined_at(v, &v->checktype);
 	const bool numeric = strpbrk(type, DIGITS);
 
 	/* With a number, ldirectord negotiates only after that many connect checks. */
@@ -175,8 +176,8 @@ static int select_check_type(const struct virtual_section *v, struct lb_check *c
 }
 
 /* checktimeout and negotiatetimeout default to each other, first in the service, then globally. */
-static long check_timeout_s(const struct inheritable_options *own,
-			    const struct inheritable_options *global, enum check_kind kind)
+static long health_check_timeout_s(const struct inheritable_options *own,
+				   const struct inheritable_options *global, enum check_kind kind)
 {
 	const long global_connect = global->checktimeout ?: global->negotiatetimeout ?: 5;
 	const long global_negotiate = global->negotiatetimeout ?: global->checktimeout ?: 30;
@@ -196,13 +197,13 @@ static void set_check_timing(const struct virtual_section *v,
 {
 	check->interval_ms = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
 	check->retry_interval_ms = check->interval_ms;
-	check->timeout_ms = 1000LL * check_timeout_s(&v->options, global, check->kind);
+	check->timeout_ms = 1000LL * health_check_timeout_s(&v->options, global, check->kind);
 	check->fall = (int)(v->options.failurecount ?: global->failurecount ?: 1);
 	if (check->kind == CHECK_PING)
 		check->fall *= (int)(v->options.pings_per_check ?: global->pings_per_check ?: 1);
 	if (v->options.checkinterval && !global->fork)
 		reader_warn(
-			&v->position,
+			&v->defined_at,
 			"the service's own checkinterval is used, although ldirectord would need fork=yes for that");
 }
 
@@ -356,7 +357,7 @@ static void set_check_port(const struct virtual_section *v, const struct config_
 static int build_check(const struct virtual_section *v, const struct inheritable_options *global,
 		       struct lb_check *check)
 {
-	const struct config_reader at = option_position(v, &v->request);
+	const struct config_reader at = option_defined_at(v, &v->request);
 	const int r = select_check_type(v, check);
 
 	if (r)
@@ -377,7 +378,7 @@ static int build_check(const struct virtual_section *v, const struct inheritable
 		check->login = pool_format(at.lb_config, "ldirectord@%s", host);
 	}
 	if (check->kind == CHECK_RADIUS && !v->radius_secret.text)
-		reader_warn(&v->position,
+		reader_warn(&v->defined_at,
 			    "secret= is not set: a RADIUS server will not answer the health check");
 	return set_check_request(v, &at, v->request.text, v->receive.text, check);
 }
@@ -386,7 +387,7 @@ static int build_check(const struct virtual_section *v, const struct inheritable
 
 struct real_server_line {
 	const struct virtual_section *section;
-	struct config_reader position;
+	struct config_reader defined_at;
 	struct lb_service *service;
 	struct lb_server server;
 	struct lb_check check;
@@ -399,7 +400,7 @@ struct real_server_line {
 static int parse_request_and_answer(struct real_server_line *real, const char *text,
 				    const char *end)
 {
-	struct lb_config *lb_config = real->position.lb_config;
+	struct lb_config *lb_config = real->defined_at.lb_config;
 	const char *second = end - 1, *first = text;
 
 	while (second > text && !(*second == '"' && strchr(BLANKS_AND_COMMA, second[-1])))
@@ -408,14 +409,14 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 		first--;
 	if (second <= text || first <= text || *first != '"')
 		return reader_error(
-			&real->position,
+			&real->defined_at,
 			"a real server's check must be written as \"REQUEST\", \"ANSWER\", each in quotes");
 	if (first - text > 1 && text[1] == '/')
 		reader_warn(
-			&real->position,
+			&real->defined_at,
 			"this server's request and answer are used, although ldirectord ignores them if the request starts with /");
 	return set_check_request(
-		real->section, &real->position,
+		real->section, &real->defined_at,
 		first - text > 1 ? pool_strndup(lb_config, text + 1, (size_t)(first - text - 1)) :
 				   NULL,
 		end - second > 1 ? pool_strndup(lb_config, second + 1, (size_t)(end - second - 1)) :
@@ -453,18 +454,18 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 		if (parse_threshold(*words, s))
 			continue;
 		if (!has_weight && isdigit((unsigned char)*words[0])) {
-			if (reader_parse_number(&real->position, "a weight", *words, 0, WEIGHT_MAX,
-						&weight))
+			if (reader_parse_number(&real->defined_at, "a weight", *words, 0,
+						WEIGHT_MAX, &weight))
 				return -EINVAL;
 			s->weight = (int)weight;
 			has_weight = true;
 		} else if (has_weight || !words[1] || !isdigit((unsigned char)*words[1])) {
 			return reader_error(
-				&real->position,
+				&real->defined_at,
 				"unexpected '%.60s': %s may be followed by a weight, l:NUMBER and u:NUMBER",
 				*words, "gate, masq or ipip");
 		} else if (strcmp(*words, "-w") != 0) {
-			reader_warn(&real->position, "'%.60s' before the weight is ignored",
+			reader_warn(&real->defined_at, "'%.60s' before the weight is ignored",
 				    *words);
 		}
 	}
@@ -472,10 +473,10 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 	if (s->lower_threshold <= s->upper_threshold)
 		return 0;
 	if (s->upper_threshold)
-		return reader_error(&real->position,
+		return reader_error(&real->defined_at,
 				    "the lower threshold l:%u is above the upper threshold u:%u",
 				    s->lower_threshold, s->upper_threshold);
-	reader_warn(&real->position, "l:%u has no effect without u:", s->lower_threshold);
+	reader_warn(&real->defined_at, "l:%u has no effect without u:", s->lower_threshold);
 	s->lower_threshold = 0;
 	return 0;
 }
@@ -483,7 +484,7 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 /* Parses the text after the address: gate|masq|ipip [WEIGHT] ["REQUEST", "ANSWER"] [l:N] [u:N]. */
 static int parse_server_options(struct real_server_line *real, const char *text)
 {
-	struct lb_config *lb_config = real->position.lb_config;
+	struct lb_config *lb_config = real->defined_at.lb_config;
 	char *plain = pool_strdup(lb_config, text);
 	char *quote = plain ? strchr(plain, '"') : NULL, *end = quote ? strrchr(quote, '"') : NULL;
 	const char *const *words;
@@ -498,9 +499,9 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 		*comma = ' ';
 	words = pool_split_words(lb_config, plain);
 	if (!words)
-		return reader_error(&real->position,
+		return reader_error(&real->defined_at,
 				    "a real server needs gate, masq or ipip after its address");
-	if (reader_parse_forwarding(&real->position, words[0], &real->server.ipvs))
+	if (reader_parse_forwarding(&real->defined_at, words[0], &real->server.ipvs))
 		return -EINVAL;
 	return parse_weight_and_thresholds(real, words + 1);
 }
@@ -509,20 +510,20 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 static int add_server(struct real_server_line *real)
 {
 	struct lb_service *service = real->service;
-	struct lb_server *entry = reader_find_server(&real->position, service, service->servers,
+	struct lb_server *entry = reader_find_server(&real->defined_at, service, service->servers,
 						     service->server_count, &real->server);
 
 	if (entry)
-		reader_warn(&real->position,
+		reader_warn(&real->defined_at,
 			    "duplicate real server: this line replaces the earlier one");
 	else
-		entry = reader_add_server(&real->position, service, false);
+		entry = reader_add_server(&real->defined_at, service, false);
 	if (!entry)
 		return -ENOMEM;
 	*entry = real->server;
 	return real->check.kind == CHECK_ON ?
 		       0 :
-		       reader_add_check(&real->position, entry, &real->check);
+		       reader_add_check(&real->defined_at, entry, &real->check);
 }
 
 static bool lookup_ipv4(const char *host, struct inet *ret_address)
@@ -549,7 +550,7 @@ static int add_address_range(struct real_server_line *real, const struct inet *f
 
 	if (from > to || to - from >= RANGE_SERVERS_MAX)
 		return reader_error(
-			&real->position,
+			&real->defined_at,
 			"an address range must be ascending and contain at most %d servers",
 			RANGE_SERVERS_MAX);
 	for (uint32_t i = 0; !r && i <= to - from; i++) {
@@ -574,7 +575,7 @@ static size_t find_trailing_digits(const char *name, size_t *ret_length)
 }
 
 /* Expands a range such as "sql01->sql03" that is not in /etc/hosts into names to resolve later. */
-static int add_name_range(struct real_server_line *real, const char *first, const char *last)
+static int add_host_name_range(struct real_server_line *real, const char *first, const char *last)
 {
 	size_t digits, last_digits;
 	const size_t at = find_trailing_digits(first, &digits),
@@ -590,15 +591,15 @@ static int add_name_range(struct real_server_line *real, const char *first, cons
 	}
 	if (from > to || to - from >= RANGE_SERVERS_MAX)
 		return reader_error(
-			&real->position,
+			&real->defined_at,
 			"%.60s->%.60s is not a valid range: use addresses, or one line per server",
 			first, last);
-	reader_warn(&real->position, "the names from %.60s to %.60s will be resolved individually",
-		    first, last);
+	reader_warn(&real->defined_at,
+		    "the names from %.60s to %.60s will be resolved individually", first, last);
 	for (; !r && from <= to; from++) {
 		(void)snprintf(name, sizeof(name), "%.*s%0*ld%s", (int)at, first, (int)digits, from,
 			       first + at + digits);
-		r = reader_parse_host(&real->position, name, &real->server);
+		r = reader_parse_host(&real->defined_at, name, &real->server);
 		if (!r)
 			r = add_server(real);
 	}
@@ -638,10 +639,10 @@ static int split_host_port(struct real_server_line *real, char **host)
 		return 0;
 	*colon++ = '\0';
 	if (*colon == ':') { /* a typing error found in ldirectord's own examples */
-		reader_warn(&real->position, "'::' is read as ':'");
+		reader_warn(&real->defined_at, "'::' is read as ':'");
 		colon++;
 	}
-	return parse_port(&real->position, colon, real->section->ipvs.key.protocol, &real->port);
+	return parse_port(&real->defined_at, colon, real->section->ipvs.key.protocol, &real->port);
 }
 
 static int add_server_or_range(struct real_server_line *real, char *text)
@@ -658,12 +659,12 @@ static int add_server_or_range(struct real_server_line *real, char *text)
 	if (r)
 		return r;
 	real->server.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
-	set_check_port(real->section, &real->position, real->port, &real->check);
+	set_check_port(real->section, &real->defined_at, real->port, &real->check);
 	if (last && lookup_ipv4(text, &from) && lookup_ipv4(last, &to))
 		return add_address_range(real, &from, &to);
 	if (last)
-		return add_name_range(real, text, last);
-	r = reader_parse_host(&real->position, text, &real->server);
+		return add_host_name_range(real, text, last);
+	r = reader_parse_host(&real->defined_at, text, &real->server);
 	return r ? r : add_server(real);
 }
 
@@ -673,12 +674,12 @@ static int parse_real_server(const struct virtual_section *virtual, const struct
 {
 	const size_t length = strcspn(line->text, BLANKS);
 	struct real_server_line real = {.section = virtual,
-					.position = option_position(virtual, line),
+					.defined_at = option_defined_at(virtual, line),
 					.service = service,
 					.server.quiescent = virtual->options.quiescent,
 					.server.ipvs.weight = 1,
 					.check = *check};
-	char *address = pool_strndup(virtual->position.lb_config, line->text, length);
+	char *address = pool_strndup(virtual->defined_at.lb_config, line->text, length);
 	int r;
 
 	if (!address)
@@ -693,12 +694,12 @@ static int parse_fwmark(struct virtual_section *v, const char *digits)
 {
 	long mark = 0;
 
-	if (reader_parse_number(&v->position, "a firewall mark", digits, 1, UINT32_MAX, &mark))
+	if (reader_parse_number(&v->defined_at, "a firewall mark", digits, 1, UINT32_MAX, &mark))
 		return -EINVAL;
 	if (v->protocol > 0)
-		return reader_error(&v->position, "a firewall mark service needs protocol=fwm");
-	v->ipvs.key =
-		(struct ipvs_key){.fwmark = (uint32_t)mark, .family = v->ipv6 ? AF_INET6 : AF_INET};
+		return reader_error(&v->defined_at, "a firewall mark service needs protocol=fwm");
+	v->ipvs.key = (struct ipvs_key){.fwmark = (uint32_t)mark,
+					.family = v->is_ipv6 ? AF_INET6 : AF_INET};
 	return 0;
 }
 
@@ -706,7 +707,7 @@ static int parse_fwmark(struct virtual_section *v, const char *digits)
 static int parse_virtual_address(struct virtual_section *v, char *host)
 {
 	struct ipvs_key *key = &v->ipvs.key;
-	const int family = v->ipv6 ? AF_INET6 : AF_INET;
+	const int family = v->is_ipv6 ? AF_INET6 : AF_INET;
 	char *colon = strrchr(host, ':');
 
 	if (*host == '[' && colon && colon[-1] == ']') {
@@ -714,24 +715,24 @@ static int parse_virtual_address(struct virtual_section *v, char *host)
 		host++;
 	} else if (!colon || strchr(host, ':') != colon) {
 		return reader_error(
-			&v->position,
+			&v->defined_at,
 			"virtual=%.60s must be ADDRESS:PORT, with port 0 for all ports and an IPv6 address in brackets",
 			host);
 	}
 	*colon = '\0';
 	if (!v->protocol)
-		return reader_error(&v->position,
+		return reader_error(&v->defined_at,
 				    "protocol=fwm needs a firewall mark, not the address %.60s",
 				    host);
 	key->protocol = v->protocol == OPTION_UNSET ? IPPROTO_TCP : v->protocol;
-	if (parse_port(&v->position, colon + 1, key->protocol, &key->port))
+	if (parse_port(&v->defined_at, colon + 1, key->protocol, &key->port))
 		return -EINVAL;
 	if (!host_name_is_valid(host)) {
-		if (reader_parse_address(&v->position, host, &key->address))
+		if (reader_parse_address(&v->defined_at, host, &key->address))
 			return -EINVAL;
 	} else if (hosts_file_find(host, family, &key->address)) {
 		return reader_error(
-			&v->position,
+			&v->defined_at,
 			"'%.60s' is not in /etc/hosts: add it there, or write its address", host);
 	}
 	if (v->protocol == OPTION_UNSET && key->port == DNS_PORT)
@@ -745,15 +746,15 @@ static void set_service_flags(struct virtual_section *v)
 {
 	struct ipvs_service *s = &v->ipvs;
 
-	if (v->one_packet && s->key.protocol == IPPROTO_UDP)
+	if (v->one_packet_scheduling && s->key.protocol == IPPROTO_UDP)
 		s->flags |= IP_VS_SVC_F_ONEPACKET;
-	else if (v->one_packet)
-		reader_warn(&v->position, "ops has no effect: it needs protocol=udp");
-	if (s->persistence_s) {
+	else if (v->one_packet_scheduling)
+		reader_warn(&v->defined_at, "ops has no effect: it needs protocol=udp");
+	if (s->persistence_timeout_s) {
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
-	} else if (s->client_host_mask) {
-		reader_warn(&v->position, "netmask has no effect without persistent");
-		s->client_host_mask = 0;
+	} else if (s->persistence_host_mask) {
+		reader_warn(&v->defined_at, "netmask has no effect without persistent");
+		s->persistence_host_mask = 0;
 	}
 }
 
@@ -761,7 +762,7 @@ static void set_service_flags(struct virtual_section *v)
 static int add_fallback(const struct virtual_section *v, const struct option_value *fallback,
 			struct lb_service *service)
 {
-	const struct config_reader at = option_position(v, fallback);
+	const struct config_reader at = option_defined_at(v, fallback);
 	struct lb_server *server;
 	char address[300], forward[16] = "gate", rest[2] = "";
 	int r;
@@ -789,18 +790,18 @@ static const char *const *fallback_command_argv(const struct virtual_section *v,
 	char *line, address[INET_TEXT_MAX];
 
 	if (key->fwmark)
-		line = pool_format(v->position.lb_config, "%s %s %u:0 fwm", text, action,
+		line = pool_format(v->defined_at.lb_config, "%s %s %u:0 fwm", text, action,
 				   key->fwmark);
 	else
-		line = pool_format(v->position.lb_config, "%s %s %s:%u %s", text, action,
+		line = pool_format(v->defined_at.lb_config, "%s %s %s:%u %s", text, action,
 				   ipvs_host_text(&key->address, address), key->port,
 				   is_udp(v) ? "udp" : "tcp");
 	if (!line)
 		return NULL;
 	if (*text == '/' && !strpbrk(text, "|&;<>()$`*?~"))
-		return pool_split_words(v->position.lb_config, line);
+		return pool_split_words(v->defined_at.lb_config, line);
 	shell[2] = line;
-	return pool_memdup(v->position.lb_config, shell, sizeof(shell));
+	return pool_memdup(v->defined_at.lb_config, shell, sizeof(shell));
 }
 
 static int configure_fallback(const struct virtual_section *v,
@@ -814,7 +815,7 @@ static int configure_fallback(const struct virtual_section *v,
 	const struct option_value *command = v->options.fallbackcommand.text ?
 						     &v->options.fallbackcommand :
 						     &global->fallbackcommand;
-	const struct config_reader at = option_position(v, command);
+	const struct config_reader at = option_defined_at(v, command);
 	const int r = fallback->text ?
 			      reader_continue_after_error(&at, add_fallback(v, fallback, service)) :
 			      0;
@@ -838,7 +839,7 @@ int ldirectord_build_service(struct virtual_section *v, const struct inheritable
 	if (r)
 		return r;
 	set_service_flags(v);
-	service = reader_add_service(&v->position);
+	service = reader_add_service(&v->defined_at);
 	if (!service)
 		return -ENOMEM;
 	service->ipvs = v->ipvs;
@@ -846,9 +847,9 @@ int ldirectord_build_service(struct virtual_section *v, const struct inheritable
 	r = build_check(v, global, &check);
 	if (r == -EINVAL) /* continue, to report errors in the real= lines too */
 		check = default_health_check(CHECK_OFF);
-	r = reader_continue_after_error(&v->position, r);
+	r = reader_continue_after_error(&v->defined_at, r);
 	for (size_t i = 0; !r && i < v->real_server_count; i++)
 		r = reader_continue_after_error(
-			&v->position, parse_real_server(v, &v->real_servers[i], &check, service));
+			&v->defined_at, parse_real_server(v, &v->real_servers[i], &check, service));
 	return r ? r : configure_fallback(v, global, service);
 }

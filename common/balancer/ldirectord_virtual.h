@@ -27,11 +27,11 @@ struct inheritable_options {
 };
 
 struct virtual_section {
-	struct config_reader position; /* position of the virtual= line */
-	char *address;		       /* "192.0.2.1:80", "[2001:db8::1]:http" or a firewall mark */
-	bool ipv6;		       /* the section starts with virtual6= */
-	int protocol;		       /* IPPROTO_*, or OPTION_UNSET */
-	bool one_packet;
+	struct config_reader defined_at; /* position of the virtual= line */
+	char *address; /* "192.0.2.1:80", "[2001:db8::1]:http" or a firewall mark */
+	bool is_ipv6;  /* the section starts with virtual6= */
+	int protocol;  /* IPPROTO_*, or OPTION_UNSET */
+	bool one_packet_scheduling;
 	struct ipvs_service ipvs;
 	struct inheritable_options options;
 	struct option_value checktype, checked_protocol, checkcommand, request, receive;

@@ -81,7 +81,8 @@ int pool_grow_array(struct lb_config *lb_config, void *items, size_t count, size
 	return 0;
 }
 
-int pool_list_add(struct lb_config *lb_config, const char ***list, size_t *count, const char *text)
+int pool_append_string(struct lb_config *lb_config, const char ***list, size_t *count,
+		       const char *text)
 {
 	/* The terminator counts as an item, once the list exists. */
 	if (!text || pool_grow_array(lb_config, list, *count ? *count + 1 : 0, sizeof(text)))
@@ -116,7 +117,7 @@ const char *const *pool_split_words(struct lb_config *lb_config, const char *tex
 	size_t count = 0;
 
 	for (text += strspn(text, " \t"); copy && *text; text += strspn(text, " \t")) {
-		if (copy_word(&text, copy) || pool_list_add(lb_config, &words, &count, copy))
+		if (copy_word(&text, copy) || pool_append_string(lb_config, &words, &count, copy))
 			return NULL;
 		copy += strlen(copy) + 1;
 	}

@@ -32,7 +32,8 @@ int pool_grow_array(struct lb_config *lb_config, void *items, size_t count, size
 		 ((items)[count] = (item), &(items)[(count)++]))
 
 /* Appends `text`, which may be a failed allocation, to a NULL-terminated list. Returns 0 or -ENOMEM. */
-int pool_list_add(struct lb_config *lb_config, const char ***list, size_t *count, const char *text);
+int pool_append_string(struct lb_config *lb_config, const char ***list, size_t *count,
+		       const char *text);
 
 /*
  * Splits a command into words, with quotes and backslashes as in a shell. Returns a NULL-terminated

@@ -22,8 +22,8 @@
 #define READER_ERRORS_MAX 1000
 
 /* Adds "FILE:LINE: text" to one of the configuration's lists. */
-static void add_message(const struct config_reader *reader, const char *text, const char ***list,
-			size_t *count)
+static void add_error_or_warning(const struct config_reader *reader, const char *text,
+				 const char ***list, size_t *count)
 {
 	struct lb_config *lb_config = reader->lb_config;
 	const char *message =
@@ -31,7 +31,7 @@ static void add_message(const struct config_reader *reader, const char *text, co
 			pool_format(lb_config, "%.200s:%d: %s", reader->file, reader->line, text) :
 			pool_format(lb_config, "%s: %s", reader->param_name, text);
 
-	(void)pool_list_add(lb_config, list, count, message);
+	(void)pool_append_string(lb_config, list, count, message);
 }
 
 int reader_error(const struct config_reader *reader, const char *format, ...)
@@ -53,7 +53,7 @@ int reader_error(const struct config_reader *reader, const char *format, ...)
 			     sizeof(*lb_config->error_positions))) {
 		lb_config->error_positions[count] =
 			(struct lb_config_position){reader->file, reader->line};
-		add_message(reader, text, &lb_config->errors, &lb_config->error_count);
+		add_error_or_warning(reader, text, &lb_config->errors, &lb_config->error_count);
 	}
 	if (count)
 		return -EINVAL;
@@ -69,7 +69,8 @@ void reader_warn(const struct config_reader *reader, const char *format, ...)
 	va_start(arguments, format);
 	(void)vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	add_message(reader, text, &reader->lb_config->warnings, &reader->lb_config->warning_count);
+	add_error_or_warning(reader, text, &reader->lb_config->warnings,
+			     &reader->lb_config->warning_count);
 }
 
 int reader_continue_after_error(const struct config_reader *reader, int r)
@@ -228,7 +229,7 @@ int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
 int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service)
 {
-	if (netmask_to_host_mask(text, service->key.family, &service->client_host_mask))
+	if (netmask_to_host_mask(text, service->key.family, &service->persistence_host_mask))
 		return reader_error(reader, "'%.40s' must be a netmask or a prefix length", text);
 	return 0;
 }
@@ -238,8 +239,8 @@ int reader_parse_forwarding(const struct config_reader *reader, const char *text
 {
 	static const struct {
 		const char *name;
-		enum ipvs_forward_method forward;
-		uint8_t tunnel;
+		enum ipvs_forward_method method;
+		uint8_t tunnel_type;
 	} rows[] = {
 		{"masq", IPVS_MASQ, 0},
 		{"nat", IPVS_MASQ, 0},
@@ -253,8 +254,8 @@ int reader_parse_forwarding(const struct config_reader *reader, const char *text
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
 		if (!strcasecmp(text, rows[i].name)) {
-			server->forward_method = rows[i].forward;
-			server->tunnel_type = rows[i].tunnel;
+			server->forward_method = rows[i].method;
+			server->tunnel_type = rows[i].tunnel_type;
 			return 0;
 		}
 	return reader_error(reader, "'%.40s' must be masq, gate, ipip, gue or gre", text);
@@ -414,7 +415,7 @@ static bool has_line_break(const char *text)
 }
 
 /* Returns whether a value that is sent within a protocol line would end that line. */
-static bool check_has_line_break(const struct lb_check *check)
+static bool health_check_has_line_break(const struct lb_check *check)
 {
 	for (size_t i = 0; i < check->url_count; i++)
 		if (has_line_break(check->urls[i].path) ||
@@ -425,7 +426,7 @@ static bool check_has_line_break(const struct lb_check *check)
 	       has_line_break(check->http_method) || has_line_break(check->http_version);
 }
 
-static int finish_check(const struct config_reader *at, struct lb_check *check)
+static int finish_check_config(const struct config_reader *at, struct lb_check *check)
 {
 	const bool queries = check->request || check->database || check->wanted_read_only >= 0 ||
 			     check->max_lag_ms >= 0;
@@ -445,7 +446,8 @@ static int finish_check(const struct config_reader *at, struct lb_check *check)
 		return reader_error(at, "the check interval must be at least 10 ms");
 	if (check->timeout_ms < 1)
 		return reader_error(at, "the timeout of a check must not be 0");
-	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) && check_has_line_break(check))
+	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) &&
+	    health_check_has_line_break(check))
 		return reader_error(
 			at,
 			"the check's host, login, password and request must not contain a line feed");
@@ -460,8 +462,8 @@ static int finish_check(const struct config_reader *at, struct lb_check *check)
 	return 0;
 }
 
-static int finish_server(const struct config_reader *at, struct lb_service *service,
-			 struct lb_server *server)
+static int finish_server_config(const struct config_reader *at, struct lb_service *service,
+				struct lb_server *server)
 {
 	const struct ipvs_key *key = &service->ipvs.key;
 	struct ipvs_server *s = &server->ipvs;
@@ -483,21 +485,21 @@ static int finish_server(const struct config_reader *at, struct lb_service *serv
 		if (!server->checks[i]->port)
 			server->checks[i]->port = s->port;
 		server->checks[i]->needs_rise_at_start = server->needs_rise_at_start;
-		if (finish_check(at, server->checks[i]))
+		if (finish_check_config(at, server->checks[i]))
 			return -EINVAL;
 	}
 	s->port = effective_server_port(service, s);
 	return 0;
 }
 
-static int finish_servers(const struct config_reader *at, struct lb_service *service,
-			  struct lb_server *list, size_t count)
+static int finish_server_configs(const struct config_reader *at, struct lb_service *service,
+				 struct lb_server *list, size_t count)
 {
 	char text[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < count; i++) {
 		const char *name = list[i].host_name;
-		int r = finish_server(at, service, &list[i]);
+		int r = finish_server_config(at, service, &list[i]);
 
 		if (!r && reader_find_server(at, service, list, i, &list[i]))
 			r = reader_error(at, "server %s is listed twice",
@@ -508,7 +510,7 @@ static int finish_servers(const struct config_reader *at, struct lb_service *ser
 	return 0;
 }
 
-static int finish_service(const struct config_reader *at, struct lb_service *service)
+static int finish_service_config(const struct config_reader *at, struct lb_service *service)
 {
 	struct ipvs_service *s = &service->ipvs;
 	char text[IPVS_KEY_TEXT_MAX];
@@ -520,8 +522,8 @@ static int finish_service(const struct config_reader *at, struct lb_service *ser
 				    ipvs_key_text(&s->key, text));
 	if (!service->server_count && !service->fallback_count)
 		return reader_error(at, "%s has no servers", ipvs_key_text(&s->key, text));
-	if (finish_servers(at, service, service->servers, service->server_count) ||
-	    finish_servers(at, service, service->fallbacks, service->fallback_count))
+	if (finish_server_configs(at, service, service->servers, service->server_count) ||
+	    finish_server_configs(at, service, service->fallbacks, service->fallback_count))
 		return -EINVAL;
 	if (lb_config_find_service(at->lb_config, (size_t)(service - at->lb_config->services),
 				   &s->key))
@@ -552,7 +554,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 	return false;
 }
 
-int reader_finish(const struct config_reader *reader)
+int reader_finish_config(const struct config_reader *reader)
 {
 	struct lb_config *lb_config = reader->lb_config;
 	const size_t problems = lb_config->error_count;
@@ -566,7 +568,7 @@ int reader_finish(const struct config_reader *reader)
 		at.file = service->file;
 		at.line = service->line;
 		if (!service_has_error(lb_config, service, problems))
-			r = finish_service(&at, service);
+			r = finish_service_config(&at, service);
 		if (reader_continue_after_error(&at, r))
 			return r;
 	}

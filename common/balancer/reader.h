@@ -32,7 +32,7 @@ int reader_error(const struct config_reader *reader, const char *format, ...) PR
  * Lets a parser continue after an error, so that all errors in a file are reported together.
  * reader_error() records each in the configuration, and the first also in the fault. Pass the result of
  * each line or block through this function: it returns 0 for a recorded error, and `r` unchanged
- * otherwise. reader_finish() then rejects the file.
+ * otherwise. reader_finish_config() then rejects the file.
  */
 int reader_continue_after_error(const struct config_reader *reader, int r);
 
@@ -73,7 +73,7 @@ int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service);
 
 /*
- * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.client_host_mask.
+ * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.persistence_host_mask.
  * Returns 0, or -EINVAL without setting a fault.
  */
 int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask);
@@ -108,4 +108,4 @@ struct lb_check default_health_check(enum check_kind kind);
  * NAT the service's port. Rejects duplicate services and servers, mismatched address families and
  * incomplete checks. Skips services that already had a parse error, to avoid follow-up errors.
  */
-int reader_finish(const struct config_reader *reader);
+int reader_finish_config(const struct config_reader *reader);

@@ -68,7 +68,7 @@ int lb_config_parse_text(const char *host, const char *name, const char *text,
 					 ldirectord_read(&reader, text);
 	r = reader_continue_after_error(&reader, r);
 	if (!r)
-		r = reader_finish(&reader);
+		r = reader_finish_config(&reader);
 	if (!r && !ret_lb_config->service_count)
 		r = fault_set(fault, FAULT_ARGS, -EINVAL, "%s: the file defines no virtual service",
 			      name);

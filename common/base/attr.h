@@ -3,7 +3,7 @@
  * Scope-based ownership.
  *
  * A variable declared with CLEANUP(free_function) is released when it goes out of scope. The
- * function receives the variable's address and must accept an empty object. TAKE() transfers
+ * function receives the variable's address and must accept an empty object. TAKE_PTR() transfers
  * ownership of a pointer and sets the variable to NULL; TAKE_FD() does the same for a descriptor,
  * leaving -1.
  */
@@ -39,7 +39,7 @@ static inline void cleanup_closedir(DIR **directory)
 #define AUTO_FREE CLEANUP(cleanup_free)
 #define AUTO_CLOSE CLEANUP(cleanup_close)
 
-#define TAKE(pointer)                                                                              \
+#define TAKE_PTR(pointer)                                                                          \
 	({                                                                                         \
 		__typeof__(pointer) *attr_from = &(pointer);                                       \
 		__typeof__(pointer) attr_taken = *attr_from;                                       \

@@ -42,7 +42,7 @@ struct deadline deadline_capped(const struct deadline *deadline, long long milli
 	return deadline->at_ns < near.at_ns ? *deadline : near;
 }
 
-struct deadline deadline_before(const struct deadline *deadline, long long milliseconds)
+struct deadline deadline_minus_ms(const struct deadline *deadline, long long milliseconds)
 {
 	return (struct deadline){.at_ns = deadline->at_ns - milliseconds * NS_PER_MS};
 }

@@ -29,7 +29,7 @@ struct deadline deadline_in(long long milliseconds);
 struct deadline deadline_capped(const struct deadline *deadline, long long milliseconds);
 
 /* Returns the deadline this many milliseconds before another. */
-struct deadline deadline_before(const struct deadline *deadline, long long milliseconds);
+struct deadline deadline_minus_ms(const struct deadline *deadline, long long milliseconds);
 
 bool deadline_passed(const struct deadline *deadline);
 

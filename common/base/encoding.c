@@ -14,7 +14,7 @@
 #define UTF16_LE_BOM "\xff\xfe"
 #define UTF16_BE_BOM "\xfe\xff"
 
-static bool encoding_starts_with(const char *bytes, size_t length, const char *mark)
+static bool bytes_start_with(const char *bytes, size_t length, const char *mark)
 {
 	return length >= strlen(mark) && !memcmp(bytes, mark, strlen(mark));
 }
@@ -59,14 +59,14 @@ static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, ch
 
 int encoding_to_utf8(const void *bytes, size_t length, char *text)
 {
-	const bool big_endian = encoding_starts_with(bytes, length, UTF16_BE_BOM);
+	const bool big_endian = bytes_start_with(bytes, length, UTF16_BE_BOM);
 	char *to = text;
 
-	if (big_endian || encoding_starts_with(bytes, length, UTF16_LE_BOM)) {
+	if (big_endian || bytes_start_with(bytes, length, UTF16_LE_BOM)) {
 		if (utf16_decode((const uint8_t *)bytes + 2, length - 2, big_endian, text))
 			return -EILSEQ;
 	} else {
-		size_t mark = encoding_starts_with(bytes, length, UTF8_BOM) ? strlen(UTF8_BOM) : 0;
+		size_t mark = bytes_start_with(bytes, length, UTF8_BOM) ? strlen(UTF8_BOM) : 0;
 
 		if (memchr(bytes, '\0', length))
 			return -EILSEQ;

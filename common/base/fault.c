@@ -35,18 +35,18 @@ int fault_set_errno(struct fault *fault, int error, const char *format, ...)
 	return fault_set(fault, FAULT_GENERIC, error, "%s: %s", message, strerror(-error));
 }
 
-int fault_set_joined(struct fault *fault, enum fault_kind kind, int error,
+int fault_set_concat(struct fault *fault, enum fault_kind kind, int error,
 		     const char *const pieces[])
 {
 	if (!fault)
 		return error;
 	fault->kind = kind;
-	(void)line_join(fault->reason, sizeof(fault->reason), pieces);
+	(void)str_concat(fault->reason, sizeof(fault->reason), pieces);
 	line_sanitize(fault->reason);
 	return error;
 }
 
-void fault_prefix(struct fault *fault, const char *format, ...)
+void fault_prepend(struct fault *fault, const char *format, ...)
 {
 	char prefix[FAULT_REASON_MAX], old[FAULT_REASON_MAX];
 	va_list args;

@@ -46,9 +46,9 @@ static inline int fault_no_memory(struct fault *fault)
 	return -ENOMEM;
 }
 
-/* Like fault_set(), but joins pieces with line_join(), which avoids the cost of stdio. */
-int fault_set_joined(struct fault *fault, enum fault_kind kind, int error,
+/* Like fault_set(), but joins pieces with str_concat(), which avoids the cost of stdio. */
+int fault_set_concat(struct fault *fault, enum fault_kind kind, int error,
 		     const char *const pieces[]);
 
 /* Prepends context to the message. Does nothing if the fault is not set. */
-void fault_prefix(struct fault *fault, const char *format, ...) PRINTF_LIKE(2, 3);
+void fault_prepend(struct fault *fault, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -163,7 +163,7 @@ bool inet_is_loopback(const struct inet *inet)
 					 inet_same_address(inet, &loopback6);
 }
 
-/* Formats an IPv4 address without inet_ntop(3), which calls sprintf(3); see line_join(). */
+/* Formats an IPv4 address without inet_ntop(3), which calls sprintf(3); see str_concat(). */
 const char *inet_text_no_prefix(const struct inet *inet, char text[INET_TEXT_MAX])
 {
 	char n[4][24];
@@ -172,7 +172,7 @@ const char *inet_text_no_prefix(const struct inet *inet, char text[INET_TEXT_MAX
 	if (inet->family == AF_INET) {
 		for (size_t i = 0; i < ARRAY_SIZE(n); i++)
 			(void)num_format(inet->bytes[i], n[i]);
-		(void)line_join(text, INET_TEXT_MAX, ipv4);
+		(void)str_concat(text, INET_TEXT_MAX, ipv4);
 	} else if (!inet_ntop(inet->family, inet->bytes, text, INET_TEXT_MAX)) {
 		text[0] = '\0';
 	}

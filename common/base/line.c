@@ -81,7 +81,7 @@ void line_sanitize(char *text)
 		*--at = '\0';
 }
 
-size_t line_join(char *to, size_t size, const char *const pieces[])
+size_t str_concat(char *to, size_t size, const char *const pieces[])
 {
 	size_t length = 0;
 
@@ -110,7 +110,7 @@ void line_replace_apostrophes(const char *text, char *to, size_t size)
 	to[length] = '\0';
 }
 
-size_t line_truncated_length(const char *text, size_t limit)
+size_t utf8_truncated_length(const char *text, size_t limit)
 {
 	size_t length = strnlen(text, limit), back = length;
 

@@ -22,10 +22,10 @@ void line_sanitize(char *text);
  * length. Code that runs in every monitor uses this instead of snprintf(3), because the first use
  * of stdio faults in libc pages and costs more than the agent's own code.
  */
-size_t line_join(char *to, size_t size, const char *const pieces[]);
+size_t str_concat(char *to, size_t size, const char *const pieces[]);
 
-#define LINE_JOIN(array, ...)                                                                      \
-	line_join(array, sizeof(array), (const char *const[]){__VA_ARGS__, NULL})
+#define STR_CONCAT(array, ...)                                                                     \
+	str_concat(array, sizeof(array), (const char *const[]){__VA_ARGS__, NULL})
 
 /*
  * Copies text, replacing ASCII apostrophes with typographic ones. Use it for text that ends up in
@@ -35,7 +35,7 @@ size_t line_join(char *to, size_t size, const char *const pieces[]);
 void line_replace_apostrophes(const char *text, char *to, size_t size);
 
 /* Returns the length of text, shortened to at most limit bytes without splitting a character. */
-size_t line_truncated_length(const char *text, size_t limit);
+size_t utf8_truncated_length(const char *text, size_t limit);
 
 /*
  * Returns whether text is empty or has the form "name=value name=value". A later release may append

@@ -15,20 +15,20 @@
 #include "base/num.h"
 
 #define LOG_LINE_MAX 1024
-#define LOG_INSTANCE_MAX 64 /* maximum length of the instance name in the tag */
+#define LOG_INSTANCE_NAME_MAX 64 /* maximum length of the instance name in the tag */
 
 void log_init(struct log *log, const char *program, const char *instance)
 {
-	char name[LOG_INSTANCE_MAX + 1], pid[24];
+	char name[LOG_INSTANCE_NAME_MAX + 1], pid[24];
 
-	(void)LINE_JOIN(name, instance ? instance : "");
-	name[line_truncated_length(name, LOG_INSTANCE_MAX)] = '\0';
-	(void)LINE_JOIN(log->tag, program, *name ? "(" : "", name, *name ? ")[" : "[",
-			num_format((unsigned long long)getpid(), pid), "]");
+	(void)STR_CONCAT(name, instance ? instance : "");
+	name[utf8_truncated_length(name, LOG_INSTANCE_NAME_MAX)] = '\0';
+	(void)STR_CONCAT(log->tag, program, *name ? "(" : "", name, *name ? ")[" : "[",
+			 num_format((unsigned long long)getpid(), pid), "]");
 	line_sanitize(log->tag);
 }
 
-static const char *log_getenv(const char *name, const char *other)
+static const char *getenv_with_fallback(const char *name, const char *other)
 {
 	const char *value = getenv(name);
 
@@ -65,12 +65,12 @@ PRINTF_LIKE(4, 0)
 static void log_write(const struct log *log, int level, bool quiet, const char *format,
 		      va_list args)
 {
-	const char *facility = log_getenv("HA_LOGFACILITY", "HA_logfacility");
-	const char *file = log_getenv("HA_LOGFILE", "HA_logfile");
-	const char *debug = log_getenv("HA_debug", NULL);
-	const char *debug_file = log_getenv("HA_DEBUGLOG", NULL);
+	const char *facility = getenv_with_fallback("HA_LOGFACILITY", "HA_logfacility");
+	const char *file = getenv_with_fallback("HA_LOGFILE", "HA_logfile");
+	const char *debug = getenv_with_fallback("HA_debug", NULL);
+	const char *debug_file = getenv_with_fallback("HA_DEBUGLOG", NULL);
 	char text[LOG_LINE_MAX];
-	const size_t used = LINE_JOIN(text, log_level_names[LOG_PRI(level)] ?: "INFO", ": ");
+	const size_t used = STR_CONCAT(text, log_level_names[LOG_PRI(level)] ?: "INFO", ": ");
 
 	(void)vsnprintf(text + used, sizeof(text) - used, format, args);
 	line_sanitize(text);

@@ -52,8 +52,8 @@ int num_parse(const char *text, long long min, long long max, long long *ret_val
 int num_parse_duration(const char *text, long long *ret_milliseconds)
 {
 	static const struct {
-		const char *name;
-		long long microseconds;
+		const char *unit_suffix;
+		long long us_per_unit;
 	} units[] = {
 		{"", 1000000},	   {"us", 1},	      {"usec", 1},	  {"ms", 1000},
 		{"msec", 1000},	   {"s", 1000000},    {"sec", 1000000},	  {"m", 60000000},
@@ -66,10 +66,10 @@ int num_parse_duration(const char *text, long long *ret_milliseconds)
 	if (r == -EINVAL)
 		return r;
 	for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
-		if (strcmp(rest, units[i].name))
+		if (strcmp(rest, units[i].unit_suffix))
 			continue;
 		if (r || value < 0 ||
-		    __builtin_mul_overflow(value, units[i].microseconds, &scaled) ||
+		    __builtin_mul_overflow(value, units[i].us_per_unit, &scaled) ||
 		    scaled > LLONG_MAX - 999)
 			return -ERANGE;
 		*ret_milliseconds = (scaled + 999) / 1000;

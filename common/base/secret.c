@@ -47,7 +47,7 @@ void secret_wipe(struct secret *secret)
 }
 
 /* Reports a read error: FAULT_ARGS if it needs manual intervention, FAULT_GENERIC if transient. */
-static int secret_read_error(const char *path, int error, struct fault *fault)
+static int secret_report_read_error(const char *path, int error, struct fault *fault)
 {
 	const bool permanent = error == ENOENT || error == ENOTDIR || error == EACCES ||
 			       error == ELOOP;
@@ -74,7 +74,7 @@ int secret_check_permissions(const char *path, struct fault *fault)
 {
 	struct stat st;
 
-	return stat(path, &st) < 0 ? secret_read_error(path, errno, fault) :
+	return stat(path, &st) < 0 ? secret_report_read_error(path, errno, fault) :
 				     secret_check_mode_and_size(path, &st, fault);
 }
 
@@ -90,7 +90,7 @@ static int secret_read_fd(int fd, const char *path, struct fault *fault, char *b
 		if (*length > SECRET_FILE_SIZE_MAX)
 			return secret_too_long_error(path, fault);
 	}
-	return n < 0 ? secret_read_error(path, errno, fault) : 0;
+	return n < 0 ? secret_report_read_error(path, errno, fault) : 0;
 }
 
 int secret_read(const char *path, struct fault *fault, struct secret *ret_secret)
@@ -102,7 +102,7 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 	int r;
 
 	if (fd < 0 || fstat(fd, &st) < 0)
-		return secret_read_error(path, errno, fault);
+		return secret_report_read_error(path, errno, fault);
 	r = secret_check_mode_and_size(path, &st, fault);
 	if (!r)
 		r = secret_allocate(SECRET_FILE_SIZE_MAX, fault, &raw);
@@ -165,7 +165,7 @@ int secret_check_no_bom(const char *path, struct fault *fault)
 	bool utf16;
 
 	if (fd < 0 || read(fd, begin, sizeof(begin) - 1) < 0)
-		return secret_read_error(path, errno, fault);
+		return secret_report_read_error(path, errno, fault);
 	utf16 = !memcmp(begin, "\xff\xfe", 2) || !memcmp(begin, "\xfe\xff", 2);
 	if (!utf16 && memcmp(begin, "\xef\xbb\xbf", 3))
 		return 0;

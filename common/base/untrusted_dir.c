@@ -56,7 +56,7 @@ static int check_regular_file(int fd, struct stat *st)
 	return 0;
 }
 
-int untrusted_dir_read(int dir, const char *name, size_t limit, struct buf *buf)
+int untrusted_dir_read_file(int dir, const char *name, size_t limit, struct buf *buf)
 {
 	AUTO_CLOSE int fd = openat(dir, name, READ_OPEN_FLAGS | O_NOFOLLOW);
 	struct stat st;
@@ -65,13 +65,13 @@ int untrusted_dir_read(int dir, const char *name, size_t limit, struct buf *buf)
 	return r ? r : file_read_fd(fd, limit, buf);
 }
 
-int untrusted_dir_create(int dir, const char *name, int *ret_fd)
+int untrusted_dir_create_file(int dir, const char *name, int *ret_fd)
 {
 	*ret_fd = openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
 	return *ret_fd < 0 ? -errno : 0;
 }
 
-int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t length)
+int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, size_t length)
 {
 	AUTO_BUF struct buf temporary = BUF_INIT;
 	AUTO_CLOSE int fd = -1;
@@ -81,7 +81,7 @@ int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t l
 	if (buf_error(&temporary))
 		return -ENOMEM;
 	(void)unlinkat(dir, temporary.data, 0);
-	r = untrusted_dir_create(dir, temporary.data, &fd);
+	r = untrusted_dir_create_file(dir, temporary.data, &fd);
 	if (r)
 		return r;
 	r = file_write_fd(fd, bytes, length);
@@ -94,12 +94,12 @@ int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t l
 
 struct dir_removal {
 	dev_t root_st_dev;
-	int top_dir_fd;	     /* the directory that is being removed */
-	bool moved_deep_dir; /* a directory was moved into it */
+	int top_dir_fd;	      /* the directory that is being removed */
+	bool hit_depth_limit; /* a directory was moved into it */
 };
 
-static int untrusted_dir_remove_at(struct dir_removal *removal, int dir, const char *name,
-				   int depth);
+static int untrusted_dir_remove_recursive(struct dir_removal *removal, int dir, const char *name,
+					  int depth);
 
 /* Removes all that it can, and returns the first error. */
 static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, int depth)
@@ -115,8 +115,9 @@ static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, in
 		removal->top_dir_fd = fd;
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		const bool dots = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
-		const int error = dots ? 0 :
-					 untrusted_dir_remove_at(removal, fd, entry->d_name, depth);
+		const int error =
+			dots ? 0 :
+			       untrusted_dir_remove_recursive(removal, fd, entry->d_name, depth);
 
 		r = r ? r : error;
 	}
@@ -124,8 +125,8 @@ static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, in
 }
 
 /* Removes name recursively. Does not descend into mount points. */
-static int untrusted_dir_remove_at(struct dir_removal *removal, int dir, const char *name,
-				   int depth)
+static int untrusted_dir_remove_recursive(struct dir_removal *removal, int dir, const char *name,
+					  int depth)
 {
 	AUTO_CLOSE int fd = -1;
 	char moved[32];
@@ -144,13 +145,13 @@ static int untrusted_dir_remove_at(struct dir_removal *removal, int dir, const c
 		return -EXDEV;
 	if (depth == REMOVE_DEPTH_MAX) { /* the next round removes it from the top */
 		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
-		removal->moved_deep_dir = true;
+		removal->hit_depth_limit = true;
 		return renameat(dir, name, removal->top_dir_fd, moved) < 0 ? -errno : 0;
 	}
 	r = untrusted_dir_remove_contents(removal, TAKE_FD(fd), depth + 1);
 	if (r || !unlinkat(dir, name, AT_REMOVEDIR))
 		return r;
-	return !depth && removal->moved_deep_dir ? -EAGAIN : -errno;
+	return !depth && removal->hit_depth_limit ? -EAGAIN : -errno;
 }
 
 int untrusted_dir_remove_files(int dir)
@@ -169,7 +170,7 @@ int untrusted_dir_remove_files(int dir)
 	return 0;
 }
 
-int untrusted_dir_remove(int dir, const char *name)
+int untrusted_dir_remove_entry(int dir, const char *name)
 {
 	struct dir_removal removal;
 	struct stat st;
@@ -179,8 +180,8 @@ int untrusted_dir_remove(int dir, const char *name)
 		return -errno;
 	do {
 		removal = (struct dir_removal){.root_st_dev = st.st_dev};
-		r = untrusted_dir_remove_at(&removal, dir, name, 0);
-	} while (r == -EAGAIN && removal.moved_deep_dir);
+		r = untrusted_dir_remove_recursive(&removal, dir, name, 0);
+	} while (r == -EAGAIN && removal.hit_depth_limit);
 	return r;
 }
 

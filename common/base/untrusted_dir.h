@@ -24,19 +24,19 @@ int untrusted_dir_open_subdir(int dir, const char *path, int *ret_dir);
 int untrusted_dir_make_subdir(int dir, const char *name, int *ret_dir);
 
 /* Appends the contents of a regular file; -EFBIG if they exceed limit. */
-int untrusted_dir_read(int dir, const char *name, size_t limit, struct buf *buf);
+int untrusted_dir_read_file(int dir, const char *name, size_t limit, struct buf *buf);
 
 /* Creates a file with mode 0600, open for reading and writing; -EEXIST if the name exists. */
-int untrusted_dir_create(int dir, const char *name, int *ret_fd);
+int untrusted_dir_create_file(int dir, const char *name, int *ret_fd);
 
 /* Atomically replaces the file, with mode 0600, and syncs both the file and the directory. */
-int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t length);
+int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, size_t length);
 
 /* Removes all files in dir, but not subdirectories. */
 int untrusted_dir_remove_files(int dir);
 
 /* Removes a file or a directory tree, staying on one file system. Succeeds if it does not exist. */
-int untrusted_dir_remove(int dir, const char *name);
+int untrusted_dir_remove_entry(int dir, const char *name);
 
 /*
  * Opens a regular file for reading, at a path that `user` controls. Returns -EPERM unless the user

@@ -17,16 +17,16 @@
 
 #define ADDRESS_LIST_PAGES_MAX 100
 #define STALE_READ_RETRIES 2
-#define ADDRESS_RESEND_DELAY_MS 4000 /* until a change without visible effect is repeated */
+#define ADDRESS_CHANGE_RESEND_MS 4000 /* until a change without visible effect is repeated */
 /*
  * How long the API must fail, beyond its usual response time, before it counts as unreachable. The
  * first limit outlasts one dead connection. The second applies at the deadline, which may have cut an
  * ordinary request short.
  */
 #define API_UNREACHABLE_TIMEOUT_MS 10000
-#define API_UNREACHABLE_AT_DEADLINE_MS 2000
+#define API_UNREACHABLE_FINAL_TIMEOUT_MS 2000
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
-#define RELEASE_METADATA_TIMEOUT_MS 200
+#define FINAL_METADATA_QUERY_TIMEOUT_MS 200
 
 static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
@@ -38,30 +38,30 @@ static int address_not_found_error(const struct cloud *cloud, struct fault *faul
 			 cloud->provider->display_name, cloud->variables.ip);
 }
 
-/* Looks up the provider's ID for the address in all pages of the provider's `find_id` request. */
+/* Looks up the provider's ID for the address in all pages of the provider's `find_ip_id` request. */
 static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	const struct cloud_request *request = &api->find_id;
-	char id[VARIABLE_SIZE];
+	const struct cloud_request *request = &api->find_ip_id;
+	char id[TEMPLATE_VAR_SIZE];
 	int r = 0;
 
-	(void)variables_set_page_token(&cloud->variables, api->first_page_token);
+	(void)template_set_page_token(&cloud->variables, api->first_page_token);
 	for (int page = 0; page < ADDRESS_LIST_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
 		r = api_request(cloud, request, fault, &response);
 		if (r)
 			break;
-		if (!json_at(response, api->find_id_response_required_field))
+		if (!json_at(response, api->ip_id_response_required_field))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "%s: the API's list of addresses lacks the field %s",
 					 cloud->provider->display_name,
-					 api->find_id_response_required_field);
+					 api->ip_id_response_required_field);
 		if (cloud_json_text_at(cloud, response, api->ip_id_field, id) && *id)
-			return variables_set(cloud->variables.ip_id, id);
+			return template_var_set(cloud->variables.ip_id, id);
 		if (api->next_page_field)
-			r = page_advance(cloud, response, api->next_page_field, fault);
+			r = page_token_advance(cloud, response, api->next_page_field, fault);
 		if (r <= 0)
 			break;
 		if (api->next_page_request.method)
@@ -93,7 +93,7 @@ static bool address_next_route_table(struct cloud *cloud, const char **route_tab
 
 	if (!length)
 		return false;
-	(void)snprintf(cloud->variables.ip_id, VARIABLE_SIZE, "%.*s", (int)length,
+	(void)snprintf(cloud->variables.ip_id, TEMPLATE_VAR_SIZE, "%.*s", (int)length,
 		       *route_tables + blanks);
 	*route_tables += blanks + length;
 	return true;
@@ -107,14 +107,14 @@ int address_resolve_id(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	if (!id && api->default_ip_id &&
-	    !variables_expand(&cloud->variables, api->default_ip_id, &default_id))
+	    !template_expand(&cloud->variables, api->default_ip_id, &default_id))
 		id = default_id.data;
-	if (id &&
-	    variables_set(api->has_route_tables ? cloud->route_table_ids : cloud->variables.ip_id,
-			  id))
+	if (id && template_var_set(api->ip_id_lists_route_tables ? cloud->route_table_ids :
+								   cloud->variables.ip_id,
+				   id))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "ip_id is too long");
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
-	if (r || id || !api->find_id.method)
+	if (r || id || !api->find_ip_id.method)
 		return r;
 	return address_find_id_in_list(cloud, fault);
 }
@@ -129,9 +129,9 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 {
 	const char *owner = cloud->variables.owner, *missing = NULL;
 	AUTO_BUF struct buf self = BUF_INIT;
-	int r = variables_expand_escaped(&cloud->variables,
-					 cloud->address_api->self_owner_template ?: "{server}",
-					 VARIABLES_ESCAPE_NONE, &self, &missing);
+	int r = template_expand_escaped(&cloud->variables,
+					cloud->address_api->owner_if_assigned_here ?: "{server}",
+					TEMPLATE_ESCAPE_NONE, &self, &missing);
 
 	if (r == -ENODATA) {
 		(void)fault_set(
@@ -151,7 +151,7 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 static bool response_field_equals(const struct cloud *cloud, const json_t *response,
 				  const char *path, const char *value)
 {
-	char text[VARIABLE_SIZE];
+	char text[TEMPLATE_VAR_SIZE];
 
 	return value && cloud_json_text_at(cloud, response, path, text) && !strcasecmp(text, value);
 }
@@ -162,13 +162,14 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 	const struct cloud_address_api *api = cloud->address_api;
 	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name,
 		   *wanted = cloud->config->private_ip;
-	char target[VARIABLE_SIZE];
+	char target[TEMPLATE_VAR_SIZE];
 
-	if (response_field_equals(cloud, response, api->blocked_flag_field, "true"))
+	if (response_field_equals(cloud, response, api->traffic_blocked_field, "true"))
 		(void)set_traffic_problem(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
-	else if (response_field_equals(cloud, response, api->status_field, api->failed_status))
+	else if (response_field_equals(cloud, response, api->assignment_status_field,
+				       api->failed_status))
 		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s reports the state %s for address %s", title,
 					  api->failed_status, ip);
@@ -177,7 +178,8 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s is translated to %.50s, not to private_ip %.50s", ip,
 					  target, wanted);
-	else if (response_field_equals(cloud, response, api->status_field, api->pending_status))
+	else if (response_field_equals(cloud, response, api->assignment_status_field,
+				       api->pending_status))
 		(void)set_traffic_problem(cloud, TRAFFIC_PENDING,
 					  "%s reports the state %s for address %s", title,
 					  api->pending_status, ip);
@@ -189,14 +191,14 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	struct template_vars *v = &cloud->variables;
-	char text[VARIABLE_SIZE];
+	char text[TEMPLATE_VAR_SIZE];
 	const char *owner = shown ? cloud_json_text_at(cloud, response, api->owner_field, text) :
 				    NULL,
 		   *after;
 	int r;
 
 	cloud->address_is_locked =
-		response_field_equals(cloud, response, api->locked_flag_field, "true");
+		response_field_equals(cloud, response, api->address_locked_field, "true");
 	cloud->traffic_state = TRAFFIC_OK;
 	cloud->api_lists_address = shown;
 	if (!cloud_json_text_at(cloud, response, api->assignment_id_field, v->operation_id))
@@ -206,9 +208,9 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
 		owner = after + strlen(api->owner_prefix);
-	r = variables_set(v->owner, owner);
-	if (!r && api->parse_response)
-		r = api->parse_response(cloud, response, fault);
+	r = template_var_set(v->owner, owner);
+	if (!r && api->postprocess_read_response)
+		r = api->postprocess_read_response(cloud, response, fault);
 	if (!r)
 		r = address_classify_owner(cloud, fault, ret_owner);
 	if (!r && cloud->traffic_state == TRAFFIC_OK)
@@ -220,7 +222,7 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 static bool address_is_in_response(const struct cloud *cloud, const json_t *response)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	char text[VARIABLE_SIZE];
+	char text[TEMPLATE_VAR_SIZE];
 	const char *shown = cloud_json_text_at(cloud, response, api->address_field, text);
 	struct inet ours, reported;
 
@@ -245,7 +247,7 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 	const struct cloud_address_api *api = cloud->address_api;
 
 	for (int omissions = 0;;) {
-		char server[VARIABLE_SIZE];
+		char server[TEMPLATE_VAR_SIZE];
 		AUTO_JSON json_t *response = NULL;
 		int r = api->read_address_hook ?
 				api->read_address_hook(cloud, fault, &response) :
@@ -314,14 +316,14 @@ struct address_change {
 
 static void record_unassign_result(struct cloud *cloud, int result)
 {
-	struct release_progress *release = &cloud->release_progress;
+	struct ip_release_progress *release = &cloud->ip_release_progress;
 
 	release->request_had_no_effect |= release->request_accepted;
-	if (result && result != API_UNCONFIRMED)
+	if (result && result != API_OUTCOME_UNKNOWN)
 		return;
 	release->request_sent = true;
 	release->request_accepted |= !result;
-	release->saved_last_success_at = cloud->last_success_at;
+	release->last_success_as_of_unassign = cloud->last_api_success_at;
 }
 
 /*
@@ -340,7 +342,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 	change->last_error = *fault;
 	if (request == &api->unassign)
 		record_unassign_result(cloud, r);
-	else if (!r || r == API_UNCONFIRMED)
+	else if (!r || r == API_OUTCOME_UNKNOWN)
 		cloud->assign_request_sent = true;
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
@@ -358,7 +360,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 	change->operation_failed = r == API_OPERATION_FAILED;
 	if (change->operation_failed) {
 		change->last_error = *fault;
-		cloud->release_progress.request_had_no_effect = true;
+		cloud->ip_release_progress.request_had_no_effect = true;
 	}
 	return r < 0 ? r : 0;
 }
@@ -366,12 +368,12 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 /* Returns whether the change was sent so recently that it may still take effect. */
 static bool address_change_is_pending(const struct address_change *change)
 {
-	return change->sent_at_ns &&
-	       clock_ns(CLOCK_MONOTONIC) - change->sent_at_ns < ADDRESS_RESEND_DELAY_MS * NS_PER_MS;
+	return change->sent_at_ns && clock_ns(CLOCK_MONOTONIC) - change->sent_at_ns <
+					     ADDRESS_CHANGE_RESEND_MS * NS_PER_MS;
 }
 
 /* Returns whether to send the change now: no operation is in progress, and the last request is old enough. */
-static bool address_change_is_due(struct address_change *change, bool locked)
+static bool address_change_begin_if_due(struct address_change *change, bool locked)
 {
 	if (locked || address_change_is_pending(change))
 		return false;
@@ -398,7 +400,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
  * with the offending value in {found_value} if it is violated, 0 if it is met or cannot be read, or
  * -errno.
  */
-static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
+static int assign_precondition_is_violated(struct cloud *cloud, struct fault *fault)
 {
 	const struct assign_precondition *precondition = &cloud->address_api->precondition;
 	struct template_vars *v = &cloud->variables;
@@ -407,7 +409,7 @@ static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 	int r = api_request(cloud, &precondition->request, fault, &response);
 
 	if (r == API_NOT_FOUND) {
-		fault_prefix(fault, "cannot find this node's server or interface: ");
+		fault_prepend(fault, "cannot find this node's server or interface: ");
 		fault->kind = FAULT_ARGS;
 		return -ENOENT;
 	}
@@ -419,8 +421,8 @@ static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->display_name, v->nic);
 	if (!cloud_json_text_at(cloud, response, precondition->json_path, v->found_value))
-		(void)variables_set(v->found_value, precondition->value_if_omitted);
-	return *v->found_value && !variables_expand(v, precondition->expected, &expected) &&
+		(void)template_var_set(v->found_value, precondition->value_if_omitted);
+	return *v->found_value && !template_expand(v, precondition->expected, &expected) &&
 	       strcasecmp(v->found_value, expected.data) != 0;
 }
 
@@ -436,15 +438,15 @@ static int address_check_assignable(struct cloud *cloud, struct fault *fault)
 	if (api->assign_to_private_ip.method)
 		metadata_resolve_private_ip(cloud);
 	for (int polls = 0; api->precondition.request.method; polls++) {
-		int r = precondition_is_violated(cloud, fault);
+		int r = assign_precondition_is_violated(cloud, fault);
 
 		if (!r)
 			break;
 		if (r > 0 && polls == STALE_READ_RETRIES) {
 			AUTO_BUF struct buf text = BUF_INIT;
 
-			r = variables_expand(&cloud->variables, api->precondition.error_message,
-					     &text);
+			r = template_expand(&cloud->variables, api->precondition.error_message,
+					    &text);
 			return r ? r : fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s", text.data);
 		}
 		if (r > 0)
@@ -525,7 +527,7 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->must_unassign_first;
 		change = detach ? &unassign : &assign;
 		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_NEEDS_REASSIGN;
-		if (wait || !address_change_is_due(change, cloud->address_is_locked))
+		if (wait || !address_change_begin_if_due(change, cloud->address_is_locked))
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		else
 			r = address_send_change(cloud,
@@ -580,7 +582,7 @@ int address_acquire(struct cloud *cloud, struct fault *fault)
 	return r;
 }
 
-bool address_can_release(const struct cloud_address_api *api)
+bool address_api_can_unassign(const struct cloud_address_api *api)
 {
 	return api->unassign.method || api->change_assignment;
 }
@@ -599,7 +601,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		if (!r && owner == ADDRESS_UNASSIGNED && change.operation_failed &&
 		    cloud->address_api->shows_change_before_applied) {
 			owner = ADDRESS_OURS;
-			r = variables_set(cloud->variables.owner, cloud->variables.nic);
+			r = template_var_set(cloud->variables.owner, cloud->variables.nic);
 		}
 		/* While the address is locked, the operation in progress may be assigning it to this server. */
 		if (r || (owner != ADDRESS_OURS && !cloud->address_is_locked))
@@ -613,7 +615,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 			*fault = change.last_error;
 			return refused;
 		}
-		if (address_change_is_due(&change, cloud->address_is_locked)) {
+		if (address_change_begin_if_due(&change, cloud->address_is_locked)) {
 			r = refused = address_send_change(cloud, &cloud->address_api->unassign,
 							  &change, &error);
 			sent |= !r && change.sent_at_ns;
@@ -630,25 +632,25 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 	}
 }
 
-static enum metadata_listing address_read_metadata(struct cloud *cloud,
-						   const struct metadata_query *query)
+static enum metadata_ip_presence address_find_in_metadata(struct cloud *cloud,
+							  const struct metadata_query *query)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	AUTO_BUF struct buf wanted = BUF_INIT;
-	char value[VARIABLE_SIZE];
+	char value[TEMPLATE_VAR_SIZE];
 	int r;
 
 	if (!query->path)
-		return METADATA_UNKNOWN;
+		return METADATA_INCONCLUSIVE;
 	if (cloud->config->mac && !*cloud->variables.mac)
-		(void)variables_set(cloud->variables.mac, cloud->config->mac);
+		(void)template_var_set(cloud->variables.mac, cloud->config->mac);
 	if (m->mac.path && !*cloud->variables.mac &&
 	    metadata_get(cloud, &m->mac, NULL, cloud->variables.mac))
-		return METADATA_UNKNOWN;
+		return METADATA_INCONCLUSIVE;
 	r = metadata_get(cloud, query, NULL, value);
 	if (!r && api->expected_metadata_value &&
-	    (variables_expand(&cloud->variables, api->expected_metadata_value, &wanted) ||
+	    (template_expand(&cloud->variables, api->expected_metadata_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
 	if (!r && api->ip_is_active_query.path) {
@@ -656,88 +658,89 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 		if (!r && strcmp(value, "true"))
 			return METADATA_LACKS_IP;
 	}
-	return !r ? METADATA_LISTS_IP : r == -ENOENT ? METADATA_LACKS_IP : METADATA_UNKNOWN;
+	return !r ? METADATA_LISTS_IP : r == -ENOENT ? METADATA_LACKS_IP : METADATA_INCONCLUSIVE;
 }
 
-enum metadata_listing address_query_metadata(struct cloud *cloud,
-					     const struct metadata_query *query)
+enum metadata_ip_presence address_find_in_metadata_once(struct cloud *cloud,
+							const struct metadata_query *query)
 {
 	const int saved_retry_ms = cloud->metadata_retry_limit_ms;
-	enum metadata_listing response;
+	enum metadata_ip_presence response;
 
 	cloud->metadata_retry_limit_ms = 0;
-	response = address_read_metadata(cloud, query);
+	response = address_find_in_metadata(cloud, query);
 	cloud->metadata_retry_limit_ms = saved_retry_ms;
 	return response;
 }
 
-static enum metadata_listing query_release_metadata(struct cloud *cloud)
+static enum metadata_ip_presence query_metadata_during_unassign(struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at_ns = outer->at_ns +
-						RELEASE_METADATA_TIMEOUT_MS * NS_PER_MS};
-	enum metadata_listing response;
+						FINAL_METADATA_QUERY_TIMEOUT_MS * NS_PER_MS};
+	enum metadata_ip_presence response;
 
 	cloud->deadline = &limit;
-	response = address_query_metadata(cloud, api->release_check_query.path ?
-							 &api->release_check_query :
-							 &api->ip_metadata_query);
+	response = address_find_in_metadata_once(cloud, api->release_metadata_query.path ?
+								&api->release_metadata_query :
+								&api->ip_metadata_query);
 	cloud->deadline = outer;
 	return response;
 }
 
-bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last)
+bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presence metadata,
+			      bool last)
 {
-	const struct release_progress *release = &cloud->release_progress;
+	const struct ip_release_progress *release = &cloud->ip_release_progress;
 	/* After a permanent error, the API counts as silent for the remaining time. */
-	const long long silence = (clock_ns(CLOCK_MONOTONIC) - cloud->last_success_at) / NS_PER_MS -
-				  2 * cloud->latency_ms +
-				  (last ? deadline_left_ms(cloud->deadline) : 0);
+	const long long silence =
+		(clock_ns(CLOCK_MONOTONIC) - cloud->last_api_success_at) / NS_PER_MS -
+		2 * cloud->latency_ms + (last ? deadline_left_ms(cloud->deadline) : 0);
 
 	if (!release->request_sent || metadata == METADATA_LISTS_IP ||
-	    (metadata == METADATA_UNKNOWN && release->still_in_metadata))
+	    (metadata == METADATA_INCONCLUSIVE && release->still_in_metadata))
 		return false;
 	/* An API that still responds would have confirmed the release. */
-	if (last && cloud->last_success_at != release->saved_last_success_at &&
-	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
+	if (last && cloud->last_api_success_at != release->last_success_as_of_unassign &&
+	    silence < API_UNREACHABLE_FINAL_TIMEOUT_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
 	if (release->was_in_metadata && metadata == METADATA_LACKS_IP)
 		return true;
 	return release->request_accepted && !release->request_had_no_effect &&
-	       silence >= (last ? API_UNREACHABLE_AT_DEADLINE_MS : API_UNREACHABLE_TIMEOUT_MS);
+	       silence >= (last ? API_UNREACHABLE_FINAL_TIMEOUT_MS : API_UNREACHABLE_TIMEOUT_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */
-static bool release_can_stop_retrying(struct cloud *cloud)
+static bool unassign_can_stop_retrying(struct cloud *cloud)
 {
-	struct release_progress *release = &cloud->release_progress;
+	struct ip_release_progress *release = &cloud->ip_release_progress;
 
 	if (release->request_sent && !release->appears_released) {
-		const enum metadata_listing metadata = query_release_metadata(cloud);
+		const enum metadata_ip_presence metadata = query_metadata_during_unassign(cloud);
 
-		if (metadata != METADATA_UNKNOWN)
+		if (metadata != METADATA_INCONCLUSIVE)
 			release->still_in_metadata = metadata == METADATA_LISTS_IP;
 		/* The service has shown that it knows the address, so a single failure of it decides nothing. */
-		if (metadata != METADATA_UNKNOWN || !release->was_in_metadata)
+		if (metadata != METADATA_INCONCLUSIVE || !release->was_in_metadata)
 			release->appears_released =
 				address_appears_released(cloud, metadata, false);
 	}
 	return release->appears_released;
 }
 
-int release_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault)
+int unassign_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault)
 {
 	int r;
 
-	cloud->release_progress = (struct release_progress){
-		.was_in_metadata = query_release_metadata(cloud) == METADATA_LISTS_IP};
-	cloud->should_give_up = release_can_stop_retrying;
+	cloud->ip_release_progress = (struct ip_release_progress){
+		.was_in_metadata = query_metadata_during_unassign(cloud) == METADATA_LISTS_IP};
+	cloud->should_give_up = unassign_can_stop_retrying;
 	r = address_release(cloud, just_read, fault);
 	cloud->should_give_up = NULL;
-	if (r && (cloud->release_progress.appears_released ||
-		  address_appears_released(cloud, query_release_metadata(cloud), true)))
+	if (r && (cloud->ip_release_progress.appears_released ||
+		  address_appears_released(cloud, query_metadata_during_unassign(cloud), true)))
 		return ADDRESS_RELEASE_UNCONFIRMED;
 	return r;
 }

@@ -31,7 +31,7 @@ void address_set_template_vars(struct cloud *cloud, const struct inet *ip);
 int address_resolve_id(struct cloud *cloud, struct fault *fault);
 
 /*
- * Reads the owner and sets cloud->traffic_state. Call metadata_resolve_server_ids() and address_resolve_id() first. Returns
+ * Reads the owner and sets cloud->traffic_state. Call metadata_identify_this_server() and address_resolve_id() first. Returns
  * like address_resolve_id().
  */
 int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
@@ -53,22 +53,22 @@ int address_acquire(struct cloud *cloud, struct fault *fault);
 /*
  * Unassigns the address and waits until it is no longer assigned here. Changes nothing if it is
  * free or has another owner. `just_read` is set right after a read that has shown it here. Requires
- * address_can_release(). Returns 0 or -errno.
+ * address_api_can_unassign(). Returns 0 or -errno.
  */
 int address_release(struct cloud *cloud, bool just_read, struct fault *fault);
 
 /* Returns whether the API can unassign the address without assigning it to another server. */
-bool address_can_release(const struct cloud_address_api *api);
+bool address_api_can_unassign(const struct cloud_address_api *api);
 
-enum metadata_listing {
-	METADATA_LISTS_IP, /* the address is assigned to this server */
-	METADATA_LACKS_IP, /* it is not assigned to this server */
-	METADATA_UNKNOWN,  /* the metadata service does not list addresses or does not respond */
+enum metadata_ip_presence {
+	METADATA_LISTS_IP,     /* the address is assigned to this server */
+	METADATA_LACKS_IP,     /* it is not assigned to this server */
+	METADATA_INCONCLUSIVE, /* the metadata service does not list addresses or does not respond */
 };
 
 /* Queries only the metadata service, without libcurl. Each request is sent once, for at most a second. */
-enum metadata_listing address_query_metadata(struct cloud *cloud,
-					     const struct metadata_query *query);
+enum metadata_ip_presence address_find_in_metadata_once(struct cloud *cloud,
+							const struct metadata_query *query);
 
 #define ADDRESS_RELEASE_UNCONFIRMED 1
 
@@ -78,10 +78,11 @@ enum metadata_listing address_query_metadata(struct cloud *cloud,
  * request decide. Returns 0 if the API confirms the release; ADDRESS_RELEASE_UNCONFIRMED, with the API's
  * error in the fault, if only that other evidence does; or -errno.
  */
-int release_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault);
+int unassign_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault);
 
 /*
- * Returns whether cloud->release_progress and the metadata service's current response show that the address is
+ * Returns whether cloud->ip_release_progress and the metadata service's current response show that the address is
  * released. `last` is set if the API will not be tried again. No I/O.
  */
-bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last);
+bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presence metadata,
+			      bool last);

@@ -32,8 +32,9 @@ static long long api_backoff_ms(unsigned int tries)
 }
 
 static const struct cloud_error_rule default_error_rules[] = {
-	{400, NULL, CLOUD_BAD_REQUEST}, {401, NULL, CLOUD_DENIED},	 {403, NULL, CLOUD_DENIED},
-	{404, NULL, CLOUD_NOT_FOUND},	{429, NULL, CLOUD_RATE_LIMITED},
+	{400, NULL, CLOUD_ERR_BAD_REQUEST},  {401, NULL, CLOUD_ERR_DENIED},
+	{403, NULL, CLOUD_ERR_DENIED},	     {404, NULL, CLOUD_ERR_NOT_FOUND},
+	{429, NULL, CLOUD_ERR_RATE_LIMITED},
 };
 
 /* Classifies an error response by the first matching row of the provider's table. */
@@ -43,7 +44,7 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 	const struct cloud_error_rule *e = cloud->provider->error_rules;
 
 	if (status >= 500 && !code)
-		return CLOUD_TRANSIENT;
+		return CLOUD_ERR_TRANSIENT;
 	for (; e->http_status || e->code; e++) {
 		if (e->http_status && e->http_status != status)
 			continue;
@@ -55,14 +56,14 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 	for (size_t i = 0; i < ARRAY_SIZE(default_error_rules); i++)
 		if (default_error_rules[i].http_status == status)
 			return default_error_rules[i].class;
-	return CLOUD_TRANSIENT;
+	return CLOUD_ERR_TRANSIENT;
 }
 
 /* Returns how long a rate limit lasts: Retry-After, the time of its reset, or one second. */
 static long long api_rate_limit_wait_ms(const struct cloud *cloud,
 					const struct http_response *response)
 {
-	const char *name = cloud->provider->rate_reset_header;
+	const char *name = cloud->provider->rate_limit_reset_header;
 	const long long now = time(NULL);
 	long seconds = http_retry_after_s(response, now);
 	char text[64];
@@ -84,14 +85,14 @@ static int api_build_request(struct cloud *cloud, const struct cloud_request *re
 	int r = append_api_base_url(cloud, request->service, fault, url);
 
 	if (!r)
-		r = variables_expand_escaped(&cloud->variables, request->path, VARIABLES_ESCAPE_URL,
-					     url, &missing);
+		r = template_expand_escaped(&cloud->variables, request->path, TEMPLATE_ESCAPE_URL,
+					    url, &missing);
 	if (!r && request->body && request->body_is_literal)
 		buf_adds(body, request->body);
 	else if (!r && request->body)
-		r = variables_expand_escaped(&cloud->variables, request->body,
-					     form ? VARIABLES_ESCAPE_URL : VARIABLES_ESCAPE_JSON,
-					     body, &missing);
+		r = template_expand_escaped(&cloud->variables, request->body,
+					    form ? TEMPLATE_ESCAPE_URL : TEMPLATE_ESCAPE_JSON, body,
+					    &missing);
 	if (r == -ENODATA)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
@@ -131,8 +132,8 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 					   "Content-Type: application/x-www-form-urlencoded" :
 					   "Content-Type: application/json";
 	if (request->extra_header &&
-	    !variables_expand_escaped(&cloud->variables, request->extra_header,
-				      VARIABLES_ESCAPE_JSON, &extra_header, &missing))
+	    !template_expand_escaped(&cloud->variables, request->extra_header, TEMPLATE_ESCAPE_JSON,
+				     &extra_header, &missing))
 		headers[count++] = extra_header.data;
 	http.url = url.data;
 	http.body = request->body ? body.data : NULL;
@@ -169,7 +170,7 @@ static int api_evaluate_error_response(struct cloud *cloud, const struct cloud_r
 {
 	const struct cloud_provider *provider = cloud->provider;
 	AUTO_JSON json_t *json = NULL;
-	char code[VARIABLE_SIZE], text[VARIABLE_SIZE];
+	char code[TEMPLATE_VAR_SIZE], text[TEMPLATE_VAR_SIZE];
 	const char *error_code, *message;
 	enum cloud_error_class class;
 
@@ -181,32 +182,32 @@ static int api_evaluate_error_response(struct cloud *cloud, const struct cloud_r
 			provider->display_name, response->status, error_code ? " " : "",
 			error_code ? error_code : "", message ? ": " : "", message ? message : "");
 	/* An HTML error page comes from a gateway and does not prove that the object is gone. */
-	if (class == CLOUD_NOT_FOUND && strcasestr(response->body.data, "<html"))
-		class = CLOUD_TRANSIENT;
+	if (class == CLOUD_ERR_NOT_FOUND && strcasestr(response->body.data, "<html"))
+		class = CLOUD_ERR_TRANSIENT;
 	switch (class) {
-	case CLOUD_NOT_FOUND:
+	case CLOUD_ERR_NOT_FOUND:
 		return API_NOT_FOUND;
-	case CLOUD_MAYBE_APPLIED:
-		return API_UNCONFIRMED;
-	case CLOUD_DENIED:
+	case CLOUD_ERR_MAYBE_APPLIED:
+		return API_OUTCOME_UNKNOWN;
+	case CLOUD_ERR_DENIED:
 		*delay_ms = 0;
 		if (auth_discard_login(cloud))
 			return API_TRY_AGAIN;
 		fault->kind = FAULT_PERM;
 		return -EACCES;
-	case CLOUD_BAD_REQUEST:
+	case CLOUD_ERR_BAD_REQUEST:
 		fault->kind = FAULT_ARGS;
 		return -EINVAL;
-	case CLOUD_LOCKED:
+	case CLOUD_ERR_BUSY:
 		*delay_ms = provider->poll_interval_ms;
 		return api_is_write(request) ? API_BUSY : API_TRY_AGAIN;
-	case CLOUD_RATE_LIMITED:
+	case CLOUD_ERR_RATE_LIMITED:
 		*delay_ms = api_rate_limit_wait_ms(cloud, response);
 		return API_TRY_AGAIN;
-	case CLOUD_TRANSIENT:
+	case CLOUD_ERR_TRANSIENT:
 		break;
 	}
-	return api_is_write(request) ? API_UNCONFIRMED : API_TRY_AGAIN;
+	return api_is_write(request) ? API_OUTCOME_UNKNOWN : API_TRY_AGAIN;
 }
 
 /*
@@ -251,17 +252,17 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	if (!r)
 		r = api_parse_response(&response, fault, &json);
 	if (!r) {
-		cloud->last_success_at = clock_ns(CLOCK_MONOTONIC);
+		cloud->last_api_success_at = clock_ns(CLOCK_MONOTONIC);
 		*fault = FAULT_INIT;
 		if (ret_json)
-			*ret_json = TAKE(json);
+			*ret_json = TAKE_PTR(json);
 		return 0;
 	}
 	if (r == -EPROTO || r == -EINVAL || r == -ENOENT || r == -EACCES || r == -ENOMEM ||
 	    r == -EAGAIN)
 		return r;
 	if (changes && r != -ECONNREFUSED && r != -EHOSTUNREACH)
-		return API_UNCONFIRMED;
+		return API_OUTCOME_UNKNOWN;
 	if (r == -EMSGSIZE && tries) /* an oversized response will not shrink on a third try */
 		return r;
 	/* After a timeout the request is still open, and its response may arrive at any moment. */
@@ -293,41 +294,41 @@ static bool state_is_one_of(const char *const *states, const char *state)
 	return false;
 }
 
-enum api_progress api_progress(const struct cloud *cloud, const json_t *response,
-			       struct fault *fault)
+enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+					 struct fault *fault)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	char state[VARIABLE_SIZE], error[VARIABLE_SIZE];
+	char state[TEMPLATE_VAR_SIZE], error[TEMPLATE_VAR_SIZE];
 
 	if (!cloud_json_text_at(cloud, response, provider->operation_state_field, state))
 		return API_PROGRESS_UNKNOWN;
 	if (!cloud_json_text_at(cloud, response, provider->operation_error_field, error))
 		*error = '\0';
-	if (*error || state_is_one_of(provider->failed_states, state)) {
+	if (*error || state_is_one_of(provider->operation_failed_states, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
 				"%s: the API operation failed (status '%.40s')%s%.120s",
 				provider->display_name, state, *error ? ": " : "", error);
 		return API_PROGRESS_FAILED;
 	}
-	return state_is_one_of(provider->done_states, state)	    ? API_PROGRESS_DONE :
-	       state_is_one_of(provider->in_progress_states, state) ? API_PROGRESS_RUNNING :
-								      API_PROGRESS_UNKNOWN;
+	return state_is_one_of(provider->operation_done_states, state)	  ? API_PROGRESS_DONE :
+	       state_is_one_of(provider->operation_running_states, state) ? API_PROGRESS_RUNNING :
+									    API_PROGRESS_UNKNOWN;
 }
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	struct template_vars *v = &cloud->variables;
-	char url[VARIABLE_SIZE];
+	char url[TEMPLATE_VAR_SIZE];
 	const char *zone = NULL;
 
 	if (provider->operation_url_header)
 		return *v->operation_url != '\0';
 	if (cloud_json_text_at(cloud, response, provider->operation_zone_field, url))
 		zone = strrchr(url, '/');
-	(void)variables_set(v->operation_zone, zone ? zone + 1 : v->zone);
+	(void)template_var_set(v->operation_zone, zone ? zone + 1 : v->zone);
 	return cloud_json_text_at(cloud, response, provider->operation_id_field, url) && *url &&
-	       !variables_set(v->operation_id, url);
+	       !template_var_set(v->operation_id, url);
 }
 
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_request,
@@ -337,9 +338,10 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 	enum api_progress progress;
 
 	if (!poll_request->method || !api_save_operation_id(cloud, response))
-		return API_UNCONFIRMED;
-	progress = cloud->provider->operation_url_header ? API_PROGRESS_RUNNING :
-							   api_progress(cloud, response, fault);
+		return API_OUTCOME_UNKNOWN;
+	progress = cloud->provider->operation_url_header ?
+			   API_PROGRESS_RUNNING :
+			   api_operation_progress(cloud, response, fault);
 	for (unsigned int polls = 0; progress == API_PROGRESS_RUNNING; polls++) {
 		int r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), fault);
 
@@ -348,10 +350,10 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 		json_release(&latest);
 		r = api_request(cloud, poll_request, fault, &latest);
 		if (r) /* an operation that cannot be found or read may have succeeded or failed */
-			return r == -ETIMEDOUT ? r : API_UNCONFIRMED;
-		progress = api_progress(cloud, latest, fault);
+			return r == -ETIMEDOUT ? r : API_OUTCOME_UNKNOWN;
+		progress = api_operation_progress(cloud, latest, fault);
 	}
 	return progress == API_PROGRESS_DONE   ? 0 :
 	       progress == API_PROGRESS_FAILED ? API_OPERATION_FAILED :
-						 API_UNCONFIRMED;
+						 API_OUTCOME_UNKNOWN;
 }

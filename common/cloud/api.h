@@ -2,10 +2,10 @@
 /*
  * Sends the requests of a provider's table, and returns the responses as JSON.
  *
- * Transient errors are retried until the deadline: CLOUD_TRANSIENT backs off with jitter, CLOUD_RATE_LIMITED
- * obeys Retry-After and the limit's reset time, and CLOUD_LOCKED waits one poll interval. A request
+ * Transient errors are retried until the deadline: CLOUD_ERR_TRANSIENT backs off with jitter, CLOUD_ERR_RATE_LIMITED
+ * obeys Retry-After and the limit's reset time, and CLOUD_ERR_BUSY waits one poll interval. A request
  * that changes something is not repeated here if it may have taken effect. If its response was lost
- * (API_UNCONFIRMED) or it was refused as busy (API_BUSY), the caller reads the state first, because the
+ * (API_OUTCOME_UNKNOWN) or it was refused as busy (API_BUSY), the caller reads the state first, because the
  * change may already be in progress.
  */
 #pragma once
@@ -16,9 +16,9 @@
 #include "cloud/cloud.h"
 
 enum api_outcome {
-	API_NOT_FOUND = 1, /* CLOUD_NOT_FOUND: the object does not exist */
-	API_UNCONFIRMED, /* CLOUD_MAYBE_APPLIED, or a change's response was lost: read the state */
-	API_BUSY,	 /* CLOUD_LOCKED: the change was refused; read the state and retry */
+	API_NOT_FOUND = 1, /* CLOUD_ERR_NOT_FOUND: the object does not exist */
+	API_OUTCOME_UNKNOWN, /* CLOUD_ERR_MAYBE_APPLIED, or a change's response was lost: read the state */
+	API_BUSY,	     /* CLOUD_ERR_BUSY: the change was refused; read the state and retry */
 	API_OPERATION_FAILED, /* the change was accepted, and its operation has failed */
 };
 
@@ -36,7 +36,7 @@ bool api_save_operation_id(struct cloud *cloud, const json_t *response);
 
 /*
  * Waits for the operation in this response, if there is one. Returns 0 when it has completed, API_OPERATION_FAILED if
- * it failed, API_UNCONFIRMED if its result is unknown, or -ETIMEDOUT.
+ * it failed, API_OUTCOME_UNKNOWN if its result is unknown, or -ETIMEDOUT.
  */
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault);
@@ -49,5 +49,5 @@ enum api_progress {
 };
 
 /* Returns the progress of the operation in a response. No I/O. */
-enum api_progress api_progress(const struct cloud *cloud, const json_t *response,
-			       struct fault *fault);
+enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+					 struct fault *fault);

@@ -19,9 +19,9 @@
 #include "text/json.h"
 
 #define IAM_ROLE_METADATA_PATH "/latest/meta-data/iam/security-credentials/"
-#define CACHED_CATALOG_HEADING "services:\n"
+#define LOGIN_CACHE_CATALOG_MARKER "services:\n"
 #define LOGIN_MIN_REMAINING_S 60
-#define PROFILE_BLANKS " \t"
+#define AWS_PROFILE_BLANKS " \t"
 
 /* Includes the terminating NUL, so that ("ab", "c") and ("a", "bc") hash differently. */
 static uint64_t hash_add_text(uint64_t hash, const char *text)
@@ -53,7 +53,7 @@ static bool login_cache_load(struct cloud *cloud)
 	if (!cloud->config->login_cache_path ||
 	    secret_read(cloud->config->login_cache_path, NULL, &cached))
 		return false;
-	services = strstr(cached.text, "\n" CACHED_CATALOG_HEADING);
+	services = strstr(cached.text, "\n" LOGIN_CACHE_CATALOG_MARKER);
 	if (!services || secret_find_value(&cached, "until", &until) ||
 	    secret_find_value(&cached, "with", &cached_hash))
 		return false;
@@ -63,7 +63,7 @@ static bool login_cache_load(struct cloud *cloud)
 	    secret_find_value(&cached, "token", &cloud->session_token))
 		return false;
 	free(cloud->service_catalog);
-	cloud->service_catalog = strdup(services + 1 + strlen(CACHED_CATALOG_HEADING));
+	cloud->service_catalog = strdup(services + 1 + strlen(LOGIN_CACHE_CATALOG_MARKER));
 	if (!cloud->service_catalog)
 		secret_wipe(&cloud->session_token);
 	return cloud->service_catalog;
@@ -78,7 +78,7 @@ void login_cache_save(const struct cloud *cloud, long long until)
 	if (!cloud->config->login_cache_path)
 		return;
 	credentials_fingerprint(cloud, fingerprint);
-	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" CACHED_CATALOG_HEADING "%s",
+	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" LOGIN_CACHE_CATALOG_MARKER "%s",
 			  until, fingerprint, cloud->session_token.text,
 			  cloud->service_catalog ?: "");
 	if (length < 0)
@@ -132,7 +132,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 					     .body_varies_on_retry = true};
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_JSON json_t *json = NULL;
-	char message[VARIABLE_SIZE];
+	char message[TEMPLATE_VAR_SIZE];
 	int r = buf_error(form);
 	bool permanent;
 
@@ -176,7 +176,7 @@ static int copy_json_secret(const json_t *response, const char *path, struct fau
 /* The metadata request was already retried, so only a malformed response is worth another try. */
 static int auth_wrap_metadata_error(int error, struct fault *fault)
 {
-	fault_prefix(fault, "cannot get the instance's credentials: ");
+	fault_prepend(fault, "cannot get the instance's credentials: ");
 	return error == -EBADMSG ? error : -ENOENT;
 }
 
@@ -185,7 +185,7 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_JSON json_t *response = NULL;
 	struct metadata_query query = {.path = IAM_ROLE_METADATA_PATH};
-	char role[VARIABLE_SIZE];
+	char role[TEMPLATE_VAR_SIZE];
 	int r = metadata_get(cloud, &query, fault, role);
 
 	if (r == -ENOENT)
@@ -211,45 +211,46 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 }
 
 /* Returns the bracket of the next section header at or after the start of a line, or the end of the text. */
-static char *profile_find_header(char *line)
+static char *aws_profile_find_header(char *line)
 {
 	for (;; line += strcspn(line, "\n")) {
-		line += strspn(line, PROFILE_BLANKS "\r\n");
+		line += strspn(line, AWS_PROFILE_BLANKS "\r\n");
 		if (!*line || *line == '[')
 			return line;
 	}
 }
 
-static char *profile_skip_section(char *header)
+static char *aws_profile_skip_section(char *header)
 {
-	return profile_find_header(header + strcspn(header, "\n"));
+	return aws_profile_find_header(header + strcspn(header, "\n"));
 }
 
-static bool profile_has_name(const char *header, const char *name)
+static bool aws_profile_has_name(const char *header, const char *name)
 {
 	const size_t length = strlen(name);
 
-	header += 1 + strspn(header + 1, PROFILE_BLANKS);
+	header += 1 + strspn(header + 1, AWS_PROFILE_BLANKS);
 	if (!strncmp(header, "profile ", 8))
-		header += 8 + strspn(header + 8, PROFILE_BLANKS);
+		header += 8 + strspn(header + 8, AWS_PROFILE_BLANKS);
 	return !strncmp(header, name, length) &&
-	       header[length + strspn(header + length, PROFILE_BLANKS)] == ']';
+	       header[length + strspn(header + length, AWS_PROFILE_BLANKS)] == ']';
 }
 
-int profile_keep_only(struct secret *credentials, const char *name)
+int aws_keep_only_profile(struct secret *credentials, const char *name)
 {
-	char *text = credentials->text, *first = profile_find_header(text), *chosen = first, *end;
+	char *text = credentials->text, *first = aws_profile_find_header(text), *chosen = first,
+	     *end;
 
-	while (*chosen && !profile_has_name(chosen, name ? name : "default"))
-		chosen = profile_skip_section(chosen);
+	while (*chosen && !aws_profile_has_name(chosen, name ? name : "default"))
+		chosen = aws_profile_skip_section(chosen);
 	if (*chosen) {
-		end = profile_skip_section(chosen);
+		end = aws_profile_skip_section(chosen);
 	} else {
 		const char *key = strcasestr(text, "aws_access_key_id");
 
 		chosen = key && key < first ? text :
 					      first; /* keys before any header are a profile, too */
-		end = chosen != first ? first : profile_skip_section(first);
+		end = chosen != first ? first : aws_profile_skip_section(first);
 		if (name && *end)
 			return -ENOENT;
 	}
@@ -264,7 +265,7 @@ static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 		return 0;
 	if (!cloud->credentials.text)
 		return auth_fetch_iam_role_keys(cloud, fault);
-	if (profile_keep_only(&cloud->credentials, cloud->config->credentials_profile))
+	if (aws_keep_only_profile(&cloud->credentials, cloud->config->credentials_profile))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file contains no profile '%.60s'",
 				 cloud->config->credentials_profile);
@@ -298,7 +299,7 @@ static int auth_ensure_token(struct cloud *cloud, struct fault *fault)
 		return r;
 	if (secret_keep_first_word(&cloud->credentials))
 		return 0;
-	return auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token, fault);
+	return auth_fetch_instance_token(cloud, &cloud->provider->metadata_api.access_token, fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)
@@ -328,7 +329,7 @@ int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	cloud->metadata_retry_limit_ms = METADATA_RETRY_UNTIL_DEADLINE;
-	if (cloud->provider->auth_method == CLOUD_SIGV4)
+	if (cloud->provider->auth_method == CLOUD_AUTH_SIGV4)
 		r = auth_prepare_aws_keys(cloud, fault);
 	else if (cloud->provider->login)
 		r = auth_ensure_token(cloud, fault);
@@ -340,15 +341,15 @@ int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 
 bool auth_discard_login(struct cloud *cloud)
 {
-	if (!cloud->session_token.text || cloud->login_renewed ||
-	    (cloud->provider->auth_method == CLOUD_SIGV4 && cloud->credentials.text))
+	if (!cloud->session_token.text || cloud->login_already_retried ||
+	    (cloud->provider->auth_method == CLOUD_AUTH_SIGV4 && cloud->credentials.text))
 		return false;
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->aws_secret_key);
 	secret_wipe(&cloud->session_token);
 	if (cloud->config->login_cache_path)
 		file_remove(cloud->config->login_cache_path);
-	cloud->login_renewed = true;
+	cloud->login_already_retried = true;
 	return true;
 }
 
@@ -358,7 +359,7 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 	const struct cloud_provider *provider = cloud->provider;
 	const char *token = cloud->session_token.text ?: cloud->credentials.text;
 
-	if (provider->auth_method == CLOUD_SIGV4) {
+	if (provider->auth_method == CLOUD_AUTH_SIGV4) {
 		buf_addf(signature, "%s/ec2", cloud->variables.region);
 		request->sigv4_scope = signature->data;
 		request->user = cloud->aws_key_id.text;
@@ -396,10 +397,10 @@ int append_api_base_url(struct cloud *cloud, const char *service, struct fault *
 		return buf_error(url);
 	}
 	if (cloud->provider->domain_of_region)
-		(void)variables_set(cloud->variables.api_domain,
-				    cloud->provider->domain_of_region(cloud->variables.region));
-	r = variables_expand_escaped(&cloud->variables, cloud->provider->base_url,
-				     VARIABLES_ESCAPE_URL, url, &missing);
+		(void)template_var_set(cloud->variables.api_domain,
+				       cloud->provider->domain_of_region(cloud->variables.region));
+	r = template_expand_escaped(&cloud->variables, cloud->provider->base_url,
+				    TEMPLATE_ESCAPE_URL, url, &missing);
 	if (r == -ENODATA)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must be given", missing);
 	return r;

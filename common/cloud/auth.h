@@ -68,4 +68,4 @@ void url_trim_suffix(struct buf *url, const char *suffix);
  * profile is used whatever the name. Returns 0, or -ENOENT if none of several profiles has the
  * name. Pure.
  */
-int profile_keep_only(struct secret *credentials, const char *name);
+int aws_keep_only_profile(struct secret *credentials, const char *name);

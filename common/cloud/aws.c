@@ -19,7 +19,8 @@
 	}
 #define ADDRESS_LIST_XML_PATH "DescribeAddressesResponse.addressesSet.item"
 #define ADDRESS_XML_PATH ADDRESS_LIST_XML_PATH "[0]"
-#define ASSOCIATE_ARGS "&AllocationId={ip_id}&NetworkInterfaceId={nic}&AllowReassociation=true"
+#define ASSOCIATE_ADDRESS_ARGS                                                                     \
+	"&AllocationId={ip_id}&NetworkInterfaceId={nic}&AllowReassociation=true"
 #define INTERFACE_FILTER_ARGS "&Filter.1.Name=network-interface-id&Filter.1.Value.1={nic}"
 #define INSTANCE_XML_PATH "DescribeInstancesResponse.reservationSet.item[0].instancesSet.item[0]"
 #define NIC_METADATA_PATH "/latest/meta-data/network/interfaces/macs/{mac}/"
@@ -29,25 +30,25 @@
 #define ROUTE_ARGS "&RouteTableId={ip_id}&DestinationCidrBlock={ip_cidr}&NetworkInterfaceId={nic}"
 
 static const struct cloud_error_rule error_rules[] = {
-	{0, "RequestLimitExceeded", CLOUD_RATE_LIMITED},
-	{0, "Throttling", CLOUD_RATE_LIMITED},
-	{0, "AuthFailure", CLOUD_DENIED},
-	{0, "UnauthorizedOperation", CLOUD_DENIED},
-	{0, "ExpiredToken", CLOUD_DENIED},
-	{0, "RequestExpired", CLOUD_DENIED},
-	{0, "SignatureDoesNotMatch", CLOUD_DENIED},
-	{0, "InvalidClientTokenId", CLOUD_DENIED},
-	{0, "InvalidAllocationID.NotFound", CLOUD_NOT_FOUND},
-	{0, "InvalidAddress.NotFound", CLOUD_NOT_FOUND},
-	{0, "InvalidInstanceID.NotFound", CLOUD_NOT_FOUND},
-	{0, "InvalidNetworkInterfaceID.NotFound", CLOUD_NOT_FOUND},
-	{0, "InvalidRouteTableID.NotFound", CLOUD_NOT_FOUND},
-	{0, "RouteAlreadyExists", CLOUD_MAYBE_APPLIED},
-	{0, "InvalidAssociationID.NotFound", CLOUD_MAYBE_APPLIED},
-	{0, "Resource.AlreadyAssociated", CLOUD_MAYBE_APPLIED},
-	{0, "IncorrectInstanceState", CLOUD_LOCKED},
-	{0, "IncorrectState", CLOUD_LOCKED},
-	{0, NULL, CLOUD_TRANSIENT},
+	{0, "RequestLimitExceeded", CLOUD_ERR_RATE_LIMITED},
+	{0, "Throttling", CLOUD_ERR_RATE_LIMITED},
+	{0, "AuthFailure", CLOUD_ERR_DENIED},
+	{0, "UnauthorizedOperation", CLOUD_ERR_DENIED},
+	{0, "ExpiredToken", CLOUD_ERR_DENIED},
+	{0, "RequestExpired", CLOUD_ERR_DENIED},
+	{0, "SignatureDoesNotMatch", CLOUD_ERR_DENIED},
+	{0, "InvalidClientTokenId", CLOUD_ERR_DENIED},
+	{0, "InvalidAllocationID.NotFound", CLOUD_ERR_NOT_FOUND},
+	{0, "InvalidAddress.NotFound", CLOUD_ERR_NOT_FOUND},
+	{0, "InvalidInstanceID.NotFound", CLOUD_ERR_NOT_FOUND},
+	{0, "InvalidNetworkInterfaceID.NotFound", CLOUD_ERR_NOT_FOUND},
+	{0, "InvalidRouteTableID.NotFound", CLOUD_ERR_NOT_FOUND},
+	{0, "RouteAlreadyExists", CLOUD_ERR_MAYBE_APPLIED},
+	{0, "InvalidAssociationID.NotFound", CLOUD_ERR_MAYBE_APPLIED},
+	{0, "Resource.AlreadyAssociated", CLOUD_ERR_MAYBE_APPLIED},
+	{0, "IncorrectInstanceState", CLOUD_ERR_BUSY},
+	{0, "IncorrectState", CLOUD_ERR_BUSY},
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /*
@@ -74,10 +75,10 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 	static const struct cloud_request request = EC2_REQUEST("DescribeRegions", "");
 	AUTO_JSON json_t *response = NULL;
 	const int r = api_request(cloud, &request, fault, &response);
-	char name[VARIABLE_SIZE];
+	char name[TEMPLATE_VAR_SIZE];
 
 	if (r) {
-		fault_prefix(fault, "ec2:DescribeRegions: ");
+		fault_prepend(fault, "ec2:DescribeRegions: ");
 		return r > 0 ? -EIO : r;
 	}
 	JSON_EACH(region, json_at(response, "DescribeRegionsResponse.regionInfo.item"))
@@ -107,7 +108,7 @@ static const struct cloud_address_api aws_private_ip_api = {
 	.primary_ip_owner_field = INTERFACE_LIST_XML_PATH
 	"[privateIpAddress={ip}].networkInterfaceId",
 	.owner_field = INTERFACE_LIST_XML_PATH "[0].networkInterfaceId",
-	.self_owner_template = "{nic}",
+	.owner_if_assigned_here = "{nic}",
 	.vpc_metadata_query = {.path = NIC_METADATA_PATH "vpc-id"},
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "local-ipv4s", .wanted_line = "{ip}"},
 };
@@ -143,7 +144,7 @@ static int aws_check_more_specific_routes(struct cloud *cloud, const json_t *res
  * and a stop that failed for that reason would get the node fenced. The next owner replaces the route.
  */
 static const struct cloud_address_api aws_route_api = {
-	.has_route_tables = true,
+	.ip_id_lists_route_tables = true,
 	.read_address = EC2_REQUEST("DescribeRouteTables", "&RouteTableId.1={ip_id}"),
 	.assign = EC2_REQUEST("ReplaceRoute", ROUTE_ARGS),
 	.create_route = EC2_REQUEST("CreateRoute", ROUTE_ARGS),
@@ -157,26 +158,26 @@ static const struct cloud_address_api aws_route_api = {
 				"cannot route {ip} to this server: disable the source/destination check of {nic}",
 			.check_even_if_assigned = true,
 		},
-	.parse_response = aws_check_more_specific_routes,
-	.status_field = ROUTE_XML_PATH ".state",
+	.postprocess_read_response = aws_check_more_specific_routes,
+	.assignment_status_field = ROUTE_XML_PATH ".state",
 	.failed_status = "blackhole",
 	.address_field = ROUTE_XML_PATH ".destinationCidrBlock",
 	.read_response_required_field = ROUTE_TABLE_XML_PATH ".routeTableId",
 	.unlisted_is_unassigned = true,
 	.owner_field = ROUTE_XML_PATH ".networkInterfaceId",
-	.self_owner_template = "{nic}",
+	.owner_if_assigned_here = "{nic}",
 	.default_interface = "eth0",
 	.required_params = "routing_table",
 };
 
 static const struct cloud_address_api aws_floating_api = {
-	.find_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
+	.find_ip_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
 	.ip_id_field = ADDRESS_XML_PATH ".allocationId",
-	.find_id_response_required_field = "DescribeAddressesResponse.requestId",
+	.ip_id_response_required_field = "DescribeAddressesResponse.requestId",
 	.read_address = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
-	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
-	.assign_to_private_ip =
-		EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS "&PrivateIpAddress={private_ip}"),
+	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ADDRESS_ARGS),
+	.assign_to_private_ip = EC2_REQUEST("AssociateAddress", ASSOCIATE_ADDRESS_ARGS
+					    "&PrivateIpAddress={private_ip}"),
 	.precondition =
 		{
 			.request = EC2_REQUEST("DescribeAddresses", INTERFACE_FILTER_ARGS),
@@ -189,14 +190,14 @@ static const struct cloud_address_api aws_floating_api = {
 	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={operation_id}"),
 	.address_field = ADDRESS_XML_PATH ".publicIp",
 	.owner_field = ADDRESS_XML_PATH ".networkInterfaceId",
-	.self_owner_template = "{nic}",
+	.owner_if_assigned_here = "{nic}",
 	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
 	.assignment_id_field = ADDRESS_XML_PATH ".associationId",
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 
 static const struct cloud_power_api aws_power_api = {
-	.id_format = CLOUD_ID_AWS,
+	.id_format = CLOUD_SERVER_ID_AWS,
 	.find_by_name =
 		EC2_REQUEST("DescribeInstances",
 			    "&Filter.1.Name=tag%3AName"
@@ -204,7 +205,7 @@ static const struct cloud_power_api aws_power_api = {
 			    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
 			    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
 			    "&Filter.2.Value.5=shutting-down"),
-	.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
+	.list_servers = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
 	.next_page_request =
 		EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page_token}"),
 	.next_page_field = "DescribeInstancesResponse.nextToken",
@@ -213,10 +214,10 @@ static const struct cloud_power_api aws_power_api = {
 	.name_field = "tagSet.item[key=Name].value",
 	.list_response_required_field = "DescribeInstancesResponse.requestId",
 	.check_login = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
-	.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
-	.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
-	.off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
-					    "&InstanceId.1={server}"),
+	.read_status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
+	.power_on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
+	.power_off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
+						  "&InstanceId.1={server}"),
 	.server_object_field = INSTANCE_XML_PATH,
 	.state_field = "instanceState.name",
 	.off_response_state_field = "StopInstancesResponse.instancesSet.item[0].currentState.name",
@@ -238,9 +239,9 @@ const struct cloud_provider cloud_aws = {
 	.display_name = "Amazon EC2",
 	.base_url = "https://ec2.{region}.{api_domain}",
 	.domain_of_region = aws_domain_of_region,
-	.auth_method = CLOUD_SIGV4,
+	.auth_method = CLOUD_AUTH_SIGV4,
 	.uses_form_encoding = true,
-	.metadata =
+	.metadata_api =
 		{
 			.token_path = "/latest/api/token",
 			.token_ttl_header = "X-aws-ec2-metadata-token-ttl-seconds: 300",
@@ -255,7 +256,7 @@ const struct cloud_provider cloud_aws = {
 	.floating_api = &aws_floating_api,
 	.private_ip_api = &aws_private_ip_api,
 	.route_api = &aws_route_api,
-	.power = &aws_power_api,
+	.power_api = &aws_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_aws",

@@ -32,8 +32,8 @@
 #define SUBSCRIPTION_VMS_PATH                                                                      \
 	"/subscriptions/{project}/providers/Microsoft.Compute/virtualMachines?" COMPUTE_API_VERSION
 #define VM_READ_PERMISSION "Microsoft.Compute/virtualMachines/read"
-#define PAGES_MAX 1000
-#define GROUP_VMS_PATH                                                                             \
+#define AZURE_PAGES_MAX 1000
+#define RESOURCE_GROUP_VMS_PATH                                                                    \
 	"/subscriptions/{project}/resourceGroups/{group}/providers/Microsoft.Compute/"             \
 	"virtualMachines"
 #define COMPUTE_API_VERSION "api-version=2024-07-01"
@@ -42,12 +42,12 @@
 #define NETWORK_API_VERSION "api-version=2024-05-01"
 #define PUBLIC_IPS_PATH NETWORK_API_PATH "publicIPAddresses"
 #define INTERFACES_PATH NETWORK_API_PATH "networkInterfaces/"
-#define IP_CONFIGS_SEGMENT "/ipConfigurations/"
+#define IP_CONFIGS_URL_SEGMENT "/ipConfigurations/"
 
 static const struct cloud_error_rule error_rules[] = {
-	{409, NULL, CLOUD_LOCKED}, /* "OperationNotAllowed", "AttachDiskWhileBeingDetached" ... */
-	{412, NULL, CLOUD_LOCKED}, /* the ETag has changed */
-	{0, NULL, CLOUD_TRANSIENT},
+	{409, NULL, CLOUD_ERR_BUSY}, /* "OperationNotAllowed", "AttachDiskWhileBeingDetached" ... */
+	{412, NULL, CLOUD_ERR_BUSY}, /* the ETag has changed */
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 static const char *azure_login_url(const struct cloud *cloud)
@@ -85,14 +85,14 @@ static int azure_login_managed_identity(struct cloud *cloud, const char *client,
 	static const struct metadata_query chosen = {.path = IDENTITY_TOKEN_PATH
 						     "&client_id={identity_client_id}",
 						     .retry_not_found = true};
-	int r = variables_set(cloud->variables.identity_client_id, client);
+	int r = template_var_set(cloud->variables.identity_client_id, client);
 
 	if (r)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file: AZURE_CLIENT_ID is too long");
 	r = auth_fetch_instance_token(cloud, &chosen, fault);
 	if (r)
-		fault_prefix(
+		fault_prepend(
 			fault,
 			"AZURE_CLIENT_ID without AZURE_CLIENT_SECRET selects a managed identity: ");
 	return r;
@@ -146,9 +146,9 @@ static int azure_find_vm_location(struct cloud *cloud, struct fault *fault)
 	static const struct cloud_request first = {"GET", .path = SUBSCRIPTION_VMS_PATH};
 	static const struct cloud_request more = {"GET", .path = SUBSCRIPTION_VMS_PATH
 							 "&$skiptoken={page_token}"};
-	int r = variables_set_page_token(&cloud->variables, "");
+	int r = template_set_page_token(&cloud->variables, "");
 
-	for (int page = 0; page < PAGES_MAX && r >= 0; page++) {
+	for (int page = 0; page < AZURE_PAGES_MAX && r >= 0; page++) {
 		AUTO_JSON json_t *response = NULL;
 
 		r = api_request(cloud, page ? &more : &first, fault, &response);
@@ -163,10 +163,10 @@ static int azure_find_vm_location(struct cloud *cloud, struct fault *fault)
 			const char *group = id ? strcasestr(id, "resourceGroups/") : NULL;
 
 			if (name && !strcasecmp(name, cloud->variables.server_name))
-				return variables_set(cloud->variables.found_value,
-						     group ?: "another resource group");
+				return template_var_set(cloud->variables.found_value,
+							group ?: "another resource group");
 		}
-		r = page_advance(cloud, response, "nextLink", fault);
+		r = page_token_advance(cloud, response, "nextLink", fault);
 		if (!r)
 			return 0;
 	}
@@ -175,7 +175,7 @@ static int azure_find_vm_location(struct cloud *cloud, struct fault *fault)
 				 "Azure: the list of machines has too many pages");
 }
 
-static bool patterns_allow_vm_read(const json_t *patterns)
+static bool patterns_match_vm_read_action(const json_t *patterns)
 {
 	JSON_EACH(pattern, patterns)
 		if (json_is_string(pattern) &&
@@ -198,8 +198,8 @@ static int azure_check_can_list_all_vms(struct cloud *cloud, struct fault *fault
 	if (r != -EACCES && (r || !roles)) /* an API without this request shows no restriction */
 		return r;
 	JSON_EACH(role, roles)
-		if (patterns_allow_vm_read(json_at(role, "actions")) &&
-		    !patterns_allow_vm_read(json_at(role, "notActions")))
+		if (patterns_match_vm_read_action(json_at(role, "actions")) &&
+		    !patterns_match_vm_read_action(json_at(role, "notActions")))
 			return 0;
 	return fault_set(fault, FAULT_PERM, -EACCES,
 			 "Azure: the identity needs " VM_READ_PERMISSION
@@ -211,7 +211,7 @@ static const char *azure_relative_id(const struct cloud *cloud, const char *id, 
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 
-	if (!id || variables_expand(&cloud->variables, prefix, &filled))
+	if (!id || template_expand(&cloud->variables, prefix, &filled))
 		return id;
 	return strncasecmp(id, filled.data, filled.length) ? id : id + filled.length;
 }
@@ -288,7 +288,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 		const char *id = json_string_at(json_array_get(all, i), "id");
 		const char *name = azure_relative_id(cloud, id, INTERFACES_PATH);
 		AUTO_JSON json_t *interface = NULL;
-		char text[VARIABLE_SIZE];
+		char text[TEMPLATE_VAR_SIZE];
 		const int r = name && *name != '/' ?
 				      azure_get_interface(cloud, name, fault, &interface) :
 				      0;
@@ -307,22 +307,22 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 			fault, FAULT_ARGS, -ENOENT,
 			"Azure: this resource group has no machine %.80s with an interface",
 			cloud->variables.server);
-	return variables_set(cloud->variables.nic,
-			     azure_relative_id(cloud, chosen, INTERFACES_PATH));
+	return template_var_set(cloud->variables.nic,
+				azure_relative_id(cloud, chosen, INTERFACES_PATH));
 }
 
 /* Finds the IP configuration that gets the address: the one with private_ip, or the primary one. */
 static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 {
-	static const struct cloud_request machine = {"GET", .path = GROUP_VMS_PATH
+	static const struct cloud_request machine = {"GET", .path = RESOURCE_GROUP_VMS_PATH
 							    "/{server}?" COMPUTE_API_VERSION};
 	const char *wanted = cloud->config->private_ip;
 	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL, *interface = NULL;
-	char id[VARIABLE_SIZE];
+	char id[TEMPLATE_VAR_SIZE];
 	int r = 0;
 
-	(void)variables_set(v->private_ip, wanted);
+	(void)template_var_set(v->private_ip, wanted);
 	if (!*v->nic)
 		r = api_request(cloud, &machine, fault, &response);
 	if (r >= 0 && !*v->nic)
@@ -331,7 +331,7 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 			fault);
 	if (r || (*v->nic != '/' && strchr(v->nic, '/')))
 		return r;
-	(void)variables_set(id, v->nic);
+	(void)template_var_set(id, v->nic);
 	r = azure_get_interface(cloud, azure_relative_id(cloud, id, INTERFACES_PATH), fault,
 				&interface);
 	if (r)
@@ -343,18 +343,19 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "private_ip: the interface %.80s has no address %s", v->nic,
 				 wanted ? wanted : "that is marked as primary");
-	return variables_set(v->nic, azure_relative_id(cloud, id, INTERFACES_PATH));
+	return template_var_set(v->nic, azure_relative_id(cloud, id, INTERFACES_PATH));
 }
 
 /* Returns the properties of a configuration of the interface, or NULL. */
 static json_t *azure_ip_config_properties(const json_t *interface, const char *configuration)
 {
-	const char *name = strcasestr(configuration, IP_CONFIGS_SEGMENT);
+	const char *name = strcasestr(configuration, IP_CONFIGS_URL_SEGMENT);
 
 	JSON_EACH(item, json_at(interface, "properties.ipConfigurations")) {
 		const char *item_name = json_string_at(item, "name");
 
-		if (name && item_name && !strcasecmp(item_name, name + strlen(IP_CONFIGS_SEGMENT)))
+		if (name && item_name &&
+		    !strcasecmp(item_name, name + strlen(IP_CONFIGS_URL_SEGMENT)))
 			return json_object_get(item, "properties");
 	}
 	return NULL;
@@ -471,7 +472,7 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 	}
 	r = azure_check_ip_config_usable(cloud, interface, fault);
 	if (!r)
-		r = variables_expand(v, PUBLIC_IPS_PATH "/{ip_id}", &id);
+		r = template_expand(v, PUBLIC_IPS_PATH "/{ip_id}", &id);
 	if (!r &&
 	    json_object_set_new(properties, "publicIPAddress", json_pack("{s:s}", "id", id.data)))
 		r = -ENOMEM;
@@ -479,11 +480,11 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 }
 
 static const struct cloud_address_api azure_floating_api = {
-	.find_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
+	.find_ip_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
 	.next_page_request = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION
 							     "&$skiptoken={page_token}"},
 	.ip_id_field = "value[properties.ipAddress={ip}].name",
-	.find_id_response_required_field = "value",
+	.ip_id_response_required_field = "value",
 	.next_page_field = "nextLink",
 	.read_address = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
 	.find_nic = azure_find_ip_config,
@@ -491,16 +492,16 @@ static const struct cloud_address_api azure_floating_api = {
 	.change_assignment = azure_change_assignment,
 	.address_field = "properties.ipAddress",
 	.owner_field = "properties.ipConfiguration.id",
-	.parse_response = azure_shorten_owner_id,
+	.postprocess_read_response = azure_shorten_owner_id,
 	.verify_assignment = azure_check_provisioning_state,
 	.poll_operation = {"GET", .path = "{operation_url}", .ok_statuses = {200, 202}},
-	.status_field = "properties.provisioningState",
+	.assignment_status_field = "properties.provisioningState",
 	.pending_status = "Updating",
 	.failed_status = "Failed",
 	.assign_property_field = "location",
 	.shows_change_before_applied = true,
-	.self_owner_template = "{nic}",
-	.release_check_query =
+	.owner_if_assigned_here = "{nic}",
+	.release_metadata_query =
 		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
 		 .json_path =
 			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
@@ -509,29 +510,32 @@ static const struct cloud_address_api azure_floating_api = {
 };
 
 static const struct cloud_power_api azure_power_api = {
-	.id_format = CLOUD_ID_NAME,
-	.ignore_case = true,
-	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.next_page_request = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION
-							    "&$skiptoken={page_token}"},
+	.id_format = CLOUD_SERVER_ID_IS_NAME,
+	.names_ignore_case = true,
+	.list_servers = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
+	.next_page_request = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION
+								     "&$skiptoken={page_token}"},
 	.list_items_field = "value",
 	.next_page_field = "nextLink",
 	.id_field = "name",
 	.name_field = "name",
-	.check_login = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.status = {"GET", .path = GROUP_VMS_PATH "/{server}/instanceView?" COMPUTE_API_VERSION},
-	.on = {"POST", .path = GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
-	       .ok_statuses = {200, 202}},
-	.off = {"POST",
-		.path = GROUP_VMS_PATH "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
-		.ok_statuses = {200, 202}},
+	.check_login = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
+	.read_status = {"GET", .path = RESOURCE_GROUP_VMS_PATH
+			       "/{server}/instanceView?" COMPUTE_API_VERSION},
+	.power_on = {"POST", .path = RESOURCE_GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
+		     .ok_statuses = {200, 202}},
+	.power_off = {"POST",
+		      .path = RESOURCE_GROUP_VMS_PATH
+		      "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
+		      .ok_statuses = {200, 202}},
 	.state_field = "statuses[code=PowerState/*].code",
 	.on_states = CLOUD_STRING_LIST("PowerState/running"),
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
 	.stop_reason_field = "statuses[code=HibernationState/*].code",
 	.leave_paused_state = {"POST",
-			       .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
+			       .path = RESOURCE_GROUP_VMS_PATH
+			       "/{server}/deallocate?" COMPUTE_API_VERSION,
 			       .ok_statuses = {200, 202}},
 	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
 	.busy_field = "statuses[code=ProvisioningState/updating].code",
@@ -551,16 +555,16 @@ const struct cloud_provider cloud_azure = {
 	.name = "azure",
 	.display_name = "Azure",
 	.base_url = API_BASE_URL,
-	.auth_method = CLOUD_INSTANCE_IDENTITY,
+	.auth_method = CLOUD_AUTH_INSTANCE_IDENTITY,
 	.login = azure_login,
-	.metadata =
+	.metadata_api =
 		{
 			.required_header = "Metadata: true",
 			.server_id = {.path = VM_METADATA_PATH("name")},
 			.access_token = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},
 	.floating_api = &azure_floating_api,
-	.power = &azure_power_api,
+	.power_api = &azure_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_azure",
@@ -579,9 +583,9 @@ const struct cloud_provider cloud_azure = {
 	.operation_url_header = "Azure-AsyncOperation",
 	.operation_state_field = "status",
 	.operation_error_field = "error.message",
-	.in_progress_states = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
-	.done_states = CLOUD_STRING_LIST("Succeeded"),
-	.failed_states = CLOUD_STRING_LIST("Failed", "Canceled"),
+	.operation_running_states = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
+	.operation_done_states = CLOUD_STRING_LIST("Succeeded"),
+	.operation_failed_states = CLOUD_STRING_LIST("Failed", "Canceled"),
 	.poll_interval_ms = 1000,
 	.error_code_field = "error.code",
 	.error_text_field = "error.message",

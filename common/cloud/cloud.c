@@ -25,8 +25,8 @@ int cloud_check_config(const struct cloud_provider *provider, const struct cloud
 		{"project", config->project},	  {"group", config->resource_group},
 		{"routing_table", config->ip_id},
 	};
-	const bool has_identity = provider->auth_method == CLOUD_SIGV4 ||
-				  provider->auth_method == CLOUD_INSTANCE_IDENTITY;
+	const bool has_identity = provider->auth_method == CLOUD_AUTH_SIGV4 ||
+				  provider->auth_method == CLOUD_AUTH_INSTANCE_IDENTITY;
 
 	for (size_t i = 0; required_params && i < ARRAY_SIZE(params); i++)
 		if (strstr(required_params, params[i].name) && !params[i].value)
@@ -53,7 +53,7 @@ static void cloud_set_token_audience(struct cloud *cloud)
 	const char *url = cloud->config->api_url ?: cloud->provider->base_url;
 	char *audience = cloud->variables.audience;
 
-	if (!url || variables_set(audience, url))
+	if (!url || template_var_set(audience, url))
 		return;
 	for (size_t length = strlen(audience); length && audience[length - 1] == '/';)
 		audience[--length] = '\0';
@@ -75,7 +75,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	       const struct cloud_config *config, const struct deadline *deadline,
 	       struct fault *fault)
 {
-	const char *host = config->metadata_host ?: provider->metadata.host;
+	const char *host = config->metadata_host ?: provider->metadata_api.host;
 	int r = 0;
 
 	*cloud = (struct cloud){.provider = provider,
@@ -88,20 +88,21 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	else if (config->token)
 		r = secret_copy(config->token, fault, &cloud->credentials);
 	if (r)
-		fault_prefix(fault, "token_file: ");
-	if (!r && provider->auth_method == CLOUD_KEYSTONE && cloud->credentials.text)
+		fault_prepend(fault, "token_file: ");
+	if (!r && provider->auth_method == CLOUD_AUTH_KEYSTONE && cloud->credentials.text)
 		r = cloud_read_openrc(cloud, fault);
 	if (r)
 		return r;
-	if (variables_set(cloud->variables.zone, config->zone) ||
-	    variables_set(cloud->variables.region, config->region) ||
-	    variables_set(cloud->variables.project, config->project) ||
-	    variables_set(cloud->variables.resource_group, config->resource_group))
+	if (template_var_set(cloud->variables.zone, config->zone) ||
+	    template_var_set(cloud->variables.region, config->region) ||
+	    template_var_set(cloud->variables.project, config->project) ||
+	    template_var_set(cloud->variables.resource_group, config->resource_group))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "zone, region, project or group is too long");
 	cloud_set_token_audience(cloud);
-	(void)variables_set(cloud->variables.nic_index,
-			    config->nic && !strncmp(config->nic, "nic", 3) ? config->nic + 3 : "0");
+	(void)template_var_set(cloud->variables.nic_index,
+			       config->nic && !strncmp(config->nic, "nic", 3) ? config->nic + 3 :
+										"0");
 	return 0;
 }
 
@@ -113,9 +114,9 @@ void cloud_close(struct cloud *cloud)
 	secret_wipe(&cloud->aws_secret_key);
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->metadata_token);
-	json_decref(TAKE(cloud->openrc_settings));
-	free(TAKE(cloud->service_catalog));
-	free(TAKE(cloud->openstack_regions));
+	json_decref(TAKE_PTR(cloud->openrc_settings));
+	free(TAKE_PTR(cloud->service_catalog));
+	free(TAKE_PTR(cloud->openstack_regions));
 }
 
 long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)
@@ -146,11 +147,11 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 }
 
 const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			       char text[VARIABLE_SIZE])
+			       char text[TEMPLATE_VAR_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 
-	if (!path || variables_expand(&cloud->variables, path, &filled))
+	if (!path || template_expand(&cloud->variables, path, &filled))
 		return NULL;
-	return json_scalar_text_at(response, filled.data, text, VARIABLE_SIZE);
+	return json_scalar_text_at(response, filled.data, text, TEMPLATE_VAR_SIZE);
 }

@@ -45,14 +45,15 @@ enum cloud_traffic_state {
 	TRAFFIC_BLOCKED,	/* traffic does not arrive, and assigning again cannot fix that */
 };
 
-struct release_progress {
-	bool request_sent;		 /* the provider may have received an unassign request */
-	bool request_accepted;		 /* it has accepted one */
-	long long saved_last_success_at; /* cloud->last_success_at right after the last one */
-	bool request_had_no_effect;	 /* an accepted request has failed, or had to be repeated */
-	bool was_in_metadata;		 /* before, the metadata service listed the address */
-	bool still_in_metadata;		 /* so did its latest response after the request */
-	bool appears_released;		 /* address_appears_released() has returned true */
+struct ip_release_progress {
+	bool request_sent;     /* the provider may have received an unassign request */
+	bool request_accepted; /* it has accepted one */
+	long long
+		last_success_as_of_unassign; /* cloud->last_api_success_at right after the last one */
+	bool request_had_no_effect; /* an accepted request has failed, or had to be repeated */
+	bool was_in_metadata;	    /* before, the metadata service listed the address */
+	bool still_in_metadata;	    /* so did its latest response after the request */
+	bool appears_released;	    /* address_appears_released() has returned true */
 };
 
 struct cloud {
@@ -61,8 +62,8 @@ struct cloud {
 	const struct cloud_config *config;
 	const struct deadline *deadline;
 	struct template_vars variables;
-	char route_table_ids[VARIABLE_SIZE]; /* for has_route_tables */
-	struct http *http;		     /* opened with the first request to the API */
+	char route_table_ids[TEMPLATE_VAR_SIZE]; /* for ip_id_lists_route_tables */
+	struct http_session *http;		 /* opened with the first request to the API */
 	struct secret credentials;
 	json_t *openrc_settings; /* OpenStack: the settings in `credentials`; owned */
 	struct http_options
@@ -79,11 +80,12 @@ struct cloud {
 	bool api_lists_address;	      /* as of the last read, with or without an owner */
 	bool acquiring_address;	      /* the address is being read in order to move it here */
 	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
-	bool login_renewed;	   /* a rejected login has already been discarded once */
-	long long latency_ms;	   /* how many milliseconds the API's last response took */
-	long long last_success_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
-	bool address_is_locked;	   /* the last read showed an operation on the address */
-	struct release_progress release_progress;
+	bool login_already_retried; /* a rejected login has already been discarded once */
+	long long latency_ms;	    /* how many milliseconds the API's last response took */
+	long long
+		last_api_success_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
+	bool address_is_locked;	     /* the last read showed an operation on the address */
+	struct ip_release_progress ip_release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);
 };
@@ -128,6 +130,6 @@ long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals
 
 /* Like json_scalar_text_at(), for a path that may contain variables. */
 const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			       char text[VARIABLE_SIZE]);
+			       char text[TEMPLATE_VAR_SIZE]);
 
 #define AUTO_CLOUD CLEANUP(cloud_close)

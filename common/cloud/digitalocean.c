@@ -4,9 +4,9 @@
 #include "cloud/provider.h"
 
 static const struct cloud_error_rule error_rules[] = {
-	{409, NULL, CLOUD_LOCKED},
-	{422, NULL, CLOUD_LOCKED}, /* "already has a pending event" */
-	{0, NULL, CLOUD_TRANSIENT},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{422, NULL, CLOUD_ERR_BUSY}, /* "already has a pending event" */
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /* IPv6 addresses use separate requests, and their actions cannot be polled. */
@@ -32,21 +32,22 @@ static const struct cloud_address_api digitalocean_floating_api = {
 	.poll_operation = {"GET", .path = "/v2/reserved_ips/{ip}/actions/{operation_id}"},
 	.address_field = "reserved_ip.ip",
 	.owner_field = "reserved_ip.droplet.id",
-	.locked_flag_field = "reserved_ip.locked",
+	.address_locked_field = "reserved_ip.locked",
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
 	.expected_metadata_value = "{ip}",
 	.ip_is_active_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
 };
 
 static const struct cloud_power_api digitalocean_power_api = {
-	.id_format = CLOUD_ID_NUMBER,
+	.id_format = CLOUD_SERVER_ID_NUMERIC,
 	.find_by_name =
 		{"GET",
 		 .path = "/v2/droplets?type={server_kind}&name={server_name}&per_page=200&page={page_token}"},
-	.list = {"GET", .path = "/v2/droplets?type={server_kind}&per_page=200&page={page_token}"},
+	.list_servers = {"GET",
+			 .path = "/v2/droplets?type={server_kind}&per_page=200&page={page_token}"},
 	/* each list request covers only one of these kinds */
 	.server_kinds = CLOUD_STRING_LIST("droplets", "gpus"),
-	.ignore_case = true,
+	.names_ignore_case = true,
 	.list_items_field = "droplets",
 	.id_field = "id",
 	.name_field = "name",
@@ -54,11 +55,11 @@ static const struct cloud_power_api digitalocean_power_api = {
 	.list_total_field = "meta.total",
 	.next_page_field = "links.pages.next",
 	.check_login = {"GET", .path = "/v2/droplets?per_page=1"},
-	.status = {"GET", .path = "/v2/droplets/{server}"},
-	.on = {"POST", .path = "/v2/droplets/{server}/actions", .body = "{\"type\":\"power_on\"}",
-	       .ok_statuses = {201}},
-	.off = {"POST", .path = "/v2/droplets/{server}/actions", .body = "{\"type\":\"power_off\"}",
-		.ok_statuses = {201}},
+	.read_status = {"GET", .path = "/v2/droplets/{server}"},
+	.power_on = {"POST", .path = "/v2/droplets/{server}/actions",
+		     .body = "{\"type\":\"power_on\"}", .ok_statuses = {201}},
+	.power_off = {"POST", .path = "/v2/droplets/{server}/actions",
+		      .body = "{\"type\":\"power_off\"}", .ok_statuses = {201}},
 	.reset = {"POST", .path = "/v2/droplets/{server}/actions",
 		  .body = "{\"type\":\"power_cycle\"}", .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/v2/actions/{operation_id}"},
@@ -73,13 +74,13 @@ const struct cloud_provider cloud_digitalocean = {
 	.name = "digitalocean",
 	.display_name = "DigitalOcean",
 	.base_url = "https://api.digitalocean.com",
-	.metadata =
+	.metadata_api =
 		{
 			.server_id = {.path = "/metadata/v1/id"},
 			.region = {.path = "/metadata/v1/region"},
 		},
 	.floating_api = &digitalocean_floating_api,
-	.power = &digitalocean_power_api,
+	.power_api = &digitalocean_power_api,
 	.fence_agent =
 		{
 			.name = "fence_digitalocean",
@@ -89,13 +90,13 @@ const struct cloud_provider cloud_digitalocean = {
 		},
 	.operation_id_field = "action.id",
 	.operation_state_field = "action.status",
-	.in_progress_states = CLOUD_STRING_LIST("in-progress"),
-	.done_states = CLOUD_STRING_LIST("completed"),
-	.failed_states = CLOUD_STRING_LIST("errored"),
+	.operation_running_states = CLOUD_STRING_LIST("in-progress"),
+	.operation_done_states = CLOUD_STRING_LIST("completed"),
+	.operation_failed_states = CLOUD_STRING_LIST("errored"),
 	.poll_interval_ms = 500,
 	.error_code_field = "id",
 	.error_text_field = "message",
 	.error_rules = error_rules,
-	.rate_reset_header = "ratelimit-reset",
+	.rate_limit_reset_header = "ratelimit-reset",
 	.ipv6_api = &digitalocean_ipv6_api,
 };

@@ -29,13 +29,13 @@
 
 #define PROJECT_PATH "/projects/{project}"
 #define INSTANCE_METADATA_PATH "/computeMetadata/v1/instance"
-#define SELF_OWNER_TEMPLATE "{zone}/instances/{server}"
+#define THIS_INSTANCE_TEMPLATE "{zone}/instances/{server}"
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
 #define NIC_JSON_PATH "networkInterfaces[name={nic}]"
 #define NICS_MAX 16
 #define ADDRESS_JSON_PATH "items[address={ip}]"
-#define GOOGLE_SCOPE "https://www.googleapis.com/auth/compute"
+#define GOOGLE_OAUTH_SCOPE "https://www.googleapis.com/auth/compute"
 #define GOOGLE_JWT_LIFETIME_S 3600 /* lifetime of the assertion: Google's maximum */
 #define GOOGLE_JWT_HEADER "eyJhbGciOiJSUzI1NiIsInR5cCI6IkpXVCJ9" /* {"alg":"RS256","typ":"JWT"} */
 #define GOOGLE_SIGNATURE_MAX 1024				 /* bytes: a key of 8192 bits */
@@ -52,17 +52,17 @@
 #define ROUTE_NAME_LENGTH_MAX 63
 
 static const struct cloud_error_rule error_rules[] = {
-	{0, "rateLimitExceeded", CLOUD_RATE_LIMITED},
-	{0, "resourceNotReady", CLOUD_LOCKED},
-	{0, "resourceInUseByAnotherResource", CLOUD_MAYBE_APPLIED},
-	{409, NULL, CLOUD_MAYBE_APPLIED},
-	{412, NULL, CLOUD_LOCKED}, /* the fingerprint has changed since the read */
-	{400, NULL, CLOUD_MAYBE_APPLIED},
-	{0, NULL, CLOUD_TRANSIENT},
+	{0, "rateLimitExceeded", CLOUD_ERR_RATE_LIMITED},
+	{0, "resourceNotReady", CLOUD_ERR_BUSY},
+	{0, "resourceInUseByAnotherResource", CLOUD_ERR_MAYBE_APPLIED},
+	{409, NULL, CLOUD_ERR_MAYBE_APPLIED},
+	{412, NULL, CLOUD_ERR_BUSY}, /* the fingerprint has changed since the read */
+	{400, NULL, CLOUD_ERR_MAYBE_APPLIED},
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /* Appends the text's signature to the text. */
-static int google_sign(const char *pem, struct buf *text, struct fault *fault)
+static int google_sign_jwt(const char *pem, struct buf *text, struct fault *fault)
 {
 	unsigned char signature[GOOGLE_SIGNATURE_MAX];
 	size_t length = sizeof(signature);
@@ -98,7 +98,7 @@ static int google_build_jwt(const char *email, const char *pem, const char *url,
 {
 	const long long now = time(NULL);
 	AUTO_JSON json_t *claims = json_pack("{s:s,s:s,s:s,s:I,s:I}", "iss", email, "scope",
-					     GOOGLE_SCOPE, "aud", url, "iat", (json_int_t)now,
+					     GOOGLE_OAUTH_SCOPE, "aud", url, "iat", (json_int_t)now,
 					     "exp", (json_int_t)(now + GOOGLE_JWT_LIFETIME_S));
 	AUTO_FREE char *json = claims ? json_dumps(claims, JSON_COMPACT) : NULL;
 
@@ -106,7 +106,7 @@ static int google_build_jwt(const char *email, const char *pem, const char *url,
 		return fault_no_memory(fault);
 	buf_adds(text, GOOGLE_JWT_HEADER ".");
 	base64_encode(text, json, strlen(json), BASE64_URL);
-	return buf_error(text) ? buf_error(text) : google_sign(pem, text, fault);
+	return buf_error(text) ? buf_error(text) : google_sign_jwt(pem, text, fault);
 }
 
 /*
@@ -152,7 +152,7 @@ static int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, j
 {
 	const struct cloud_request request = {"GET", .path = path};
 
-	return page_get_until_valid(
+	return api_request_until_valid(
 		cloud, &request, "kind",
 		"the response is not a valid API resource (it has no 'kind' field)", fault,
 		ret_json);
@@ -204,7 +204,7 @@ static int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, 
 	buf_addf(&more, "%s&pageToken={page_token}", path);
 	if (!all || buf_error(&more))
 		return -ENOMEM;
-	(void)variables_set_page_token(&cloud->variables, "");
+	(void)template_set_page_token(&cloud->variables, "");
 	for (int number = 0; number < GCP_PAGES_MAX; number++) {
 		AUTO_JSON json_t *page = NULL;
 		int r = gcp_get(cloud, number ? more.data : path, fault, &page);
@@ -213,9 +213,9 @@ static int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, 
 			r = gcp_merge_page(all, page);
 		if (r)
 			return r;
-		r = page_advance(cloud, page, "nextPageToken", fault);
+		r = page_token_advance(cloud, page, "nextPageToken", fault);
 		if (!r)
-			*ret_json = TAKE(all);
+			*ret_json = TAKE_PTR(all);
 		if (r <= 0)
 			return r;
 	}
@@ -247,7 +247,7 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 	static const struct metadata_query query = {.path = INSTANCE_METADATA_PATH
 						    "/network-interfaces/{nic_index}/mac"};
 	struct template_vars *v = &cloud->variables;
-	char mac[VARIABLE_SIZE];
+	char mac[TEMPLATE_VAR_SIZE];
 
 	for (int slot = 0; cloud->config->mac && slot < NICS_MAX; slot++) {
 		int r;
@@ -260,7 +260,7 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 			return r;
 	}
 	*fault = FAULT_INIT;
-	return variables_set(v->nic_index, "0");
+	return template_var_set(v->nic_index, "0");
 }
 
 static int gcp_derive_region_and_nic(struct cloud *cloud, struct fault *fault)
@@ -284,10 +284,10 @@ static int gcp_check_attachable(struct cloud *cloud, const json_t *response, str
 {
 	struct template_vars *v = &cloud->variables;
 	const size_t length = strlen(v->region);
-	char type[VARIABLE_SIZE];
+	char type[TEMPLATE_VAR_SIZE];
 
 	if (!*v->assign_property)
-		(void)variables_set(v->assign_property, "PREMIUM");
+		(void)template_var_set(v->assign_property, "PREMIUM");
 	if (cloud_json_text_at(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
 	    !strcmp(type, "INTERNAL"))
 		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
@@ -323,7 +323,7 @@ static int gcp_change_external_ip(struct cloud *cloud, bool assign, struct fault
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
 		if (cloud_json_text_at(cloud, nic, "accessConfigs[natIP={ip}].name",
 				       v->operation_id) &&
-		    !variables_set(v->owner_nic, gcp_json_string(nic, "name")))
+		    !template_var_set(v->owner_nic, gcp_json_string(nic, "name")))
 			return api_request(cloud, &cloud->address_api->unassign, fault, ret_json);
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
 			 "Google Compute Engine does not show %s on %.100s", v->ip, v->owner);
@@ -367,7 +367,7 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 								"";
 	const char *subnet = gcp_json_string(nic, "subnetwork");
 	struct template_vars *v = &cloud->variables;
-	char range[VARIABLE_SIZE];
+	char range[TEMPLATE_VAR_SIZE];
 
 	if (!cloud_json_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
 		*range = '\0';
@@ -380,10 +380,10 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 			cloud, TRAFFIC_BLOCKED,
 			"cannot move %s: alias_range_name must be '%.63s', not '%.63s'", v->ip_cidr,
 			range, wanted);
-	if (variables_set(v->owner_nic, gcp_json_string(nic, "name")))
+	if (template_var_set(v->owner_nic, gcp_json_string(nic, "name")))
 		return -EMSGSIZE;
-	return variables_set(v->owner,
-			     url_part_after(gcp_json_string(instance, "selfLink"), "/zones/"));
+	return template_var_set(v->owner,
+				url_part_after(gcp_json_string(instance, "selfLink"), "/zones/"));
 }
 
 /* Sets {owner} to the instance that holds the range in this server's network ({assign_property}). */
@@ -391,7 +391,7 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_JSON json_t *all = NULL;
 	const int r = gcp_list(cloud, INSTANCE_LIST_PATH, fault, &all);
-	char range[VARIABLE_SIZE];
+	char range[TEMPLATE_VAR_SIZE];
 
 	JSON_EACH(instance, json_at(all, "items"))
 		JSON_EACH(nic, json_at(instance, "networkInterfaces"))
@@ -433,7 +433,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 		.body_is_literal = true};
 	AUTO_JSON json_t *instance = NULL, *interface = NULL;
 	AUTO_FREE char *text = NULL;
-	char path[VARIABLE_SIZE];
+	char path[TEMPLATE_VAR_SIZE];
 	const json_t *nic;
 	int r;
 
@@ -461,7 +461,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 
 static const struct cloud_address_api gcp_alias_ip_api = {
 	.read_address = {"GET", .path = INSTANCE_PATH},
-	.parse_response = gcp_read_nic_subnet,
+	.postprocess_read_response = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias_range,
 	.poll_operation = {"GET", .path = PROJECT_PATH
@@ -472,7 +472,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.unlisted_is_unassigned = true,
 	.owner_field = "selfLink",
 	.owner_prefix = "/zones/",
-	.self_owner_template = SELF_OWNER_TEMPLATE,
+	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
 			      "/network-interfaces/{nic_index}/?recursive=true",
@@ -487,11 +487,11 @@ static int gcp_find_network_project(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	if (cloud->config->vpc_host_project)
-		return variables_set(v->network_project, cloud->config->vpc_host_project);
+		return template_var_set(v->network_project, cloud->config->vpc_host_project);
 	r = gcp_get(cloud, INSTANCE_PATH, fault, &instance);
 	if (r == -EACCES) { /* this read is needed only in a shared VPC */
 		*fault = FAULT_INIT;
-		return variables_set(v->network_project, v->project);
+		return template_var_set(v->network_project, v->project);
 	}
 	if (r < 0)
 		return r;
@@ -584,9 +584,9 @@ static int gcp_owner_from_routes(struct cloud *cloud, const json_t *response, st
 	if (route && route == ours)
 		(void)snprintf(v->owner, sizeof(v->owner), "%.100s/instances/%.100s", v->zone,
 			       v->server);
-	else if (variables_set(v->owner, gcp_json_string(route, "nextHopInstance")))
+	else if (template_var_set(v->owner, gcp_json_string(route, "nextHopInstance")))
 		return -EMSGSIZE;
-	return variables_set(v->operation_id, gcp_json_string(route, "name"));
+	return template_var_set(v->operation_id, gcp_json_string(route, "name"));
 }
 
 /*
@@ -598,7 +598,7 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	const struct template_vars *v = &cloud->variables;
 	const size_t length = strlen(v->ip_id);
 	AUTO_JSON json_t *routes = NULL;
-	char range[VARIABLE_SIZE], network[VARIABLE_SIZE];
+	char range[TEMPLATE_VAR_SIZE], network[TEMPLATE_VAR_SIZE];
 	int r;
 
 	if (!length || length > ROUTE_NAME_LENGTH_MAX ||
@@ -650,11 +650,11 @@ static const struct cloud_address_api gcp_route_api = {
 	.find_nic = gcp_find_network_project,
 	.check_assignable = gcp_check_route_name,
 	.read_address_hook = gcp_fetch_address,
-	.parse_response = gcp_owner_from_routes,
+	.postprocess_read_response = gcp_owner_from_routes,
 	.address_field = "items[destRange={ip_cidr}].destRange",
 	.read_response_required_field = "kind",
 	.unlisted_is_unassigned = true,
-	.self_owner_template = SELF_OWNER_TEMPLATE,
+	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.vpc_metadata_query = {.path = INSTANCE_METADATA_PATH
 			       "/network-interfaces/{nic_index}/network",
@@ -678,8 +678,8 @@ static int gcp_find_instance_zone(struct cloud *cloud, struct fault *fault)
 
 		if (!strcasecmp(gcp_json_string(item, "name"), name) ||
 		    !strcmp(gcp_json_string(item, "id"), name))
-			return variables_set(cloud->variables.found_value,
-					     zone ? zone : "another zone");
+			return template_var_set(cloud->variables.found_value,
+						zone ? zone : "another zone");
 	}
 	return r ? r : gcp_check_list_complete(all, fault);
 }
@@ -703,7 +703,7 @@ static const struct cloud_address_api gcp_floating_api = {
 			     "/zones/{owner}/deleteAccessConfig"
 			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
 	.read_address_hook = gcp_fetch_address,
-	.parse_response = gcp_check_attachable,
+	.postprocess_read_response = gcp_check_attachable,
 	.change_assignment = gcp_change_external_ip,
 	.assign_property_field = ADDRESS_JSON_PATH ".networkTier",
 	.poll_operation = {"GET", .path = PROJECT_PATH
@@ -712,7 +712,7 @@ static const struct cloud_address_api gcp_floating_api = {
 	.read_response_required_field = "kind",
 	.owner_field = ADDRESS_JSON_PATH ".users[0]",
 	.owner_prefix = "/zones/",
-	.self_owner_template = SELF_OWNER_TEMPLATE,
+	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
 			      "/network-interfaces/{nic_index}/access-configs/0/external-ip"},
@@ -720,8 +720,8 @@ static const struct cloud_address_api gcp_floating_api = {
 };
 
 static const struct cloud_power_api gcp_power_api = {
-	.id_format = CLOUD_ID_NAME,
-	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
+	.id_format = CLOUD_SERVER_ID_IS_NAME,
+	.list_servers = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
 	.next_page_request = {"GET",
 			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page_token}"},
 	.list_response_required_field = "kind",
@@ -730,9 +730,9 @@ static const struct cloud_power_api gcp_power_api = {
 	.list_items_field = "items",
 	.id_field = "name",
 	.name_field = "name",
-	.status = {"GET", .path = INSTANCE_PATH},
-	.on = {"POST", .path = INSTANCE_PATH "/start"},
-	.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
+	.read_status = {"GET", .path = INSTANCE_PATH},
+	.power_on = {"POST", .path = INSTANCE_PATH "/start"},
+	.power_off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
 	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{operation_id}"},
 	.state_field = "status",
@@ -753,9 +753,9 @@ const struct cloud_provider cloud_gcp = {
 	.name = "gcp",
 	.display_name = "Google Compute Engine",
 	.base_url = "https://compute.googleapis.com/compute/v1",
-	.auth_method = CLOUD_INSTANCE_IDENTITY,
+	.auth_method = CLOUD_AUTH_INSTANCE_IDENTITY,
 	.login = google_login,
-	.metadata =
+	.metadata_api =
 		{
 			.required_header = "Metadata-Flavor: Google",
 			.access_token = {.path = INSTANCE_METADATA_PATH
@@ -768,7 +768,7 @@ const struct cloud_provider cloud_gcp = {
 	.floating_api = &gcp_floating_api,
 	.private_ip_api = &gcp_alias_ip_api,
 	.route_api = &gcp_route_api,
-	.power = &gcp_power_api,
+	.power_api = &gcp_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_gcp",
@@ -785,8 +785,8 @@ const struct cloud_provider cloud_gcp = {
 	.operation_zone_field = "zone",
 	.operation_state_field = "status",
 	.operation_error_field = "error.errors[0].code",
-	.in_progress_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),
-	.done_states = CLOUD_STRING_LIST("DONE"),
+	.operation_running_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),
+	.operation_done_states = CLOUD_STRING_LIST("DONE"),
 	.poll_interval_ms = 1000,
 	.error_code_field = "error.errors[0].reason",
 	.error_text_field = "error.message",

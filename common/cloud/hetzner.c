@@ -7,22 +7,22 @@
 #include "cloud/provider.h"
 
 static const struct cloud_error_rule error_rules[] = {
-	{0, "locked", CLOUD_LOCKED},
-	{0, "conflict", CLOUD_LOCKED},
-	{0, "rate_limit_exceeded", CLOUD_RATE_LIMITED},
-	{0, "floating_ip_assigned", CLOUD_MAYBE_APPLIED},
-	{0, "invalid_input", CLOUD_BAD_REQUEST},
-	{0, "protected", CLOUD_BAD_REQUEST},
-	{409, NULL, CLOUD_LOCKED},
-	{423, NULL, CLOUD_LOCKED},
-	{422, NULL, CLOUD_MAYBE_APPLIED},
-	{0, NULL, CLOUD_TRANSIENT},
+	{0, "locked", CLOUD_ERR_BUSY},
+	{0, "conflict", CLOUD_ERR_BUSY},
+	{0, "rate_limit_exceeded", CLOUD_ERR_RATE_LIMITED},
+	{0, "floating_ip_assigned", CLOUD_ERR_MAYBE_APPLIED},
+	{0, "invalid_input", CLOUD_ERR_BAD_REQUEST},
+	{0, "protected", CLOUD_ERR_BAD_REQUEST},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{423, NULL, CLOUD_ERR_BUSY},
+	{422, NULL, CLOUD_ERR_MAYBE_APPLIED},
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 static const struct cloud_address_api hetzner_floating_api = {
-	.find_id = {"GET", .path = "/floating_ips?per_page=50&page={page_token}"},
+	.find_ip_id = {"GET", .path = "/floating_ips?per_page=50&page={page_token}"},
 	.ip_id_field = "floating_ips[ip={ip}].id",
-	.find_id_response_required_field = "floating_ips",
+	.ip_id_response_required_field = "floating_ips",
 	.first_page_token = "1",
 	.next_page_field = "meta.pagination.next_page",
 	.read_address = {"GET", .path = "/floating_ips/{ip_id}"},
@@ -32,14 +32,14 @@ static const struct cloud_address_api hetzner_floating_api = {
 		     .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/actions/{operation_id}"},
 	.address_field = "floating_ip.ip",
-	.blocked_flag_field = "floating_ip.blocked",
+	.traffic_blocked_field = "floating_ip.blocked",
 	.owner_field = "floating_ip.server",
 };
 
 static const struct cloud_power_api hetzner_power_api = {
-	.id_format = CLOUD_ID_NUMBER,
+	.id_format = CLOUD_SERVER_ID_NUMERIC,
 	.find_by_name = {"GET", .path = "/servers?name={server_name}"},
-	.list = {"GET", .path = "/servers?per_page=50&page={page_token}"},
+	.list_servers = {"GET", .path = "/servers?per_page=50&page={page_token}"},
 	.list_items_field = "servers",
 	.id_field = "id",
 	.name_field = "name",
@@ -47,9 +47,9 @@ static const struct cloud_power_api hetzner_power_api = {
 	.list_total_field = "meta.pagination.total_entries",
 	.next_page_field = "meta.pagination.next_page",
 	.check_login = {"GET", .path = "/servers?per_page=1"},
-	.status = {"GET", .path = "/servers/{server}"},
-	.on = {"POST", .path = "/servers/{server}/actions/poweron", .ok_statuses = {201}},
-	.off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok_statuses = {201}},
+	.read_status = {"GET", .path = "/servers/{server}"},
+	.power_on = {"POST", .path = "/servers/{server}/actions/poweron", .ok_statuses = {201}},
+	.power_off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok_statuses = {201}},
 	.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/actions/{operation_id}"},
 	.server_object_field = "server",
@@ -64,13 +64,13 @@ const struct cloud_provider cloud_hetzner = {
 	.name = "hetzner",
 	.display_name = "Hetzner Cloud",
 	.base_url = "https://api.hetzner.cloud/v1",
-	.metadata =
+	.metadata_api =
 		{
 			.server_id = {.path = "/hetzner/v1/metadata/instance-id"},
 			.region = {.path = "/hetzner/v1/metadata/region"},
 		},
 	.floating_api = &hetzner_floating_api,
-	.power = &hetzner_power_api,
+	.power_api = &hetzner_power_api,
 	.fence_agent =
 		{
 			.name = "fence_hetzner",
@@ -81,13 +81,13 @@ const struct cloud_provider cloud_hetzner = {
 	.operation_id_field = "action.id",
 	.operation_state_field = "action.status",
 	.operation_error_field = "action.error.code",
-	.in_progress_states = CLOUD_STRING_LIST("running"),
-	.done_states = CLOUD_STRING_LIST("success"),
-	.failed_states = CLOUD_STRING_LIST("error"),
+	.operation_running_states = CLOUD_STRING_LIST("running"),
+	.operation_done_states = CLOUD_STRING_LIST("success"),
+	.operation_failed_states = CLOUD_STRING_LIST("error"),
 	.poll_interval_ms = 500,
 	.error_code_field = "error.code",
 	.error_text_field = "error.message",
 	.error_rules = error_rules,
 	.ipv6_api = &hetzner_floating_api, /* the provider assigns a whole /64 */
-	.ipv6_needs_id = true,
+	.ipv6_needs_ip_id = true,
 };

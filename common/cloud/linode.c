@@ -11,8 +11,8 @@
 #include "text/json.h"
 
 static const struct cloud_error_rule error_rules[] = {
-	{400, NULL, CLOUD_LOCKED}, /* "Linode busy." */
-	{0, NULL, CLOUD_TRANSIENT},
+	{400, NULL, CLOUD_ERR_BUSY}, /* "Linode busy." */
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /* Lists show a restricted user only the Linodes that were granted. Other users have no grants. */
@@ -40,10 +40,10 @@ static const struct cloud_address_api linode_floating_api = {
 };
 
 static const struct cloud_power_api linode_power_api = {
-	.id_format = CLOUD_ID_NUMBER,
+	.id_format = CLOUD_SERVER_ID_NUMERIC,
 	.find_by_name = {"GET", .path = "/linode/instances",
 			 .extra_header = "X-Filter: {\"label\":\"{server_name}\"}"},
-	.list = {"GET", .path = "/linode/instances?page_size=500&page={page_token}"},
+	.list_servers = {"GET", .path = "/linode/instances?page_size=500&page={page_token}"},
 	.list_items_field = "data",
 	.id_field = "id",
 	.name_field = "label",
@@ -51,9 +51,9 @@ static const struct cloud_power_api linode_power_api = {
 	.list_total_field = "results",
 	.check_can_list_all_servers = linode_check_user_unrestricted,
 	.check_login = {"GET", .path = "/linode/instances?page_size=25"},
-	.status = {"GET", .path = "/linode/instances/{server}"},
-	.on = {"POST", .path = "/linode/instances/{server}/boot"},
-	.off = {"POST", .path = "/linode/instances/{server}/shutdown"},
+	.read_status = {"GET", .path = "/linode/instances/{server}"},
+	.power_on = {"POST", .path = "/linode/instances/{server}/boot"},
+	.power_off = {"POST", .path = "/linode/instances/{server}/shutdown"},
 	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("running"),
 	/* "stopped" is not off: the server restarts after maintenance */
@@ -65,7 +65,7 @@ const struct cloud_provider cloud_linode = {
 	.name = "linode",
 	.display_name = "Linode (Akamai)",
 	.base_url = "https://api.linode.com/v4",
-	.metadata =
+	.metadata_api =
 		{
 			.required_header = "Accept: application/json",
 			.token_path = "/v1/token",
@@ -75,7 +75,7 @@ const struct cloud_provider cloud_linode = {
 			.region = {.path = "/v1/instance", .json_path = "region"},
 		},
 	.floating_api = &linode_floating_api,
-	.power = &linode_power_api,
+	.power_api = &linode_power_api,
 	.fence_agent =
 		{
 			.name = "fence_linode",

@@ -28,7 +28,7 @@ static int metadata_http_error(const char *path, int status, struct fault *fault
 
 static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fault *fault)
 {
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	const char *const headers[] = {m->token_ttl_header, NULL};
 	const struct plain_http_request request = {
 		.method = "PUT",
@@ -60,9 +60,9 @@ static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fau
 static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query *query,
 			       int timeout_ms, struct fault *fault, struct buf *body)
 {
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
-	const enum variables_escaping escaping = strstr(query->path, "={") ? VARIABLES_ESCAPE_URL :
-									     VARIABLES_ESCAPE_NONE;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
+	const enum template_escaping escaping = strstr(query->path, "={") ? TEMPLATE_ESCAPE_URL :
+									    TEMPLATE_ESCAPE_NONE;
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_BUF struct buf token = BUF_INIT;
 	const char *headers[3] = {NULL}, *missing = NULL;
@@ -73,8 +73,8 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 	int count = 0, status = 0, r = metadata_ensure_token(cloud, timeout_ms, fault);
 
 	if (!r)
-		r = variables_expand_escaped(&cloud->variables, query->path, escaping, &path,
-					     &missing);
+		r = template_expand_escaped(&cloud->variables, query->path, escaping, &path,
+					    &missing);
 	if (r)
 		return r;
 	if (cloud->metadata_token.text) {
@@ -139,7 +139,7 @@ static const char *metadata_select_line(const struct cloud *cloud, const char *t
 {
 	AUTO_BUF struct buf line = BUF_INIT;
 
-	if (variables_expand(&cloud->variables, template, &line))
+	if (template_expand(&cloud->variables, template, &line))
 		return NULL;
 	while (*text) {
 		const size_t length = strcspn(text, "\r\n");
@@ -153,11 +153,11 @@ static const char *metadata_select_line(const struct cloud *cloud, const char *t
 }
 
 int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,
-		 char value[VARIABLE_SIZE])
+		 char value[TEMPLATE_VAR_SIZE])
 {
 	AUTO_BUF struct buf body = BUF_INIT;
 	AUTO_JSON json_t *json = NULL;
-	char text[VARIABLE_SIZE], line[VARIABLE_SIZE];
+	char text[TEMPLATE_VAR_SIZE], line[TEMPLATE_VAR_SIZE];
 	const char *found, *after;
 	int r = metadata_fetch(cloud, query, fault, &body);
 
@@ -173,19 +173,19 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 	after = query->value_prefix ? strstr(found, query->value_prefix) : NULL;
 	if (after)
 		found = after + strlen(query->value_prefix);
-	if (strcspn(found, "\r\n") >= VARIABLE_SIZE)
+	if (strcspn(found, "\r\n") >= TEMPLATE_VAR_SIZE)
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "the metadata service's %.60s is too long", query->path);
 	(void)snprintf(line, sizeof(line), "%.*s", (int)strcspn(found, "\r\n"), found);
-	return variables_set(value, line);
+	return template_var_set(value, line);
 }
 
 /* Sets a variable from the configuration, or else from the metadata service if the provider offers it. */
 static int metadata_resolve_variable(struct cloud *cloud, const char *configured,
 				     const struct metadata_query *query, struct fault *fault,
-				     char value[VARIABLE_SIZE])
+				     char value[TEMPLATE_VAR_SIZE])
 {
-	if (configured && variables_set(value, configured))
+	if (configured && template_var_set(value, configured))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "'%.40s...' is too long",
 				 configured);
 	return !configured && query->path ? metadata_get(cloud, query, fault, value) : 0;
@@ -198,12 +198,12 @@ static int metadata_resolve_variable(struct cloud *cloud, const char *configured
  */
 static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	const struct cloud_config *c = cloud->config;
 	struct template_vars *v = &cloud->variables;
 	int r = 0;
 
-	if (c->mac && m->nic_by_mac.path && !variables_set(v->mac, c->mac)) {
+	if (c->mac && m->nic_by_mac.path && !template_var_set(v->mac, c->mac)) {
 		if (c->nic)
 			return metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 		r = metadata_get(cloud, &m->nic_by_mac, fault, v->nic);
@@ -219,9 +219,9 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 	return r ? r : metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 }
 
-int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
+int metadata_identify_this_server(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	const struct cloud_config *c = cloud->config;
 	struct template_vars *v = &cloud->variables;
 	int r = metadata_resolve_variable(cloud, c->server_id, &m->server_id, fault, v->server);
@@ -245,12 +245,12 @@ int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 
 void metadata_resolve_private_ip(struct cloud *cloud)
 {
-	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	struct template_vars *v = &cloud->variables;
-	char nic[VARIABLE_SIZE];
+	char nic[TEMPLATE_VAR_SIZE];
 
 	if (cloud->config->private_ip)
-		(void)variables_set(v->private_ip, cloud->config->private_ip);
+		(void)template_var_set(v->private_ip, cloud->config->private_ip);
 	else if (m->private_ip.path && (*v->mac || !metadata_get(cloud, &m->mac, NULL, v->mac)) &&
 		 !metadata_get(cloud, &m->nic, NULL, nic) && !strcmp(nic, v->nic))
 		(void)metadata_get(cloud, &m->private_ip, NULL, v->private_ip);

@@ -17,7 +17,7 @@
  * Sets this server's ID, interface, zone and region from the configuration or the metadata service. Returns
  * 0 or -errno.
  */
-int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault);
+int metadata_identify_this_server(struct cloud *cloud, struct fault *fault);
 
 /* Sets {private_ip} to the configured value, or to the first address of {nic}. It stays empty if unknown. */
 void metadata_resolve_private_ip(struct cloud *cloud);
@@ -27,7 +27,7 @@ void metadata_resolve_private_ip(struct cloud *cloud);
  * not respond.
  */
 int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,
-		 char value[VARIABLE_SIZE]);
+		 char value[TEMPLATE_VAR_SIZE]);
 
 /* Like metadata_get(), but returns the whole response as JSON. */
 int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,

@@ -205,6 +205,6 @@ int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_
 	if (is_yaml && cloud && !yaml.matching_cloud_count)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file lists no cloud '%.60s'",
 				 cloud);
-	*ret_settings = TAKE(settings);
+	*ret_settings = TAKE_PTR(settings);
 	return 0;
 }

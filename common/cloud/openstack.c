@@ -23,12 +23,14 @@
 #include "text/json.h"
 
 #define KEYSTONE_TOKEN_MAX 16384 /* header size in bytes; a Fernet token takes about 200 */
-#define APP_SECRET_VARIABLE "OS_APPLICATION_CREDENTIAL_SECRET"
+#define APP_CREDENTIAL_SECRET_VAR "OS_APPLICATION_CREDENTIAL_SECRET"
 
 static const struct cloud_error_rule error_rules[] = {
-	{409, NULL, CLOUD_LOCKED},	{412, NULL, CLOUD_LOCKED}, {413, NULL, CLOUD_RATE_LIMITED},
-	{406, NULL, CLOUD_BAD_REQUEST}, /* the microversion is not supported */
-	{0, NULL, CLOUD_TRANSIENT},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{412, NULL, CLOUD_ERR_BUSY},
+	{413, NULL, CLOUD_ERR_RATE_LIMITED},
+	{406, NULL, CLOUD_ERR_BAD_REQUEST}, /* the microversion is not supported */
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
@@ -89,7 +91,7 @@ static json_t *keystone_user_json(const struct cloud *cloud)
 static json_t *keystone_app_credential_auth(const struct cloud *cloud)
 {
 	json_t *id = keystone_setting_json(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
-	json_t *secret = keystone_setting_json(cloud, APP_SECRET_VARIABLE, NULL);
+	json_t *secret = keystone_setting_json(cloud, APP_CREDENTIAL_SECRET_VAR, NULL);
 	json_t *credential =
 		id ? json_pack("{s:o,s:o}", "id", id, "secret", secret) :
 		     json_pack("{s:o,s:o,s:o}", "name",
@@ -233,11 +235,12 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
  */
 static int keystone_login(struct cloud *cloud, struct fault *fault)
 {
-	const bool application = openrc_get(cloud->openrc_settings, APP_SECRET_VARIABLE);
-	const char *name = application ? APP_SECRET_VARIABLE : "OS_PASSWORD";
+	const bool application = openrc_get(cloud->openrc_settings, APP_CREDENTIAL_SECRET_VAR);
+	const char *name = application ? APP_CREDENTIAL_SECRET_VAR : "OS_PASSWORD";
 	json_t *literal = json_object_get(cloud->openrc_settings,
-					  application ? OPENRC_LITERAL_PREFIX APP_SECRET_VARIABLE :
-							OPENRC_LITERAL_PREFIX "OS_PASSWORD");
+					  application ?
+						  OPENRC_LITERAL_PREFIX APP_CREDENTIAL_SECRET_VAR :
+						  OPENRC_LITERAL_PREFIX "OS_PASSWORD");
 	const int r = keystone_request_token(cloud, fault);
 
 	if (r != -EACCES || !literal ||
@@ -281,7 +284,7 @@ static int keystone_append_endpoint(const struct cloud *cloud, const char *type,
  */
 static int openstack_list_regions(struct cloud *cloud, struct fault *fault, struct buf *names)
 {
-	const int r = api_request(cloud, &cloud->provider->power->check_login, fault, NULL);
+	const int r = api_request(cloud, &cloud->provider->power_api->check_login, fault, NULL);
 
 	if (!r && cloud->openstack_regions)
 		buf_adds(names, cloud->openstack_regions);
@@ -289,10 +292,10 @@ static int openstack_list_regions(struct cloud *cloud, struct fault *fault, stru
 }
 
 static const struct cloud_address_api openstack_floating_api = {
-	.find_id = {"GET", .service = "network",
-		    .path = "/v2.0/floatingips?floating_ip_address={ip}"},
+	.find_ip_id = {"GET", .service = "network",
+		       .path = "/v2.0/floatingips?floating_ip_address={ip}"},
 	.ip_id_field = "floatingips[floating_ip_address={ip}].id",
-	.find_id_response_required_field = "floatingips",
+	.ip_id_response_required_field = "floatingips",
 	.read_address = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
 	.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
@@ -303,34 +306,34 @@ static const struct cloud_address_api openstack_floating_api = {
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
 		     .extra_header = "If-Match: revision_number={operation_id}"},
 	.assignment_id_field = "floatingip.revision_number",
-	.status_field = "floatingip.status",
+	.assignment_status_field = "floatingip.status",
 	.pending_status = "DOWN",
 	.failed_status = "ERROR",
 	.private_ip_field = "floatingip.fixed_ip_address",
 	.address_field = "floatingip.floating_ip_address",
 	.owner_field = "floatingip.port_id",
-	.self_owner_template = "{nic}",
-	.release_check_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
+	.owner_if_assigned_here = "{nic}",
+	.release_metadata_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
 };
 
 static const struct cloud_power_api openstack_power_api = {
-	.id_format = CLOUD_ID_UUID,
+	.id_format = CLOUD_SERVER_ID_UUID,
 	.find_by_name = {"GET", .path = "/servers/detail?name=%5E{server_name}%24"},
-	.list = {"GET", .path = "/servers/detail?limit=500"},
+	.list_servers = {"GET", .path = "/servers/detail?limit=500"},
 	.next_page_request = {"GET", .path = "/servers/detail?limit=500&marker={page_token}"},
 	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
-	.list_with_unreachable = {"GET", .path = "/servers/detail",
-				  .extra_header = "OpenStack-API-Version: compute 2.69"},
+	.list_including_unreachable = {"GET", .path = "/servers/detail",
+				       .extra_header = "OpenStack-API-Version: compute 2.69"},
 	.list_items_field = "servers",
 	.next_page_field = "servers_links[rel=next].href",
 	.id_field = "id",
 	.name_field = "name",
 	.check_login = {"GET", .path = "/servers?limit=1"},
-	.status = {"GET", .path = "/servers/{server}"},
-	.on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
-	       .ok_statuses = {202}},
-	.off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
-		.ok_statuses = {202}},
+	.read_status = {"GET", .path = "/servers/{server}"},
+	.power_on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
+		     .ok_statuses = {202}},
+	.power_off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
+		      .ok_statuses = {202}},
 	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
 	.leave_paused_state = {"POST", .path = "/servers/{server}/action",
 			       .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
@@ -349,11 +352,11 @@ static const struct cloud_power_api openstack_power_api = {
 const struct cloud_provider cloud_openstack = {
 	.name = "openstack",
 	.display_name = "OpenStack",
-	.auth_method = CLOUD_KEYSTONE,
+	.auth_method = CLOUD_AUTH_KEYSTONE,
 	.login = keystone_login,
 	.append_service_url = keystone_append_endpoint,
 	.auth_header = "X-Auth-Token",
-	.metadata =
+	.metadata_api =
 		{
 			.server_id = {.path = "/openstack/latest/meta_data.json",
 				      .json_path = "uuid"},
@@ -363,7 +366,7 @@ const struct cloud_provider cloud_openstack = {
 				       .json_path = "links[ethernet_mac_address={mac}].vif_id"},
 		},
 	.floating_api = &openstack_floating_api,
-	.power = &openstack_power_api,
+	.power_api = &openstack_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_openstack",

@@ -12,7 +12,7 @@
 #include "text/json.h"
 
 /* Decodes percent-encoding in place, because the next request encodes the token again. */
-static void page_percent_decode(char *text)
+static void page_token_percent_decode(char *text)
 {
 	char *to = text;
 
@@ -33,7 +33,7 @@ static void page_percent_decode(char *text)
  * Extracts the pagination token from a next-page URL, in place. Returns the input if it is not a URL, and
  * NULL if the URL contains no token.
  */
-static const char *page_extract_token(char *next)
+static const char *page_token_from_url(char *next)
 {
 	static const char *const names[] = {"page=", "marker=", "$skiptoken=", "%24skiptoken="};
 
@@ -44,13 +44,14 @@ static const char *page_extract_token(char *next)
 			if (at > next && (at[-1] == '?' || at[-1] == '&')) {
 				at += strlen(names[i]);
 				at[strcspn(at, "&#")] = '\0';
-				page_percent_decode(at);
+				page_token_percent_decode(at);
 				return at;
 			}
 	return NULL;
 }
 
-int page_advance(struct cloud *cloud, const json_t *response, const char *path, struct fault *fault)
+int page_token_advance(struct cloud *cloud, const json_t *response, const char *path,
+		       struct fault *fault)
 {
 	char next[PAGE_TOKEN_SIZE] = "";
 	const char *token;
@@ -59,7 +60,7 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "%s: the list's pagination token is too long",
 				 cloud->provider->display_name);
-	token = page_extract_token(next);
+	token = page_token_from_url(next);
 	if (!token)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,
@@ -72,12 +73,12 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot read the whole list: the API's link to the next page points to the current page",
 			cloud->provider->display_name);
-	return variables_set_page_token(&cloud->variables, token) ? -EMSGSIZE : 1;
+	return template_set_page_token(&cloud->variables, token) ? -EMSGSIZE : 1;
 }
 
-int page_get_until_valid(struct cloud *cloud, const struct cloud_request *request,
-			 const char *required_path, const char *error, struct fault *fault,
-			 json_t **ret_json)
+int api_request_until_valid(struct cloud *cloud, const struct cloud_request *request,
+			    const char *required_path, const char *error, struct fault *fault,
+			    json_t **ret_json)
 {
 	do {
 		AUTO_JSON json_t *response = NULL;
@@ -86,7 +87,7 @@ int page_get_until_valid(struct cloud *cloud, const struct cloud_request *reques
 		if (r)
 			return r;
 		if (json_at(response, required_path)) {
-			*ret_json = TAKE(response);
+			*ret_json = TAKE_PTR(response);
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: %s", cloud->provider->display_name,

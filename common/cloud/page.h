@@ -12,10 +12,10 @@
  * URL contains no cursor; or -EMSGSIZE if the cursor is too long, since truncating it would end the
  * list early.
  */
-int page_advance(struct cloud *cloud, const json_t *response, const char *path,
-		 struct fault *fault);
+int page_token_advance(struct cloud *cloud, const json_t *response, const char *path,
+		       struct fault *fault);
 
 /* Like api_request(), but retries with this error while the response lacks `required_path`. */
-int page_get_until_valid(struct cloud *cloud, const struct cloud_request *request,
-			 const char *required_path, const char *error, struct fault *fault,
-			 json_t **ret_json);
+int api_request_until_valid(struct cloud *cloud, const struct cloud_request *request,
+			    const char *required_path, const char *error, struct fault *fault,
+			    json_t **ret_json);

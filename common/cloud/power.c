@@ -20,10 +20,10 @@
 
 struct server_scan {
 	const struct cloud_request *request;
-	listed_server_fn callback;
-	void *callback_data;
+	listed_server_fn on_server;
+	void *on_server_data;
 	const char *plug_to_prove_absent; /* or NULL */
-	char first_id_on_page[VARIABLE_SIZE];
+	char first_id_on_page[TEMPLATE_VAR_SIZE];
 	long long listed_count, reported_total; /* so far; on all pages, according to the API */
 	bool has_unidentified_server;		/* an item could be the missing server */
 };
@@ -38,8 +38,8 @@ static bool state_is_one_of(const char *const *values, const char *status)
 
 static enum power_state power_parse_state(const struct cloud *cloud, const json_t *server)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
-	char texts[3][VARIABLE_SIZE];
+	const struct cloud_power_api *api = cloud->provider->power_api;
+	char texts[3][TEMPLATE_VAR_SIZE];
 	const char *status = cloud_json_text_at(cloud, server, api->state_field, texts[0]);
 	const char *task = cloud_json_text_at(cloud, server, api->busy_field, texts[1]);
 	const char *stop_reason =
@@ -64,39 +64,39 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 {
 	const size_t length = strlen(plug);
 
-	switch (cloud->provider->power->id_format) {
-	case CLOUD_ID_NUMBER:
+	switch (cloud->provider->power_api->id_format) {
+	case CLOUD_SERVER_ID_NUMERIC:
 		return length && strspn(plug, "0123456789") == length;
-	case CLOUD_ID_UUID:
+	case CLOUD_SERVER_ID_UUID:
 		return length == 36 && plug[8] == '-' && plug[13] == '-' &&
 		       strspn(plug, "0123456789abcdefABCDEF-") == length;
-	case CLOUD_ID_AWS:
+	case CLOUD_SERVER_ID_AWS:
 		return !strncmp(plug, "i-", 2) && length > 2 &&
 		       strspn(plug + 2, "0123456789abcdef") == length - 2;
-	case CLOUD_ID_NAME:
+	case CLOUD_SERVER_ID_IS_NAME:
 		break;
 	}
 	return true;
 }
 
-/* Returns whether the missing server could be among those that `list_with_unreachable` shows without a name. */
+/* Returns whether the missing server could be among those that `list_including_unreachable` shows without a name. */
 static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
 {
 	return walk->plug_to_prove_absent &&
-	       walk->request == &cloud->provider->power->list_with_unreachable &&
+	       walk->request == &cloud->provider->power_api->list_including_unreachable &&
 	       !plug_is_server_id(cloud, walk->plug_to_prove_absent);
 }
 
 /*
- * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
+ * Calls `on_server` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items_field matches every element of an array.
  */
 static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response,
 				     struct server_scan *walk)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	const char *star = strstr(api->list_items_field, "[*]");
-	char id[VARIABLE_SIZE], name[VARIABLE_SIZE], path[VARIABLE_SIZE];
+	char id[TEMPLATE_VAR_SIZE], name[TEMPLATE_VAR_SIZE], path[TEMPLATE_VAR_SIZE];
 	size_t count = 0;
 	const json_t *outer;
 
@@ -118,9 +118,9 @@ static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response
 			if (!item_name && scan_needs_server_names(cloud, walk))
 				walk->has_unidentified_server = true;
 			if (!count)
-				(void)snprintf(walk->first_id_on_page, VARIABLE_SIZE, "%s", id);
-			walk->callback(id, item_name && *item_name ? item_name : id,
-				       power_parse_state(cloud, item), walk->callback_data);
+				(void)snprintf(walk->first_id_on_page, TEMPLATE_VAR_SIZE, "%s", id);
+			walk->on_server(id, item_name && *item_name ? item_name : id,
+					power_parse_state(cloud, item), walk->on_server_data);
 		}
 	}
 	return count;
@@ -130,7 +130,7 @@ static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response
 static int server_scan_next_page(struct cloud *cloud, struct server_scan *walk,
 				 const json_t *response, size_t items, struct fault *fault)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	char next[24];
 
 	if (walk->request != &api->find_by_name && api->next_page_request.method)
@@ -139,25 +139,25 @@ static int server_scan_next_page(struct cloud *cloud, struct server_scan *walk,
 	    !(walk->request->body && strstr(walk->request->body, "{page_token}")))
 		return 0;
 	if (api->next_page_field)
-		return page_advance(cloud, response, api->next_page_field, fault);
+		return page_token_advance(cloud, response, api->next_page_field, fault);
 	if (!items)
 		return 0;
 	(void)snprintf(next, sizeof(next), "%ld",
 		       strtol(cloud->variables.page_token, NULL, 10) + 1);
-	return variables_set_page_token(&cloud->variables, next) ? -EMSGSIZE : 1;
+	return template_set_page_token(&cloud->variables, next) ? -EMSGSIZE : 1;
 }
 
 static int server_scan_read_page(struct cloud *cloud, struct server_scan *walk, int page,
 				 struct fault *fault)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
-	char previous_first[VARIABLE_SIZE], total[VARIABLE_SIZE];
+	char previous_first[TEMPLATE_VAR_SIZE], total[TEMPLATE_VAR_SIZE];
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
-	int r = page_get_until_valid(cloud, walk->request,
-				     api->list_response_required_field ?: api->list_items_field,
-				     "the response is not a list of servers", fault, &response);
+	int r = api_request_until_valid(cloud, walk->request,
+					api->list_response_required_field ?: api->list_items_field,
+					"the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
 	if (r == API_NOT_FOUND && page && !api->next_page_field &&
@@ -192,7 +192,8 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 	const char *title = cloud->provider->display_name;
 	int r = 1;
 
-	(void)variables_set_page_token(&cloud->variables, cloud->provider->power->first_page_token);
+	(void)template_set_page_token(&cloud->variables,
+				      cloud->provider->power_api->first_page_token);
 	for (int page = 0; r > 0 && page < SERVER_LIST_PAGES_MAX; page++)
 		r = server_scan_read_page(cloud, &walk, page, fault);
 	if (r > 0)
@@ -211,14 +212,14 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 	return 0;
 }
 
-/* Calls `callback` for each server that the request lists, across all server kinds and pages. */
+/* Calls `on_server` for each server that the request lists, across all server kinds and pages. */
 static int server_scan(struct cloud *cloud, const struct server_scan *walk, struct fault *fault)
 {
-	const char *const *kind = cloud->provider->power->server_kinds;
+	const char *const *kind = cloud->provider->power_api->server_kinds;
 	int r;
 
 	do {
-		(void)variables_set(cloud->variables.server_kind, kind ? *kind : "");
+		(void)template_var_set(cloud->variables.server_kind, kind ? *kind : "");
 		r = scan_servers_of_kind(cloud, *walk, fault);
 	} while (!r && kind && *++kind);
 	return r;
@@ -227,11 +228,11 @@ static int server_scan(struct cloud *cloud, const struct server_scan *walk, stru
 int power_list_servers(struct cloud *cloud, const char *missing, struct fault *fault,
 		       listed_server_fn callback, void *data)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
-	const struct server_scan walk = {missing && api->list_with_unreachable.method ?
-						 &api->list_with_unreachable :
-						 &api->list,
-					 .callback = callback, .callback_data = data,
+	const struct cloud_power_api *api = cloud->provider->power_api;
+	const struct server_scan walk = {missing && api->list_including_unreachable.method ?
+						 &api->list_including_unreachable :
+						 &api->list_servers,
+					 .on_server = callback, .on_server_data = data,
 					 .plug_to_prove_absent = missing};
 
 	return server_scan(cloud, &walk, fault);
@@ -239,15 +240,15 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 
 	do {
 		AUTO_JSON json_t *response = NULL;
-		char text[VARIABLE_SIZE];
-		int r = api_request(cloud, &api->status, fault, &response);
+		char text[TEMPLATE_VAR_SIZE];
+		int r = api_request(cloud, &api->read_status, fault, &response);
 		const json_t *server = json_at(response, api->server_object_field ?: "");
 
-		if (r < 0 || r == API_UNCONFIRMED)
+		if (r < 0 || r == API_OUTCOME_UNKNOWN)
 			return r < 0 ? r : -EIO;
 		if (r == API_NOT_FOUND) {
 			*fault = FAULT_INIT;
@@ -257,9 +258,9 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 		if (cloud_json_text_at(cloud, server, api->state_field, text) && *text) {
 			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
-			if (api->id_format == CLOUD_ID_NAME &&
+			if (api->id_format == CLOUD_SERVER_ID_IS_NAME &&
 			    cloud_json_text_at(cloud, server, api->id_field, text))
-				return variables_set(cloud->variables.server, text);
+				return template_var_set(cloud->variables.server, text);
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response contains no power state",
@@ -270,8 +271,8 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 struct server_match {
 	const char *wanted_name;
-	char id[VARIABLE_SIZE]; /* "" until a server matches */
-	enum power_state state;
+	char id[TEMPLATE_VAR_SIZE]; /* "" until a server matches */
+	enum power_state power_state;
 	bool name_may_be_id;
 	bool ignore_case; /* ignore case, unless another server matches exactly */
 	bool is_ambiguous, is_exact;
@@ -292,7 +293,7 @@ static void match_listed_server(const char *id, const char *name, enum power_sta
 	else if (*match->id && strcmp(id, match->id))
 		match->is_ambiguous = true;
 	match->is_exact = exact;
-	match->state = state;
+	match->power_state = state;
 	(void)snprintf(match->id, sizeof(match->id), "%s", id);
 }
 
@@ -303,12 +304,13 @@ static void match_listed_server(const char *id, const char *name, enum power_sta
 static int power_find_server(struct cloud *cloud, bool by_id, struct fault *fault,
 			     enum power_state *ret_state)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	struct server_match match = {.wanted_name = cloud->variables.server_name,
 				     .name_may_be_id = by_id,
-				     .ignore_case = api->ignore_case};
-	const struct server_scan walk = {by_id ? &api->list : &api->find_by_name,
-					 .callback = match_listed_server, .callback_data = &match};
+				     .ignore_case = api->names_ignore_case};
+	const struct server_scan walk = {by_id ? &api->list_servers : &api->find_by_name,
+					 .on_server = match_listed_server,
+					 .on_server_data = &match};
 	int r = server_scan(cloud, &walk, fault);
 
 	if (r)
@@ -317,9 +319,9 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 		return fault_set(fault, FAULT_ARGS, -EEXIST,
 				 "%s: several servers are named '%.60s'; use the ID as plug",
 				 cloud->provider->display_name, match.wanted_name);
-	*ret_state = *match.id ? match.state : POWER_NOT_FOUND;
+	*ret_state = *match.id ? match.power_state : POWER_NOT_FOUND;
 	if (*match.id)
-		(void)variables_set(cloud->variables.server, match.id);
+		(void)template_var_set(cloud->variables.server, match.id);
 	return 0;
 }
 
@@ -329,8 +331,8 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 	const bool is_id = plug_is_server_id(cloud, plug);
 	int r;
 
-	if (variables_set(cloud->variables.server, plug) ||
-	    variables_set(cloud->variables.server_name, plug))
+	if (template_var_set(cloud->variables.server, plug) ||
+	    template_var_set(cloud->variables.server_name, plug))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "plug is too long");
 	if (is_id) {
 		r = power_read_state(cloud, fault, ret_state);
@@ -356,8 +358,8 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 	memcpy(v->operation_id, action->id, sizeof(v->operation_id));
 	memcpy(v->operation_url, action->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
-	if (!api_request(cloud, &cloud->provider->power->poll_operation, &ignored, &response))
-		progress = api_progress(cloud, response, fault);
+	if (!api_request(cloud, &cloud->provider->power_api->poll_operation, &ignored, &response))
+		progress = api_operation_progress(cloud, response, fault);
 	cloud->deadline = outer;
 	return progress;
 }
@@ -365,10 +367,11 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 int power_request_state(struct cloud *cloud, enum power_state wanted,
 			struct power_operation *ret_action, struct fault *fault)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
-	int r = api_request(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
-	char text[VARIABLE_SIZE];
+	int r = api_request(cloud, wanted == POWER_OFF ? &api->power_off : &api->power_on, fault,
+			    &response);
+	char text[TEMPLATE_VAR_SIZE];
 	const char *state =
 		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
 
@@ -378,12 +381,12 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	memcpy(ret_action->id, cloud->variables.operation_id, sizeof(ret_action->id));
 	memcpy(ret_action->status_url, cloud->variables.operation_url,
 	       sizeof(ret_action->status_url));
-	return r == API_NOT_FOUND ? API_UNCONFIRMED : r;
+	return r == API_NOT_FOUND ? API_OUTCOME_UNKNOWN : r;
 }
 
 int power_leave_paused_state(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_request *request = &cloud->provider->power->leave_paused_state;
+	const struct cloud_request *request = &cloud->provider->power_api->leave_paused_state;
 	int r;
 
 	if (!request->method)
@@ -398,7 +401,7 @@ int power_leave_paused_state(struct cloud *cloud, struct fault *fault)
 
 int power_cycle(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	enum power_state state;
 	int r;
 

@@ -24,7 +24,7 @@ enum power_state {
 struct power_operation {
 	bool server_not_off_yet;
 	bool can_be_polled;
-	char id[VARIABLE_SIZE], status_url[OPERATION_URL_SIZE];
+	char id[TEMPLATE_VAR_SIZE], status_url[OPERATION_URL_SIZE];
 };
 
 bool plug_is_server_id(const struct cloud *cloud, const char *plug);
@@ -40,7 +40,7 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 /* Reads the state of {server}. Returns 0 or -errno; a response without a state is an error. */
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state);
 
-/* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_UNCONFIRMED with the fault set; or -errno. */
+/* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_OUTCOME_UNKNOWN with the fault set; or -errno. */
 int power_request_state(struct cloud *cloud, enum power_state wanted,
 			struct power_operation *ret_action, struct fault *fault);
 

@@ -33,13 +33,13 @@ struct cloud_request {
 };
 
 enum cloud_error_class {
-	CLOUD_TRANSIENT,     /* a transient error: back off and retry */
-	CLOUD_LOCKED,	     /* another operation is in progress: wait and read the state again */
-	CLOUD_RATE_LIMITED,  /* too many requests: obey Retry-After or the limit's reset */
-	CLOUD_NOT_FOUND,     /* the object does not exist */
-	CLOUD_DENIED,	     /* the credentials are invalid or lack a permission */
-	CLOUD_BAD_REQUEST,   /* the request can never work as configured */
-	CLOUD_MAYBE_APPLIED, /* the change may already be in effect: read the state */
+	CLOUD_ERR_TRANSIENT, /* a transient error: back off and retry */
+	CLOUD_ERR_BUSY,	     /* another operation is in progress: wait and read the state again */
+	CLOUD_ERR_RATE_LIMITED,	 /* too many requests: obey Retry-After or the limit's reset */
+	CLOUD_ERR_NOT_FOUND,	 /* the object does not exist */
+	CLOUD_ERR_DENIED,	 /* the credentials are invalid or lack a permission */
+	CLOUD_ERR_BAD_REQUEST,	 /* the request can never work as configured */
+	CLOUD_ERR_MAYBE_APPLIED, /* the change may already be in effect: read the state */
 };
 
 struct cloud_error_rule {
@@ -58,9 +58,9 @@ struct metadata_query {
 
 /* The kinds of addresses, in the order of floatip's mode parameter. */
 enum cloud_address_mode {
-	CLOUD_MODE_FLOATING, /* a public address that is translated or routed to a server */
-	CLOUD_MODE_PRIVATE,  /* a secondary address in the server's subnet */
-	CLOUD_MODE_ROUTE,    /* an address outside all subnets, routed to a server */
+	ADDRESS_MODE_FLOATING, /* a public address that is translated or routed to a server */
+	ADDRESS_MODE_PRIVATE,  /* a secondary address in the server's subnet */
+	ADDRESS_MODE_ROUTE,    /* an address outside all subnets, routed to a server */
 };
 
 /* The check is skipped if the credentials lack the permission to read the value. */
@@ -76,15 +76,16 @@ struct assign_precondition {
 
 /* How to read the owner of one kind of address, and how to move it. cloud/address.c does both. */
 struct cloud_address_api {
-	struct cloud_request find_id; /* looks up {ip_id} by {ip}; may be paged */
+	struct cloud_request find_ip_id; /* looks up {ip_id} by {ip}; may be paged */
 	const char *ip_id_field; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
 	const char
-		*find_id_response_required_field; /* JSON path that every valid response contains */
-	const char *first_page_token;		  /* initial {page_token}; NULL means "" */
+		*ip_id_response_required_field; /* JSON path that every valid response contains */
+	const char *first_page_token;		/* initial {page_token}; NULL means "" */
 	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
-	struct cloud_request next_page_request; /* if `find_id` cannot request later pages */
-	const char *default_ip_id; /* default {ip_id} if there is no `find_id` request, or NULL */
-	bool has_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
+	struct cloud_request next_page_request; /* if `find_ip_id` cannot request later pages */
+	const char
+		*default_ip_id; /* default {ip_id} if there is no `find_ip_id` request, or NULL */
+	bool ip_id_lists_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
 
 	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
@@ -113,16 +114,17 @@ struct cloud_address_api {
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
 	 * change {owner}, {operation_id} and cloud->traffic_state.
 	 */
-	int (*parse_response)(struct cloud *cloud, const json_t *response, struct fault *fault);
+	int (*postprocess_read_response)(struct cloud *cloud, const json_t *response,
+					 struct fault *fault);
 	/*
 	 * Optional. Before a start succeeds, sends another request to check that the assignment has
 	 * taken effect, and updates cloud->traffic_state.
 	 */
 	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 
-	const char *status_field;		    /* path of the assignment's state, or NULL */
+	const char *assignment_status_field;	    /* path of the assignment's state, or NULL */
 	const char *pending_status, *failed_status; /* states in which traffic does not arrive */
-	const char *blocked_flag_field; /* set if the provider drops the traffic; or NULL */
+	const char *traffic_blocked_field; /* set if the provider drops the traffic; or NULL */
 	/* the private address that the floating IP is translated to, or NULL */
 	const char *private_ip_field;
 	const char *assign_property_field; /* of the value for {assign_property}, or NULL */
@@ -137,10 +139,10 @@ struct cloud_address_api {
 	bool unlisted_is_unassigned;
 	/* names the server whose primary, and thus immovable, address this is; or NULL */
 	const char *primary_ip_owner_field;
-	const char *owner_field;	 /* path of the owner; null or "" means unassigned */
-	const char *self_owner_template; /* the owner if it is this server; NULL: "{server}" */
-	const char *owner_prefix;	 /* the owner's name follows this prefix, or NULL */
-	const char *locked_flag_field;	 /* path of a flag for an operation in progress, or NULL */
+	const char *owner_field;	    /* path of the owner; null or "" means unassigned */
+	const char *owner_if_assigned_here; /* the owner if it is this server; NULL: "{server}" */
+	const char *owner_prefix;	    /* the owner's name follows this prefix, or NULL */
+	const char *address_locked_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
 	const char *assignment_id_field;
 	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
@@ -154,16 +156,16 @@ struct cloud_address_api {
 	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
-	struct metadata_query release_check_query;
+	struct metadata_query release_metadata_query;
 	const char *default_interface; /* default host interface for the address, or NULL */
 	const char *required_params;   /* required parameters, such as "zone region", or NULL */
 };
 
 enum cloud_auth {
-	CLOUD_API_TOKEN, /* a fixed token; the default */
-	CLOUD_SIGV4,	 /* AWS signature version 4, with keys from a file or the instance's role */
-	CLOUD_KEYSTONE,	 /* OpenStack: token from an application credential or password */
-	CLOUD_INSTANCE_IDENTITY, /* a bearer token from the instance's identity, or from login() */
+	CLOUD_AUTH_API_TOKEN, /* a fixed token; the default */
+	CLOUD_AUTH_SIGV4, /* AWS signature version 4, with keys from a file or the instance's role */
+	CLOUD_AUTH_KEYSTONE, /* OpenStack: token from an application credential or password */
+	CLOUD_AUTH_INSTANCE_IDENTITY, /* a bearer token from the instance's identity, or from login() */
 };
 
 struct cloud_metadata_api {
@@ -177,18 +179,18 @@ struct cloud_metadata_api {
 	struct metadata_query nic_by_mac; /* `nic`, if its {mac} is known */
 	struct metadata_query private_ip; /* addresses of {nic}; the first line is used */
 	struct metadata_query zone, region, project;
-	struct metadata_query access_token; /* as JSON, for CLOUD_INSTANCE_IDENTITY */
+	struct metadata_query access_token; /* as JSON, for CLOUD_AUTH_INSTANCE_IDENTITY */
 	int (*derive_variables)(struct cloud *cloud, struct fault *fault); /* or NULL */
 };
 
 #define LOGIN_NOT_NEEDED 1
 
 /* The format of a server ID. Any other plug is a name, which find_by_name resolves. */
-enum cloud_id_format {
-	CLOUD_ID_NUMBER,
-	CLOUD_ID_UUID,
-	CLOUD_ID_AWS,  /* "i-" and hexadecimal digits */
-	CLOUD_ID_NAME, /* the name is the ID */
+enum cloud_server_id_format {
+	CLOUD_SERVER_ID_NUMERIC,
+	CLOUD_SERVER_ID_UUID,
+	CLOUD_SERVER_ID_AWS,	 /* "i-" and hexadecimal digits */
+	CLOUD_SERVER_ID_IS_NAME, /* the name is the ID */
 };
 
 /* The parameter that limits which servers the requests see. */
@@ -200,13 +202,13 @@ enum cloud_list_scope {
 };
 
 struct cloud_power_api {
-	enum cloud_id_format id_format;
+	enum cloud_server_id_format id_format;
 	struct cloud_request find_by_name;	/* lists at least the servers named {server_name} */
-	struct cloud_request list;		/* one page of the account's servers */
-	struct cloud_request next_page_request; /* if `list` cannot request later pages */
-	/* server kinds; `find_by_name` and `list` are sent once for each {server_kind}; or NULL */
+	struct cloud_request list_servers;	/* one page of the account's servers */
+	struct cloud_request next_page_request; /* if `list_servers` cannot request later pages */
+	/* server kinds; `find_by_name` and `list_servers` are sent once for each {server_kind}; or NULL */
 	const char *const *server_kinds;
-	bool ignore_case; /* the `find_by_name` request ignores case in names */
+	bool names_ignore_case; /* the `find_by_name` request ignores case in names */
 	/* the array of servers, and the ID and name within each server */
 	const char *list_items_field, *id_field, *name_field;
 	const char *list_response_required_field; /* in every valid list; NULL: list_items_field */
@@ -214,7 +216,7 @@ struct cloud_power_api {
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_field;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
-	struct cloud_request status, on, off, poll_operation;
+	struct cloud_request read_status, power_on, power_off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
 	bool send_power_on_once; /* a repeated "on" would restart a booting server, so it is sent once */
 	/*
@@ -222,8 +224,8 @@ struct cloud_power_api {
 	 */
 	bool off_is_idempotent;
 	const char *
-		server_object_field; /* within the response to `status`; NULL: the whole response */
-	const char *state_field;     /* path of the state within a server, there and in a list */
+		server_object_field; /* within the response to `read_status`; NULL: the whole response */
+	const char *state_field; /* path of the state within a server, there and in a list */
 	const char *off_response_state_field;		  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
 	/* values at `state_field` or `busy_field` that indicate a power-off in progress, or NULL */
@@ -236,7 +238,7 @@ struct cloud_power_api {
 	 */
 	const char *const *paused_states;
 	const char *stop_reason_field;
-	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
+	/* takes a paused server to a state in which `power_off` works; not needed if it works anyway */
 	struct cloud_request leave_paused_state;
 	int min_read_interval_ms, min_change_interval_ms; /* under a per-server rate limit, or 0 */
 
@@ -250,10 +252,10 @@ struct cloud_power_api {
 	int (*search_all_locations)(struct cloud *cloud, struct fault *fault);
 	const char *list_total_field; /* counts the servers on all pages; or NULL */
 	/*
-	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
+	 * Replaces `list_servers` if that omits the servers that the API cannot reach. This request lists them
 	 * without a name, but only if its first page has room for them.
 	 */
-	struct cloud_request list_with_unreachable;
+	struct cloud_request list_including_unreachable;
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
 	int (*check_can_list_all_servers)(struct cloud *cloud, struct fault *fault);
 	const char *required_params; /* required parameters, such as "project zone", or NULL */
@@ -283,23 +285,24 @@ struct cloud_provider {
 	/* Appends the URL of a service from the login's catalog. Replaces `base_url`; may be NULL. */
 	int (*append_service_url)(const struct cloud *cloud, const char *service,
 				  struct fault *fault, struct buf *url);
-	struct cloud_metadata_api metadata;
+	struct cloud_metadata_api metadata_api;
 	const struct cloud_address_api *floating_api, *private_ip_api, *route_api; /* or NULL */
-	const struct cloud_power_api *power;
+	const struct cloud_power_api *power_api;
 	struct cloud_fence_agent fence_agent;
 	const char *operation_id_field, *operation_state_field,
 		*operation_error_field;	  /* in a response */
 	const char *operation_zone_field; /* path of the URL of an action's zone, or NULL */
 	const char *operation_url_header; /* replaces operation_id_field */
 	/* States of an operation. With any other state its outcome is unknown. */
-	const char *const *in_progress_states, *const *done_states, *const *failed_states;
+	const char *const *operation_running_states, *const *operation_done_states,
+							     *const *operation_failed_states;
 	int poll_interval_ms;
 	const char *error_code_field, *error_text_field; /* paths in an error's body */
-	/* They override default_error_rules in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
+	/* They override default_error_rules in cloud/api.c. The last row is {0, NULL, CLOUD_ERR_TRANSIENT}. */
 	const struct cloud_error_rule *error_rules;
-	const char *rate_reset_header; /* header with the rate limit's reset time, or NULL */
+	const char *rate_limit_reset_header; /* header with the rate limit's reset time, or NULL */
 	const struct cloud_address_api *ipv6_api; /* replaces `floating_api`; NULL: no IPv6 */
-	bool ipv6_needs_id; /* an IPv6 address belongs to a network that can be found only by its ID */
+	bool ipv6_needs_ip_id; /* an IPv6 address belongs to a network that can be found only by its ID */
 };
 
 /*

@@ -12,15 +12,15 @@
 
 static const struct cloud_error_rule error_rules[] = {
 	{0, "invalid_request_error",
-	 CLOUD_MAYBE_APPLIED}, /* "server is being stopped or rebooted" */
-	{0, "transient_state", CLOUD_LOCKED},
-	{0, "locked", CLOUD_LOCKED},
-	{0, "resource_locked", CLOUD_LOCKED},
-	{0, "too_many_requests", CLOUD_RATE_LIMITED},
-	{409, NULL, CLOUD_LOCKED},
-	{412, NULL, CLOUD_MAYBE_APPLIED},
-	{423, NULL, CLOUD_LOCKED},
-	{0, NULL, CLOUD_TRANSIENT},
+	 CLOUD_ERR_MAYBE_APPLIED}, /* "server is being stopped or rebooted" */
+	{0, "transient_state", CLOUD_ERR_BUSY},
+	{0, "locked", CLOUD_ERR_BUSY},
+	{0, "resource_locked", CLOUD_ERR_BUSY},
+	{0, "too_many_requests", CLOUD_ERR_RATE_LIMITED},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{412, NULL, CLOUD_ERR_MAYBE_APPLIED},
+	{423, NULL, CLOUD_ERR_BUSY},
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 /* The Instance API has no request that lists its zones. */
@@ -37,7 +37,7 @@ static const struct cloud_address_api scaleway_ipv6_api = {
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":null}"},
 	.address_field = "ip.prefix",
-	.status_field = "ip.state",
+	.assignment_status_field = "ip.state",
 	.pending_status = "pending",
 	.failed_status = "error",
 	.owner_field = "ip.server.id",
@@ -48,7 +48,7 @@ static const struct cloud_address_api scaleway_floating_api = {
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":null}"},
 	.address_field = "ip.address",
-	.status_field = "ip.state",
+	.assignment_status_field = "ip.state",
 	.pending_status = "pending",
 	.failed_status = "error",
 	.owner_field = "ip.server.id",
@@ -58,20 +58,20 @@ static const struct cloud_address_api scaleway_floating_api = {
 };
 
 static const struct cloud_power_api scaleway_power_api = {
-	.id_format = CLOUD_ID_UUID,
+	.id_format = CLOUD_SERVER_ID_UUID,
 	.find_by_name = {"GET", .path = ZONE_PATH
 				"/servers?name={server_name}&per_page=100&page={page_token}"},
-	.list = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page_token}"},
+	.list_servers = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page_token}"},
 	.list_items_field = "servers",
 	.id_field = "id",
 	.name_field = "name",
 	.first_page_token = "1",
 	.check_login = {"GET", .path = ZONE_PATH "/servers?per_page=1"},
-	.status = {"GET", .path = ZONE_PATH "/servers/{server}"},
-	.on = {"POST", .path = ZONE_PATH "/servers/{server}/action",
-	       .body = "{\"action\":\"poweron\"}", .ok_statuses = {202}},
-	.off = {"POST", .path = ZONE_PATH "/servers/{server}/action",
-		.body = "{\"action\":\"stop_in_place\"}", .ok_statuses = {202}},
+	.read_status = {"GET", .path = ZONE_PATH "/servers/{server}"},
+	.power_on = {"POST", .path = ZONE_PATH "/servers/{server}/action",
+		     .body = "{\"action\":\"poweron\"}", .ok_statuses = {202}},
+	.power_off = {"POST", .path = ZONE_PATH "/servers/{server}/action",
+		      .body = "{\"action\":\"stop_in_place\"}", .ok_statuses = {202}},
 	.server_object_field = "server",
 	.state_field = "state",
 	.on_states = CLOUD_STRING_LIST("running"),
@@ -88,14 +88,14 @@ const struct cloud_provider cloud_scaleway = {
 	.display_name = "Scaleway",
 	.base_url = "https://api.scaleway.com",
 	.auth_header = "X-Auth-Token",
-	.metadata =
+	.metadata_api =
 		{
 			.host = "169.254.42.42",
 			.server_id = {.path = "/conf?format=json", .json_path = "id"},
 			.zone = {.path = "/conf?format=json", .json_path = "location.zone_id"},
 		},
 	.floating_api = &scaleway_floating_api,
-	.power = &scaleway_power_api,
+	.power_api = &scaleway_power_api,
 	.fence_agent =
 		{
 			.name = "fence_scaleway",
@@ -109,5 +109,5 @@ const struct cloud_provider cloud_scaleway = {
 	.error_text_field = "message",
 	.error_rules = error_rules,
 	.ipv6_api = &scaleway_ipv6_api,
-	.ipv6_needs_id = true,
+	.ipv6_needs_ip_id = true,
 };

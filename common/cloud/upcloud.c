@@ -4,10 +4,10 @@
 #include "cloud/provider.h"
 
 static const struct cloud_error_rule error_rules[] = {
-	{402, NULL, CLOUD_BAD_REQUEST},
-	{409, NULL, CLOUD_LOCKED},
-	{423, NULL, CLOUD_LOCKED},
-	{0, NULL, CLOUD_TRANSIENT},
+	{402, NULL, CLOUD_ERR_BAD_REQUEST},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{423, NULL, CLOUD_ERR_BUSY},
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 static const struct cloud_address_api upcloud_floating_api = {
@@ -18,22 +18,22 @@ static const struct cloud_address_api upcloud_floating_api = {
 		     .ok_statuses = {200, 202}},
 	.address_field = "ip_address.address",
 	.owner_field = "ip_address.mac",
-	.self_owner_template = "{nic}",
+	.owner_if_assigned_here = "{nic}",
 };
 
 static const struct cloud_power_api upcloud_power_api = {
-	.id_format = CLOUD_ID_UUID,
+	.id_format = CLOUD_SERVER_ID_UUID,
 	.find_by_name = {"GET", .path = "/server"},
-	.list = {"GET", .path = "/server"},
+	.list_servers = {"GET", .path = "/server"},
 	.list_items_field = "servers.server",
 	.id_field = "uuid",
 	.name_field = "hostname",
 	.check_login = {"GET", .path = "/server?limit=1"},
-	.status = {"GET", .path = "/server/{server}"},
-	.on = {"POST", .path = "/server/{server}/start",
-	       .body = "{\"server\":{\"start_type\":\"async\"}}"},
-	.off = {"POST", .path = "/server/{server}/stop",
-		.body = "{\"stop_server\":{\"stop_type\":\"hard\",\"timeout\":\"1\"}}"},
+	.read_status = {"GET", .path = "/server/{server}"},
+	.power_on = {"POST", .path = "/server/{server}/start",
+		     .body = "{\"server\":{\"start_type\":\"async\"}}"},
+	.power_off = {"POST", .path = "/server/{server}/stop",
+		      .body = "{\"stop_server\":{\"stop_type\":\"hard\",\"timeout\":\"1\"}}"},
 	.server_object_field = "server",
 	.state_field = "state",
 	.on_states = CLOUD_STRING_LIST("started"),
@@ -44,7 +44,7 @@ const struct cloud_provider cloud_upcloud = {
 	.name = "upcloud",
 	.display_name = "UpCloud",
 	.base_url = "https://api.upcloud.com/1.3",
-	.metadata =
+	.metadata_api =
 		{
 			.server_id = {.path = "/metadata/v1/instance_id"},
 			.region = {.path = "/metadata/v1/region"},
@@ -53,7 +53,7 @@ const struct cloud_provider cloud_upcloud = {
 				       .json_path = "network.interfaces[mac={mac}].mac"},
 		},
 	.floating_api = &upcloud_floating_api,
-	.power = &upcloud_power_api,
+	.power_api = &upcloud_power_api,
 	.fence_agent =
 		{
 			.name = "fence_upcloud",

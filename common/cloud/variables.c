@@ -8,7 +8,7 @@
 
 #include "base/encoding.h"
 
-#define VARIABLE(member)                                                                           \
+#define TEMPLATE_VAR_ENTRY(member)                                                                 \
 	{                                                                                          \
 #member, offsetof(struct template_vars, member)                                    \
 	}
@@ -16,65 +16,64 @@
 static const struct template_variable {
 	const char *name;
 	size_t offset;
-} variable_table[] = {
-	VARIABLE(ip),
-	VARIABLE(ip_id),
-	VARIABLE(server),
-	VARIABLE(server_name),
-	VARIABLE(nic),
-	VARIABLE(mac),
-	VARIABLE(zone),
-	VARIABLE(region),
-	VARIABLE(project),
-	VARIABLE(operation_id),
-	VARIABLE(owner),
-	VARIABLE(private_ip),
+} template_var_table[] = {
+	TEMPLATE_VAR_ENTRY(ip),
+	TEMPLATE_VAR_ENTRY(ip_id),
+	TEMPLATE_VAR_ENTRY(server),
+	TEMPLATE_VAR_ENTRY(server_name),
+	TEMPLATE_VAR_ENTRY(nic),
+	TEMPLATE_VAR_ENTRY(mac),
+	TEMPLATE_VAR_ENTRY(zone),
+	TEMPLATE_VAR_ENTRY(region),
+	TEMPLATE_VAR_ENTRY(project),
+	TEMPLATE_VAR_ENTRY(operation_id),
+	TEMPLATE_VAR_ENTRY(owner),
+	TEMPLATE_VAR_ENTRY(private_ip),
 	{"group", offsetof(struct template_vars, resource_group)},
-	VARIABLE(server_kind),
-	VARIABLE(page_token),
-	VARIABLE(ip_cidr),
-	VARIABLE(ip_with_dashes),
-	VARIABLE(network),
-	VARIABLE(found_value),
-	VARIABLE(nic_index),
-	VARIABLE(network_project),
-	VARIABLE(api_domain),
-	VARIABLE(audience),
-	VARIABLE(assign_property),
-	VARIABLE(owner_nic),
-	VARIABLE(operation_zone),
-	VARIABLE(operation_url),
-	VARIABLE(identity_client_id),
+	TEMPLATE_VAR_ENTRY(server_kind),
+	TEMPLATE_VAR_ENTRY(page_token),
+	TEMPLATE_VAR_ENTRY(ip_cidr),
+	TEMPLATE_VAR_ENTRY(ip_with_dashes),
+	TEMPLATE_VAR_ENTRY(network),
+	TEMPLATE_VAR_ENTRY(found_value),
+	TEMPLATE_VAR_ENTRY(nic_index),
+	TEMPLATE_VAR_ENTRY(network_project),
+	TEMPLATE_VAR_ENTRY(api_domain),
+	TEMPLATE_VAR_ENTRY(audience),
+	TEMPLATE_VAR_ENTRY(assign_property),
+	TEMPLATE_VAR_ENTRY(owner_nic),
+	TEMPLATE_VAR_ENTRY(operation_zone),
+	TEMPLATE_VAR_ENTRY(operation_url),
+	TEMPLATE_VAR_ENTRY(identity_client_id),
 };
 
-static const struct template_variable *variable_find(const char *name, size_t length)
+static const struct template_variable *template_var_find(const char *name, size_t length)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(variable_table); i++)
-		if (strlen(variable_table[i].name) == length &&
-		    !memcmp(variable_table[i].name, name, length))
-			return &variable_table[i];
+	for (size_t i = 0; i < ARRAY_SIZE(template_var_table); i++)
+		if (strlen(template_var_table[i].name) == length &&
+		    !memcmp(template_var_table[i].name, name, length))
+			return &template_var_table[i];
 	return NULL;
 }
 
-static void variable_append(const struct template_variable *variable, const char *value,
-			    enum variables_escaping escaping, struct buf *text)
+static void template_var_append(const struct template_variable *variable, const char *value,
+				enum template_escaping escaping, struct buf *text)
 {
-	if (escaping == VARIABLES_ESCAPE_URL && strcmp(variable->name, "operation_url") != 0) {
+	if (escaping == TEMPLATE_ESCAPE_URL && strcmp(variable->name, "operation_url") != 0) {
 		percent_encode(text, value, strcmp(variable->name, "owner") ? "" : "/");
 		return;
 	}
 	for (const char *c = value; *c; c++)
-		if (escaping == VARIABLES_ESCAPE_JSON && (*c == '"' || *c == '\\'))
+		if (escaping == TEMPLATE_ESCAPE_JSON && (*c == '"' || *c == '\\'))
 			buf_addf(text, "\\%c", *c);
-		else if (escaping == VARIABLES_ESCAPE_JSON && iscntrl((unsigned char)*c))
+		else if (escaping == TEMPLATE_ESCAPE_JSON && iscntrl((unsigned char)*c))
 			buf_addf(text, "\\u%04x", (unsigned char)*c);
 		else
 			buf_add(text, c, 1);
 }
 
-int variables_expand_escaped(const struct template_vars *variables, const char *template,
-			     enum variables_escaping escaping, struct buf *text,
-			     const char **missing)
+int template_expand_escaped(const struct template_vars *variables, const char *template,
+			    enum template_escaping escaping, struct buf *text, const char **missing)
 {
 	while (*template) {
 		size_t plain = strcspn(template, "{"), length;
@@ -86,7 +85,8 @@ int variables_expand_escaped(const struct template_vars *variables, const char *
 		if (!*template)
 			break;
 		length = strcspn(template + 1, "{}\"");
-		variable = template[1 + length] == '}' ? variable_find(template + 1, length) : NULL;
+		variable = template[1 + length] == '}' ? template_var_find(template + 1, length) :
+							 NULL;
 		if (!variable) {
 			buf_add(text, template ++, 1);
 			continue;
@@ -97,20 +97,20 @@ int variables_expand_escaped(const struct template_vars *variables, const char *
 			*missing = variable->name;
 			return -ENODATA;
 		}
-		variable_append(variable, value, escaping, text);
+		template_var_append(variable, value, escaping, text);
 		template += length + 2;
 	}
 	return buf_error(text);
 }
 
-int variables_expand(const struct template_vars *variables, const char *template, struct buf *text)
+int template_expand(const struct template_vars *variables, const char *template, struct buf *text)
 {
 	const char *missing;
 
-	return variables_expand_escaped(variables, template, VARIABLES_ESCAPE_NONE, text, &missing);
+	return template_expand_escaped(variables, template, TEMPLATE_ESCAPE_NONE, text, &missing);
 }
 
-static int variable_copy(char *value, size_t size, const char *text)
+static int template_var_copy(char *value, size_t size, const char *text)
 {
 	size_t length = strlen(text);
 
@@ -123,12 +123,12 @@ static int variable_copy(char *value, size_t size, const char *text)
 	return 0;
 }
 
-int variables_set(char value[VARIABLE_SIZE], const char *text)
+int template_var_set(char value[TEMPLATE_VAR_SIZE], const char *text)
 {
-	return variable_copy(value, VARIABLE_SIZE, text ?: "");
+	return template_var_copy(value, TEMPLATE_VAR_SIZE, text ?: "");
 }
 
-int variables_set_page_token(struct template_vars *variables, const char *text)
+int template_set_page_token(struct template_vars *variables, const char *text)
 {
-	return variable_copy(variables->page_token, sizeof(variables->page_token), text ?: "");
+	return template_var_copy(variables->page_token, sizeof(variables->page_token), text ?: "");
 }

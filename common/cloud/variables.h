@@ -6,49 +6,50 @@
 
 #include "base/buf.h"
 
-#define VARIABLE_SIZE 512	/* including the NUL */
+#define TEMPLATE_VAR_SIZE 512	/* including the NUL */
 #define PAGE_TOKEN_SIZE 2048	/* some providers encode a whole query in it */
 #define OPERATION_URL_SIZE 8192 /* Azure signs these URLs */
 
 struct template_vars {
-	char ip[VARIABLE_SIZE];		    /* the floating address */
-	char ip_cidr[VARIABLE_SIZE];	    /* the address with its prefix length: "192.0.2.7/32" */
-	char ip_with_dashes[VARIABLE_SIZE]; /* the address for use in names: "192-0-2-7" */
-	char ip_id[VARIABLE_SIZE]; /* the provider's ID for the address, if the API needs one */
-	char server[VARIABLE_SIZE], server_name[VARIABLE_SIZE];
-	char nic[VARIABLE_SIZE]; /* a port, an interface or a MAC */
-	char mac[VARIABLE_SIZE];
-	char nic_index[VARIABLE_SIZE]; /* index of {nic} in the metadata service */
+	char ip[TEMPLATE_VAR_SIZE];	 /* the floating address */
+	char ip_cidr[TEMPLATE_VAR_SIZE]; /* the address with its prefix length: "192.0.2.7/32" */
+	char ip_with_dashes[TEMPLATE_VAR_SIZE]; /* the address for use in names: "192-0-2-7" */
+	char ip_id[TEMPLATE_VAR_SIZE]; /* the provider's ID for the address, if the API needs one */
+	char server[TEMPLATE_VAR_SIZE], server_name[TEMPLATE_VAR_SIZE];
+	char nic[TEMPLATE_VAR_SIZE]; /* a port, an interface or a MAC */
+	char mac[TEMPLATE_VAR_SIZE];
+	char nic_index[TEMPLATE_VAR_SIZE]; /* index of {nic} in the metadata service */
 	/* project that owns {network}; differs from {project} in a shared VPC */
-	char network_project[VARIABLE_SIZE];
-	char subnet[VARIABLE_SIZE];	/* subnet of {nic} */
-	char api_domain[VARIABLE_SIZE]; /* domain of the API in {region} */
-	char audience[VARIABLE_SIZE];	/* the API that a token is requested for */
+	char network_project[TEMPLATE_VAR_SIZE];
+	char subnet[TEMPLATE_VAR_SIZE];	    /* subnet of {nic} */
+	char api_domain[TEMPLATE_VAR_SIZE]; /* domain of the API in {region} */
+	char audience[TEMPLATE_VAR_SIZE];   /* the API that a token is requested for */
 	char identity_client_id
-		[VARIABLE_SIZE]; /* the managed identity that a token is requested for */
+		[TEMPLATE_VAR_SIZE]; /* the managed identity that a token is requested for */
 	/*
 	 * A provider-specific property that an assignment depends on, such as the address's region
 	 * or network tier.
 	 */
-	char assign_property[VARIABLE_SIZE];
-	char owner_nic[VARIABLE_SIZE];	    /* the interface of {owner} that holds the address */
-	char operation_zone[VARIABLE_SIZE]; /* zone in which the operation {operation_id} runs */
+	char assign_property[TEMPLATE_VAR_SIZE];
+	char owner_nic[TEMPLATE_VAR_SIZE]; /* the interface of {owner} that holds the address */
+	char operation_zone
+		[TEMPLATE_VAR_SIZE]; /* zone in which the operation {operation_id} runs */
 	/* URL-encoded path and query for polling the status of the last operation */
 	char operation_url[OPERATION_URL_SIZE];
-	char private_ip[VARIABLE_SIZE]; /* a permanent address of {nic} */
-	char zone[VARIABLE_SIZE], region[VARIABLE_SIZE], project[VARIABLE_SIZE];
-	char resource_group[VARIABLE_SIZE], network[VARIABLE_SIZE];
-	char operation_id[VARIABLE_SIZE]; /* ID of an asynchronous operation */
-	char owner[VARIABLE_SIZE];	  /* current owner of the address */
-	char found_value[VARIABLE_SIZE];  /* the value that a check or search found */
+	char private_ip[TEMPLATE_VAR_SIZE]; /* a permanent address of {nic} */
+	char zone[TEMPLATE_VAR_SIZE], region[TEMPLATE_VAR_SIZE], project[TEMPLATE_VAR_SIZE];
+	char resource_group[TEMPLATE_VAR_SIZE], network[TEMPLATE_VAR_SIZE];
+	char operation_id[TEMPLATE_VAR_SIZE]; /* ID of an asynchronous operation */
+	char owner[TEMPLATE_VAR_SIZE];	      /* current owner of the address */
+	char found_value[TEMPLATE_VAR_SIZE];  /* the value that a check or search found */
 	/* server kind and page of a list request */
-	char server_kind[VARIABLE_SIZE], page_token[PAGE_TOKEN_SIZE];
+	char server_kind[TEMPLATE_VAR_SIZE], page_token[PAGE_TOKEN_SIZE];
 };
 
-enum variables_escaping {
-	VARIABLES_ESCAPE_NONE,
-	VARIABLES_ESCAPE_URL,  /* percent-encoded (RFC 3986), slashes of {owner} kept */
-	VARIABLES_ESCAPE_JSON, /* escaped for the inside of a JSON string (RFC 8259) */
+enum template_escaping {
+	TEMPLATE_ESCAPE_NONE,
+	TEMPLATE_ESCAPE_URL,  /* percent-encoded (RFC 3986), slashes of {owner} kept */
+	TEMPLATE_ESCAPE_JSON, /* escaped for the inside of a JSON string (RFC 8259) */
 };
 
 /*
@@ -56,13 +57,13 @@ enum variables_escaping {
  * JSON bodies stay readable. Returns 0; -ENODATA with the name in missing if a variable is empty; or
  * -ENOMEM.
  */
-int variables_expand_escaped(const struct template_vars *variables, const char *template,
-			     enum variables_escaping escaping, struct buf *text,
-			     const char **missing);
+int template_expand_escaped(const struct template_vars *variables, const char *template,
+			    enum template_escaping escaping, struct buf *text,
+			    const char **missing);
 
-/* Like variables_expand_escaped(), without escaping. */
-int variables_expand(const struct template_vars *variables, const char *template, struct buf *text);
+/* Like template_expand_escaped(), without escaping. */
+int template_expand(const struct template_vars *variables, const char *template, struct buf *text);
 
 /* Sets a value; NULL clears it. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */
-int variables_set(char value[VARIABLE_SIZE], const char *text);
-int variables_set_page_token(struct template_vars *variables, const char *text);
+int template_var_set(char value[TEMPLATE_VAR_SIZE], const char *text);
+int template_set_page_token(struct template_vars *variables, const char *text);

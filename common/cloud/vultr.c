@@ -4,17 +4,17 @@
 #include "cloud/provider.h"
 
 static const struct cloud_error_rule error_rules[] = {
-	{409, NULL, CLOUD_LOCKED},
-	{400, "*currently locked", CLOUD_LOCKED},
+	{409, NULL, CLOUD_ERR_BUSY},
+	{400, "*currently locked", CLOUD_ERR_BUSY},
 	{400, NULL,
-	 CLOUD_MAYBE_APPLIED}, /* "already attached", even while a detach is in progress */
-	{0, NULL, CLOUD_TRANSIENT},
+	 CLOUD_ERR_MAYBE_APPLIED}, /* "already attached", even while a detach is in progress */
+	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 
 static const struct cloud_address_api vultr_floating_api = {
-	.find_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page_token}"},
+	.find_ip_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page_token}"},
 	.ip_id_field = "reserved_ips[subnet={ip}].id",
-	.find_id_response_required_field = "reserved_ips",
+	.ip_id_response_required_field = "reserved_ips",
 	.next_page_field = "meta.links.next",
 	.read_address = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
 	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
@@ -36,9 +36,9 @@ static const struct cloud_address_api vultr_floating_api = {
 };
 
 static const struct cloud_power_api vultr_power_api = {
-	.id_format = CLOUD_ID_UUID,
+	.id_format = CLOUD_SERVER_ID_UUID,
 	.find_by_name = {"GET", .path = "/v2/instances?label={server_name}&per_page=500"},
-	.list = {"GET", .path = "/v2/instances?per_page=500"},
+	.list_servers = {"GET", .path = "/v2/instances?per_page=500"},
 	.next_page_request = {"GET", .path = "/v2/instances?per_page=500&cursor={page_token}"},
 	.list_items_field = "instances",
 	.id_field = "id",
@@ -46,10 +46,10 @@ static const struct cloud_power_api vultr_power_api = {
 	.list_total_field = "meta.total",
 	.next_page_field = "meta.links.next",
 	.check_login = {"GET", .path = "/v2/instances?per_page=1"},
-	.status = {"GET", .path = "/v2/instances/{server}"},
-	.on = {"POST", .path = "/v2/instances/{server}/start", .ok_statuses = {204}},
+	.read_status = {"GET", .path = "/v2/instances/{server}"},
+	.power_on = {"POST", .path = "/v2/instances/{server}/start", .ok_statuses = {204}},
 	.send_power_on_once = true,
-	.off = {"POST", .path = "/v2/instances/{server}/halt", .ok_statuses = {204}},
+	.power_off = {"POST", .path = "/v2/instances/{server}/halt", .ok_statuses = {204}},
 	.server_object_field = "instance",
 	.state_field = "power_status",
 	.off_is_idempotent = true,
@@ -61,13 +61,13 @@ const struct cloud_provider cloud_vultr = {
 	.name = "vultr",
 	.display_name = "Vultr",
 	.base_url = "https://api.vultr.com",
-	.metadata =
+	.metadata_api =
 		{
 			.server_id = {.path = "/v1/instance-v2-id"},
 			.region = {.path = "/v1/region/regioncode"},
 		},
 	.floating_api = &vultr_floating_api,
-	.power = &vultr_power_api,
+	.power_api = &vultr_power_api,
 	.fence_agent =
 		{
 			.name = "fence_vultr",
@@ -79,5 +79,5 @@ const struct cloud_provider cloud_vultr = {
 	.error_text_field = "error",
 	.error_rules = error_rules,
 	.ipv6_api = &vultr_floating_api,
-	.ipv6_needs_id = true,
+	.ipv6_needs_ip_id = true,
 };

@@ -8,7 +8,7 @@
 #include "cluster/node_attribute.h"
 #include "daemon/child.h"
 
-#define UPDATER_TIMEOUT_MS 20000
+#define ATTRD_UPDATER_TIMEOUT_MS 20000
 #define ATTRIBUTE_RETRY_DELAY_MS 1000
 #define ATTRIBUTE_RETRY_DELAY_MAX_MS 60000
 
@@ -18,7 +18,7 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 {
 	struct attribute *attribute = data;
 
-	attribute->updater = NULL;
+	attribute->attrd_updater_child = NULL;
 	if (timed_out || status) {
 		retry_later(&attribute->retry);
 		return;
@@ -32,14 +32,16 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 /* Does nothing while an updater is running. An empty `wanted_value` deletes the attribute. */
 static void attribute_run_updater(void *data)
 {
-	static const struct child_ops ops = {.done = attribute_on_updater_exit};
+	static const struct child_ops ops = {.on_exited = attribute_on_updater_exit};
 	struct attribute *attribute = data;
 	const char *argv[NODE_ATTRIBUTE_ARGV_SIZE];
-	const struct child_options options = {
-		.argv = argv, .timeout_ms = UPDATER_TIMEOUT_MS, .ops = &ops, .data = attribute};
+	const struct child_options options = {.argv = argv,
+					      .timeout_ms = ATTRD_UPDATER_TIMEOUT_MS,
+					      .ops = &ops,
+					      .data = attribute};
 	pid_t attrd_pid;
 
-	if (attribute->updater || attribute->retry.timer.is_armed)
+	if (attribute->attrd_updater_child || attribute->retry.timer.is_armed)
 		return;
 	attrd_pid = node_attribute_attrd_pid();
 	if (attribute->attrd_holds_sent_value && attrd_pid == attribute->attrd_pid &&
@@ -50,7 +52,7 @@ static void attribute_run_updater(void *data)
 	memcpy(attribute->in_flight_value, attribute->wanted_value,
 	       sizeof(attribute->in_flight_value));
 	node_attribute_build_argv(attribute->name, attribute->in_flight_value, argv);
-	if (child_start(attribute->loop, &options, &attribute->updater, NULL))
+	if (child_start(attribute->loop, &options, &attribute->attrd_updater_child, NULL))
 		retry_later(&attribute->retry);
 }
 
@@ -77,6 +79,6 @@ void attribute_resend(struct attribute *attribute)
 
 void attribute_release(struct attribute *attribute)
 {
-	child_kill(&attribute->updater);
+	child_kill(&attribute->attrd_updater_child);
 	loop_timer_clear(&attribute->retry.timer);
 }

@@ -29,7 +29,7 @@ struct attribute {
 		in_flight_value[ATTRIBUTE_VALUE_MAX];
 	bool attrd_holds_sent_value; /* Pacemaker is known to hold the value in `sent_value` */
 	pid_t attrd_pid;	     /* the pacemaker-attrd that the last value was sent to */
-	struct child *updater;
+	struct child *attrd_updater_child;
 	struct retry retry;
 };
 

@@ -8,13 +8,13 @@
 
 #include "base/hash.h"
 
-#define GROUP_RESOURCE_NAME_MAX 100 /* resource names up to this length are not abbreviated */
+#define CPG_NAME_RESOURCE_PART_MAX 100 /* resource names up to this length are not abbreviated */
 
 void cpg_group_name(const char *agent, const char *resource, char name[CPG_GROUP_NAME_MAX])
 {
-	if (strlen(resource) <= GROUP_RESOURCE_NAME_MAX)
+	if (strlen(resource) <= CPG_NAME_RESOURCE_PART_MAX)
 		(void)snprintf(name, CPG_GROUP_NAME_MAX, "%.10s/%.*s", agent,
-			       GROUP_RESOURCE_NAME_MAX, resource);
+			       CPG_NAME_RESOURCE_PART_MAX, resource);
 	else
 		(void)snprintf(name, CPG_GROUP_NAME_MAX, "%.10s/%.80s-%016" PRIx64, agent, resource,
 			       hash_text(resource));

@@ -52,7 +52,7 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 	return true;
 }
 
-static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
+static cs_error_t node_list_read_cmap(cmap_handle_t cmap, void *data)
 {
 	struct node_list *list = data;
 	uint32_t local = COROSYNC_NODES_MAX;
@@ -79,7 +79,7 @@ static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 int node_list_read(struct node_list *list, struct fault *fault)
 {
 	AUTO_NODE_LIST struct node_list found = NODE_LIST_INIT;
-	const cs_error_t error = cmap_run_in_session(node_list_fill, &found);
+	const cs_error_t error = cmap_run_in_session(node_list_read_cmap, &found);
 
 	if (error != CS_OK)
 		return node_list_set_fault(error, fault);

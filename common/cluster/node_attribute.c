@@ -51,7 +51,7 @@ void node_attribute_build_argv(const char *name, const char *value,
  */
 static const char *node_attribute_sanitize(const char *value, char copy[FAULT_REASON_MAX])
 {
-	(void)line_join(copy, FAULT_REASON_MAX, (const char *const[]){value, NULL});
+	(void)str_concat(copy, FAULT_REASON_MAX, (const char *const[]){value, NULL});
 	for (char *c = copy; *c; c++)
 		if (*c == '\'' || (unsigned char)*c > '~')
 			*c = *c == '\'' ? '"' : '?';

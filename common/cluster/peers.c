@@ -33,7 +33,7 @@
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEADER_SIZE 4
 static const char peers_data_header[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
-static const char peers_ignorable_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
+static const char peers_new_releases_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
 static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
@@ -47,8 +47,8 @@ struct peers {
 	const struct peers_ops *ops;
 	void *ops_data;
 	void (*quorum_listener)(void *);
-	void *listener_data;
-	struct cpg_name group;
+	void *quorum_listener_data;
+	struct cpg_name cpg_group;
 
 	struct blocking_job *join_job; /* set while joining */
 	struct retry join_retry;
@@ -75,7 +75,7 @@ struct peers {
 static void peers_notify_quorum_listener(struct peers *peers)
 {
 	if (peers->quorum_listener)
-		peers->quorum_listener(peers->listener_data);
+		peers->quorum_listener(peers->quorum_listener_data);
 }
 
 static void peers_set_state(struct peers *peers, enum peers_state state)
@@ -174,11 +174,11 @@ static void peers_on_ping_timer(void *data)
 	}
 	peers_set_ping_overdue(peers, true);
 	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_deadline))
-		peers_set_state(peers, PEERS_UNCONFIRMED);
+		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
 }
 
 /*
- * After a stall of this process the group's state may be stale: report PEERS_UNCONFIRMED until a new
+ * After a stall of this process the group's state may be stale: report PEERS_JOINED_UNCONFIRMED until a new
  * ping returns.
  */
 static void peers_on_stall(long long milliseconds, void *data)
@@ -189,7 +189,7 @@ static void peers_on_stall(long long milliseconds, void *data)
 		return;
 	peers_send_ping(peers);
 	if (peers->state == PEERS_JOINED)
-		peers_set_state(peers, PEERS_UNCONFIRMED);
+		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
 }
 
 /* Receiving -------------------------------------------------------------------------------- */
@@ -231,7 +231,7 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
 				   length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
-		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
+		 !memcmp(bytes, peers_new_releases_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
 				       peers->ops_data);
 }
@@ -240,15 +240,15 @@ static void peers_changes_from_cpg(struct peers_change *changes, const struct cp
 				   size_t count)
 {
 	/* Any other reason is PEER_REASON_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
-	static const enum peers_change_reason reasons[] = {
+	static const enum peers_change_reason cpg_to_peer_reason[] = {
 		[CPG_REASON_LEAVE] = PEER_REASON_LEAVE,
 		[CPG_REASON_NODEDOWN] = PEER_REASON_NODEDOWN,
 		[CPG_REASON_PROCDOWN] = PEER_REASON_PROCDOWN};
 
 	for (size_t i = 0; i < count; i++)
 		changes[i] = (struct peers_change){{list[i].nodeid, list[i].pid},
-						   list[i].reason < ARRAY_SIZE(reasons) ?
-							   reasons[list[i].reason] :
+						   list[i].reason < ARRAY_SIZE(cpg_to_peer_reason) ?
+							   cpg_to_peer_reason[list[i].reason] :
 							   PEER_REASON_JOIN};
 }
 
@@ -351,7 +351,7 @@ static void peers_dispatch(int fd, short events, void *data)
 		peers_disconnect(peers);
 }
 
-static void peers_join_run(void *data)
+static void cpg_join_job_run(void *data)
 {
 	struct cpg_join_job *join = data;
 	cpg_model_v1_data_t callbacks = {.model = CPG_MODEL_V1,
@@ -375,7 +375,7 @@ static void peers_join_run(void *data)
 		(void)poll(NULL, 0, PEERS_JOIN_POLL_INTERVAL_MS);
 }
 
-static void peers_join_abandon(void *data)
+static void cpg_join_job_free(void *data)
 {
 	struct cpg_join_job *join = data;
 
@@ -384,7 +384,7 @@ static void peers_join_abandon(void *data)
 	free(join);
 }
 
-static void peers_join_done(void *data)
+static void cpg_join_job_done(void *data)
 {
 	AUTO_FREE struct cpg_join_job *join = data;
 	struct peers *peers = join->peers;
@@ -406,13 +406,13 @@ static void peers_join_done(void *data)
 
 static void peers_try_join(void *data)
 {
-	static const struct blocking_job_ops ops = {peers_join_run, peers_join_done,
-						    peers_join_abandon};
+	static const struct blocking_job_ops ops = {cpg_join_job_run, cpg_join_job_done,
+						    cpg_join_job_free};
 	struct peers *peers = data;
 	struct cpg_join_job *join = malloc(sizeof(*join));
 
 	if (join)
-		*join = (struct cpg_join_job){.peers = peers, .group = peers->group};
+		*join = (struct cpg_join_job){.peers = peers, .group = peers->cpg_group};
 	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->join_job, NULL)) {
 		free(join);
 		retry_later(&peers->join_retry);
@@ -435,7 +435,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 	}
 	*peers = (struct peers){.loop = loop, .ops = ops, .ops_data = data, .fd = -1};
 	STAILQ_INIT(&peers->queue);
-	peers->group.length = (uint32_t)LINE_JOIN(peers->group.value, group);
+	peers->cpg_group.length = (uint32_t)STR_CONCAT(peers->cpg_group.value, group);
 	retry_init(&peers->join_retry, loop, PEERS_JOIN_RETRY_DELAY_MS,
 		   PEERS_JOIN_RETRY_DELAY_MAX_MS, peers_try_join, peers);
 	loop_timer_init(&peers->flush_timer, loop, peers_flush_queue, peers);
@@ -447,7 +447,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 
 void peers_close(struct peers **peers)
 {
-	struct peers *self = TAKE(*peers);
+	struct peers *self = TAKE_PTR(*peers);
 
 	if (!self)
 		return;
@@ -480,9 +480,9 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return peers_send_with_header(peers, peers_data_header, bytes, length);
 }
 
-int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
+int peers_send_to_new_releases(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_send_with_header(peers, peers_ignorable_header, bytes, length);
+	return peers_send_with_header(peers, peers_new_releases_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)
@@ -516,5 +516,5 @@ void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *
 void peers_set_quorum_listener(struct peers *peers, void (*changed)(void *data), void *data)
 {
 	peers->quorum_listener = changed;
-	peers->listener_data = data;
+	peers->quorum_listener_data = data;
 }

@@ -33,9 +33,9 @@ struct peer {
 };
 
 enum peers_state {
-	PEERS_DISCONNECTED, /* not connected or not yet joined; queued messages are dropped */
-	PEERS_JOINED,	    /* joined, and this daemon receives its own messages */
-	PEERS_UNCONFIRMED,  /* joined, but a ping timed out or this process stalled */
+	PEERS_DISCONNECTED,	  /* not connected or not yet joined; queued messages are dropped */
+	PEERS_JOINED,		  /* joined, and this daemon receives its own messages */
+	PEERS_JOINED_UNCONFIRMED, /* joined, but a ping timed out or this process stalled */
 };
 
 enum peers_change_reason {
@@ -82,7 +82,7 @@ void peers_close(struct peers **peers);
 int peers_send(struct peers *peers, const void *bytes, size_t length);
 
 /* Like peers_send(), but members of a release without this function drop the message silently. */
-int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length);
+int peers_send_to_new_releases(struct peers *peers, const void *bytes, size_t length);
 
 enum peers_state peers_state(const struct peers *peers);
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count);

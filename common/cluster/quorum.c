@@ -19,8 +19,8 @@
 #include "daemon/loop.h"
 #include "daemon/retry.h"
 
-#define QUORUM_RETRY_DELAY_MS 1000 /* same back-off as in peers.c */
-#define QUORUM_RETRY_DELAY_MAX_MS 5000
+#define QUORUM_RECONNECT_DELAY_MS 1000 /* same back-off as in peers.c */
+#define QUORUM_RECONNECT_DELAY_MAX_MS 5000
 #define RING_SEQ_INCREMENT 4 /* corosync's ring sequence increment per new membership */
 
 struct quorum_connect_job {
@@ -122,7 +122,7 @@ static void quorum_report_events(struct quorum *quorum)
 	if (confirmed && !quorum->was_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
-		quorum_expiry_refresh_timing(&quorum->grace_timer);
+		quorum_expiry_reread_timeouts(&quorum->grace_timer);
 	quorum->unreported_events = 0;
 	quorum->was_confirmed = confirmed;
 	if (quorum_events)
@@ -263,7 +263,7 @@ static void quorum_on_readable(int fd, short events, void *data)
 
 /* Connecting ------------------------------------------------------------------------------- */
 
-static void quorum_connect_run(void *data)
+static void quorum_connect_job_run(void *data)
 {
 	struct quorum_connect_job *connect = data;
 	uint32_t type = QUORUM_FREE;
@@ -279,7 +279,7 @@ static void quorum_connect_run(void *data)
 			quorum_trackstart(connect->handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES);
 }
 
-static void quorum_connect_free(void *data)
+static void quorum_connect_job_free(void *data)
 {
 	struct quorum_connect_job *connect = data;
 
@@ -288,7 +288,7 @@ static void quorum_connect_free(void *data)
 	free(connect);
 }
 
-static void quorum_connect_done(void *data)
+static void quorum_connect_job_done(void *data)
 {
 	struct quorum_connect_job *connect = data;
 	struct quorum *quorum = connect->quorum;
@@ -303,13 +303,13 @@ static void quorum_connect_done(void *data)
 		connect->owns_handle = false; /* struct quorum now owns the handle */
 		(void)quorum_context_set(quorum->handle, quorum);
 	}
-	quorum_connect_free(connect);
+	quorum_connect_job_free(connect);
 }
 
 static void quorum_try_connect(void *data)
 {
-	static const struct blocking_job_ops ops = {quorum_connect_run, quorum_connect_done,
-						    quorum_connect_free};
+	static const struct blocking_job_ops ops = {quorum_connect_job_run, quorum_connect_job_done,
+						    quorum_connect_job_free};
 	struct quorum *quorum = data;
 	struct quorum_connect_job *connect = calloc(1, sizeof(*connect));
 
@@ -348,7 +348,7 @@ static void quorum_on_peers_changed(void *data)
 			       before = quorum->last_peers_state;
 
 	quorum->last_peers_state = state;
-	if (state == PEERS_UNCONFIRMED && before == PEERS_JOINED)
+	if (state == PEERS_JOINED_UNCONFIRMED && before == PEERS_JOINED)
 		quorum->unreported_events |= QUORUM_PING_TIMEOUT;
 	if (state == PEERS_DISCONNECTED && before != PEERS_DISCONNECTED)
 		quorum->unreported_events |= QUORUM_DISCONNECTED;
@@ -367,8 +367,8 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 	}
 	*quorum = (struct quorum){
 		.loop = loop, .peers = peers, .ops = ops, .ops_data = data, .fd = -1};
-	retry_init(&quorum->connect_retry, loop, QUORUM_RETRY_DELAY_MS, QUORUM_RETRY_DELAY_MAX_MS,
-		   quorum_try_connect, quorum);
+	retry_init(&quorum->connect_retry, loop, QUORUM_RECONNECT_DELAY_MS,
+		   QUORUM_RECONNECT_DELAY_MAX_MS, quorum_try_connect, quorum);
 	quorum->last_peers_state = peers_state(peers);
 	peers_set_quorum_listener(peers, quorum_on_peers_changed, quorum);
 	quorum_expiry_init(&quorum->grace_timer, loop, quorum_on_expiry, quorum);
@@ -380,7 +380,7 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 
 void quorum_close(struct quorum **quorum)
 {
-	struct quorum *self = TAKE(*quorum);
+	struct quorum *self = TAKE_PTR(*quorum);
 
 	if (!self)
 		return;

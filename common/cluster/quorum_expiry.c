@@ -7,14 +7,14 @@
 #include "daemon/blocking_job.h"
 
 #define COROSYNC_PING_INTERVAL_MS 500
-#define TIMING_REFRESH_INTERVAL_MS 60000
-#define TIMING_RETRY_DELAY_MS 1000 /* first retry delay after a failed read */
-#define TIMING_RETRY_DELAY_MAX_MS 30000
+#define RING_TIMING_REFRESH_INTERVAL_MS 60000
+#define RING_TIMING_RETRY_DELAY_MS 1000 /* first retry delay after a failed read */
+#define RING_TIMING_RETRY_DELAY_MAX_MS 30000
 
 /* The data of a blocking job that pings corosync or reads its timeouts. */
 struct corosync_query {
-	struct quorum_expiry *expiry;
-	struct ring_timing timing;
+	struct quorum_expiry *quorum_expiry;
+	struct ring_timing ring_timing;
 	bool answered;
 };
 
@@ -25,7 +25,7 @@ static bool corosync_query_start(struct quorum_expiry *expiry, const struct bloc
 	struct corosync_query *query = calloc(1, sizeof(*query));
 
 	if (query)
-		query->expiry = expiry;
+		query->quorum_expiry = expiry;
 	if (query && !blocking_job_start(expiry->expiry_timer.loop, ops, query, ret_job, NULL))
 		return true;
 	free(query);
@@ -60,11 +60,11 @@ static void corosync_ping_run(void *data)
 static void on_corosync_ping_done(void *data)
 {
 	AUTO_FREE struct corosync_query *query = data;
-	struct quorum_expiry *expiry = query->expiry;
+	struct quorum_expiry *expiry = query->quorum_expiry;
 
 	expiry->ping_job = NULL;
 	if (query->answered) {
-		expiry->unconfirmed_state.corosync_stalled |= ring_may_have_changed(
+		expiry->unconfirmed_state.corosync_stalled |= stall_may_have_changed_ring(
 			&expiry->ring_timing,
 			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed_state.ping_sent_at);
 		expiry->unconfirmed_state.ping_sent_at = 0;
@@ -88,44 +88,46 @@ static void corosync_ping_start(void *data)
 
 /* Reading corosync's timeouts -------------------------------------------------------------- */
 
-static void timing_refresh_run(void *data)
+static void ring_timing_refresh_run(void *data)
 {
 	struct corosync_query *query = data;
 
-	query->answered = ring_timing_read(&query->timing);
+	query->answered = ring_timing_read(&query->ring_timing);
 }
 
-static void on_timing_refresh_done(void *data)
+static void on_ring_timing_refresh_done(void *data)
 {
 	AUTO_FREE struct corosync_query *query = data;
-	struct quorum_expiry *expiry = query->expiry;
+	struct quorum_expiry *expiry = query->quorum_expiry;
 
-	expiry->timing_job = NULL;
+	expiry->ring_timing_job = NULL;
 	if (!query->answered) {
-		retry_later(&expiry->timing_retry);
+		retry_later(&expiry->ring_timing_retry);
 	} else {
-		expiry->ring_timing = query->timing;
-		retry_reset(&expiry->timing_retry);
-		loop_timer_set(&expiry->timing_retry.timer,
-			       expiry->must_reread_timing ? 0 : TIMING_REFRESH_INTERVAL_MS);
+		expiry->ring_timing = query->ring_timing;
+		retry_reset(&expiry->ring_timing_retry);
+		loop_timer_set(&expiry->ring_timing_retry.timer,
+			       expiry->must_reread_ring_timing ? 0 :
+								 RING_TIMING_REFRESH_INTERVAL_MS);
 	}
 	quorum_expire_if_due(expiry);
 }
 
-static void timing_refresh_start(void *data)
+static void ring_timing_refresh_start(void *data)
 {
-	static const struct blocking_job_ops ops = {timing_refresh_run, on_timing_refresh_done,
-						    free};
+	static const struct blocking_job_ops ops = {ring_timing_refresh_run,
+						    on_ring_timing_refresh_done, free};
 	struct quorum_expiry *expiry = data;
 
-	expiry->must_reread_timing = expiry->timing_job != NULL;
-	if (!expiry->must_reread_timing && !corosync_query_start(expiry, &ops, &expiry->timing_job))
-		retry_later(&expiry->timing_retry);
+	expiry->must_reread_ring_timing = expiry->ring_timing_job != NULL;
+	if (!expiry->must_reread_ring_timing &&
+	    !corosync_query_start(expiry, &ops, &expiry->ring_timing_job))
+		retry_later(&expiry->ring_timing_retry);
 }
 
-void quorum_expiry_refresh_timing(struct quorum_expiry *expiry)
+void quorum_expiry_reread_timeouts(struct quorum_expiry *expiry)
 {
-	timing_refresh_start(expiry);
+	ring_timing_refresh_start(expiry);
 }
 
 /* Starting and stopping the timer ---------------------------------------------------------- */
@@ -136,7 +138,7 @@ void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed
 		return;
 	expiry->timer_running = true;
 	expiry->unconfirmed_state = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
-	quorum_expiry_refresh_timing(expiry);
+	quorum_expiry_reread_timeouts(expiry);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
 	loop_timer_set(&expiry->ping_timer, 0);
 }
@@ -153,7 +155,7 @@ void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long millisec
 {
 	expiry->unconfirmed_state.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
 	expiry->unconfirmed_state.corosync_stalled |=
-		ring_may_have_changed(&expiry->ring_timing, milliseconds);
+		stall_may_have_changed_ring(&expiry->ring_timing, milliseconds);
 }
 
 void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*expired)(void *),
@@ -163,13 +165,13 @@ void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*
 		.on_expired = expired, .data = data, .ring_timing = RING_TIMING_FALLBACK};
 	loop_timer_init(&expiry->expiry_timer, loop, quorum_expire_if_due, expiry);
 	loop_timer_init(&expiry->ping_timer, loop, corosync_ping_start, expiry);
-	retry_init(&expiry->timing_retry, loop, TIMING_RETRY_DELAY_MS, TIMING_RETRY_DELAY_MAX_MS,
-		   timing_refresh_start, expiry);
+	retry_init(&expiry->ring_timing_retry, loop, RING_TIMING_RETRY_DELAY_MS,
+		   RING_TIMING_RETRY_DELAY_MAX_MS, ring_timing_refresh_start, expiry);
 }
 
 void quorum_expiry_release(struct quorum_expiry *expiry)
 {
 	quorum_expiry_stop_timer(expiry);
-	blocking_job_abandon(&expiry->timing_job);
-	loop_timer_clear(&expiry->timing_retry.timer);
+	blocking_job_abandon(&expiry->ring_timing_job);
+	loop_timer_clear(&expiry->ring_timing_retry.timer);
 }

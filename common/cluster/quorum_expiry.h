@@ -22,12 +22,12 @@ struct quorum_expiry {
 	void *data;
 	struct ring_timing ring_timing;
 	struct unconfirmed_quorum unconfirmed_state;
-	bool timer_running;	 /* quorum is unconfirmed */
-	bool has_expired;	 /* the time limit for that has passed */
-	bool must_reread_timing; /* corosync's timeouts must be read again after the read in progress */
-	struct blocking_job *ping_job, *timing_job;
+	bool timer_running;	      /* quorum is unconfirmed */
+	bool has_expired;	      /* the time limit for that has passed */
+	bool must_reread_ring_timing; /* corosync's timeouts must be read again after the read in progress */
+	struct blocking_job *ping_job, *ring_timing_job;
 	struct loop_timer expiry_timer, ping_timer;
-	struct retry timing_retry;
+	struct retry ring_timing_retry;
 };
 
 /* expired() is called from the event loop, at most once per quorum_expiry_start_timer(). */
@@ -45,4 +45,4 @@ void quorum_expiry_stop_timer(struct quorum_expiry *expiry);
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */
-void quorum_expiry_refresh_timing(struct quorum_expiry *expiry);
+void quorum_expiry_reread_timeouts(struct quorum_expiry *expiry);

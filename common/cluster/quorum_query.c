@@ -18,9 +18,9 @@
 
 #define LIBQUORUM_SONAME "libquorum.so.5"
 /* Corosync returns "try again" while a membership forms, and sends no event when it is ready. */
-#define QUERY_POLL_INTERVAL_MS 50
+#define QUORUM_QUERY_RETRY_DELAY_MS 50
 
-struct query_result {
+struct quorum_query_result {
 	int error;
 	int quorate;
 	struct fault fault;
@@ -49,7 +49,7 @@ static int query_corosync_quorate(int *ret_quorate, struct fault *fault)
 						     CS_ERR_NOT_SUPPORTED;
 		if (error != CS_ERR_TRY_AGAIN)
 			break;
-		(void)poll(NULL, 0, QUERY_POLL_INTERVAL_MS);
+		(void)poll(NULL, 0, QUORUM_QUERY_RETRY_DELAY_MS);
 	}
 	if (error == CS_OK)
 		return 0;
@@ -64,7 +64,7 @@ static int query_corosync_quorate(int *ret_quorate, struct fault *fault)
 
 int quorum_query(const struct deadline *deadline, bool *ret_quorate, struct fault *fault)
 {
-	struct query_result answer = {.error = 0};
+	struct quorum_query_result answer = {.error = 0};
 	AUTO_CLOSE int write_end = -1;
 	AUTO_CLOSE int read_end = -1;
 	int ends[2], r;

@@ -9,7 +9,7 @@
 
 #define QDEVICE_SYNC_TIMEOUT_MS 30000 /* corosync's default for quorum.device.sync_timeout */
 
-bool ring_may_have_changed(const struct ring_timing *timing, long long pause)
+bool stall_may_have_changed_ring(const struct ring_timing *timing, long long pause)
 {
 	return pause >= timing->formation_ms / 2;
 }

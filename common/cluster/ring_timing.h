@@ -36,7 +36,7 @@ struct unconfirmed_quorum {
 #define RING_FORMATION_MARGIN_MS 2000
 
 /* Returns whether a stall of this many milliseconds may have let the others form a new ring. */
-bool ring_may_have_changed(const struct ring_timing *timing, long long pause);
+bool stall_may_have_changed_ring(const struct ring_timing *timing, long long pause);
 
 /*
  * Returns true if quorum has been unconfirmed for too long. Otherwise sets *ret_wait to the

@@ -35,7 +35,7 @@ const char *command_option_value(const struct command_line *line, const char *na
 
 bool option_has_choices(const struct command_option *option)
 {
-	return option->placeholder && strchr(option->placeholder, '|');
+	return option->value_placeholder && strchr(option->value_placeholder, '|');
 }
 
 static void synopsis_add_options(const struct command_option *option, struct buf *text)
@@ -47,7 +47,8 @@ static void synopsis_add_options(const struct command_option *option, struct buf
 			buf_addf(text, " [-%c", option->short_option);
 		else
 			buf_addf(text, " [--%s", option->name);
-		buf_addf(text, "%s%s]", option->placeholder ? " " : "", option->placeholder ?: "");
+		buf_addf(text, "%s%s]", option->value_placeholder ? " " : "",
+			 option->value_placeholder ?: "");
 	}
 }
 
@@ -143,7 +144,7 @@ int command_show_or_watch(const struct command_line *line, long long default_ms,
 
 void command_complete_files(const struct command_line *line, struct buf *candidates)
 {
-	buf_adds(candidates, COMPLETE_FILES_MARKER "\n");
+	buf_adds(candidates, FILE_COMPLETION_MARKER "\n");
 }
 
 int sibling_program_path(const char *name, char path[COMMAND_PATH_MAX])

@@ -6,7 +6,7 @@
  * (command/dispatch.h), so a command only reads its arguments:
  *
  *	const struct command why_command = {
- *		.name = "why", .operand_usage = "[RESOURCE]", .max_operands = 1, .summary = "explain ...", .run = why_run,
+ *		.name = "why", .operand_usage = "[RESOURCE]", .max_operands = 1, .summary = "explain ...", .run = why_command_run,
  *		.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, {"cib", "FILE", "read a saved CIB", command_complete_files, 0}),
  *	};
  */
@@ -38,7 +38,7 @@ struct command_option {
 	 * The placeholder of the value, or NULL for a flag. "a|b" accepts only these words. "[X]" is optional:
 	 * it takes the next operand that starts with a digit.
 	 */
-	const char *placeholder;
+	const char *value_placeholder;
 	const char *help; /* NULL hides the option */
 	command_completer *complete_value;
 	char short_option; /* of the short form, or 0 */
@@ -51,7 +51,8 @@ struct command_option {
 	}
 #define COMMAND_WATCH_OPTION                                                                       \
 	{                                                                                          \
-		.name = "watch", .placeholder = "[SECONDS]", .help = "repeat until interrupted"    \
+		.name = "watch", .value_placeholder = "[SECONDS]",                                 \
+		.help = "repeat until interrupted"                                                 \
 	}
 #define OPERANDS_UNLIMITED ((size_t)-1)
 
@@ -59,8 +60,8 @@ struct command {
 	const char *name;
 	const char *operand_usage; /* as shown in the usage line */
 	size_t min_operands, max_operands;
-	const char *summary; /* one line; NULL hides an internal command */
-	const char *details; /* lines that --help adds after the options */
+	const char *summary;	  /* one line; NULL hides an internal command */
+	const char *help_details; /* lines that --help adds after the options */
 	const struct command_option *options;
 	command_completer *complete_operand;
 	int (*run)(const struct command_line *line); /* returns the exit status */
@@ -68,11 +69,11 @@ struct command {
 };
 
 struct command_program {
-	const char *name, *summary, *details;
+	const char *name, *summary, *help_details;
 	const struct command_option *options;  /* accepted before and after any command */
 	const struct command *const *commands; /* ends with NULL */
 	const struct daemon_kind *daemon_kind; /* the daemons that the program controls, if any */
-	void (*print_versions)(const struct command_line *line); /* extends --version */
+	void (*print_extra_versions)(const struct command_line *line); /* extends --version */
 	/* If set, reports a command line that cannot be parsed. Returns the exit status. */
 	int (*on_usage_error)(const struct command_line *line, char **argv, const char *reason);
 };
@@ -120,8 +121,8 @@ int command_print(const struct command_line *line, const struct buf *text);
 int command_show_or_watch(const struct command_line *line, long long default_ms, int stop_status,
 			  int (*show)(const struct command_line *line));
 
-/* Completes file names. The shell does so when it reads the candidate COMPLETE_FILES_MARKER. */
-#define COMPLETE_FILES_MARKER "/"
+/* Completes file names. The shell does so when it reads the candidate FILE_COMPLETION_MARKER. */
+#define FILE_COMPLETION_MARKER "/"
 void command_complete_files(const struct command_line *line, struct buf *candidates);
 
 /* Stores the path of a program that is installed in the same directory as this one. Returns 0 or -errno. */

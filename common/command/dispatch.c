@@ -21,12 +21,12 @@ static void help_add_options(const struct command_option *option, struct buf *te
 		if (option->short_option)
 			(void)snprintf(letter, sizeof(letter), "-%c, ", option->short_option);
 		(void)snprintf(form, sizeof(form), "%s--%s %s", letter, option->name,
-			       option->placeholder ?: "");
+			       option->value_placeholder ?: "");
 		buf_addf(text, "  %-24s %s\n", form, option->help);
 	}
 }
 
-static void help_add_program(const struct command_program *program, struct buf *text)
+static void help_add_program_overview(const struct command_program *program, struct buf *text)
 {
 	buf_addf(text, "\n%s\n\nCommands:\n", program->summary);
 	for (const struct command *const *command = program->commands; *command; command++)
@@ -47,14 +47,14 @@ static void complete_options(const struct command_option *option, struct buf *ca
 			buf_addf(candidates, "--%s\n", option->name);
 }
 
-static void complete_value(const struct command_line *line, const struct command_option *option,
-			   struct buf *candidates)
+static void complete_option_value(const struct command_line *line,
+				  const struct command_option *option, struct buf *candidates)
 {
 	if (option->complete_value)
 		option->complete_value(line, candidates);
 	if (!option_has_choices(option))
 		return;
-	for (const char *c = option->placeholder; *c; c++)
+	for (const char *c = option->value_placeholder; *c; c++)
 		buf_add(candidates, *c == '|' ? "\n" : c, 1);
 	buf_adds(candidates, "\n");
 }
@@ -65,8 +65,8 @@ void complete_word(const struct command_line *line, const char *previous, const 
 	const struct command_option *option = find_option_by_word(line, previous);
 	const struct command *command = line->command;
 
-	if (option && option->placeholder && *option->placeholder != '[') {
-		complete_value(line, option, candidates);
+	if (option && option->value_placeholder && *option->value_placeholder != '[') {
+		complete_option_value(line, option, candidates);
 	} else if (*word == '-') {
 		complete_options(command ? command->options : NULL, candidates);
 		complete_options(line->program->options, candidates);
@@ -107,10 +107,10 @@ static int exec_delegate_program(const struct command_line *line, const char *fi
 }
 
 /* argv[0] is COMPLETION_SUBCOMMAND. An incomplete line is normal here, so parse errors are ignored. */
-static int dispatch_complete(struct command_line *line, int argc, char **argv)
+static int run_shell_completion(struct command_line *line, int argc, char **argv)
 {
 	AUTO_BUF struct buf candidates = BUF_INIT;
-	const char *word = TAKE(argv[argc - 1]);
+	const char *word = TAKE_PTR(argv[argc - 1]);
 
 	if (parse_command_line(line, argc - 1, argv, NULL) == -ENOMEM)
 		return COMMAND_FAILED;
@@ -121,17 +121,17 @@ static int dispatch_complete(struct command_line *line, int argc, char **argv)
 }
 
 /* Prints the help of line->command, or of the program if that is NULL. */
-static int dispatch_help(const struct command_line *line)
+static int run_help_option(const struct command_line *line)
 {
 	const struct command *command = line->command;
-	const char *details = command ? command->details : line->program->details;
+	const char *details = command ? command->help_details : line->program->help_details;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command && command->delegate_program)
 		return exec_delegate_program(line, "--help", NULL);
 	command_synopsis(line, &text);
 	if (!command) {
-		help_add_program(line->program, &text);
+		help_add_program_overview(line->program, &text);
 	} else {
 		buf_addf(&text, "\n%s: %s\n", command->name,
 			 command->summary ?: "for internal use");
@@ -146,29 +146,29 @@ static int dispatch_help(const struct command_line *line)
 	return command_print(line, &text);
 }
 
-static int dispatch_version(const struct command_line *line)
+static int run_version_option(const struct command_line *line)
 {
 	(void)printf("%s %s\n", line->program->name, version_text);
-	if (line->program->print_versions)
-		line->program->print_versions(line);
+	if (line->program->print_extra_versions)
+		line->program->print_extra_versions(line);
 	return fflush(stdout) ? COMMAND_FAILED : COMMAND_OK;
 }
 
-int dispatch_main(const struct command_program *program, int argc, char **argv)
+int command_main(const struct command_program *program, int argc, char **argv)
 {
 	CLEANUP(command_line_release) struct command_line line = {.program = program};
 	struct fault fault = FAULT_INIT;
 
 	if (argc > 2 && !strcmp(argv[1], COMPLETION_SUBCOMMAND))
-		return dispatch_complete(&line, argc - 1, argv + 1);
+		return run_shell_completion(&line, argc - 1, argv + 1);
 	switch (parse_command_line(&line, argc, argv, &fault)) {
-	case PARSE_RUN:
+	case PARSED_RUN_COMMAND:
 		return line.command->delegate_program ? exec_delegate_program(&line, NULL, NULL) :
 							line.command->run(&line);
-	case PARSE_HELP:
-		return dispatch_help(&line);
-	case PARSE_VERSION:
-		return dispatch_version(&line);
+	case PARSED_SHOW_HELP:
+		return run_help_option(&line);
+	case PARSED_SHOW_VERSION:
+		return run_version_option(&line);
 	case -EINVAL:
 		if (program->on_usage_error)
 			return program->on_usage_error(&line, argv, fault.reason);

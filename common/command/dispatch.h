@@ -12,7 +12,7 @@
 struct fault;
 
 /* Parses the command line and runs the command. Returns the exit status. */
-int dispatch_main(const struct command_program *program, int argc, char **argv);
+int command_main(const struct command_program *program, int argc, char **argv);
 
 /*
  * Appends the candidates for the word that is being typed, one per line; the shell selects those
@@ -22,9 +22,9 @@ void complete_word(const struct command_line *line, const char *previous, const 
 		   struct buf *candidates);
 
 enum parse_outcome {
-	PARSE_RUN,
-	PARSE_HELP, /* of line->command, or of the program if that is NULL */
-	PARSE_VERSION,
+	PARSED_RUN_COMMAND,
+	PARSED_SHOW_HELP, /* of line->command, or of the program if that is NULL */
+	PARSED_SHOW_VERSION,
 };
 
 /*

@@ -49,13 +49,13 @@ static void decode_resource_name(char *name)
 static bool daemon_from_file_name(const struct daemon_kind *kind, const char *rest,
 				  struct local_daemon *daemon)
 {
-	(void)LINE_JOIN(daemon->resource_name, rest);
+	(void)STR_CONCAT(daemon->resource_name, rest);
 	if ((!strip_suffix(daemon->resource_name, ".sock") &&
 	     !strip_suffix(daemon->resource_name, ".daemon")) ||
-	    !strip_suffix(daemon->resource_name, kind->file_suffix))
+	    !strip_suffix(daemon->resource_name, kind->run_file_suffix))
 		return false;
-	if (LINE_JOIN(daemon->path_prefix, call_run_directory(), "/", kind->file_prefix,
-		      daemon->resource_name, kind->file_suffix) >= sizeof(daemon->path_prefix))
+	if (STR_CONCAT(daemon->path_prefix, call_run_directory(), "/", kind->run_file_prefix,
+		       daemon->resource_name, kind->run_file_suffix) >= sizeof(daemon->path_prefix))
 		return false;
 	decode_resource_name(daemon->resource_name);
 	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->path_prefix) &&
@@ -91,12 +91,12 @@ static int daemon_scan_visit_file(const char *rest, void *data)
 
 int lookup_all_daemons(const struct daemon_kind *kind, struct local_daemons *ret_daemons)
 {
-	return for_each_instance_file(call_run_directory(), kind->file_prefix,
+	return for_each_instance_file(call_run_directory(), kind->run_file_prefix,
 				      daemon_scan_visit_file,
 				      &(struct daemon_scan){kind, ret_daemons});
 }
 
-static bool matches_exactly(const char *name, const char *resource)
+static bool name_matches_resource(const char *name, const char *resource)
 {
 	return !strcmp(name, resource);
 }
@@ -111,7 +111,7 @@ static bool is_clone_instance_of(const char *numbered, const char *plain)
 	       !strncmp(numbered, plain, strlen(plain));
 }
 
-static bool matches_clone_instance(const char *name, const char *resource)
+static bool name_matches_clone_instance(const char *name, const char *resource)
 {
 	return is_clone_instance_of(name, resource) || is_clone_instance_of(resource, name);
 }
@@ -120,7 +120,7 @@ static bool matches_clone_instance(const char *name, const char *resource)
  * Returns whether `name` is a clone or group that contains the resource. The CIB is queried,
  * because the suffix "-clone" is only a convention.
  */
-static bool matches_parent_resource(const char *name, const char *resource)
+static bool name_matches_clone_or_group(const char *name, const char *resource)
 {
 	const struct deadline deadline = deadline_in(CIB_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf xpath = BUF_INIT;
@@ -140,7 +140,7 @@ static bool matches_parent_resource(const char *name, const char *resource)
 static void filter_daemons_by_name(struct local_daemons *daemons, const char *name)
 {
 	static bool (*const rules[])(const char *name, const char *resource) = {
-		matches_exactly, matches_clone_instance, matches_parent_resource};
+		name_matches_resource, name_matches_clone_instance, name_matches_clone_or_group};
 	size_t kept = 0;
 
 	for (size_t rule = 0; !kept && rule < ARRAY_SIZE(rules); rule++)
@@ -208,6 +208,6 @@ void complete_daemon_names(const struct command_line *line, struct buf *candidat
 
 void local_daemons_release(struct local_daemons *daemons)
 {
-	free(TAKE(daemons->items));
+	free(TAKE_PTR(daemons->items));
 	daemons->count = 0;
 }

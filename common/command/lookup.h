@@ -32,8 +32,9 @@ struct local_daemons {
 };
 
 struct daemon_kind {
-	const char *program;		       /* the daemon's executable */
-	const char *file_prefix, *file_suffix; /* of the base name, around the resource's name */
+	const char *program; /* the daemon's executable */
+	const char *run_file_prefix,
+		*run_file_suffix;     /* of the base name, around the resource's name */
 	int ambiguous_name_exit_code; /* exit status if several daemons match but a command needs one */
 	const char *json_status_request; /* the request that returns the status as a JSON object */
 	size_t json_dump_flags;		 /* for json_dumps() */

@@ -26,12 +26,12 @@ struct option_table {
 
 static bool has_optional_value(const struct command_option *option)
 {
-	return option->placeholder && *option->placeholder == '[';
+	return option->value_placeholder && *option->value_placeholder == '[';
 }
 
 static void option_table_add(struct option_table *table, const struct command_option *option)
 {
-	const int value = !option->placeholder	     ? no_argument :
+	const int value = !option->value_placeholder ? no_argument :
 			  has_optional_value(option) ? optional_argument :
 						       required_argument;
 	char *letter = table->short_options + strlen(table->short_options);
@@ -121,7 +121,7 @@ static int reject_option(const struct option_table *table, int code, const char 
 
 	if (option && code == ':')
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "option --%s requires a value: %s",
-				 option->name, option->placeholder);
+				 option->name, option->value_placeholder);
 	if (option)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "option --%s does not take a value",
 				 option->name);
@@ -143,7 +143,7 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		const struct command_option *option = option_table_find(&table, code);
 
 		if (code < 0)
-			return PARSE_RUN;
+			return PARSED_RUN_COMMAND;
 		if (code == GETOPT_OPERAND) {
 			parse_add_operand(line, optarg);
 			continue;
@@ -151,12 +151,12 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		if (!option)
 			return reject_option(&table, code, word, fault);
 		if (option == &help_option || option == &version_option)
-			return option == &help_option ? PARSE_HELP : PARSE_VERSION;
+			return option == &help_option ? PARSED_SHOW_HELP : PARSED_SHOW_VERSION;
 		if (optarg && option_has_choices(option) &&
-		    !is_valid_choice(option->placeholder, optarg))
+		    !is_valid_choice(option->value_placeholder, optarg))
 			return fault_set(fault, FAULT_ARGS, -EINVAL,
 					 "invalid value '%s' for --%s: expected %s", optarg,
-					 option->name, option->placeholder);
+					 option->name, option->value_placeholder);
 		line->arguments[line->argument_count++] = (struct command_argument){option, optarg};
 	}
 }
@@ -175,7 +175,7 @@ static int select_command(struct command_line *line, const char *name, struct fa
 static int parse_arguments(struct command_line *line, int argc, char **argv, struct fault *fault)
 {
 	const struct command *command = line->command;
-	const int r = command->delegate_program ? PARSE_RUN :
+	const int r = command->delegate_program ? PARSED_RUN_COMMAND :
 						  parse_options(line, argc, argv, fault);
 
 	if (r)
@@ -183,14 +183,14 @@ static int parse_arguments(struct command_line *line, int argc, char **argv, str
 	for (int i = command->delegate_program ? 1 : optind; i < argc; i++)
 		parse_add_operand(line, argv[i]);
 	if (command->delegate_program)
-		return PARSE_RUN;
+		return PARSED_RUN_COMMAND;
 	if (line->operand_count < command->min_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "missing argument: %s requires %s",
 				 command->name, command->operand_usage);
 	if (line->operand_count > command->max_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "unexpected argument '%s'",
 				 line->operands[command->max_operands]);
-	return PARSE_RUN;
+	return PARSED_RUN_COMMAND;
 }
 
 int parse_command_line(struct command_line *line, int argc, char **argv, struct fault *fault)
@@ -205,7 +205,7 @@ int parse_command_line(struct command_line *line, int argc, char **argv, struct 
 	line->operands = calloc((size_t)argc + 1, sizeof(*line->operands));
 	if (!line->arguments || !line->operands)
 		return -ENOMEM;
-	r = argc > 1 ? parse_options(line, argc, argv, fault) : PARSE_RUN;
+	r = argc > 1 ? parse_options(line, argc, argv, fault) : PARSED_RUN_COMMAND;
 	if (r)
 		return r;
 	first = argc > 1 ? optind : argc;
@@ -213,7 +213,7 @@ int parse_command_line(struct command_line *line, int argc, char **argv, struct 
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "missing command");
 	if (!strcmp(argv[first], "help")) {
 		r = first + 1 < argc ? select_command(line, argv[first + 1], fault) : 0;
-		return r ? r : PARSE_HELP;
+		return r ? r : PARSED_SHOW_HELP;
 	}
 	r = select_command(line, argv[first], fault);
 	return r ? r : parse_arguments(line, argc - first, argv + first, fault);
@@ -221,6 +221,6 @@ int parse_command_line(struct command_line *line, int argc, char **argv, struct 
 
 void command_line_release(struct command_line *line)
 {
-	free(TAKE(line->arguments));
-	free(TAKE(line->operands));
+	free(TAKE_PTR(line->arguments));
+	free(TAKE_PTR(line->operands));
 }

@@ -14,7 +14,7 @@
 #include "text/json.h"
 
 #define VERSION_TEXT_MAX 64
-#define WATCH_INTERVAL_MS 1000
+#define STATUS_WATCH_INTERVAL_MS 1000
 
 static int query_daemon(const struct command_line *line, const struct local_daemon *daemon,
 			const char *request, long long milliseconds, struct buf *answer)
@@ -29,8 +29,8 @@ static int query_daemon(const struct command_line *line, const struct local_daem
 		   COMMAND_OK;
 }
 
-int query_and_print(const struct command_line *line, const struct local_daemon *daemon,
-		    const char *request, long long milliseconds)
+int query_daemon_and_print(const struct command_line *line, const struct local_daemon *daemon,
+			   const char *request, long long milliseconds)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	const int status = query_daemon(line, daemon, request, milliseconds, &answer);
@@ -42,7 +42,7 @@ int query_and_print(const struct command_line *line, const struct local_daemon *
  * Stores the daemon's version, or "" if it does not respond. The oldest daemons reject the request,
  * and are reported as "an earlier release".
  */
-static void query_version(const struct local_daemon *daemon, char version[VERSION_TEXT_MAX])
+static void query_daemon_version(const struct local_daemon *daemon, char version[VERSION_TEXT_MAX])
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -54,12 +54,12 @@ static void query_version(const struct local_daemon *daemon, char version[VERSIO
 	(void)snprintf(version, VERSION_TEXT_MAX, "%s", r ? fallback : answer.data);
 }
 
-static void query_describe_version(const struct command_line *line,
-				   const struct local_daemon *daemon, struct buf *text)
+static void describe_daemon_version(const struct command_line *line,
+				    const struct local_daemon *daemon, struct buf *text)
 {
 	char version[VERSION_TEXT_MAX];
 
-	query_version(daemon, version);
+	query_daemon_version(daemon, version);
 	if (!strcmp(version, version_text)) {
 		buf_addf(text, "version %s\n", version);
 	} else if (*version) {
@@ -70,22 +70,22 @@ static void query_describe_version(const struct command_line *line,
 	}
 }
 
-void query_print_version(const struct command_line *line, const struct local_daemon *daemon)
+void print_daemon_version(const struct command_line *line, const struct local_daemon *daemon)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_addf(&text, "%s: ", daemon->resource_name);
-	query_describe_version(line, daemon, &text);
+	describe_daemon_version(line, daemon, &text);
 	(void)command_print(line, &text);
 }
 
-void query_print_versions(const struct command_line *line)
+void print_all_daemon_versions(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 
 	(void)lookup_all_daemons(line->program->daemon_kind, &daemons);
 	for (size_t i = 0; i < daemons.count; i++)
-		query_print_version(line, &daemons.items[i]);
+		print_daemon_version(line, &daemons.items[i]);
 }
 
 static int fail_node_not_responding(const struct command_line *line,
@@ -96,8 +96,8 @@ static int fail_node_not_responding(const struct command_line *line,
 		daemon->resource_name);
 }
 
-static int query_print_json(const struct command_line *line, const struct local_daemon *daemon,
-			    const struct buf *answer)
+static int print_daemon_status_json(const struct command_line *line,
+				    const struct local_daemon *daemon, const struct buf *answer)
 {
 	AUTO_JSON json_t *status = NULL, *json = NULL;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -107,13 +107,13 @@ static int query_print_json(const struct command_line *line, const struct local_
 	if (json_parse(answer->data, answer->length, &fault, &status))
 		return command_fail(line, "cannot parse the status of %s: %s",
 				    daemon->resource_name, fault.reason);
-	query_version(daemon, version);
+	query_daemon_version(daemon, version);
 	json = json_pack("{s:o, s:s}", "version", json_sanitized_string(version), "installed",
 			 version_text);
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
 				    daemon->resource_name);
-	json_dump_and_free(TAKE(json), line->program->daemon_kind->json_dump_flags, &text);
+	json_dump_and_free(TAKE_PTR(json), line->program->daemon_kind->json_dump_flags, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
 	JSON_EACH(node, json_object_get(status, "nodes"))
@@ -122,7 +122,7 @@ static int query_print_json(const struct command_line *line, const struct local_
 	return COMMAND_OK;
 }
 
-int query_print_status(const struct command_line *line, const struct local_daemon *daemon)
+int print_daemon_status(const struct command_line *line, const struct local_daemon *daemon)
 {
 	const bool json = command_has_option(line, "json");
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -133,8 +133,8 @@ int query_print_status(const struct command_line *line, const struct local_daemo
 	if (status)
 		return status;
 	if (json)
-		return query_print_json(line, daemon, &text);
-	query_describe_version(line, daemon, &text);
+		return print_daemon_status_json(line, daemon, &text);
+	describe_daemon_version(line, daemon, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
 	return strstr(text.data, NODE_NOT_RESPONDING_TEXT) ?
@@ -142,21 +142,21 @@ int query_print_status(const struct command_line *line, const struct local_daemo
 		       COMMAND_OK;
 }
 
-static int query_print_status_once(const struct command_line *line)
+static int print_matching_daemons_status(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 	int status = lookup_matching_daemons(line, line->operands[0], &daemons);
 
 	for (size_t i = 0; i < daemons.count; i++)
-		status |= query_print_status(line, &daemons.items[i]);
+		status |= print_daemon_status(line, &daemons.items[i]);
 	return status;
 }
 
-const struct command_option query_status_options[] = {
+const struct command_option daemon_status_options[] = {
 	COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION, {.name = NULL}};
 
-int query_status_command(const struct command_line *line)
+int run_daemon_status_command(const struct command_line *line)
 {
-	return command_show_or_watch(line, WATCH_INTERVAL_MS, COMMAND_USAGE_ERROR,
-				     query_print_status_once);
+	return command_show_or_watch(line, STATUS_WATCH_INTERVAL_MS, COMMAND_USAGE_ERROR,
+				     print_matching_daemons_status);
 }

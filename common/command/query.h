@@ -14,19 +14,19 @@
 #define NODE_NOT_RESPONDING_TEXT ", not responding (last role: "
 
 /* Prints the answer, which may take up to the given time. */
-int query_and_print(const struct command_line *line, const struct local_daemon *daemon,
-		    const char *request, long long milliseconds);
+int query_daemon_and_print(const struct command_line *line, const struct local_daemon *daemon,
+			   const char *request, long long milliseconds);
 
 /*
  * Prints the status followed by the version; with --json, an object that includes "version" and "installed".
  * Fails after printing it if a node is unresponsive, because the status is then incomplete.
  */
-int query_print_status(const struct command_line *line, const struct local_daemon *daemon);
+int print_daemon_status(const struct command_line *line, const struct local_daemon *daemon);
 
 /* The command "status [--json] [--watch] [RESOURCE]", for all resources unless one is named. */
-extern const struct command_option query_status_options[];
-int query_status_command(const struct command_line *line);
+extern const struct command_option daemon_status_options[];
+int run_daemon_status_command(const struct command_line *line);
 
 /* Prints "RESOURCE: version ..." for one daemon, or for all. */
-void query_print_version(const struct command_line *line, const struct local_daemon *daemon);
-void query_print_versions(const struct command_line *line);
+void print_daemon_version(const struct command_line *line, const struct local_daemon *daemon);
+void print_all_daemon_versions(const struct command_line *line);

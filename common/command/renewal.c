@@ -42,7 +42,7 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 	int r;
 
 	(void)snprintf(path, sizeof(path), "%.*s.lock",
-		       (int)(strlen(daemon->path_prefix) - strlen(kind->file_suffix)),
+		       (int)(strlen(daemon->path_prefix) - strlen(kind->run_file_suffix)),
 		       daemon->path_prefix);
 	r = lockfile_take(path, &deadline, &lock);
 	if (r)
@@ -72,17 +72,17 @@ static int run_renew_command(const struct command_line *line)
 			status = command_fail(line, "cannot renew %s: %s",
 					      daemons.items[i].resource_name, fault.reason);
 		else
-			query_print_version(line, &daemons.items[i]);
+			print_daemon_version(line, &daemons.items[i]);
 	}
 	return status;
 }
 
-const struct command renewal_command = {
+const struct command renew_daemon_command = {
 	.name = "renew",
 	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "replace the running daemon with the installed version",
-	.details =
+	.help_details =
 		"Run this after an upgrade. Without RESOURCE, all daemons on this node are renewed.",
 	.complete_operand = complete_daemon_names,
 	.run = run_renew_command,

@@ -9,7 +9,7 @@
 
 #include "command/lookup.h"
 
-extern const struct command renewal_command;
+extern const struct command renew_daemon_command;
 
 /*
  * Makes the processes that this one starts from now on inherit the environment, limits, control group and

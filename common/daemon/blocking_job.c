@@ -37,7 +37,7 @@ static void *blocking_job_thread_main(void *data)
 		(void)eventfd_write(job->event_fd, 1);
 		return NULL;
 	}
-	job->ops->abandon(job->data);
+	job->ops->free_if_abandoned(job->data);
 	free(job);
 	return NULL;
 }
@@ -88,13 +88,13 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 		return fault_set_errno(fault, r, "cannot start a thread");
 	}
 	(void)TAKE_FD(event);
-	*ret_job = TAKE(job);
+	*ret_job = TAKE_PTR(job);
 	return 0;
 }
 
 void blocking_job_abandon(struct blocking_job **job)
 {
-	struct blocking_job *self = TAKE(*job);
+	struct blocking_job *self = TAKE_PTR(*job);
 	pthread_t thread;
 	int event;
 
@@ -110,6 +110,6 @@ void blocking_job_abandon(struct blocking_job **job)
 	}
 	(void)pthread_join(thread, NULL);
 	(void)close(event);
-	self->ops->abandon(self->data);
+	self->ops->free_if_abandoned(self->data);
 	free(self);
 }

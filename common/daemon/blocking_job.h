@@ -12,9 +12,10 @@ struct fault;
 struct loop;
 
 struct blocking_job_ops {
-	void (*run)(void *data);     /* called in the job's thread */
-	void (*done)(void *data);    /* called on the loop after run(), unless abandoned */
-	void (*abandon)(void *data); /* frees the data of an abandoned job, in either thread */
+	void (*run)(void *data);  /* called in the job's thread */
+	void (*done)(void *data); /* called on the loop after run(), unless abandoned */
+	void (*free_if_abandoned)(
+		void *data); /* frees the data of an abandoned job, in either thread */
 };
 
 /* Starts the job. Returns 0, or -errno with the fault set and without calling any callback. */

@@ -36,8 +36,8 @@ struct child {
 	pid_t pid;
 	int pidfd;
 	int stream_fds[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
-	struct buf input;
-	size_t input_bytes_sent;
+	struct buf stdin_data;
+	size_t stdin_bytes_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
 	struct loop_timer timeout_timer;
 	bool timed_out;
@@ -57,21 +57,21 @@ static void child_release(struct child *child)
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
 		child_close_fd(child, &child->stream_fds[s]);
 	child_close_fd(child, &child->pidfd);
-	buf_release(&child->input);
+	buf_release(&child->stdin_data);
 	free(child);
 }
 
 static void child_on_stdin_writable(int fd, short events, void *data)
 {
 	struct child *child = data;
-	ssize_t n = write(fd, child->input.data + child->input_bytes_sent,
-			  child->input.length - child->input_bytes_sent);
+	ssize_t n = write(fd, child->stdin_data.data + child->stdin_bytes_sent,
+			  child->stdin_data.length - child->stdin_bytes_sent);
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n > 0)
-		child->input_bytes_sent += (size_t)n;
-	if (n < 0 || child->input_bytes_sent == child->input.length)
+		child->stdin_bytes_sent += (size_t)n;
+	if (n < 0 || child->stdin_bytes_sent == child->stdin_data.length)
 		child_close_fd(child, &child->stream_fds[CHILD_STDIN]);
 }
 
@@ -82,8 +82,9 @@ static bool child_read_output(struct child *child, enum child_stream stream)
 	ssize_t n = read(child->stream_fds[stream], bytes, sizeof(bytes));
 
 	if (n > 0) {
-		if (child->ops->output)
-			child->ops->output(stream == CHILD_STDERR, bytes, (size_t)n, child->data);
+		if (child->ops->on_output)
+			child->ops->on_output(stream == CHILD_STDERR, bytes, (size_t)n,
+					      child->data);
 		return true;
 	}
 	if (n == 0 || (errno != EAGAIN && errno != EINTR))
@@ -113,7 +114,7 @@ static void child_on_exit(int fd, short events, void *data)
 			;
 	(void)TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
 	child_release(child);
-	ops->done(status, timed_out, owner);
+	ops->on_exited(status, timed_out, owner);
 }
 
 static void child_on_timeout(void *data)
@@ -127,7 +128,7 @@ static void child_on_timeout(void *data)
 }
 
 /* Creates the pipes for the child's standard streams, and stores the child's ends in `launch`. */
-static int child_open_streams(struct child *child, struct launch *launch, bool input)
+static int child_open_streams(struct child *child, struct launch_options *launch, bool input)
 {
 	int *child_ends[CHILD_STREAM_COUNT] = {&launch->stdin_fd, &launch->stdout_fd,
 					       &launch->stderr_fd};
@@ -149,10 +150,11 @@ static int child_open_streams(struct child *child, struct launch *launch, bool i
 
 static int child_launch(struct child *child, const struct child_options *options)
 {
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	char directory[32];
 	const char *const writable_paths[] = {directory, NULL};
-	int r = child_open_streams(child, &launch, options->input || options->input_is_deferred);
+	int r = child_open_streams(child, &launch,
+				   options->stdin_data || options->stdin_is_written_later);
 
 	launch.argv = options->argv;
 	launch.environment = options->environment;
@@ -168,14 +170,14 @@ static int child_launch(struct child *child, const struct child_options *options
 	launch.die_with_parent = true;
 	launch.max_privileges = options->max_privileges;
 	if (!r)
-		r = launch_start(&launch, &child->pid, &child->pidfd);
+		r = launch_process(&launch, &child->pid, &child->pidfd);
 	cleanup_close(&launch.stdin_fd);
 	cleanup_close(&launch.stdout_fd);
 	cleanup_close(&launch.stderr_fd);
 	return r;
 }
 
-static int child_watch(struct child *child)
+static int child_watch_fds(struct child *child)
 {
 	int r = loop_watch(child->loop, child->pidfd, POLLIN, child_on_exit, child);
 
@@ -189,9 +191,9 @@ static int child_watch(struct child *child)
 /* Copies the input, which is written as the child reads it. */
 static int child_queue_input(struct child *child, const void *bytes, size_t length)
 {
-	child->input = BUF_INIT;
-	buf_add(&child->input, bytes, length);
-	if (buf_error(&child->input))
+	child->stdin_data = BUF_INIT;
+	buf_add(&child->stdin_data, bytes, length);
+	if (buf_error(&child->stdin_data))
 		return -ENOMEM;
 	return loop_watch(child->loop, child->stream_fds[CHILD_STDIN], POLLOUT,
 			  child_on_stdin_writable, child);
@@ -215,10 +217,10 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 	struct child *child = child_new(loop, options->ops, options->data);
 	int r = child ? child_launch(child, options) : -ENOMEM;
 
-	if (!r && options->input)
-		r = child_queue_input(child, options->input, options->input_length);
+	if (!r && options->stdin_data)
+		r = child_queue_input(child, options->stdin_data, options->stdin_length);
 	if (!r)
-		r = child_watch(child);
+		r = child_watch_fds(child);
 	if (r) {
 		child_kill(&child);
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
@@ -245,26 +247,26 @@ void child_set_callbacks(struct child *child, const struct child_ops *ops, void 
 	child->data = data;
 }
 
-void child_hand_over(struct child **child, struct handover *handover)
+void child_pass_to_reexec(struct child **child, struct reexec_state *handover)
 {
-	struct child *self = TAKE(*child);
+	struct child *self = TAKE_PTR(*child);
 
 	if (!self)
 		return;
-	handover_add_number(handover, "child", self->pid);
+	reexec_pass_number(handover, "child", self->pid);
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++) {
 		const int fd = TAKE_FD(self->stream_fds[s]); /* stays open across the exec */
 
 		loop_unwatch(self->loop, fd);
-		handover_add_fd(handover, child_stream_names[s], fd);
+		reexec_pass_fd(handover, child_stream_names[s], fd);
 	}
 	child_release(self);
 }
 
-int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
-		struct child **ret_child)
+int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, void *data,
+			     struct child **ret_child)
 {
-	const long long pid = handover_take_number("child");
+	const long long pid = reexec_take_number("child");
 	struct child *child = pid > 0 ? child_new(loop, ops, data) : NULL;
 	int r;
 
@@ -272,9 +274,9 @@ int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
 		return pid > 0 ? -ENOMEM : -ENOENT;
 	child->pid = (pid_t)pid;
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++)
-		child->stream_fds[s] = handover_take_fd(child_stream_names[s]);
+		child->stream_fds[s] = reexec_take_fd(child_stream_names[s]);
 	child->pidfd = (int)syscall(SYS_pidfd_open, child->pid, 0);
-	r = child->pidfd < 0 ? -errno : child_watch(child);
+	r = child->pidfd < 0 ? -errno : child_watch_fds(child);
 	if (r)
 		child_kill(&child);
 	else
@@ -291,7 +293,7 @@ void child_terminate(struct child *child)
 
 void child_kill(struct child **child)
 {
-	struct child *self = TAKE(*child);
+	struct child *self = TAKE_PTR(*child);
 
 	if (!self)
 		return;

@@ -4,7 +4,7 @@
  *
  *	static const struct child_ops ops = {.output = on_output, .done = on_exit};
  *	struct child_options plan = {.argv = argv, .ops = &ops, .data = me, .timeout_ms = 30000,
- *				  .input = paths.data, .input_length = paths.length};
+ *				  .input = paths.data, .stdin_length = paths.length};
  *	child_start(loop, &plan, &me->child, &fault);
  *
  * The child inherits the environment and no descriptors except the standard streams. It has default
@@ -19,7 +19,7 @@
 
 struct child;
 struct fault;
-struct handover;
+struct reexec_state;
 struct loop;
 struct privileges;
 
@@ -28,14 +28,14 @@ struct privileges;
 
 struct child_ops {
 	/* Receives chunks of stdout, or of stderr if `errors`. NULL discards the output. */
-	void (*output)(bool errors, const char *bytes, size_t length, void *data);
+	void (*on_output)(bool errors, const char *bytes, size_t length, void *data);
 
 	/*
 	 * Called after the child has exited and all its output was delivered. `status` is as in
 	 * wait(2). `timed_out` is set if the child timed out or child_terminate() was called. The struct child
 	 * is already freed.
 	 */
-	void (*done)(int status, bool timed_out, void *data);
+	void (*on_exited)(int status, bool timed_out, void *data);
 };
 
 struct child_options {
@@ -47,11 +47,11 @@ struct child_options {
 	 * CHILD_WRITABLE_DIR_PATH, and cannot write anywhere else (host/landlock.h).
 	 */
 	const int *writable_dir_fd;
-	bool nosymfollow;  /* as in struct launch (host/launch.h) */
-	const void *input; /* data for its stdin, copied; NULL: /dev/null */
-	size_t input_length;
-	bool input_is_deferred; /* stdin is a pipe that child_write_input() fills later */
-	long long timeout_ms;	/* time limit; 0: none */
+	bool nosymfollow;	/* as in struct launch_options (host/launch.h) */
+	const void *stdin_data; /* data for its stdin, copied; NULL: /dev/null */
+	size_t stdin_length;
+	bool stdin_is_written_later; /* stdin is a pipe that child_write_input() fills later */
+	long long timeout_ms;	     /* time limit; 0: none */
 	const struct privileges *max_privileges; /* see host/privileges.h; NULL: all */
 	const struct child_ops *ops;
 	void *data;
@@ -62,7 +62,7 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 		struct fault *fault);
 
 /*
- * Copies data to the stdin of a child that was started with `input_is_deferred`, then closes it. Call it only
+ * Copies data to the stdin of a child that was started with `stdin_is_written_later`, then closes it. Call it only
  * once. Returns 0 or -ENOMEM. If the child has closed its stdin, only its exit is reported.
  */
 int child_write_input(struct child *child, const void *bytes, size_t length);
@@ -70,13 +70,13 @@ int child_write_input(struct child *child, const void *bytes, size_t length);
 void child_set_callbacks(struct child *child, const struct child_ops *ops, void *data);
 
 /*
- * child_hand_over() passes a running child to the program that replaces this one (daemon/handover.h),
- * and sets *child to NULL. Only one child can be passed. That program calls child_adopt(), which
+ * child_pass_to_reexec() passes a running child to the program that replaces this one (daemon/handover.h),
+ * and sets *child to NULL. Only one child can be passed. That program calls child_adopt_after_reexec(), which
  * returns 0, -ENOENT if no child was passed, or another -errno.
  */
-void child_hand_over(struct child **child, struct handover *handover);
-int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
-		struct child **ret_child);
+void child_pass_to_reexec(struct child **child, struct reexec_state *handover);
+int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, void *data,
+			     struct child **ret_child);
 
 /*
  * Sends SIGTERM to the child's process group, and SIGKILL after the grace period. done() is still

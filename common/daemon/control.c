@@ -15,12 +15,12 @@
 
 #define CONTROL_HEADER_MAX 40
 
-int control_temporary_path(const char *path, char temporary[CONTROL_PATH_MAX])
+int control_temp_socket_path(const char *path, char temporary[CONTROL_SOCKET_PATH_MAX])
 {
 	const char *slash = strrchr(path, '/');
 	const size_t size = strlen(path) + 1;
 
-	if (size > CONTROL_PATH_MAX)
+	if (size > CONTROL_SOCKET_PATH_MAX)
 		return -ENAMETOOLONG;
 	memcpy(temporary, path, size);
 	temporary[slash ? slash - path + 1 : 0] = '.';
@@ -89,7 +89,7 @@ static int control_set_send_timeout(int fd, const struct deadline *deadline)
 	return setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &time, sizeof(time)) < 0 ? -errno : 0;
 }
 
-int control_check_peer(int fd)
+int control_check_peer_uid(int fd)
 {
 	struct ucred peer = {.uid = (uid_t)-1};
 	socklen_t length = sizeof(peer);
@@ -110,7 +110,7 @@ static int control_connect(int fd, const char *path, const struct deadline *dead
 		return -ENAMETOOLONG;
 	memcpy(name.sun_path, path, strlen(path) + 1);
 	if (!connect(fd, (struct sockaddr *)&name, sizeof(name)))
-		return control_check_peer(fd);
+		return control_check_peer_uid(fd);
 	if (errno == ENOENT || errno == ECONNREFUSED)
 		return -ESRCH;
 	return errno == EAGAIN || errno == EINTR ? -ETIMEDOUT : -errno;

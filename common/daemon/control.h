@@ -25,14 +25,14 @@ struct fault;
 
 #define CONTROL_REQUEST_MAX 4096
 #define CONTROL_ANSWER_MAX (16U << 20)
-#define CONTROL_PATH_MAX 108 /* size of sun_path, including the NUL */
+#define CONTROL_SOCKET_PATH_MAX 108 /* size of sun_path, including the NUL */
 
 /*
  * Builds the name that a socket has until it is listening: its path, with a dot as the first
  * character of the file name. The name is fixed, so that a stop can remove it after a daemon was
  * killed. Returns 0 or -ENAMETOOLONG.
  */
-int control_temporary_path(const char *path, char temporary[CONTROL_PATH_MAX]);
+int control_temp_socket_path(const char *path, char temporary[CONTROL_SOCKET_PATH_MAX]);
 
 /*
  * Sends a request and appends the answer. Retries once if the daemon exits before answering,
@@ -53,6 +53,6 @@ int control_query(const char *path, const char *request, const struct deadline *
 int control_parse_answer(const char *bytes, size_t length, int *ret_code, size_t *ret_offset);
 int control_parse_request(const char *bytes, size_t length, size_t *ret_length);
 
-int control_check_peer(int fd); /* 0 for root or the same user, else -EPERM or another -errno */
+int control_check_peer_uid(int fd); /* 0 for root or the same user, else -EPERM or another -errno */
 
 void control_append_header(struct buf *buf, int code, size_t length);

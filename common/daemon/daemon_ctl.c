@@ -26,7 +26,7 @@
 #include "host/proc.h"
 
 #define DAEMON_PING_TRIES 3
-#define DAEMON_TAKEOVER_TIMEOUT_MS 5000
+#define PREDECESSOR_KILL_TIMEOUT_MS 5000
 #define RESTART_LOCK_PATH_MAX 600
 #define RESTART_LOCK_SUFFIX ".pause"
 
@@ -88,7 +88,7 @@ int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct
 	 * After a re-exec (daemon/handover.h), take the lock again: some kernels drop it when a
 	 * threaded process execs.
 	 */
-	*ret_fd = handover_take_fd("lock");
+	*ret_fd = reexec_take_fd("lock");
 	if (*ret_fd >= 0 && !fcntl(*ret_fd, F_SETLK, &lock))
 		return 0;
 	return getenv(DAEMON_PREDECESSOR_ENV_VAR) ?
@@ -152,7 +152,7 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 		(void)fault_set(fault, FAULT_GENERIC, -ETIMEDOUT,
 				"the daemon, process %d, is stopped by a signal", (int)pid);
 	else
-		fault_prefix(fault, "the daemon, process %d, does not answer: ", (int)pid);
+		fault_prepend(fault, "the daemon, process %d, does not answer: ", (int)pid);
 	return DAEMON_UNRESPONSIVE;
 }
 
@@ -185,7 +185,7 @@ static int daemon_ctl_terminate(const struct daemon_ctl *ctl, pid_t pid, bool gr
 static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadline *deadline)
 {
 	AUTO_CLOSE int lock = -1;
-	char mark[600], temporary[CONTROL_PATH_MAX];
+	char mark[600], temporary[CONTROL_SOCKET_PATH_MAX];
 	int r;
 
 	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", ctl->lock_path);
@@ -194,7 +194,7 @@ static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadli
 		r = daemon_ctl_try_lock(ctl, &lock);
 	if (r)
 		return r == -ENOENT ? 0 : r; /* no directory: nothing was ever started */
-	if (!control_temporary_path(ctl->socket_path, temporary))
+	if (!control_temp_socket_path(ctl->socket_path, temporary))
 		(void)unlink(temporary);
 	(void)unlink(ctl->socket_path);
 	(void)unlink(ctl->lock_path);
@@ -223,7 +223,7 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 /* The holder is the daemon that is being replaced, or another replacement that was faster. */
 int daemon_ctl_kill_predecessor(const struct daemon_ctl *ctl, int *fd, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(DAEMON_TAKEOVER_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(PREDECESSOR_KILL_TIMEOUT_MS);
 	const pid_t pid = *fd < 0 ? daemon_ctl_pid(ctl) : 0;
 	int r = pid > 0 ? daemon_ctl_terminate(ctl, pid, false, &deadline) : pid;
 
@@ -269,7 +269,7 @@ int restart_lock_take(const char *base, const struct deadline *deadline, int *re
 {
 	char path[RESTART_LOCK_PATH_MAX];
 
-	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
+	(void)STR_CONCAT(path, base, RESTART_LOCK_SUFFIX);
 	return lockfile_take(path, deadline, ret_fd);
 }
 
@@ -277,7 +277,7 @@ void restart_lock_release(const char *base, int fd)
 {
 	char path[RESTART_LOCK_PATH_MAX];
 
-	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
+	(void)STR_CONCAT(path, base, RESTART_LOCK_SUFFIX);
 	(void)unlink(path);
 	(void)close(fd);
 }
@@ -287,7 +287,7 @@ int restart_lock_await(const char *base, const struct deadline *deadline)
 	char path[RESTART_LOCK_PATH_MAX];
 	int fd = -1, r;
 
-	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
+	(void)STR_CONCAT(path, base, RESTART_LOCK_SUFFIX);
 	if (access(path, F_OK) < 0)
 		return 0;
 	r = lockfile_take(path, deadline, &fd);

@@ -31,7 +31,7 @@ struct fault;
 
 struct daemon_ctl {
 	char lock_path[512];
-	char socket_path[CONTROL_PATH_MAX];
+	char socket_path[CONTROL_SOCKET_PATH_MAX];
 };
 
 enum daemon_ctl_state {

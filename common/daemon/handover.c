@@ -14,33 +14,33 @@
 
 #include "base/num.h"
 
-#define HANDOVER_CLOSE_RANGE_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
+#define COMPAT_CLOSE_RANGE_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
 
-void handover_add_number(struct handover *handover, const char *key, long long value)
+void reexec_pass_number(struct reexec_state *handover, const char *key, long long value)
 {
-	buf_addf(&handover->values, "%s=%lld ", key, value);
+	buf_addf(&handover->key_value_pairs, "%s=%lld ", key, value);
 }
 
-void handover_add_fd(struct handover *handover, const char *key, int fd)
+void reexec_pass_fd(struct reexec_state *handover, const char *key, int fd)
 {
-	if (fd < 0 || handover->fd_count == HANDOVER_FDS_MAX)
+	if (fd < 0 || handover->fd_count == REEXEC_FDS_MAX)
 		return;
 	handover->fds[handover->fd_count++] = fd;
-	handover_add_number(handover, key, fd);
+	reexec_pass_number(handover, key, fd);
 }
 
-int handover_exec(struct handover *handover, const char *program, const char *base)
+int reexec_daemon(struct reexec_state *handover, const char *program, const char *base)
 {
 	const char *const argv[] = {program, "daemon", base, NULL};
 	sigset_t none;
-	int r = buf_error(&handover->values);
+	int r = buf_error(&handover->key_value_pairs);
 
-	if (!r && setenv(HANDOVER_ENV_VAR, handover->values.data, 1))
+	if (!r && setenv(REEXEC_ENV_VAR, handover->key_value_pairs.data, 1))
 		r = -errno;
-	buf_release(&handover->values);
+	buf_release(&handover->key_value_pairs);
 	if (r)
 		return r;
-	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, HANDOVER_CLOSE_RANGE_CLOEXEC);
+	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, COMPAT_CLOSE_RANGE_CLOEXEC);
 	for (size_t i = 0; i < handover->fd_count; i++)
 		(void)fcntl(handover->fds[i], F_SETFD, 0);
 	(void)sigemptyset(&none);
@@ -49,15 +49,15 @@ int handover_exec(struct handover *handover, const char *program, const char *ba
 	return -errno;
 }
 
-bool handover_was_received(void)
+bool was_started_by_reexec(void)
 {
-	return getenv(HANDOVER_ENV_VAR);
+	return getenv(REEXEC_ENV_VAR);
 }
 
 /* The KEY=VALUE word is removed by overwriting it with spaces in the environment. */
-long long handover_take_number(const char *key)
+long long reexec_take_number(const char *key)
 {
-	char *at = getenv(HANDOVER_ENV_VAR), text[32];
+	char *at = getenv(REEXEC_ENV_VAR), text[32];
 	const size_t length = strlen(key);
 	long long value;
 
@@ -77,9 +77,9 @@ long long handover_take_number(const char *key)
 	return -1;
 }
 
-int handover_take_fd(const char *key)
+int reexec_take_fd(const char *key)
 {
-	const long long value = handover_take_number(key);
+	const long long value = reexec_take_number(key);
 
 	if (value <= STDERR_FILENO || value > INT_MAX || fcntl((int)value, F_SETFD, FD_CLOEXEC) < 0)
 		return -1;

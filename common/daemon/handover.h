@@ -6,11 +6,11 @@
  * children die with their parent. execve(2) keeps the process, and with it the children, the
  * daemon's lock (daemon/daemon_ctl.h) and the control socket, where clients queue meanwhile.
  *
- * 	old:	struct handover handover = HANDOVER_INIT;
- * 		handover_add_fd(&handover, "socket", fd);
- * 		handover_add_number(&handover, "child", pid);
- * 		r = handover_exec(&handover, program, base);	returns only on failure
- * 	new:	fd = handover_take_fd("socket");		-1 if not passed
+ * 	old:	struct reexec_state handover = REEXEC_STATE_INIT;
+ * 		reexec_pass_fd(&handover, "socket", fd);
+ * 		reexec_pass_number(&handover, "child", pid);
+ * 		r = reexec_daemon(&handover, program, base);	returns only on failure
+ * 	new:	fd = reexec_take_fd("socket");		-1 if not passed
  */
 #pragma once
 
@@ -18,31 +18,32 @@
 
 #include "base/buf.h"
 
-#define HANDOVER_FDS_MAX 8
+#define REEXEC_FDS_MAX 8
 
-struct handover {
-	struct buf values;
-	int fds[HANDOVER_FDS_MAX];
+struct reexec_state {
+	struct buf key_value_pairs;
+	int fds[REEXEC_FDS_MAX];
 	size_t fd_count;
 };
 
-#define HANDOVER_INIT ((struct handover){.values = BUF_INIT})
+#define REEXEC_STATE_INIT ((struct reexec_state){.key_value_pairs = BUF_INIT})
 
-void handover_add_number(struct handover *handover, const char *key, long long value);
-void handover_add_fd(struct handover *handover, const char *key, int fd); /* ignores an fd of -1 */
+void reexec_pass_number(struct reexec_state *handover, const char *key, long long value);
+void reexec_pass_fd(struct reexec_state *handover, const char *key,
+		    int fd); /* ignores an fd of -1 */
 
 /*
  * Executes "PROGRAM daemon BASE", keeping only the standard streams and the added descriptors open.
  * Returns -errno on failure.
  */
-int handover_exec(struct handover *handover, const char *program, const char *base);
+int reexec_daemon(struct reexec_state *handover, const char *program, const char *base);
 
 /* The environment variable that carries the values, such as "sequence=0". */
-#define HANDOVER_ENV_VAR "QUORATE_HANDOVER"
+#define REEXEC_ENV_VAR "QUORATE_HANDOVER"
 
 /* Returns whether this daemon was started by a handover, even if all values have been taken. */
-bool handover_was_received(void);
+bool was_started_by_reexec(void);
 
 /* Returns the value that was passed under `key` and removes it, or returns -1 if there is none. */
-long long handover_take_number(const char *key);
-int handover_take_fd(const char *key); /* also sets FD_CLOEXEC again */
+long long reexec_take_number(const char *key);
+int reexec_take_fd(const char *key); /* also sets FD_CLOEXEC again */

@@ -35,15 +35,15 @@ struct loop_stall_handler {
 };
 
 struct loop {
-	qb_loop_t *qb;
-	struct loop_watch *watches; /* indexed by descriptor */
+	qb_loop_t *qb_loop;
+	struct loop_watch *fd_watches; /* indexed by descriptor */
 	size_t watch_capacity;
 	struct loop_signal signals[NSIG]; /* indexed by signal number */
 	struct loop_stall_handler
 		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `on_stall` is NULL in unused slots */
 	struct loop_timer *timers;			 /* sorted by due time */
 	int timer_fd;					 /* timerfd for the first timer */
-	struct loop_timer stall_timer;
+	struct loop_timer stall_check_timer;
 	long long last_run_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
 };
 
@@ -71,9 +71,9 @@ static void loop_schedule_stall_check(void *data)
 		    (!shortest || loop->stall_handlers[i].threshold_ms < shortest))
 			shortest = loop->stall_handlers[i].threshold_ms;
 	if (shortest)
-		loop_timer_set(&loop->stall_timer, (shortest + 1) / 2);
+		loop_timer_set(&loop->stall_check_timer, (shortest + 1) / 2);
 	else
-		loop_timer_clear(&loop->stall_timer);
+		loop_timer_clear(&loop->stall_check_timer);
 }
 
 /*
@@ -112,51 +112,51 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 
 	if (loop) {
 		loop->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-		loop->qb = qb_loop_create();
-		loop_timer_init(&loop->stall_timer, loop, loop_schedule_stall_check, loop);
+		loop->qb_loop = qb_loop_create();
+		loop_timer_init(&loop->stall_check_timer, loop, loop_schedule_stall_check, loop);
 	}
-	if (!loop || !loop->qb || loop->timer_fd < 0 ||
+	if (!loop || !loop->qb_loop || loop->timer_fd < 0 ||
 	    loop_watch(loop, loop->timer_fd, POLLIN, loop_fire_timers, loop))
 		return fault_set_errno(fault, -ENOMEM, "cannot create the event loop");
 	(void)signal(SIGPIPE, SIG_IGN);
 	loop->last_run_ms = clock_ms(CLOCK_BOOTTIME);
-	*ret_loop = TAKE(loop);
+	*ret_loop = TAKE_PTR(loop);
 	return 0;
 }
 
 void loop_free(struct loop **loop)
 {
-	struct loop *self = TAKE(*loop);
+	struct loop *self = TAKE_PTR(*loop);
 
 	if (!self)
 		return;
-	loop_timer_clear(&self->stall_timer);
+	loop_timer_clear(&self->stall_check_timer);
 	for (int number = 0; number < NSIG; number++)
 		if (self->signals[number].handle)
-			(void)qb_loop_signal_del(self->qb, self->signals[number].handle);
+			(void)qb_loop_signal_del(self->qb_loop, self->signals[number].handle);
 	for (size_t fd = 0; fd < self->watch_capacity; fd++)
 		loop_unwatch(self, (int)fd);
-	if (self->qb)
-		qb_loop_destroy(self->qb);
+	if (self->qb_loop)
+		qb_loop_destroy(self->qb_loop);
 	cleanup_close(&self->timer_fd);
-	free(self->watches);
+	free(self->fd_watches);
 	free(self);
 }
 
 void loop_run(struct loop *loop)
 {
 	loop->last_run_ms = clock_ms(CLOCK_BOOTTIME);
-	qb_loop_run(loop->qb);
+	qb_loop_run(loop->qb_loop);
 }
 
 void loop_stop(struct loop *loop)
 {
-	qb_loop_stop(loop->qb);
+	qb_loop_stop(loop->qb_loop);
 }
 
 static bool loop_is_watched(const struct loop *loop, int fd)
 {
-	return fd >= 0 && (size_t)fd < loop->watch_capacity && loop->watches[fd].on_ready;
+	return fd >= 0 && (size_t)fd < loop->watch_capacity && loop->fd_watches[fd].on_ready;
 }
 
 static int loop_dispatch_fd(int fd, int events, void *data)
@@ -165,7 +165,7 @@ static int loop_dispatch_fd(int fd, int events, void *data)
 
 	loop_detect_stall(loop);
 	if (loop_is_watched(loop, fd)) /* a stall handler may have removed the watch */
-		loop->watches[fd].on_ready(fd, (short)events, loop->watches[fd].data);
+		loop->fd_watches[fd].on_ready(fd, (short)events, loop->fd_watches[fd].data);
 	return 0;
 }
 
@@ -178,12 +178,12 @@ static int loop_grow_watches(struct loop *loop, int fd)
 		return -EBADF;
 	if ((size_t)fd < loop->watch_capacity)
 		return 0;
-	watches = reallocarray(loop->watches, capacity, sizeof(*watches));
+	watches = reallocarray(loop->fd_watches, capacity, sizeof(*watches));
 	if (!watches)
 		return -ENOMEM;
 	memset(watches + loop->watch_capacity, 0,
 	       (capacity - loop->watch_capacity) * sizeof(*watches));
-	loop->watches = watches;
+	loop->fd_watches = watches;
 	loop->watch_capacity = capacity;
 	return 0;
 }
@@ -194,9 +194,10 @@ int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short
 	int r = loop_is_watched(loop, fd) ? -EEXIST : loop_grow_watches(loop, fd);
 
 	if (!r)
-		r = qb_loop_poll_add(loop->qb, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
+		r = qb_loop_poll_add(loop->qb_loop, QB_LOOP_MED, fd, events, loop,
+				     loop_dispatch_fd);
 	if (!r)
-		loop->watches[fd] = (struct loop_watch){ready, data};
+		loop->fd_watches[fd] = (struct loop_watch){ready, data};
 	return r;
 }
 
@@ -204,15 +205,15 @@ int loop_modify_watch(struct loop *loop, int fd, short events)
 {
 	if (!loop_is_watched(loop, fd))
 		return -ENOENT;
-	return qb_loop_poll_mod(loop->qb, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
+	return qb_loop_poll_mod(loop->qb_loop, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
 }
 
 void loop_unwatch(struct loop *loop, int fd)
 {
 	if (!loop_is_watched(loop, fd))
 		return;
-	(void)qb_loop_poll_del(loop->qb, fd);
-	loop->watches[fd].on_ready = NULL;
+	(void)qb_loop_poll_del(loop->qb_loop, fd);
+	loop->fd_watches[fd].on_ready = NULL;
 }
 
 static int loop_dispatch_signal(int number, void *data)
@@ -230,7 +231,7 @@ int loop_add_signal_handler(struct loop *loop, int number, void (*on_signal)(int
 	struct loop_signal *handler = &loop->signals[number];
 
 	*handler = (struct loop_signal){.on_signal = on_signal, .data = data};
-	return qb_loop_signal_add(loop->qb, QB_LOOP_MED, number, loop, loop_dispatch_signal,
+	return qb_loop_signal_add(loop->qb_loop, QB_LOOP_MED, number, loop, loop_dispatch_signal,
 				  &handler->handle);
 }
 

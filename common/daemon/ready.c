@@ -17,13 +17,13 @@
 #include "host/launch.h"
 #include "host/proc.h"
 
-#define READY_LINE_MAX (FAULT_REASON_MAX + 64)
+#define STARTUP_STATUS_LINE_MAX (FAULT_REASON_MAX + 64)
 #define KILL_WAIT_TIMEOUT_MS 1000 /* wait for killed processes to exit, even past the deadline */
-#define READY_POLL_INTERVAL_MS 10
+#define DAEMON_EXIT_POLL_INTERVAL_MS 10
 
 static bool is_daemon_env_variable(const char *variable)
 {
-	static const char *const ours[] = {READY_ENV_VAR "=", DAEMON_LOCK_ENV_VAR "=",
+	static const char *const ours[] = {STARTUP_STATUS_ENV_VAR "=", DAEMON_LOCK_ENV_VAR "=",
 					   DAEMON_PREDECESSOR_ENV_VAR "="};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
@@ -36,9 +36,9 @@ int daemon_find_program(const char *name, char path[DAEMON_PROGRAM_PATH_MAX], st
 {
 	const char *directory = getenv("QUORATE_LIBEXECDIR");
 
-	(void)line_join(path, DAEMON_PROGRAM_PATH_MAX,
-			(const char *const[]){directory && *directory ? directory : LIBEXECDIR, "/",
-					      name, NULL});
+	(void)str_concat(path, DAEMON_PROGRAM_PATH_MAX,
+			 (const char *const[]){directory && *directory ? directory : LIBEXECDIR,
+					       "/", name, NULL});
 	if (access(path, X_OK) == 0)
 		return 0;
 	return fault_set(fault, FAULT_INSTALLED, -errno, "cannot execute %s: %s", path,
@@ -59,23 +59,24 @@ static const char **build_daemon_environment(const char *lock_mark, const char *
 	for (size_t i = 0; i < count; i++)
 		if (!is_daemon_env_variable(environ[i]))
 			list[kept++] = environ[i];
-	list[kept++] = READY_ENV_VAR "=1";
+	list[kept++] = STARTUP_STATUS_ENV_VAR "=1";
 	list[kept++] = lock_mark;
 	list[kept] = successor_mark; /* may be NULL */
 	return list;
 }
 
 /* Reads the daemon's status line, up to a line feed or EOF. */
-static int read_startup_status(int fd, char line[READY_LINE_MAX], const struct deadline *deadline)
+static int read_startup_status(int fd, char line[STARTUP_STATUS_LINE_MAX],
+			       const struct deadline *deadline)
 {
 	size_t length = 0;
 
-	while (length < READY_LINE_MAX - 1) {
+	while (length < STARTUP_STATUS_LINE_MAX - 1) {
 		ssize_t n;
 
 		if (deadline_poll_fd(deadline, fd, POLLIN))
 			return -ETIMEDOUT;
-		n = read(fd, line + length, READY_LINE_MAX - 1 - length);
+		n = read(fd, line + length, STARTUP_STATUS_LINE_MAX - 1 - length);
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)
@@ -99,7 +100,7 @@ static int explain_startup_exit(pid_t pid, const char *program, struct fault *fa
 
 	while (!waitid(P_PID, (id_t)pid, &end, WEXITED | WNOHANG | WNOWAIT) && !end.si_pid &&
 	       !deadline_passed(&deadline))
-		(void)poll(NULL, 0, READY_POLL_INTERVAL_MS);
+		(void)poll(NULL, 0, DAEMON_EXIT_POLL_INTERVAL_MS);
 	if (!end.si_pid)
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s sent no startup status", program);
 	if (end.si_code == CLD_EXITED)
@@ -133,10 +134,10 @@ static int parse_startup_status(char *line, pid_t pid, const char *program, stru
 int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 		  const struct deadline *deadline, struct fault *fault)
 {
-	char lock_mark[600], successor_mark[48], line[READY_LINE_MAX] = "";
+	char lock_mark[600], successor_mark[48], line[STARTUP_STATUS_LINE_MAX] = "";
 	AUTO_FREE const char **environment = NULL;
 	AUTO_CLOSE int status_fd = -1, pidfd = -1;
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	int ends[2], r;
 	pid_t pid;
 
@@ -152,7 +153,7 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 	launch.working_dir = "/";
 	launch.extra_fd = ends[1];
 	launch.new_session = true;
-	r = launch_start(&launch, &pid, &pidfd);
+	r = launch_process(&launch, &pid, &pidfd);
 	(void)close(ends[1]);
 	if (r)
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
@@ -176,14 +177,14 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 bool report_startup_status(const struct fault *fault)
 {
 	const int kind = !fault ? FAULT_NONE : fault->kind ? (int)fault->kind : FAULT_GENERIC;
-	char line[READY_LINE_MAX];
+	char line[STARTUP_STATUS_LINE_MAX];
 	int length;
 
-	if (!getenv(READY_ENV_VAR))
+	if (!getenv(STARTUP_STATUS_ENV_VAR))
 		return false;
-	(void)unsetenv(READY_ENV_VAR);
+	(void)unsetenv(STARTUP_STATUS_ENV_VAR);
 	length = snprintf(line, sizeof(line), "%d 0 %s\n", kind, fault ? fault->reason : "");
-	(void)!write(READY_FD, line, (size_t)length);
-	(void)close(READY_FD);
+	(void)!write(STARTUP_STATUS_FD, line, (size_t)length);
+	(void)close(STARTUP_STATUS_FD);
 	return true;
 }

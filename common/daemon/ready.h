@@ -6,7 +6,7 @@
  *	agent:   r = daemon_launch(argv, lock, 0, &call->deadline, &call->fault);
  *	daemon:  ... initialize ...; report_startup_status(NULL);  or  report_startup_status(&fault); return 1;
  *
- * The status is sent over a pipe on descriptor READY_FD. The daemon inherits the environment (log,
+ * The status is sent over a pipe on descriptor STARTUP_STATUS_FD. The daemon inherits the environment (log,
  * OCF and Pacemaker variables) and no other descriptor. It runs in its own session, in /, with its
  * standard streams on /dev/null. The agent's side needs only libc.
  */
@@ -18,8 +18,9 @@
 struct deadline;
 struct fault;
 
-#define READY_FD 3
-#define READY_ENV_VAR "QUORATE_READY"	     /* set if an agent waits for the status on READY_FD */
+#define STARTUP_STATUS_FD 3
+#define STARTUP_STATUS_ENV_VAR                                                                     \
+	"QUORATE_READY" /* set if an agent waits for the status on STARTUP_STATUS_FD */
 #define DAEMON_LOCK_ENV_VAR "QUORATE_DAEMON" /* path of the lock file; children inherit it */
 #define DAEMON_PREDECESSOR_ENV_VAR "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
 

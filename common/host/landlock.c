@@ -16,7 +16,7 @@
 #define LANDLOCK_MIN_ABI_VERSION 2  /* first ABI version that allows renames across directories */
 #define LANDLOCK_REFER (1ULL << 13) /* missing from older kernel headers */
 #define LANDLOCK_TRUNCATE (1ULL << 14)
-#define LANDLOCK_TRUNCATE_VERSION 3
+#define LANDLOCK_TRUNCATE_MIN_ABI 3
 
 #define LANDLOCK_DIRECTORY_RIGHTS                                                                  \
 	(LANDLOCK_ACCESS_FS_REMOVE_DIR | LANDLOCK_ACCESS_FS_REMOVE_FILE |                          \
@@ -46,7 +46,7 @@ int landlock_build_ruleset(const char *const *writable_paths, int *ret_rules)
 	const long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
 	const uint64_t file = LANDLOCK_ACCESS_FS_WRITE_FILE |
-			      (version < LANDLOCK_TRUNCATE_VERSION ? 0 : LANDLOCK_TRUNCATE);
+			      (version < LANDLOCK_TRUNCATE_MIN_ABI ? 0 : LANDLOCK_TRUNCATE);
 	const struct landlock_ruleset_attr handled = {.handled_access_fs =
 							      file | LANDLOCK_DIRECTORY_RIGHTS};
 	AUTO_CLOSE int rules = -1;

@@ -32,7 +32,7 @@ static void launch_reset_signals(void)
 }
 
 /* The sources are copied first, because one may occupy another's target. */
-static int launch_redirect_streams(const struct launch *launch)
+static int launch_redirect_streams(const struct launch_options *launch)
 {
 	int sources[REDIRECTED_FD_COUNT] = {launch->stdin_fd, launch->stdout_fd, launch->stderr_fd,
 					    launch->extra_fd};
@@ -51,7 +51,7 @@ static int launch_redirect_streams(const struct launch *launch)
 	return syscall(SYS_close_range, targets, ~0U, CLOSE_RANGE_CLOEXEC) < 0 ? -errno : 0;
 }
 
-static int launch_switch_user(const struct launch *launch)
+static int launch_switch_user(const struct launch_options *launch)
 {
 	if (!launch->user || geteuid() != 0)
 		return 0;
@@ -63,7 +63,7 @@ static int launch_switch_user(const struct launch *launch)
 /*
  * Runs in the child, so only async-signal-safe calls are allowed. Returns only on failure: -errno.
  */
-static int launch_exec(const struct launch *launch, int rules, pid_t parent)
+static int launch_exec(const struct launch_options *launch, int rules, pid_t parent)
 {
 	/* Switch users first, because doing so resets PR_SET_PDEATHSIG. */
 	int r = launch_switch_user(launch);
@@ -82,7 +82,7 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 	if (launch->working_dir && chdir(launch->working_dir) < 0)
 		return -errno;
 	if (launch->nosymfollow)
-		nosymfollow_enter();
+		nosymfollow_restrict_cwd();
 	if (rules >= 0)
 		r = landlock_apply_ruleset(rules);
 	if (!r)
@@ -96,7 +96,7 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 	return -errno;
 }
 
-int launch_start(const struct launch *launch, pid_t *ret_pid, int *ret_pidfd)
+int launch_process(const struct launch_options *launch, pid_t *ret_pid, int *ret_pidfd)
 {
 	const pid_t parent = getpid();
 	AUTO_CLOSE int report = -1;

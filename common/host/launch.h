@@ -2,7 +2,7 @@
 /*
  * The fork and exec code shared by everything that starts a child process.
  *
- * The child gets default signal handling and only the descriptors listed in struct launch. The
+ * The child gets default signal handling and only the descriptors listed in struct launch_options. The
  * parent waits for its exit on the pidfd (pidfd_open(2)) and reaps it with waitpid(2).
  */
 #pragma once
@@ -12,7 +12,7 @@
 
 struct privileges;
 
-struct launch {
+struct launch_options {
 	const char *const *argv;	    /* argv[0] must be an absolute path */
 	const char *const *environment;	    /* NULL: inherited */
 	const char *working_dir;	    /* NULL: inherited */
@@ -30,13 +30,13 @@ struct launch {
 };
 
 #define LAUNCH_INIT                                                                                \
-	((struct launch){.stdin_fd = -1, .stdout_fd = -1, .stderr_fd = -1, .extra_fd = -1})
+	((struct launch_options){.stdin_fd = -1, .stdout_fd = -1, .stderr_fd = -1, .extra_fd = -1})
 
 /*
  * Starts the child. Returns 0 with its PID and a pidfd that the caller owns, or -errno, which
  * includes failures of execve(2) and chdir(2).
  */
-int launch_start(const struct launch *launch, pid_t *ret_pid, int *ret_pidfd);
+int launch_process(const struct launch_options *launch, pid_t *ret_pid, int *ret_pidfd);
 
 /*
  * Lets a forked child of an agent continue after the action has ended.

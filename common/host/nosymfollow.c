@@ -33,18 +33,18 @@ bool nosymfollow_is_possible(void)
 	return shared;
 }
 
-static int nosymfollow_clone_mount(void)
+static int clone_cwd_mount(void)
 {
 	return (int)syscall(SYS_open_tree, AT_FDCWD, ".",
 			    OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
 }
 
-static bool nosymfollow_attach(int mount)
+static bool attach_mount_at_cwd(int mount)
 {
 	return !syscall(SYS_move_mount, mount, "", AT_FDCWD, ".", MOVE_MOUNT_F_EMPTY_PATH);
 }
 
-void nosymfollow_enter(void)
+void nosymfollow_restrict_cwd(void)
 {
 	const struct mount_attr attributes = {.attr_set = MOUNT_ATTR_NOSYMFOLLOW};
 	AUTO_CLOSE int restricted = -1, ordinary = -1;
@@ -52,13 +52,13 @@ void nosymfollow_enter(void)
 	if (unshare(CLONE_NEWNS) < 0 ||
 	    syscall(SYS_mount, NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) < 0)
 		return;
-	restricted = nosymfollow_clone_mount();
-	ordinary = nosymfollow_clone_mount();
+	restricted = clone_cwd_mount();
+	ordinary = clone_cwd_mount();
 	/* The ordinary mount covers the other one, because the program's own files may be in there. */
 	if (!syscall(SYS_mount_setattr, restricted, "", AT_EMPTY_PATH | AT_RECURSIVE, &attributes,
 		     sizeof(attributes)) &&
-	    nosymfollow_attach(restricted) && !fchdir(restricted))
-		(void)nosymfollow_attach(ordinary);
+	    attach_mount_at_cwd(restricted) && !fchdir(restricted))
+		(void)attach_mount_at_cwd(ordinary);
 }
 
 bool nosymfollow_is_active(const char *path)

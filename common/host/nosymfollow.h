@@ -18,7 +18,7 @@
 bool nosymfollow_is_possible(void);
 
 /* Restricts the calling process, if the kernel permits it. Async-signal-safe. */
-void nosymfollow_enter(void);
+void nosymfollow_restrict_cwd(void);
 
 /* Returns whether links are refused on the mount that contains the path. */
 bool nosymfollow_is_active(const char *path);

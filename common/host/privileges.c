@@ -106,10 +106,10 @@ int privileges_limit(const struct privileges *max_privileges)
 
 	if (!r)
 		r = privileges_keep_capabilities(max_privileges->capabilities);
-	if (!r && (max_privileges->no_new_privs || max_privileges->seccomp) &&
+	if (!r && (max_privileges->no_new_privs || max_privileges->use_seccomp_filter) &&
 	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		r = -errno;
-	return r || !max_privileges->seccomp ? r : privileges_install_seccomp();
+	return r || !max_privileges->use_seccomp_filter ? r : privileges_install_seccomp();
 }
 
 int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t group_count)

@@ -7,7 +7,7 @@
  *	r = privileges_limit(&limits);		before the first thread is created
  *
  * User-supplied programs run with all of root's privileges. A process that starts them therefore
- * cannot limit itself, only its other children (see struct launch and struct child_options).
+ * cannot limit itself, only its other children (see struct launch_options and struct child_options).
  */
 #pragma once
 
@@ -24,7 +24,7 @@ struct fault;
 struct privileges {
 	uint64_t capabilities; /* capabilities to keep; also bounds programs that root executes */
 	bool no_new_privs;     /* set no_new_privs, so that setuid programs such as sudo fail */
-	bool seccomp; /* seccomp: deny exec and system calls that only an attacker would need */
+	bool use_seccomp_filter; /* seccomp: deny exec and system calls that only an attacker would need */
 };
 
 /*

@@ -52,7 +52,7 @@ int proc_for_each_pid(int (*visit)(pid_t pid, void *data), void *data)
 	return r;
 }
 
-struct env_marker_scan {
+struct kill_by_env_scan {
 	const char *env_entry;
 	const struct deadline *deadline;
 	bool found_process;
@@ -60,7 +60,7 @@ struct env_marker_scan {
 
 static int proc_kill_if_env_matches(pid_t pid, void *data)
 {
-	struct env_marker_scan *scan = data;
+	struct kill_by_env_scan *scan = data;
 	AUTO_CLOSE int pidfd = -1;
 
 	if (pid == 1 || !proc_file_has_entry(pid, "environ", scan->env_entry))
@@ -80,7 +80,7 @@ static int proc_kill_if_env_matches(pid_t pid, void *data)
 int proc_kill_by_env(const char *mark, const struct deadline *deadline)
 {
 	for (;;) {
-		struct env_marker_scan scan = {mark, deadline, false};
+		struct kill_by_env_scan scan = {mark, deadline, false};
 		const int r = proc_for_each_pid(proc_kill_if_env_matches, &scan);
 
 		if (r || !scan.found_process)

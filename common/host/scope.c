@@ -12,7 +12,7 @@
 #include "base/num.h"
 #include "host/spawn.h"
 
-#define SCOPE_REQUEST_TIMEOUT_MS 5000
+#define SYSTEMD_SCOPE_TIMEOUT_MS 5000
 
 bool systemd_scope_available(void)
 {
@@ -30,10 +30,10 @@ bool systemd_scope_available(void)
  * shutdown. TimeoutStopUSec applies if Pacemaker has left the server running, as in maintenance
  * mode. Without TasksMax, systemd's default would limit the number of client threads.
  */
-int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
-			const struct deadline *deadline, struct fault *fault)
+int systemd_scope_create_for_pid(pid_t pid, const char *prefix, const char *description,
+				 const struct deadline *deadline, struct fault *fault)
 {
-	const struct deadline limit = deadline_capped(deadline, SCOPE_REQUEST_TIMEOUT_MS);
+	const struct deadline limit = deadline_capped(deadline, SYSTEMD_SCOPE_TIMEOUT_MS);
 	AUTO_BUF struct buf output = BUF_INIT;
 	char number[24], name[128];
 	int status = 0, r;
@@ -60,6 +60,6 @@ int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
 	r = spawn_run(argv, &limit, &output, &status);
 	r = spawn_check_exit_status("busctl", r, status, &output, fault);
 	if (r)
-		fault_prefix(fault, "cannot create systemd scope %s: ", name);
+		fault_prepend(fault, "cannot create systemd scope %s: ", name);
 	return r;
 }

@@ -23,5 +23,5 @@ bool systemd_scope_available(void);
  * Returns 0, also without systemd or as a user other than root, or -errno with the fault set. The process keeps running
  * in either case.
  */
-int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
-			const struct deadline *deadline, struct fault *fault);
+int systemd_scope_create_for_pid(pid_t pid, const char *prefix, const char *description,
+				 const struct deadline *deadline, struct fault *fault);

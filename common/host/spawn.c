@@ -70,7 +70,7 @@ static void pipe_drainer_main(int fd, int gate)
 	_exit(0);
 }
 
-static int spawn_start_pipe_drainer(int fd, struct spawn *spawn)
+static int spawn_start_pipe_drainer(int fd, struct spawned_process *spawn)
 {
 	int gate[2], r;
 
@@ -86,7 +86,7 @@ static int spawn_start_pipe_drainer(int fd, struct spawn *spawn)
 }
 
 /* Hands the pipe over to the reader. Reaps the reader if nothing can write to the pipe any more. */
-static void spawn_release(struct spawn *spawn)
+static void spawn_release(struct spawned_process *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output_fd};
 
@@ -96,21 +96,22 @@ static void spawn_release(struct spawn *spawn)
 	(void)close(spawn->output_fd);
 }
 
-static int spawn_begin_with_options(const struct spawn_options *options, struct spawn *ret_spawn)
+static int spawn_begin_with_options(const struct spawn_options *options,
+				    struct spawned_process *ret_spawn)
 {
-	struct launch launch = {.argv = options->argv,
-				.environment = options->environment,
-				.stdin_fd = options->stdin_fd,
-				.extra_fd = -1,
-				.new_session = options->may_daemonize,
-				.die_with_parent = options->die_with_parent,
-				.user = options->user,
-				.group = options->group,
-				.groups = options->groups,
-				.group_count = options->group_count};
+	struct launch_options launch = {.argv = options->argv,
+					.environment = options->environment,
+					.stdin_fd = options->stdin_fd,
+					.extra_fd = -1,
+					.new_session = options->may_daemonize,
+					.die_with_parent = options->die_with_parent,
+					.user = options->user,
+					.group = options->group,
+					.groups = options->groups,
+					.group_count = options->group_count};
 	int ends[2], r;
 
-	*ret_spawn = (struct spawn){.pidfd = -1, .output_fd = -1, .drainer_start_fd = -1};
+	*ret_spawn = (struct spawned_process){.pidfd = -1, .output_fd = -1, .drainer_start_fd = -1};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	ret_spawn->output_fd = ends[0];
@@ -122,21 +123,21 @@ static int spawn_begin_with_options(const struct spawn_options *options, struct 
 	if (!r && options->may_daemonize)
 		r = spawn_start_pipe_drainer(ends[0], ret_spawn);
 	if (!r)
-		r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->pidfd);
+		r = launch_process(&launch, &ret_spawn->pid, &ret_spawn->pidfd);
 	(void)close(ends[1]);
 	if (r)
 		spawn_release(ret_spawn);
 	return r;
 }
 
-int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
+int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn)
 {
 	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
 	return spawn_begin_with_options(&options, ret_spawn);
 }
 
-int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
+int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status)
 {
 	AUTO_CLOSE int child = spawn->pidfd;
@@ -159,7 +160,7 @@ int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct bu
 int spawn_run_with_options(const struct spawn_options *options, const struct deadline *deadline,
 			   struct buf *output, int *ret_status)
 {
-	struct spawn spawn;
+	struct spawned_process spawn;
 	int r = spawn_begin_with_options(options, &spawn);
 
 	return r ? r : spawn_finish(&spawn, deadline, output, ret_status);

@@ -52,7 +52,7 @@ int spawn_run_with_options(const struct spawn_options *options, const struct dea
 			   struct buf *output, int *ret_status);
 
 /* spawn_run() in two steps, to run programs concurrently. */
-struct spawn {
+struct spawned_process {
 	pid_t pid;
 	int pidfd;
 	int output_fd;		/* read end of the child's output pipe */
@@ -61,10 +61,10 @@ struct spawn {
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */
-int spawn_begin(const char *const argv[], struct spawn *ret_spawn);
+int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn);
 
 /* Waits like spawn_run(), and closes the descriptors that spawn_begin() opened. */
-int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
+int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status);
 
 /* Converts a status of wait(2) as a shell does: to the exit status, or 128 plus the signal. */

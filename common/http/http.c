@@ -47,7 +47,7 @@
 	FUNCTION(multi_poll)                                                                       \
 	FUNCTION(multi_info_read)                                                                  \
 	FUNCTION(version_info)
-#define LIBCURL_MEMBER(name) __typeof__(curl_##name) *(name);
+#define LIBCURL_POINTER_MEMBER(name) __typeof__(curl_##name) *(name);
 #define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->libcurl.name},
 
 /* One copy of a request. */
@@ -55,22 +55,22 @@ struct http_transfer {
 	CURL *curl_handle;     /* NULL: this slot is free */
 	uint64_t request_hash; /* the same for all copies of a request */
 	bool is_write;
-	bool other_copy_answered; /* another copy was answered; this one is only left to finish */
-	bool dns_lookup_started;  /* a name lookup has started that libcurl would wait for */
+	bool duplicate_was_answered; /* another copy was answered; this one is only left to finish */
+	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
 	bool has_socket;
 	bool is_finished;
-	CURLcode curl_result;	  /* the result, once it is done */
-	long long started_at;	  /* clock_ns(CLOCK_MONOTONIC) when it was started */
-	struct deadline deadline; /* of the call that started it */
+	CURLcode curl_result;		 /* the result, once it is done */
+	long long started_at;		 /* clock_ns(CLOCK_MONOTONIC) when it was started */
+	struct deadline caller_deadline; /* of the call that started it */
 	struct curl_slist *headers;
 	struct buf request_body;
 	struct http_response response;
 	char error_text[CURL_ERROR_SIZE];
 };
 
-struct http {
+struct http_session {
 	struct {
-		LIBCURL_FUNCTIONS(LIBCURL_MEMBER)
+		LIBCURL_FUNCTIONS(LIBCURL_POINTER_MEMBER)
 	} libcurl;
 	struct libcrypto_api libcrypto; /* loaded for signed requests */
 	CURLM *curl_multi;
@@ -82,7 +82,7 @@ struct http {
 	bool has_leaked_transfer; /* see http_leak_transfer() */
 };
 
-static int http_load_libcurl(struct http *http, struct fault *fault)
+static int http_load_libcurl(struct http_session *http, struct fault *fault)
 {
 	const struct library_symbol symbols[] = {LIBCURL_FUNCTIONS(LIBCURL_SYMBOL)};
 
@@ -93,7 +93,7 @@ static int http_load_libcurl(struct http *http, struct fault *fault)
  * Returns libcurl's default CA bundle, or NULL if it is missing or the CA directory makes it redundant.
  * On RHEL 9, that directory may contain only the few hashed links that an administrator has added.
  */
-static const char *http_system_ca_bundle(const struct http *http)
+static const char *http_system_ca_bundle(const struct http_session *http)
 {
 	const curl_version_info_data *version = http->libcurl.version_info(CURLVERSION_NOW);
 	const char *bundle = version->age >= CURLVERSION_SEVENTH ? version->cainfo : NULL;
@@ -105,9 +105,10 @@ static const char *http_system_ca_bundle(const struct http *http)
 	return hashed || !bundle || access(bundle, R_OK) ? NULL : bundle;
 }
 
-int http_open(const struct http_options *options, struct fault *fault, struct http **ret_http)
+int http_open(const struct http_options *options, struct fault *fault,
+	      struct http_session **ret_http)
 {
-	CLEANUP(http_close) struct http *http = calloc(1, sizeof(*http));
+	CLEANUP(http_close) struct http_session *http = calloc(1, sizeof(*http));
 	int r;
 
 	if (!http)
@@ -123,7 +124,7 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 	if (!http->curl_multi)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot initialize libcurl");
 	http->ca_bundle = options->ca_file ? options->ca_file : http_system_ca_bundle(http);
-	*ret_http = TAKE(http);
+	*ret_http = TAKE_PTR(http);
 	return 0;
 }
 
@@ -131,7 +132,7 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
  * Before 7.87, libcurl blocks until a transfer's name lookup ends when the transfer or its session is
  * freed. So both are kept until the process exits. The transfer is denied a socket, and sends nothing.
  */
-static void http_leak_transfer(struct http *http, CURL *easy)
+static void http_leak_transfer(struct http_session *http, CURL *easy)
 {
 	(void)http->libcurl.easy_setopt(easy, CURLOPT_OPENSOCKETDATA, NULL);
 	(void)http->libcurl.easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
@@ -141,7 +142,7 @@ static void http_leak_transfer(struct http *http, CURL *easy)
 }
 
 /* Frees a transfer's slot. Its connection is closed unless the response is complete. */
-static void http_drop_transfer(struct http *http, struct http_transfer *t)
+static void http_drop_transfer(struct http_session *http, struct http_transfer *t)
 {
 	if (!t->curl_handle)
 		return;
@@ -158,9 +159,9 @@ static void http_drop_transfer(struct http *http, struct http_transfer *t)
 	*t = (struct http_transfer){.curl_handle = NULL};
 }
 
-void http_close(struct http **session)
+void http_close(struct http_session **session)
 {
-	struct http *http = TAKE(*session);
+	struct http_session *http = TAKE_PTR(*session);
 
 	if (!http)
 		return;
@@ -337,7 +338,7 @@ static int sigv4_sign(const struct libcrypto_api *crypto, const struct http_requ
 	return done ? buf_error(headers) : -EIO;
 }
 
-static bool http_add_header(struct http *http, struct http_transfer *t, const char *line)
+static bool http_add_header(struct http_session *http, struct http_transfer *t, const char *line)
 {
 	struct curl_slist *list = http->libcurl.slist_append(t->headers, line);
 
@@ -347,7 +348,7 @@ static bool http_add_header(struct http *http, struct http_transfer *t, const ch
 }
 
 /* Each copy is signed separately, so that the time of the signature is not part of request_hash. */
-static bool http_add_headers(struct http *http, const struct http_request *request,
+static bool http_add_headers(struct http_session *http, const struct http_request *request,
 			     struct http_transfer *t)
 {
 	AUTO_BUF struct buf signature = BUF_INIT;
@@ -379,7 +380,7 @@ static int http_on_resolve(void *resolver, void *reserved, void *transfer)
 }
 
 /* Ensures that http_drop_transfer() does not wait for a name server. */
-static void http_avoid_dns_wait(struct http *http, struct http_transfer *t)
+static void http_avoid_dns_wait(struct http_session *http, struct http_transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
 	if (http->libcurl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
@@ -390,7 +391,7 @@ static void http_avoid_dns_wait(struct http *http, struct http_transfer *t)
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
-static void http_set_curl_options(struct http *http, const struct http_request *request,
+static void http_set_curl_options(struct http_session *http, const struct http_request *request,
 				  struct http_transfer *t)
 {
 	const struct http_options *o = &http->options;
@@ -438,8 +439,8 @@ static void http_set_curl_options(struct http *http, const struct http_request *
 }
 
 /* Sets the fault from libcurl's error. Omits the URL's query, which might contain a secret. */
-static int http_set_fault(struct http *http, const struct http_request *request, CURLcode code,
-			  const char *error, struct fault *fault)
+static int http_set_fault(struct http_session *http, const struct http_request *request,
+			  CURLcode code, const char *error, struct fault *fault)
 {
 	const int r = errno_from_curl_code(code);
 	char too_large[64];
@@ -456,8 +457,8 @@ static int http_set_fault(struct http *http, const struct http_request *request,
 					  http->libcurl.easy_strerror(code));
 }
 
-static void http_trace(const struct http *http, const struct http_request *request, long status,
-		       const char *error, long long started_at)
+static void http_trace(const struct http_session *http, const struct http_request *request,
+		       long status, const char *error, long long started_at)
 {
 	char line[512];
 	const int elapsed_ms = (int)((clock_ns(CLOCK_MONOTONIC) - started_at) / NS_PER_MS);
@@ -487,7 +488,7 @@ static uint64_t http_request_hash(const struct http_request *request)
 
 static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
 {
-	return t->curl_handle && t->request_hash == key && !t->other_copy_answered;
+	return t->curl_handle && t->request_hash == key && !t->duplicate_was_answered;
 }
 
 /*
@@ -495,7 +496,7 @@ static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
  * response would be stale, and changes that this request supersedes. Returns whether a copy of the
  * request remains.
  */
-static bool http_drop_stale_transfers(struct http *http, const struct http_request *request,
+static bool http_drop_stale_transfers(struct http_session *http, const struct http_request *request,
 				      uint64_t key, const struct deadline *deadline)
 {
 	bool repeated = false;
@@ -503,7 +504,7 @@ static bool http_drop_stale_transfers(struct http *http, const struct http_reque
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
 		if (t->is_write ? request->is_write && t->request_hash != key :
-				  t->deadline.at_ns != deadline->at_ns)
+				  t->caller_deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
 		repeated = repeated || http_is_same_request(t, key);
 	}
@@ -511,7 +512,7 @@ static bool http_drop_stale_transfers(struct http *http, const struct http_reque
 }
 
 /* Starts a copy of the request. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
-static struct http_transfer *http_start_transfer(struct http *http,
+static struct http_transfer *http_start_transfer(struct http_session *http,
 						 const struct http_request *request,
 						 const struct deadline *deadline, bool repeated)
 {
@@ -527,7 +528,7 @@ static struct http_transfer *http_start_transfer(struct http *http,
 				    .request_hash = http_request_hash(request),
 				    .is_write = request->is_write,
 				    .started_at = clock_ns(CLOCK_MONOTONIC),
-				    .deadline = *deadline,
+				    .caller_deadline = *deadline,
 				    .request_body = BUF_INIT,
 				    .response = HTTP_RESPONSE_INIT};
 	if (!t->curl_handle)
@@ -547,7 +548,7 @@ static struct http_transfer *http_start_transfer(struct http *http,
  * Advances all transfers without blocking. Returns a copy of the request that has a response, or else
  * `current` if that has failed, or else NULL. Other transfers that have ended are dropped.
  */
-static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key,
+static struct http_transfer *http_poll_transfers(struct http_session *http, uint64_t key,
 						 struct http_transfer *current)
 {
 	const CURLMsg *message;
@@ -572,7 +573,7 @@ static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key
 }
 
 /* Returns the time until which to wait for a transfer. It is later once the server is connected. */
-static struct deadline http_transfer_deadline(const struct http *http,
+static struct deadline http_transfer_deadline(const struct http_session *http,
 					      const struct http_transfer *t, bool repeated)
 {
 	const struct http_options *o = &http->options;
@@ -584,12 +585,12 @@ static struct deadline http_transfer_deadline(const struct http *http,
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
 	return (struct deadline){
-		.at_ns = MIN(t->started_at + max_ms * NS_PER_MS, t->deadline.at_ns)};
+		.at_ns = MIN(t->started_at + max_ms * NS_PER_MS, t->caller_deadline.at_ns)};
 }
 
 /* Waits for a result as http_poll_transfers() defines it. Returns NULL after the timeout. */
-static struct http_transfer *http_wait(struct http *http, struct http_transfer *current,
-				       bool repeated)
+static struct http_transfer *http_wait_for_response(struct http_session *http,
+						    struct http_transfer *current, bool repeated)
 {
 	for (;;) {
 		struct http_transfer *ended =
@@ -607,7 +608,7 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
  * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
-static void http_accept_response(struct http *http, struct http_transfer *ended,
+static void http_accept_response(struct http_session *http, struct http_transfer *ended,
 				 struct http_response *ret_response)
 {
 	const uint64_t key = ended->request_hash;
@@ -619,13 +620,13 @@ static void http_accept_response(struct http *http, struct http_transfer *ended,
 	     t++) {
 		if (!http_is_same_request(t, key))
 			continue;
-		t->other_copy_answered = true;
+		t->duplicate_was_answered = true;
 		if (t->is_finished || !t->is_write)
 			http_drop_transfer(http, t);
 	}
 }
 
-int http_send_request(struct http *http, const struct http_request *request,
+int http_send_request(struct http_session *http, const struct http_request *request,
 		      const struct deadline *deadline, struct fault *fault,
 		      struct http_response *ret_response)
 {
@@ -648,7 +649,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 			return fault_set(
 				fault, FAULT_GENERIC, -ENOMEM,
 				"cannot prepare the request: out of memory, or OpenSSL cannot sign it");
-		t = http_wait(http, t, repeated);
+		t = http_wait_for_response(http, t, repeated);
 	}
 	if (!t) {
 		http_trace(http, request, 0, "no response yet", started_at);
@@ -668,7 +669,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 	return r;
 }
 
-long long http_latency_ms(const struct http *http)
+long long http_latency_ms(const struct http_session *http)
 {
 	return http ? http->latency_ms : 0;
 }

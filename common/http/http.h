@@ -63,10 +63,11 @@ struct http_response {
 
 #define HTTP_RESPONSE_INIT ((struct http_response){.headers = BUF_INIT, .body = BUF_INIT})
 
-struct http; /* a session */
+struct http_session; /* a session */
 
-int http_open(const struct http_options *options, struct fault *fault, struct http **ret_http);
-void http_close(struct http **session);
+int http_open(const struct http_options *options, struct fault *fault,
+	      struct http_session **ret_http);
+void http_close(struct http_session **session);
 
 /*
  * Sends the request once. Returns 0 with the response to it, or to an earlier copy that timed out; a
@@ -75,13 +76,13 @@ void http_close(struct http **session);
  * -ETIMEDOUT, -ECONNREFUSED (connection or TLS handshake failed), -EHOSTUNREACH (name not
  * resolved), -EPROTO (bad certificate), -EMSGSIZE, -ECONNRESET (connection lost) or -EIO.
  */
-int http_send_request(struct http *http, const struct http_request *request,
+int http_send_request(struct http_session *http, const struct http_request *request,
 		      const struct deadline *deadline, struct fault *fault,
 		      struct http_response *ret_response);
 void http_response_release(struct http_response *response);
 
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
-long long http_latency_ms(const struct http *http);
+long long http_latency_ms(const struct http_session *http);
 
 /* `name` is case-insensitive. Returns text, or NULL if the header is absent or too long. */
 const char *http_response_header(const struct http_response *response, const char *name, char *text,

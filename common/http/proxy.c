@@ -47,7 +47,7 @@ int proxy_parse(struct proxy *proxy, const char *url, const char *password_file,
 	if (password_file)
 		r = secret_read_password(password_file, fault, &from_file);
 	if (r)
-		fault_prefix(fault, "proxy_password_file: ");
+		fault_prepend(fault, "proxy_password_file: ");
 	else if (password_file)
 		percent_encode(&password, from_file.text, "");
 	else if (colon)

@@ -25,36 +25,37 @@ uint64_t ipvs_server_hash(const struct inet *address, uint16_t port)
 
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_service *service)
 {
-	struct ipvs_service *added = ARRAY_APPEND(table->services, table->count);
+	struct ipvs_service *added = ARRAY_APPEND(table->services, table->service_count);
 
 	if (!added)
 		return NULL;
 	*added = *service;
 	added->servers = NULL;
 	added->server_count = 0;
-	added->server_lookup = HASH_INDEX_INIT;
-	if (table->count <= table->service_lookup.capacity) {
-		hash_index_add(&table->service_lookup, ipvs_key_hash(&added->key),
-			       table->count - 1);
+	added->server_hash_index = HASH_INDEX_INIT;
+	if (table->service_count <= table->service_hash_index.capacity) {
+		hash_index_add(&table->service_hash_index, ipvs_key_hash(&added->key),
+			       table->service_count - 1);
 		return added;
 	}
-	hash_index_allocate(&table->service_lookup, table->count);
-	for (size_t i = table->count; table->service_lookup.capacity && i-- > 0;)
-		hash_index_add(&table->service_lookup, ipvs_key_hash(&table->services[i].key), i);
+	hash_index_allocate(&table->service_hash_index, table->service_count);
+	for (size_t i = table->service_count; table->service_hash_index.capacity && i-- > 0;)
+		hash_index_add(&table->service_hash_index, ipvs_key_hash(&table->services[i].key),
+			       i);
 	return added;
 }
 
-int ipvs_table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
-			   const struct ipvs_table *known)
+int ipvs_table_add_missing_services(struct ipvs_table *to, const struct ipvs_table *from,
+				    const struct ipvs_table *known)
 {
-	for (size_t i = 0; i < from->count; i++)
+	for (size_t i = 0; i < from->service_count; i++)
 		if (!ipvs_table_find(known, &from->services[i].key) &&
 		    !ipvs_table_add(to, &from->services[i]))
 			return -ENOMEM;
 	return 0;
 }
 
-static uint64_t server_hash_at(const struct ipvs_service *service, size_t i)
+static uint64_t ipvs_server_hash_at_index(const struct ipvs_service *service, size_t i)
 {
 	return ipvs_server_hash(&service->servers[i].address, service->servers[i].port);
 }
@@ -63,16 +64,17 @@ struct ipvs_server *ipvs_service_add_server(struct ipvs_service *service,
 					    const struct ipvs_server *server)
 {
 	struct ipvs_server *added = ARRAY_APPEND(service->servers, service->server_count);
-	const bool rebuild = service->server_count > service->server_lookup.capacity;
+	const bool rebuild = service->server_count > service->server_hash_index.capacity;
 
 	if (!added)
 		return NULL;
 	*added = *server;
 	if (rebuild)
-		hash_index_allocate(&service->server_lookup, service->server_count);
+		hash_index_allocate(&service->server_hash_index, service->server_count);
 	for (size_t i = rebuild ? 0 : service->server_count - 1;
-	     service->server_lookup.capacity && i < service->server_count; i++)
-		hash_index_add(&service->server_lookup, server_hash_at(service, i), i);
+	     service->server_hash_index.capacity && i < service->server_count; i++)
+		hash_index_add(&service->server_hash_index, ipvs_server_hash_at_index(service, i),
+			       i);
 	return added;
 }
 
@@ -80,23 +82,23 @@ void ipvs_service_remove_server(struct ipvs_service *service, struct ipvs_server
 {
 	const size_t position = (size_t)(server - service->servers);
 
-	hash_index_remove_and_shift(&service->server_lookup, server_hash_at(service, position),
-				    position);
+	hash_index_remove_and_shift(&service->server_hash_index,
+				    ipvs_server_hash_at_index(service, position), position);
 	memmove(server, server + 1, (--service->server_count - position) * sizeof(*server));
 }
 
 void ipvs_service_clear_servers(struct ipvs_service *service)
 {
-	free(TAKE(service->servers));
+	free(TAKE_PTR(service->servers));
 	service->server_count = 0;
-	hash_index_release(&service->server_lookup);
+	hash_index_release(&service->server_hash_index);
 }
 
 struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struct ipvs_key *key)
 {
-	const struct hash_index *lookup = &table->service_lookup;
+	const struct hash_index *lookup = &table->service_hash_index;
 
-	for (size_t i = hash_index_first(lookup, ipvs_key_hash(key)); i < table->count;
+	for (size_t i = hash_index_first(lookup, ipvs_key_hash(key)); i < table->service_count;
 	     i = hash_index_next(lookup, i))
 		if (ipvs_key_same(&table->services[i].key, key))
 			return &table->services[i];
@@ -106,7 +108,7 @@ struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struc
 struct ipvs_server *ipvs_service_find_server(const struct ipvs_service *service,
 					     const struct inet *address, uint16_t port)
 {
-	const struct hash_index *lookup = &service->server_lookup;
+	const struct hash_index *lookup = &service->server_hash_index;
 
 	for (size_t i = hash_index_first(lookup, ipvs_server_hash(address, port));
 	     i < service->server_count; i = hash_index_next(lookup, i))
@@ -118,10 +120,10 @@ struct ipvs_server *ipvs_service_find_server(const struct ipvs_service *service,
 
 void ipvs_table_release(struct ipvs_table *table)
 {
-	for (size_t i = 0; i < table->count; i++)
+	for (size_t i = 0; i < table->service_count; i++)
 		ipvs_service_clear_servers(&table->services[i]);
 	free(table->services);
-	hash_index_release(&table->service_lookup);
+	hash_index_release(&table->service_hash_index);
 	*table = IPVS_TABLE_INIT;
 }
 

@@ -65,22 +65,22 @@ struct ipvs_service {
 	struct ipvs_key key;
 	char scheduler[IPVS_NAME_MAX];
 	char persistence_engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
-	uint32_t flags;		/* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
-	uint32_t persistence_s; /* timeout; 0 if not persistent */
+	uint32_t flags;			/* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
+	uint32_t persistence_timeout_s; /* timeout; 0 if not persistent */
 	/*
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
 	 */
-	uint32_t client_host_mask;
+	uint32_t persistence_host_mask;
 	struct ipvs_server *servers; /* owned */
 	size_t server_count;
-	struct hash_index server_lookup; /* index of `servers` by address and port */
+	struct hash_index server_hash_index; /* index of `servers` by address and port */
 };
 
 struct ipvs_table {
 	struct ipvs_service *services; /* owned, with their servers */
-	size_t count;
-	struct hash_index service_lookup; /* index of `services` by key */
+	size_t service_count;
+	struct hash_index service_hash_index; /* index of `services` by key */
 };
 
 #define IPVS_TABLE_INIT ((struct ipvs_table){.services = NULL})
@@ -97,7 +97,8 @@ enum ipvs_sync_role {
 struct ipvs_sync_daemon {
 	enum ipvs_sync_role role;
 	char interface[IPVS_NAME_MAX];
-	uint32_t id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
+	uint32_t
+		sync_id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
 	uint16_t max_packet_size; /* 0: derived from the MTU */
 	struct inet mcast_group;  /* multicast group; family 0 selects the default, 224.0.0.81 */
 	uint16_t port;		  /* 0 selects the default, 8848 */
@@ -117,8 +118,8 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 struct ipvs_server *ipvs_service_add_server(struct ipvs_service *service,
 					    const struct ipvs_server *server);
 /* Appends the services of `from` that are not in `known`. Returns 0 or -ENOMEM. */
-int ipvs_table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
-			   const struct ipvs_table *known);
+int ipvs_table_add_missing_services(struct ipvs_table *to, const struct ipvs_table *from,
+				    const struct ipvs_table *known);
 /* Removal keeps the order of the other servers. */
 void ipvs_service_remove_server(struct ipvs_service *service, struct ipvs_server *server);
 void ipvs_service_clear_servers(struct ipvs_service *service);

@@ -10,8 +10,8 @@
 
 #include "base/buf.h"
 
-static void add_change(struct ipvs_changes *changes, int command,
-		       const struct ipvs_service *service, const struct ipvs_server *server)
+static void ipvs_changes_add(struct ipvs_changes *changes, int command,
+			     const struct ipvs_service *service, const struct ipvs_server *server)
 {
 	struct ipvs_change *change = ARRAY_APPEND(changes->items, changes->count);
 
@@ -29,8 +29,8 @@ static bool same_service_settings(const struct ipvs_service *a, const struct ipv
 	return !strcmp(a->scheduler, b->scheduler) &&
 	       !strcmp(a->persistence_engine, b->persistence_engine) &&
 	       !((a->flags ^ b->flags) & IPVS_CONFIGURABLE_FLAGS) &&
-	       (!persistent || (a->persistence_s == b->persistence_s &&
-				a->client_host_mask == b->client_host_mask));
+	       (!persistent || (a->persistence_timeout_s == b->persistence_timeout_s &&
+				a->persistence_host_mask == b->persistence_host_mask));
 }
 
 static bool same_server_settings(const struct ipvs_server *have, const struct ipvs_server *want)
@@ -83,35 +83,35 @@ static void diff_servers(const struct ipvs_service *have, const struct ipvs_serv
 						       NULL;
 
 		if (!old)
-			add_change(changes, IPVS_CMD_NEW_DEST, want, server);
+			ipvs_changes_add(changes, IPVS_CMD_NEW_DEST, want, server);
 		else if (!same_server_settings(old, server))
-			add_change(changes, IPVS_CMD_SET_DEST, want, server);
+			ipvs_changes_add(changes, IPVS_CMD_SET_DEST, want, server);
 	}
 	at = 0;
 	for (size_t i = 0; have && i < have->server_count; i++)
 		if (!find_server_with_hint(want, &have->servers[i], &at))
-			add_change(changes, IPVS_CMD_DEL_DEST, have, &have->servers[i]);
+			ipvs_changes_add(changes, IPVS_CMD_DEL_DEST, have, &have->servers[i]);
 }
 
 int ipvs_table_diff(const struct ipvs_table *have, const struct ipvs_table *want,
 		    const struct ipvs_table *owned, struct ipvs_changes *ret_changes)
 {
 	*ret_changes = IPVS_CHANGES_INIT;
-	for (size_t i = 0; i < want->count; i++) {
+	for (size_t i = 0; i < want->service_count; i++) {
 		const struct ipvs_service *service = &want->services[i];
 		const struct ipvs_service *old = ipvs_table_find(have, &service->key);
 
 		if (!old)
-			add_change(ret_changes, IPVS_CMD_NEW_SERVICE, service, NULL);
+			ipvs_changes_add(ret_changes, IPVS_CMD_NEW_SERVICE, service, NULL);
 		else if (!same_service_settings(old, service))
-			add_change(ret_changes, IPVS_CMD_SET_SERVICE, service, NULL);
+			ipvs_changes_add(ret_changes, IPVS_CMD_SET_SERVICE, service, NULL);
 		diff_servers(old, service, ret_changes);
 	}
-	for (size_t i = 0; owned && i < have->count; i++) {
+	for (size_t i = 0; owned && i < have->service_count; i++) {
 		const struct ipvs_service *old = &have->services[i];
 
 		if (!ipvs_table_find(want, &old->key) && ipvs_table_find(owned, &old->key))
-			add_change(ret_changes, IPVS_CMD_DEL_SERVICE, old, NULL);
+			ipvs_changes_add(ret_changes, IPVS_CMD_DEL_SERVICE, old, NULL);
 	}
 	return ret_changes->out_of_memory ? -ENOMEM : 0;
 }

@@ -13,10 +13,10 @@
 #include "lvs/ipvs_message.h"
 #include "net/netlink_batch.h"
 
-#define SYNC_PORT 8848
-#define SYNC_MULTICAST_GROUP "224.0.0.81"
+#define IPVS_SYNC_DEFAULT_PORT 8848
+#define IPVS_SYNC_DEFAULT_GROUP "224.0.0.81"
 
-static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
+static struct nlmsghdr *ipvs_begin_request(struct ipvs *ipvs, uint8_t command)
 {
 	struct genlmsghdr *header =
 		netlink_begin(&ipvs->netlink, (unsigned int)ipvs->genl_family, 0, sizeof(*header));
@@ -28,7 +28,7 @@ static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 
 int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.on_message = ipvs_read_genl_family,
+	const struct netlink_reply_handler sink = {.on_message = ipvs_parse_genl_family,
 						   .data = &ipvs->genl_family};
 	int r;
 
@@ -37,14 +37,14 @@ int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *
 	if (r)
 		return r;
 	ipvs->genl_family = GENL_ID_CTRL; /* until the reply; both families have version 1 */
-	netlink_put_string(begin_request(ipvs, CTRL_CMD_GETFAMILY), CTRL_ATTR_FAMILY_NAME,
+	netlink_put_string(ipvs_begin_request(ipvs, CTRL_CMD_GETFAMILY), CTRL_ATTR_FAMILY_NAME,
 			   IPVS_GENL_NAME);
 	r = netlink_query(&ipvs->netlink, &sink, fault);
 	if (r == -ENOENT)
 		r = fault_set(fault, FAULT_INSTALLED, r,
 			      "this kernel has no IPVS: cannot load the ip_vs module");
 	else if (r)
-		fault_prefix(fault, "cannot connect to IPVS: ");
+		fault_prepend(fault, "cannot connect to IPVS: ");
 	if (r)
 		ipvs_close(ipvs);
 	return r;
@@ -55,10 +55,10 @@ void ipvs_close(struct ipvs *ipvs)
 	netlink_close(&ipvs->netlink);
 }
 
-static int on_service(const struct nlmsghdr *message, void *data)
+static int on_dumped_service(const struct nlmsghdr *message, void *data)
 {
 	struct ipvs_service service;
-	int r = ipvs_read_service(message, &service);
+	int r = ipvs_parse_service(message, &service);
 
 	if (!r && !ipvs_table_add(data, &service))
 		r = -ENOMEM;
@@ -70,11 +70,11 @@ static void on_table_dump_restart(void *data)
 	ipvs_table_release(data);
 }
 
-static int on_server(const struct nlmsghdr *message, void *data)
+static int on_dumped_server(const struct nlmsghdr *message, void *data)
 {
 	struct ipvs_service *service = data;
 	struct ipvs_server server;
-	int r = ipvs_read_server(message, service->key.family, &server);
+	int r = ipvs_parse_server(message, service->key.family, &server);
 
 	if (!r && !ipvs_service_add_server(service, &server))
 		r = -ENOMEM;
@@ -88,32 +88,34 @@ static void on_server_dump_restart(void *data)
 
 static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {
-		.on_message = on_server, .on_restart = on_server_dump_restart, .data = service};
+	const struct netlink_reply_handler sink = {.on_message = on_dumped_server,
+						   .on_restart = on_server_dump_restart,
+						   .data = service};
 	char text[IPVS_KEY_TEXT_MAX];
 	int r;
 
-	ipvs_put_service_key(begin_request(ipvs, IPVS_CMD_GET_DEST), &service->key);
+	ipvs_put_service_key(ipvs_begin_request(ipvs, IPVS_CMD_GET_DEST), &service->key);
 	r = netlink_dump(&ipvs->netlink, &sink, fault);
 	if (r)
-		fault_prefix(fault, "cannot list the real servers of %s: ",
-			     ipvs_key_text(&service->key, text));
+		fault_prepend(fault, "cannot list the real servers of %s: ",
+			      ipvs_key_text(&service->key, text));
 	return r;
 }
 
 int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
-	const struct netlink_reply_handler sink = {
-		.on_message = on_service, .on_restart = on_table_dump_restart, .data = ret_table};
+	const struct netlink_reply_handler sink = {.on_message = on_dumped_service,
+						   .on_restart = on_table_dump_restart,
+						   .data = ret_table};
 	int r;
 
 	*ret_table = IPVS_TABLE_INIT;
-	begin_request(ipvs, IPVS_CMD_GET_SERVICE);
+	ipvs_begin_request(ipvs, IPVS_CMD_GET_SERVICE);
 	r = netlink_dump(&ipvs->netlink, &sink, fault);
 	if (r)
-		fault_prefix(fault, "cannot list the IPVS services: ");
+		fault_prepend(fault, "cannot list the IPVS services: ");
 	/* The reply is empty for a service that has been removed in the meantime. */
-	for (size_t i = 0; !r && i < ret_table->count; i++)
+	for (size_t i = 0; !r && i < ret_table->service_count; i++)
 		r = ipvs_dump_servers(ipvs, &ret_table->services[i], fault);
 	return r;
 }
@@ -179,10 +181,10 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
 			fault, FAULT_GENERIC, change->error,
 			"a real server of another address family requires tunnel forwarding, and cannot be combined with connection sync");
 	if (change->server)
-		fault_prefix(fault, "%s: server %s: ", text,
-			     ipvs_server_text(change->server, server));
+		fault_prepend(fault, "%s: server %s: ", text,
+			      ipvs_server_text(change->server, server));
 	else
-		fault_prefix(fault, "%s: ", text);
+		fault_prepend(fault, "%s: ", text);
 	return change->error;
 }
 
@@ -236,10 +238,10 @@ int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct f
 
 /* Sync daemons and timeouts -------------------------------------------------------------------- */
 
-static int on_sync_daemon(const struct nlmsghdr *message, void *data)
+static int on_dumped_sync_daemon(const struct nlmsghdr *message, void *data)
 {
 	struct ipvs_sync_daemon sync, *wanted = data;
-	const int r = ipvs_read_sync(message, &sync);
+	const int r = ipvs_parse_sync_daemon(message, &sync);
 
 	if (!r && sync.role == wanted->role)
 		*wanted = sync;
@@ -256,15 +258,16 @@ static void on_sync_dump_restart(void *data)
 int ipvs_sync_read_settings(struct ipvs *ipvs, enum ipvs_sync_role role,
 			    struct ipvs_sync_daemon *ret_sync, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {
-		.on_message = on_sync_daemon, .on_restart = on_sync_dump_restart, .data = ret_sync};
+	const struct netlink_reply_handler sink = {.on_message = on_dumped_sync_daemon,
+						   .on_restart = on_sync_dump_restart,
+						   .data = ret_sync};
 	int r;
 
 	*ret_sync = (struct ipvs_sync_daemon){.role = role};
-	begin_request(ipvs, IPVS_CMD_GET_DAEMON);
+	ipvs_begin_request(ipvs, IPVS_CMD_GET_DAEMON);
 	r = netlink_dump(&ipvs->netlink, &sink, fault);
 	if (r)
-		fault_prefix(fault, "cannot list the IPVS sync daemons: ");
+		fault_prepend(fault, "cannot list the IPVS sync daemons: ");
 	return r;
 }
 
@@ -273,8 +276,8 @@ static struct ipvs_sync_daemon ipvs_sync_with_defaults(const struct ipvs_sync_da
 	struct ipvs_sync_daemon full = *sync;
 
 	if (!full.mcast_group.family)
-		(void)inet_parse(SYNC_MULTICAST_GROUP, &full.mcast_group);
-	full.port = full.port ? full.port : SYNC_PORT;
+		(void)inet_parse(IPVS_SYNC_DEFAULT_GROUP, &full.mcast_group);
+	full.port = full.port ? full.port : IPVS_SYNC_DEFAULT_PORT;
 	full.ttl = full.ttl ? full.ttl : 1;
 	return full;
 }
@@ -284,7 +287,7 @@ bool ipvs_sync_same_settings(const struct ipvs_sync_daemon *a, const struct ipvs
 	const struct ipvs_sync_daemon one = ipvs_sync_with_defaults(a),
 				      two = ipvs_sync_with_defaults(b);
 
-	return !strcmp(one.interface, two.interface) && one.id == two.id &&
+	return !strcmp(one.interface, two.interface) && one.sync_id == two.sync_id &&
 	       one.max_packet_size == two.max_packet_size && one.port == two.port &&
 	       one.ttl == two.ttl && inet_same_address(&one.mcast_group, &two.mcast_group);
 }
@@ -310,7 +313,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, stru
 
 	if (r)
 		return r;
-	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_NEW_DAEMON), sync);
+	ipvs_put_sync_daemon(ipvs_begin_request(ipvs, IPVS_CMD_NEW_DAEMON), sync);
 	r = netlink_request(&ipvs->netlink, fault);
 	if (r == -ENODEV)
 		r = fault_set(fault, FAULT_GENERIC, r, "interface %s does not exist",
@@ -320,8 +323,9 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, stru
 			fault, FAULT_GENERIC, r,
 			"the kernel rejected the request; connection sync does not support services with real servers of another address family");
 	if (r)
-		fault_prefix(fault, "cannot start %s sync on %s: ", ipvs_sync_role_text(sync->role),
-			     sync->interface);
+		fault_prepend(fault,
+			      "cannot start %s sync on %s: ", ipvs_sync_role_text(sync->role),
+			      sync->interface);
 	return r;
 }
 
@@ -331,29 +335,29 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 	const struct ipvs_sync_daemon sync = {.role = role};
 	int r;
 
-	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_DEL_DAEMON), &sync);
+	ipvs_put_sync_daemon(ipvs_begin_request(ipvs, IPVS_CMD_DEL_DAEMON), &sync);
 	r = netlink_request_idempotent(&ipvs->netlink, absent, 0, fault);
 	if (r < 0)
-		fault_prefix(fault, "cannot stop the %s sync daemon: ", ipvs_sync_role_text(role));
+		fault_prepend(fault, "cannot stop the %s sync daemon: ", ipvs_sync_role_text(role));
 	return r < 0 ? r : 0;
 }
 
 int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.on_message = ipvs_read_timeouts,
+	const struct netlink_reply_handler sink = {.on_message = ipvs_parse_timeouts,
 						   .data = ret_timeouts};
 	int r;
 
-	begin_request(ipvs, IPVS_CMD_GET_CONFIG);
+	ipvs_begin_request(ipvs, IPVS_CMD_GET_CONFIG);
 	r = netlink_query(&ipvs->netlink, &sink, fault);
 	if (r)
-		fault_prefix(fault, "cannot read the IPVS timeouts: ");
+		fault_prepend(fault, "cannot read the IPVS timeouts: ");
 	return r;
 }
 
 int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, struct fault *fault)
 {
-	struct nlmsghdr *message = begin_request(ipvs, IPVS_CMD_SET_CONFIG);
+	struct nlmsghdr *message = ipvs_begin_request(ipvs, IPVS_CMD_SET_CONFIG);
 	int r;
 
 	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP, uint32_t, timeouts->tcp_s);
@@ -361,6 +365,6 @@ int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, s
 	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_UDP, uint32_t, timeouts->udp_s);
 	r = netlink_request(&ipvs->netlink, fault);
 	if (r)
-		fault_prefix(fault, "cannot set the IPVS timeouts: ");
+		fault_prepend(fault, "cannot set the IPVS timeouts: ");
 	return r;
 }

@@ -12,7 +12,7 @@
 /* Requests ------------------------------------------------------------------------------------- */
 
 /* The kernel expects a 16-byte field for addresses of both families. */
-static void put_inet(struct nlmsghdr *message, uint16_t type, const struct inet *inet)
+static void put_inet_attr(struct nlmsghdr *message, uint16_t type, const struct inet *inet)
 {
 	netlink_put(message, type, sizeof(inet->bytes), inet->bytes);
 }
@@ -25,7 +25,7 @@ static void put_service_key_attrs(struct nlmsghdr *message, const struct ipvs_ke
 		return;
 	}
 	NETLINK_PUT(message, IPVS_SVC_ATTR_PROTOCOL, uint16_t, key->protocol);
-	put_inet(message, IPVS_SVC_ATTR_ADDR, &key->address);
+	put_inet_attr(message, IPVS_SVC_ATTR_ADDR, &key->address);
 	NETLINK_PUT(message, IPVS_SVC_ATTR_PORT, uint16_t, htons(key->port));
 }
 
@@ -42,15 +42,15 @@ void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *servi
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_CONFIGURABLE_FLAGS};
 	const uint32_t netmask = service->key.family == AF_INET6 ?
-					 128 - service->client_host_mask :
-					 htonl(~service->client_host_mask);
+					 128 - service->persistence_host_mask :
+					 htonl(~service->persistence_host_mask);
 
 	put_service_key_attrs(message, &service->key);
 	netlink_put_string(message, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);
 	if (service->persistence_engine[0])
 		netlink_put_string(message, IPVS_SVC_ATTR_PE_NAME, service->persistence_engine);
 	netlink_put(message, IPVS_SVC_ATTR_FLAGS, sizeof(flags), &flags);
-	NETLINK_PUT(message, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->persistence_s);
+	NETLINK_PUT(message, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->persistence_timeout_s);
 	NETLINK_PUT(message, IPVS_SVC_ATTR_NETMASK, uint32_t, netmask);
 	netlink_nest_end(message, nest);
 }
@@ -59,7 +59,7 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_DEST);
 
-	put_inet(message, IPVS_DEST_ATTR_ADDR, &server->address);
+	put_inet_attr(message, IPVS_DEST_ATTR_ADDR, &server->address);
 	NETLINK_PUT(message, IPVS_DEST_ATTR_PORT, uint16_t, htons(server->port));
 	NETLINK_PUT(message, IPVS_DEST_ATTR_ADDR_FAMILY, uint16_t, server->address.family);
 	if (with_settings) {
@@ -77,13 +77,13 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 	netlink_nest_end(message, nest);
 }
 
-void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync)
+void ipvs_put_sync_daemon(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync)
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_DAEMON);
 
 	NETLINK_PUT(message, IPVS_DAEMON_ATTR_STATE, uint32_t, sync->role);
 	netlink_put_string(message, IPVS_DAEMON_ATTR_MCAST_IFN, sync->interface);
-	NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_ID, uint32_t, sync->id);
+	NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_ID, uint32_t, sync->sync_id);
 	if (sync->max_packet_size)
 		NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_MAXLEN, uint16_t, sync->max_packet_size);
 	if (sync->mcast_group.family == AF_INET)
@@ -99,19 +99,19 @@ void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync
 
 /* Replies -------------------------------------------------------------------------------------- */
 
-static const unsigned short command_attr_sizes[IPVS_CMD_ATTR_MAX + 1] = {
+static const unsigned short command_attr_min_sizes[IPVS_CMD_ATTR_MAX + 1] = {
 	[IPVS_CMD_ATTR_TIMEOUT_TCP] = 4,
 	[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN] = 4,
 	[IPVS_CMD_ATTR_TIMEOUT_UDP] = 4,
 };
 
-static const unsigned short service_attr_sizes[IPVS_SVC_ATTR_MAX + 1] = {
+static const unsigned short service_attr_min_sizes[IPVS_SVC_ATTR_MAX + 1] = {
 	[IPVS_SVC_ATTR_AF] = 2,	     [IPVS_SVC_ATTR_PROTOCOL] = 2, [IPVS_SVC_ATTR_ADDR] = 4,
 	[IPVS_SVC_ATTR_PORT] = 2,    [IPVS_SVC_ATTR_FWMARK] = 4,   [IPVS_SVC_ATTR_FLAGS] = 8,
 	[IPVS_SVC_ATTR_TIMEOUT] = 4, [IPVS_SVC_ATTR_NETMASK] = 4,
 };
 
-static const unsigned short server_attr_sizes[IPVS_DEST_ATTR_MAX + 1] = {
+static const unsigned short server_attr_min_sizes[IPVS_DEST_ATTR_MAX + 1] = {
 	[IPVS_DEST_ATTR_ADDR] = 4,	   [IPVS_DEST_ATTR_PORT] = 2,
 	[IPVS_DEST_ATTR_FWD_METHOD] = 4,   [IPVS_DEST_ATTR_WEIGHT] = 4,
 	[IPVS_DEST_ATTR_U_THRESH] = 4,	   [IPVS_DEST_ATTR_L_THRESH] = 4,
@@ -120,32 +120,33 @@ static const unsigned short server_attr_sizes[IPVS_DEST_ATTR_MAX + 1] = {
 	[IPVS_DEST_ATTR_TUN_PORT] = 2,	   [IPVS_DEST_ATTR_TUN_FLAGS] = 2,
 };
 
-static const unsigned short daemon_attr_sizes[IPVS_DAEMON_ATTR_MAX + 1] = {
+static const unsigned short daemon_attr_min_sizes[IPVS_DAEMON_ATTR_MAX + 1] = {
 	[IPVS_DAEMON_ATTR_STATE] = 4,	    [IPVS_DAEMON_ATTR_MCAST_IFN] = 1,
 	[IPVS_DAEMON_ATTR_SYNC_ID] = 4,	    [IPVS_DAEMON_ATTR_SYNC_MAXLEN] = 2,
 	[IPVS_DAEMON_ATTR_MCAST_GROUP] = 4, [IPVS_DAEMON_ATTR_MCAST_GROUP6] = 16,
 	[IPVS_DAEMON_ATTR_MCAST_PORT] = 2,  [IPVS_DAEMON_ATTR_MCAST_TTL] = 1,
 };
 
-static const unsigned short stats_attr_sizes[IPVS_STATS_ATTR_MAX + 1] = {
+static const unsigned short stats_attr_min_sizes[IPVS_STATS_ATTR_MAX + 1] = {
 	[IPVS_STATS_ATTR_CONNS] = 8, [IPVS_STATS_ATTR_INBYTES] = 8, [IPVS_STATS_ATTR_OUTBYTES] = 8,
 	[IPVS_STATS_ATTR_CPS] = 8,   [IPVS_STATS_ATTR_INBPS] = 8,   [IPVS_STATS_ATTR_OUTBPS] = 8,
 };
 
 /* Parses the attributes nested in a top-level attribute. Returns -EBADMSG if that is missing. */
-static int read_nested(const struct nlmsghdr *message, unsigned int type,
-		       const unsigned short *min_sizes, unsigned int max,
-		       const struct nlattr **ret_table)
+static int parse_nested_attrs(const struct nlmsghdr *message, unsigned int type,
+			      const unsigned short *min_sizes, unsigned int max,
+			      const struct nlattr **ret_table)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
 
-	if (netlink_parse_attrs(message, GENL_HDRLEN, command_attr_sizes, IPVS_CMD_ATTR_MAX, top) ||
+	if (netlink_parse_attrs(message, GENL_HDRLEN, command_attr_min_sizes, IPVS_CMD_ATTR_MAX,
+				top) ||
 	    !top[type])
 		return -EBADMSG;
 	return netlink_parse_nested(top[type], min_sizes, max, ret_table);
 }
 
-static int read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
+static int parse_inet_attr(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if ((family != AF_INET && family != AF_INET6) || !attr ||
 	    NLATTR_SIZE(attr) < inet_address_size(family))
@@ -154,7 +155,7 @@ static int read_inet(const struct nlattr *attr, int family, struct inet *ret_ine
 	return 0;
 }
 
-static uint64_t read_u64(const struct nlattr *attr)
+static uint64_t parse_u64_attr(const struct nlattr *attr)
 {
 	uint64_t value = 0;
 
@@ -163,19 +164,19 @@ static uint64_t read_u64(const struct nlattr *attr)
 	return value;
 }
 
-static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_stats)
+static int parse_stats_attr(const struct nlattr *attr, struct ipvs_stats *ret_stats)
 {
 	const struct nlattr *table[IPVS_STATS_ATTR_MAX + 1];
 
-	if (netlink_parse_nested(attr, stats_attr_sizes, IPVS_STATS_ATTR_MAX, table))
+	if (netlink_parse_nested(attr, stats_attr_min_sizes, IPVS_STATS_ATTR_MAX, table))
 		return -EBADMSG;
 	*ret_stats = (struct ipvs_stats){
-		.connections = read_u64(table[IPVS_STATS_ATTR_CONNS]),
-		.bytes_in = read_u64(table[IPVS_STATS_ATTR_INBYTES]),
-		.bytes_out = read_u64(table[IPVS_STATS_ATTR_OUTBYTES]),
-		.connections_per_s = read_u64(table[IPVS_STATS_ATTR_CPS]),
-		.bytes_in_per_s = read_u64(table[IPVS_STATS_ATTR_INBPS]),
-		.bytes_out_per_s = read_u64(table[IPVS_STATS_ATTR_OUTBPS]),
+		.connections = parse_u64_attr(table[IPVS_STATS_ATTR_CONNS]),
+		.bytes_in = parse_u64_attr(table[IPVS_STATS_ATTR_INBYTES]),
+		.bytes_out = parse_u64_attr(table[IPVS_STATS_ATTR_OUTBYTES]),
+		.connections_per_s = parse_u64_attr(table[IPVS_STATS_ATTR_CPS]),
+		.bytes_in_per_s = parse_u64_attr(table[IPVS_STATS_ATTR_INBPS]),
+		.bytes_out_per_s = parse_u64_attr(table[IPVS_STATS_ATTR_OUTBPS]),
 	};
 	return 0;
 }
@@ -191,21 +192,21 @@ static int read_service_key(const struct nlattr *const *table, struct ipvs_key *
 
 	if (key.family != AF_INET && key.family != AF_INET6)
 		return -EBADMSG;
-	if (!key.fwmark && (read_inet(table[IPVS_SVC_ATTR_ADDR], key.family, &key.address) ||
+	if (!key.fwmark && (parse_inet_attr(table[IPVS_SVC_ATTR_ADDR], key.family, &key.address) ||
 			    !table[IPVS_SVC_ATTR_PROTOCOL] || !table[IPVS_SVC_ATTR_PORT]))
 		return -EBADMSG;
 	*ret_key = key;
 	return 0;
 }
 
-int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_service)
+int ipvs_parse_service(const struct nlmsghdr *message, struct ipvs_service *ret_service)
 {
 	const struct nlattr *table[IPVS_SVC_ATTR_MAX + 1];
 	struct ipvs_service service = {.servers = NULL};
 	uint32_t mask;
 
-	if (read_nested(message, IPVS_CMD_ATTR_SERVICE, service_attr_sizes, IPVS_SVC_ATTR_MAX,
-			table) ||
+	if (parse_nested_attrs(message, IPVS_CMD_ATTR_SERVICE, service_attr_min_sizes,
+			       IPVS_SVC_ATTR_MAX, table) ||
 	    read_service_key(table, &service.key))
 		return -EBADMSG;
 	nlattr_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
@@ -213,27 +214,28 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 	nlattr_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.persistence_engine),
 		      service.persistence_engine);
 	service.flags = NLATTR_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_CONFIGURABLE_FLAGS;
-	service.persistence_s = nlattr_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
+	service.persistence_timeout_s = nlattr_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
 	/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */
 	mask = nlattr_u32(table[IPVS_SVC_ATTR_NETMASK],
 			  service.key.family == AF_INET ? UINT32_MAX : 128);
 	if (service.key.family == AF_INET6 && mask > 128)
 		return -EBADMSG;
-	service.client_host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
+	service.persistence_host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
 	*ret_service = service;
 	return 0;
 }
 
-int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server)
+int ipvs_parse_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server)
 {
 	const struct nlattr *table[IPVS_DEST_ATTR_MAX + 1];
 	struct ipvs_server server = {.port = 0};
 
-	if (read_nested(message, IPVS_CMD_ATTR_DEST, server_attr_sizes, IPVS_DEST_ATTR_MAX, table))
+	if (parse_nested_attrs(message, IPVS_CMD_ATTR_DEST, server_attr_min_sizes,
+			       IPVS_DEST_ATTR_MAX, table))
 		return -EBADMSG;
 	if (table[IPVS_DEST_ATTR_ADDR_FAMILY])
 		family = NLATTR_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
-	if (read_inet(table[IPVS_DEST_ATTR_ADDR], family, &server.address) ||
+	if (parse_inet_attr(table[IPVS_DEST_ATTR_ADDR], family, &server.address) ||
 	    !table[IPVS_DEST_ATTR_PORT])
 		return -EBADMSG;
 	server.port = ntohs(NLATTR_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
@@ -248,39 +250,39 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	server.tunnel_port = ntohs(NLATTR_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
 	server.tunnel_flags = NLATTR_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
 	*ret_server = server;
-	return read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats);
+	return parse_stats_attr(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats);
 }
 
-int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync)
+int ipvs_parse_sync_daemon(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync)
 {
 	const struct nlattr *table[IPVS_DAEMON_ATTR_MAX + 1];
-	struct ipvs_sync_daemon sync = {.id = 0};
+	struct ipvs_sync_daemon sync = {.sync_id = 0};
 
-	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_attr_sizes, IPVS_DAEMON_ATTR_MAX,
-			table))
+	if (parse_nested_attrs(message, IPVS_CMD_ATTR_DAEMON, daemon_attr_min_sizes,
+			       IPVS_DAEMON_ATTR_MAX, table))
 		return -EBADMSG;
 	sync.role = (enum ipvs_sync_role)nlattr_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
 	if (sync.role != IPVS_SYNC_MASTER && sync.role != IPVS_SYNC_BACKUP)
 		return -EBADMSG;
 	nlattr_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.interface), sync.interface);
-	sync.id = nlattr_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
+	sync.sync_id = nlattr_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
 	sync.max_packet_size = NLATTR_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
 	sync.port = NLATTR_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
 	sync.ttl = NLATTR_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
 	*ret_sync = sync;
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP])
-		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET,
-				 &ret_sync->mcast_group);
+		return parse_inet_attr(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET,
+				       &ret_sync->mcast_group);
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP6])
-		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6,
-				 &ret_sync->mcast_group);
+		return parse_inet_attr(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6,
+				       &ret_sync->mcast_group);
 	return 0;
 }
 
-int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
+int ipvs_parse_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
-	const int r = netlink_parse_attrs(message, GENL_HDRLEN, command_attr_sizes,
+	const int r = netlink_parse_attrs(message, GENL_HDRLEN, command_attr_min_sizes,
 					  IPVS_CMD_ATTR_MAX, top);
 
 	if (!r)
@@ -292,7 +294,7 @@ int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 	return r;
 }
 
-int ipvs_read_genl_family(const struct nlmsghdr *message, void *ret_family)
+int ipvs_parse_genl_family(const struct nlmsghdr *message, void *ret_family)
 {
 	static const unsigned short sizes[CTRL_ATTR_FAMILY_ID + 1] = {[CTRL_ATTR_FAMILY_ID] = 2};
 	const struct nlattr *table[CTRL_ATTR_FAMILY_ID + 1];

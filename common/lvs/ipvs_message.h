@@ -18,7 +18,7 @@ void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *servi
 
 void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 		     bool with_settings);
-void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync);
+void ipvs_put_sync_daemon(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync);
 
 /*
  * Parses IPVS netlink replies, one message per call. The input is not trusted.
@@ -27,11 +27,11 @@ void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync
  * address family is invalid. Unknown attributes are skipped.
  */
 
-int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_service);
+int ipvs_parse_service(const struct nlmsghdr *message, struct ipvs_service *ret_service);
 
 /* `family` is the service's, and is used if the kernel does not report the server's own. */
-int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
-int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync);
+int ipvs_parse_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
+int ipvs_parse_sync_daemon(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync);
 /* Reply handlers that fill a struct ipvs_timeouts, and an int with the id from CTRL_CMD_GETFAMILY. */
-int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts);
-int ipvs_read_genl_family(const struct nlmsghdr *message, void *ret_family);
+int ipvs_parse_timeouts(const struct nlmsghdr *message, void *ret_timeouts);
+int ipvs_parse_genl_family(const struct nlmsghdr *message, void *ret_family);

@@ -11,7 +11,7 @@
 #include "base/file.h"
 #include "base/line.h"
 
-#define TABLE_FILE_SIZE_MAX (64U << 20) /* bytes; enough for a million servers */
+#define IPVS_TABLE_FILE_SIZE_MAX (64U << 20) /* bytes; enough for a million servers */
 #define ADDRESS_SCAN_FORMAT "%45s"
 
 /*
@@ -23,8 +23,8 @@
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
 	if (service->key.family == AF_INET6)
-		return 128 - (int)service->client_host_mask;
-	return 32 - __builtin_popcount(service->client_host_mask);
+		return 128 - (int)service->persistence_host_mask;
+	return 32 - __builtin_popcount(service->persistence_host_mask);
 }
 
 uint32_t ipvs_host_mask_from_prefix(int family, int bits)
@@ -38,7 +38,7 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 {
 	char address[INET_TEXT_MAX];
 
-	for (size_t i = 0; i < table->count; i++) {
+	for (size_t i = 0; i < table->service_count; i++) {
 		const struct ipvs_service *s = &table->services[i];
 		const struct ipvs_key *k = &s->key;
 		const int bits = ipvs_persistence_prefix_length(s);
@@ -47,9 +47,10 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 			 k->family == AF_INET6 ? 6 : 4, k->fwmark, k->protocol,
 			 k->fwmark ? "-" : inet_text_no_prefix(&k->address, address), k->port,
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
-			 s->flags, s->persistence_s, bits);
-		if (s->client_host_mask != ipvs_host_mask_from_prefix(k->family, bits))
-			buf_addf(text, HOST_MASK_FIELD_PREFIX "%08" PRIx32, s->client_host_mask);
+			 s->flags, s->persistence_timeout_s, bits);
+		if (s->persistence_host_mask != ipvs_host_mask_from_prefix(k->family, bits))
+			buf_addf(text, HOST_MASK_FIELD_PREFIX "%08" PRIx32,
+				 s->persistence_host_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
@@ -64,12 +65,12 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 }
 
 /* Returns whether only named fields, which a later release may add, follow the positional ones. */
-static bool has_only_named_fields(const char *rest)
+static bool is_empty_or_key_value_list(const char *rest)
 {
 	return !*rest || (*rest == ' ' && rest[1] && line_is_key_value_list(rest + 1));
 }
 
-static int parse_service(const char *line, struct ipvs_table *table)
+static int parse_service_line(const char *line, struct ipvs_table *table)
 {
 	struct ipvs_service s = {.servers = NULL};
 	char address[INET_TEXT_MAX];
@@ -80,16 +81,16 @@ static int parse_service(const char *line, struct ipvs_table *table)
 		   "service %d %" SCNu32 " %d " ADDRESS_SCAN_FORMAT " %" SCNu16
 		   " %15s %15s %" SCNx32 " %" SCNu32 " %d%n",
 		   &family, &s.key.fwmark, &s.key.protocol, address, &s.key.port, s.scheduler,
-		   s.persistence_engine, &s.flags, &s.persistence_s, &bits, &end) != 10 ||
-	    !has_only_named_fields(line + end) || (family != 4 && family != 6))
+		   s.persistence_engine, &s.flags, &s.persistence_timeout_s, &bits, &end) != 10 ||
+	    !is_empty_or_key_value_list(line + end) || (family != 4 && family != 6))
 		return -EINVAL;
 	s.key.family = family == 6 ? AF_INET6 : AF_INET;
 	if (bits < 0 || bits > inet_address_bits(s.key.family) ||
 	    s.flags & ~(uint32_t)IPVS_CONFIGURABLE_FLAGS)
 		return -EINVAL;
-	s.client_host_mask = ipvs_host_mask_from_prefix(s.key.family, bits);
+	s.persistence_host_mask = ipvs_host_mask_from_prefix(s.key.family, bits);
 	mask = family == 4 ? strstr(line + end, HOST_MASK_FIELD_PREFIX) : NULL;
-	if (mask && sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.client_host_mask) != 1)
+	if (mask && sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.persistence_host_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))
@@ -99,7 +100,7 @@ static int parse_service(const char *line, struct ipvs_table *table)
 	return ipvs_table_add(table, &s) ? 0 : -ENOMEM;
 }
 
-static int parse_server(const char *line, struct ipvs_table *table)
+static int parse_server_line(const char *line, struct ipvs_table *table)
 {
 	struct ipvs_server d = {.port = 0};
 	char address[INET_TEXT_MAX];
@@ -110,11 +111,13 @@ static int parse_server(const char *line, struct ipvs_table *table)
 		   " %" SCNu8 " %" SCNu16 " %" SCNu16 "%n",
 		   address, &d.port, &forward, &d.weight, &d.upper_threshold, &d.lower_threshold,
 		   &d.tunnel_type, &d.tunnel_port, &d.tunnel_flags, &end) != 9 ||
-	    !has_only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
-	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
+	    !is_empty_or_key_value_list(line + end) || !table->service_count ||
+	    forward < IPVS_MASQ || forward > IPVS_DIRECT ||
+	    !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;
 	d.forward_method = (enum ipvs_forward_method)forward;
-	return ipvs_service_add_server(&table->services[table->count - 1], &d) ? 0 : -ENOMEM;
+	return ipvs_service_add_server(&table->services[table->service_count - 1], &d) ? 0 :
+											 -ENOMEM;
 }
 
 int ipvs_table_parse(const char *text, struct ipvs_table *ret_table)
@@ -129,8 +132,8 @@ int ipvs_table_parse(const char *text, struct ipvs_table *ret_table)
 			return -EINVAL;
 		memcpy(line, text, length);
 		line[length] = '\0';
-		r = strncmp(line, "service ", 8) ? parse_server(line, ret_table) :
-						   parse_service(line, ret_table);
+		r = strncmp(line, "service ", 8) ? parse_server_line(line, ret_table) :
+						   parse_service_line(line, ret_table);
 		if (r)
 			return r;
 		text += length + 1;
@@ -141,7 +144,7 @@ int ipvs_table_parse(const char *text, struct ipvs_table *ret_table)
 int ipvs_table_load(const char *path, struct ipvs_table *table)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = file_read(path, TABLE_FILE_SIZE_MAX, &text);
+	const int r = file_read(path, IPVS_TABLE_FILE_SIZE_MAX, &text);
 
 	return r ? r : ipvs_table_parse(text.data, table);
 }

@@ -14,7 +14,7 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text);
 /* Returns the number of client address bits that persistence uses. */
 int ipvs_persistence_prefix_length(const struct ipvs_service *service);
 
-/* Returns the client_host_mask that corresponds to that prefix length. */
+/* Returns the persistence_host_mask that corresponds to that prefix length. */
 uint32_t ipvs_host_mask_from_prefix(int family, int bits);
 
 /*

@@ -84,12 +84,12 @@ static void probe_build_indexes(struct conflict_probe *probe)
 {
 	const struct link_list *own = probe->local_links;
 
-	hash_index_allocate(&probe->by_address, probe->count);
-	for (size_t i = probe->count; i-- > 0;) {
+	hash_index_allocate(&probe->targets_by_address, probe->target_count);
+	for (size_t i = probe->target_count; i-- > 0;) {
 		const struct probe_target *target = &probe->targets[i];
 
 		probe->unanswered_count += link_uses_arp_or_ndp(target->link);
-		hash_index_add(&probe->by_address,
+		hash_index_add(&probe->targets_by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
 	hash_index_allocate(&probe->links_by_mac, own->count);
@@ -114,7 +114,7 @@ static int probe_bind(struct conflict_probe *probe)
 	};
 
 	probe->failed_link = first->link;
-	for (size_t i = 1; probe->failed_link && i < probe->count; i++)
+	for (size_t i = 1; probe->failed_link && i < probe->target_count; i++)
 		if (first[i].link->index != first->link->index) {
 			local.sll_ifindex = 0;
 			probe->failed_link = NULL;
@@ -129,7 +129,7 @@ static int probe_join_multicast_group(struct conflict_probe *probe, const struct
 	struct {
 		struct packet_mreq request;
 		/* The kernel accepts addresses longer than the struct's 8 bytes. */
-		unsigned char address_tail[LINK_ADDRESS_MAX];
+		unsigned char mr_address_overflow[LINK_ADDRESS_MAX];
 	} join = {.request = {.mr_ifindex = link->index, .mr_type = PACKET_MR_ALLMULTI}};
 	unsigned char address[LINK_ADDRESS_MAX];
 
@@ -154,9 +154,9 @@ static int probe_join_solicited_node_groups(struct conflict_probe *probe)
 	size_t groups = 0;
 	int error = 0;
 
-	for (size_t i = 0; i < probe->count; i++)
+	for (size_t i = 0; i < probe->target_count; i++)
 		groups += probe->targets[i].address->family == AF_INET6;
-	for (size_t i = 0; i < probe->count && !error; i++) {
+	for (size_t i = 0; i < probe->target_count && !error; i++) {
 		const struct probe_target *target = &probe->targets[i];
 		const struct inet group = packet_solicited_node_group(target->address);
 		const bool allmulti = groups > MULTICAST_GROUPS_MAX;
@@ -178,7 +178,7 @@ static int probe_send(struct conflict_probe *probe, const struct deadline *deadl
 	struct packet_batch batch = {.fd = probe->fd, .deadline = deadline};
 	struct packet packet;
 
-	for (size_t i = 0; i < probe->count; i++) {
+	for (size_t i = 0; i < probe->target_count; i++) {
 		const struct probe_target *target = &probe->targets[i];
 
 		if (target->first_claim.mac_length || !link_uses_arp_or_ndp(target->link))
@@ -208,12 +208,12 @@ static bool probe_sender_is_local(const struct conflict_probe *probe,
 static void probe_record_claim(struct conflict_probe *probe, const struct link *link,
 			       const struct address_claim *claim)
 {
-	size_t i = hash_index_first(&probe->by_address,
+	size_t i = hash_index_first(&probe->targets_by_address,
 				    probe_target_hash(link->index, &claim->claimed_ip));
 
-	if ((claim->is_probe && probe->already_assigned) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->host_holds_addresses) || probe_sender_is_local(probe, claim))
 		return;
-	for (; i < probe->count; i = hash_index_next(&probe->by_address, i)) {
+	for (; i < probe->target_count; i = hash_index_next(&probe->targets_by_address, i)) {
 		struct probe_target *target = &probe->targets[i];
 
 		if (target->link->index != link->index ||
@@ -276,16 +276,17 @@ int probe_add_target(struct conflict_probe *probe, const struct link *link,
 {
 	if (!link)
 		return 0;
-	if (!ARRAY_APPEND(probe->targets, probe->count))
+	if (!ARRAY_APPEND(probe->targets, probe->target_count))
 		return fault_no_memory(fault);
-	probe->targets[probe->count - 1] = (struct probe_target){link, address, .source = source};
+	probe->targets[probe->target_count - 1] =
+		(struct probe_target){link, address, .source = source};
 	return 0;
 }
 
 int probe_run(struct conflict_probe *probe, long long milliseconds, const struct deadline *deadline,
 	      struct fault *fault)
 {
-	int error = probe->count ? probe_open(probe, fault) : PROBE_SKIPPED;
+	int error = probe->target_count ? probe_open(probe, fault) : PROBE_SKIPPED;
 	struct deadline half, end;
 
 	if (error)
@@ -294,7 +295,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 	if (!probe->unanswered_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
-	if (!error && !probe->already_assigned)
+	if (!error && !probe->host_holds_addresses)
 		error = probe_join_solicited_node_groups(probe);
 	half = deadline_capped(deadline, milliseconds / 2);
 	end = deadline_capped(deadline, milliseconds);
@@ -309,7 +310,7 @@ void probe_close(struct conflict_probe *probe)
 {
 	cleanup_close(&probe->fd);
 	free(probe->targets);
-	hash_index_release(&probe->by_address);
+	hash_index_release(&probe->targets_by_address);
 	hash_index_release(&probe->links_by_mac);
-	*probe = PROBE_INIT;
+	*probe = CONFLICT_PROBE_INIT;
 }

@@ -34,23 +34,23 @@ struct probe_target {
 	struct address_claim first_claim; /* the first claim received; zeroed if there was none */
 };
 
-/* One conflict check. The caller sets `local_links` and `already_assigned`. */
+/* One conflict check. The caller sets `local_links` and `host_holds_addresses`. */
 struct conflict_probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
-	bool already_assigned;		     /* this host already holds the addresses */
+	bool host_holds_addresses;	     /* this host already holds the addresses */
 
 	int fd; /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *targets; /* may use different interfaces */
-	size_t count;
+	size_t target_count;
 	const struct probe_target
 		*first_conflict; /* the first of them that has an owner, or NULL */
 	size_t unanswered_count; /* addresses without an owner, except on interfaces without ARP */
-	struct hash_index by_address; /* indexes them by interface and address */
+	struct hash_index targets_by_address; /* indexes them by interface and address */
 	struct hash_index links_by_mac;
 	const struct link *failed_link; /* the interface that caused an error, if known */
 };
 
-#define PROBE_INIT ((struct conflict_probe){.fd = -1})
+#define CONFLICT_PROBE_INIT ((struct conflict_probe){.fd = -1})
 
 #define PROBE_SKIPPED 1 /* all interfaces are loopback, NOARP or lack an address */
 
@@ -71,4 +71,4 @@ void probe_close(struct conflict_probe *probe);
 void probe_build_packet(const struct link *link, const struct inet *address,
 			const struct inet *source, struct packet *ret_packet);
 
-#define AUTO_PROBE CLEANUP(probe_close)
+#define AUTO_CONFLICT_PROBE CLEANUP(probe_close)

@@ -80,7 +80,7 @@ int addr_list(struct netlink *netlink, int family, struct fault *fault, struct a
 	header->ifa_family = (unsigned char)family;
 	error = netlink_dump_array(netlink, &array, fault);
 	if (error)
-		fault_prefix(fault, "cannot list the addresses: ");
+		fault_prepend(fault, "cannot list the addresses: ");
 	*ret_list = (struct addr_list){.items = array.items, .count = array.count};
 	return error;
 }
@@ -164,8 +164,8 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 			fault, FAULT_GENERIC, error,
 			"cannot add %s: IPv6 is disabled, net.ipv6.conf.%s.disable_ipv6 is %d",
 			inet_text(&addr->inet, text), link, disabled);
-	fault_prefix(fault, "%s: the kernel refused to %s %s: ", link, add ? "add" : "delete",
-		     inet_text(&addr->inet, text));
+	fault_prepend(fault, "%s: the kernel refused to %s %s: ", link, add ? "add" : "delete",
+		      inet_text(&addr->inet, text));
 	return error;
 }
 
@@ -201,8 +201,8 @@ int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error < 0)
-		fault_prefix(fault, "the kernel refused to %s the address label %u of %s: ",
-			     add ? "add" : "delete", label, inet_text(network, text));
+		fault_prepend(fault, "the kernel refused to %s the address label %u of %s: ",
+			      add ? "add" : "delete", label, inet_text(network, text));
 	return error;
 }
 
@@ -229,7 +229,7 @@ int addrlabel_check_exists(struct netlink *netlink, const struct inet *address, 
 	netlink_put(netlink_current_request(netlink), IFAL_ADDRESS, 16, address->bytes);
 	error = netlink_query(netlink, &sink, fault);
 	if (error && error != -ESRCH) {
-		fault_prefix(fault, "cannot query the address labels: ");
+		fault_prepend(fault, "cannot query the address labels: ");
 		return error;
 	}
 	return prefix == inet_address_bits(AF_INET6) ? 0 : ADDR_ABSENT;

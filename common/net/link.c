@@ -155,7 +155,7 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 			   length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
 	error = link_query(netlink, fault, ret_link);
 	if (error)
-		fault_prefix(fault, "%s: ", name);
+		fault_prepend(fault, "%s: ", name);
 	return error;
 }
 
@@ -166,7 +166,7 @@ int link_by_index(struct netlink *netlink, int index, struct fault *fault, struc
 	link_begin_request(netlink, index);
 	error = link_query(netlink, fault, ret_link);
 	if (error)
-		fault_prefix(fault, "link %d: ", index);
+		fault_prepend(fault, "link %d: ", index);
 	return error;
 }
 
@@ -203,7 +203,7 @@ int link_list(struct netlink *netlink, struct fault *fault, struct link_list *re
 	link_begin_request(netlink, 0);
 	error = netlink_dump_array(netlink, &array, fault);
 	if (error)
-		fault_prefix(fault, "cannot list the network interfaces: ");
+		fault_prepend(fault, "cannot list the network interfaces: ");
 	*ret_list = (struct link_list){.items = array.items, .count = array.count};
 	link_list_build_index(ret_list);
 	return error;
@@ -237,8 +237,8 @@ int link_set_up(struct netlink *netlink, const struct link *link, struct fault *
 	header->ifi_change = IFF_UP;
 	error = netlink_request(netlink, fault);
 	if (error)
-		fault_prefix(fault,
-			     "%s: the kernel refused to bring the interface up: ", link->name);
+		fault_prepend(fault,
+			      "%s: the kernel refused to bring the interface up: ", link->name);
 	return error;
 }
 

@@ -43,7 +43,7 @@ int netlink_open(struct netlink *netlink, int protocol, const struct deadline *d
 		return 0;
 	error = netlink_fault(fault, -errno);
 	netlink_close(netlink);
-	fault_prefix(fault, "cannot open a netlink socket: ");
+	fault_prepend(fault, "cannot open a netlink socket: ");
 	return error;
 }
 
@@ -324,7 +324,7 @@ static void dump_collector_clear(void *data)
 {
 	struct dump_collector *array = data;
 
-	free(TAKE(array->items));
+	free(TAKE_PTR(array->items));
 	array->count = 0;
 }
 

@@ -7,7 +7,7 @@
  * ends with -ETIMEDOUT at the deadline passed to netlink_open().
  *
  * After an error the fault contains only the kernel's reason, such as "No such device"; the caller adds
- * context with fault_prefix(). Replies are untrusted: a message passed to a sink lies within the
+ * context with fault_prepend(). Replies are untrusted: a message passed to a sink lies within the
  * received data, but its payload is not validated.
  */
 #pragma once

@@ -198,7 +198,7 @@ static int route_resolve_nexthops(struct netlink *netlink, struct route_list *li
 		route->gateway = hop->gateway;
 	}
 	if (error)
-		fault_prefix(fault, "cannot list the next hops: ");
+		fault_prepend(fault, "cannot list the next hops: ");
 	free(array.items);
 	return error;
 }
@@ -230,7 +230,7 @@ int route_list_matching(struct netlink *netlink, const struct route *pattern, st
 	error = netlink_dump_array(netlink, &array, &local_fault);
 	/* -ENOENT means that the table has never been used, so it is empty. */
 	if (error && (error != -ENOENT || !pattern->table)) {
-		fault_prefix(&local_fault, "cannot list the routes: ");
+		fault_prepend(&local_fault, "cannot list the routes: ");
 		if (fault)
 			*fault = local_fault;
 		return error;
@@ -339,10 +339,10 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ROUTE_EXISTS : ROUTE_ABSENT, fault);
 	if (error < 0)
-		fault_prefix(fault, "%s%sthe kernel refused to %s the route to %s: ",
-			     route->ifindex ? ifindex_to_name(route->ifindex, link) : "",
-			     route->ifindex ? ": " : "", add ? "add" : "delete",
-			     inet_text(&route->to, text));
+		fault_prepend(fault, "%s%sthe kernel refused to %s the route to %s: ",
+			      route->ifindex ? ifindex_to_name(route->ifindex, link) : "",
+			      route->ifindex ? ": " : "", add ? "add" : "delete",
+			      inet_text(&route->to, text));
 	return error;
 }
 
@@ -403,7 +403,7 @@ int route_choose_link(const struct route_list *list, const struct inet *address,
 
 void route_snapshot_release(struct route_snapshot *snapshot)
 {
-	free(TAKE(snapshot->message));
+	free(TAKE_PTR(snapshot->message));
 }
 
 static bool route_equal(const struct route *a, const struct route *b)
@@ -455,7 +455,7 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 	error = netlink_dump(netlink, &sink, fault);
 	if (error) {
 		route_snapshot_release(&snapshot);
-		fault_prefix(fault, "cannot list the routes: ");
+		fault_prepend(fault, "cannot list the routes: ");
 		return error;
 	}
 	if (!snapshot.message)
@@ -530,7 +530,7 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 		NETLINK_PUT(message, RTA_EXPIRES, uint32_t, snapshot->route.lifetime_s);
 	error = netlink_request(netlink, fault);
 	if (error)
-		fault_prefix(fault, "the kernel refused to set a route: ");
+		fault_prepend(fault, "the kernel refused to set a route: ");
 	return error;
 }
 
@@ -564,6 +564,6 @@ int route_snapshot_from_hex(const char *text, struct route_snapshot *ret_snapsho
 	message = (const void *)bytes;
 	if (message->nlmsg_len != length || route_decode(message, &route))
 		return -EINVAL;
-	*ret_snapshot = (struct route_snapshot){TAKE(bytes), route};
+	*ret_snapshot = (struct route_snapshot){TAKE_PTR(bytes), route};
 	return 0;
 }

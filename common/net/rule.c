@@ -112,7 +112,7 @@ int rule_list(struct netlink *netlink, int family, struct fault *fault, struct r
 	header->family = (unsigned char)family;
 	error = netlink_dump_array(netlink, &array, fault);
 	if (error)
-		fault_prefix(fault, "cannot list the routing rules: ");
+		fault_prepend(fault, "cannot list the routing rules: ");
 	*ret_list = (struct rule_list){.items = array.items, .count = array.count};
 	return error;
 }
@@ -217,9 +217,9 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 					   add ? RULE_EXISTS : RULE_ABSENT, fault);
 	if (error < 0) {
 		rule_print(rule, &text);
-		fault_prefix(fault,
-			     "the kernel refused to %s the rule %s: ", add ? "add" : "delete",
-			     text.data);
+		fault_prepend(fault,
+			      "the kernel refused to %s the rule %s: ", add ? "add" : "delete",
+			      text.data);
 	}
 	return error;
 }

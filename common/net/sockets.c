@@ -153,8 +153,8 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 		error = sockets_destroy_protocol(netlink, &kinds[i], *local, device, &local_fault,
 						 ret_count);
 		if (error < 0) {
-			fault_prefix(&local_fault, "cannot close the connections of %s: ",
-				     inet_text_no_prefix(local, text));
+			fault_prepend(&local_fault, "cannot close the connections of %s: ",
+				      inet_text_no_prefix(local, text));
 			if (fault)
 				*fault = local_fault;
 			return error;
@@ -194,6 +194,6 @@ int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
 		free(list.items);
 	}
 	if (error)
-		fault_prefix(fault, "cannot list the TCP connections: ");
+		fault_prepend(fault, "cannot list the TCP connections: ");
 	return error;
 }

@@ -46,9 +46,9 @@ static void main_set_alarm(const struct call *call)
 	long long left = deadline_left_ms(&call->deadline) + DEADLINE_ALARM_DELAY_MS;
 	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
 
-	(void)LINE_JOIN(alarm_exit_reason,
-			prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
-			" timed out in a blocked system call\n");
+	(void)STR_CONCAT(alarm_exit_reason,
+			 prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
+			 " timed out in a blocked system call\n");
 	(void)signal(SIGALRM, on_deadline_alarm);
 	(void)setitimer(ITIMER_REAL, &timer, NULL);
 }
@@ -145,7 +145,7 @@ static int main_run_action(struct call *call, const struct action *action)
 		return r;
 	if (!strcmp(action->name, "validate-all"))
 		return main_validate(call);
-	recovery_create_start_marker(call);
+	failure_cleaner_on_action_start(call);
 	return action->run(call);
 }
 
@@ -181,7 +181,7 @@ int main(int argc, char **argv)
 		reopen_closed_std_streams();
 	code = exit_code_for_result(&call, main_run_action(&call, action));
 	exit_reason_print(&call.log, &call.fault, code);
-	recovery_on_action_exit(&call, code);
+	failure_cleaner_on_action_exit(&call, code);
 	call_release(&call);
 	return code;
 }

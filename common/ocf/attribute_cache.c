@@ -34,14 +34,14 @@ static void attribute_cache_close(struct attribute_cache *cache)
 	cleanup_close(&cache->lock_fd);
 }
 
-#define AUTO_CACHE CLEANUP(attribute_cache_close)
+#define AUTO_ATTRIBUTE_CACHE CLEANUP(attribute_cache_close)
 
 static struct attribute_cache attribute_cache_open(const struct call *call, const char *name)
 {
 	struct attribute_cache cache = {.path = call->attribute_cache_path, .lock_fd = -1};
 	const uint64_t hash = hash_text(name);
 
-	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see line_join() */
+	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see str_concat() */
 		cache.attribute_name_hash[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
 	(void)record_load(&cache.entries, cache.path);
 	return cache;
@@ -73,7 +73,7 @@ static void attribute_cache_store(struct attribute_cache *cache, const char *ent
 
 static struct deadline attribute_update_deadline(const struct call *call)
 {
-	const struct deadline end = deadline_before(&call->deadline, SPAWN_TERM_GRACE_MS);
+	const struct deadline end = deadline_minus_ms(&call->deadline, SPAWN_TERM_GRACE_MS);
 
 	return deadline_capped(&end, ATTRIBUTE_UPDATE_TIMEOUT_MS);
 }
@@ -108,7 +108,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 
 int cached_attribute_set(struct call *call, const char *name, const char *value)
 {
-	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
+	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	AUTO_BUF struct buf entry = BUF_INIT;
 	const char *cached = record_get(&cache.entries, cache.attribute_name_hash);
 
@@ -118,7 +118,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 	buf_addf(&entry, "%d %s", (int)node_attribute_attrd_pid(), value);
 	if (buf_error(&entry))
 		return cached_attribute_send(call, &cache, name, value, CACHED_VALUE_UNKNOWN);
-	if (cached && !strcmp(cached, entry.data) && !call->probe &&
+	if (cached && !strcmp(cached, entry.data) && !call->is_probe &&
 	    strcmp(call->action, "start") != 0)
 		return 0;
 	return cached_attribute_send(call, &cache, name, value, entry.data);
@@ -126,7 +126,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 
 void cached_attribute_invalidate(struct call *call, const char *name)
 {
-	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
+	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	const struct deadline deadline = attribute_update_deadline(call);
 
 	if (attribute_cache_lock(&cache, &deadline))
@@ -137,7 +137,7 @@ void cached_attribute_invalidate(struct call *call, const char *name)
 
 bool cached_attribute_may_be_set(const struct call *call, const char *name)
 {
-	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
+	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 
 	return record_get(&cache.entries, cache.attribute_name_hash);
 }

@@ -38,7 +38,7 @@ const char *call_get_meta(const char *name)
 {
 	char key[64];
 
-	(void)LINE_JOIN(key, "CRM_meta_", name);
+	(void)STR_CONCAT(key, "CRM_meta_", name);
 	return param_supplied_value(key, params_getenv, NULL);
 }
 
@@ -147,10 +147,10 @@ static int call_set_paths(struct call *call, const char *instance)
 	const char *directory = call_run_directory(), *agent = call->agent->name;
 
 	instance_to_file_name(instance, name);
-	(void)LINE_JOIN(call->lock_path, directory, "/", agent, "-", name, ".lock");
-	(void)LINE_JOIN(call->attribute_cache_path, directory, "/", agent, "-", name, ".attrs");
-	(void)LINE_JOIN(call->recovery_marker_file, directory, "/", agent, "-", name, ".recovery");
-	if (LINE_JOIN(call->record_path, directory, "/", agent, "-", name, ".state") <
+	(void)STR_CONCAT(call->lock_path, directory, "/", agent, "-", name, ".lock");
+	(void)STR_CONCAT(call->attribute_cache_path, directory, "/", agent, "-", name, ".attrs");
+	(void)STR_CONCAT(call->cleaner_marker_path, directory, "/", agent, "-", name, ".recovery");
+	if (STR_CONCAT(call->record_path, directory, "/", agent, "-", name, ".state") <
 	    sizeof(call->record_path))
 		return 0;
 	return fault_set(&call->fault, FAULT_GENERIC, -ENAMETOOLONG,
@@ -170,15 +170,15 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 			      .started_at_ns = clock_ns(CLOCK_MONOTONIC),
 			      .lock_fd = -1,
 			      .original_netns = -1};
-	call->probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
+	call->is_probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
 	/* Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only promotable. */
 	call->promotable = (promotable && !strcmp(promotable, "true")) ||
 			   call_get_meta("promoted_max") || call_get_meta("master_max");
 	call_build_instance_name(agent, &name);
 	if (buf_error(&name))
 		return fault_no_memory(&call->fault);
-	(void)LINE_JOIN(call->instance, name.data);
-	call->instance[line_truncated_length(name.data, sizeof(call->instance) - 1)] = '\0';
+	(void)STR_CONCAT(call->instance, name.data);
+	call->instance[utf8_truncated_length(name.data, sizeof(call->instance) - 1)] = '\0';
 	log_init(&call->log, agent->name, call->instance);
 	r = call_set_paths(call, name.data);
 	if (!r)
@@ -186,7 +186,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 	return r ? r : call_set_deadline(call);
 }
 
-/* The param_source for the current parameters; the context is the call. */
+/* The param_lookup_fn for the current parameters; the context is the call. */
 static const char *call_current_param(const char *name, const void *context)
 {
 	const struct record *defaults = &((const struct call *)context)->host_defaults;
@@ -212,7 +212,7 @@ static const char *call_recorded_param(const char *name, const void *context)
 {
 	char key[128];
 
-	if (LINE_JOIN(key, RECORD_PARAM_PREFIX, name) >= sizeof(key))
+	if (STR_CONCAT(key, RECORD_PARAM_PREFIX, name) >= sizeof(key))
 		return NULL;
 	return record_get(context, key);
 }
@@ -222,7 +222,7 @@ static const char *call_recorded_param(const char *name, const void *context)
  * boolean yields "false", because it is parsed as false and may have been recorded that way.
  */
 static const char *call_comparable_param(const struct call *call, const struct param *p,
-					 param_source source, const void *context)
+					 param_lookup_fn source, const void *context)
 {
 	const char *text = param_effective_value(call->agent, p, source, context);
 
@@ -265,7 +265,7 @@ static void call_parse_config_at_start(struct call *call)
 
 void call_load_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->config_at_start));
+	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_release(&call->run_record);
 	(void)record_load(&call->run_record, call->record_path);
 	call_parse_config_at_start(call);
@@ -333,7 +333,7 @@ int call_save_record(struct call *call)
 
 void call_delete_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->config_at_start));
+	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_release(&call->run_record);
 	file_remove(call->record_path);
 }
@@ -343,18 +343,18 @@ int call_copy_params_to_record(struct call *call)
 	char key[128];
 	int r = 0;
 
-	params_release(call->agent, TAKE(call->config_at_start));
+	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_remove_by_prefix(&call->run_record, RECORD_PARAM_PREFIX);
 	record_remove_by_prefix(&call->run_record, RECORD_HOST_DEFAULT_PREFIX);
 	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
-		(void)LINE_JOIN(key, RECORD_HOST_DEFAULT_PREFIX,
-				call->host_defaults.entries[i].key);
+		(void)STR_CONCAT(key, RECORD_HOST_DEFAULT_PREFIX,
+				 call->host_defaults.entries[i].key);
 		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {
 		const char *text = param_effective_value(call->agent, p, call_current_param, call);
 
-		(void)LINE_JOIN(key, RECORD_PARAM_PREFIX, p->name);
+		(void)STR_CONCAT(key, RECORD_PARAM_PREFIX, p->name);
 		if (p->support == PARAM_SUPPORTED && !p->secret && text)
 			r = record_set(&call->run_record, key, text);
 	}

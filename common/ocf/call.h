@@ -23,7 +23,7 @@ struct call {
 	const struct agent *agent;
 	const char *action;
 	char instance[256]; /* OCF_RESOURCE_INSTANCE or the unique parameters; may be truncated */
-	bool probe;	    /* a monitor without an interval */
+	bool is_probe;	    /* a monitor without an interval */
 	bool promotable;    /* an instance of a promotable clone */
 	int check_level;
 	struct deadline deadline; /* the action's timeout, less a safety margin */
@@ -42,11 +42,11 @@ struct call {
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attribute_cache_path
 		[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
-	char recovery_marker_file[520]; /* identifies the recovery process (ocf/recovery.h) */
+	char cleaner_marker_path[520]; /* identifies the recovery process (ocf/recovery.h) */
 	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
 
-	void *host_check_cache; /* results of check_host, reused by observe and activate in the same start */
+	void *host_check_cache; /* results of mysql_check_host, reused by observe and activate in the same start */
 	void (*free_host_check_cache)(void *host_cache); /* may be NULL */
 };
 

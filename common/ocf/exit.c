@@ -29,7 +29,7 @@ int exit_code_for_result(const struct call *call, int result)
 
 	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED || validates)
 		return code;
-	return call->probe && !call->run_record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
+	return call->is_probe && !call->run_record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
 }
 
 void exit_reason_print(const struct log *log, const struct fault *fault, int code)
@@ -52,6 +52,6 @@ void exit_reason_print(const struct log *log, const struct fault *fault, int cod
 		reason = sanitized;
 	}
 	(void)fprintf(stderr, "%s%.*s\n", prefix,
-		      (int)line_truncated_length(reason, OCF_REASON_MAX), reason);
+		      (int)utf8_truncated_length(reason, OCF_REASON_MAX), reason);
 	log_line_no_stderr(log, level, "%s", fault->reason);
 }

@@ -131,7 +131,7 @@ struct fence_ops {
 	int (*is_local_machine)(struct fence *fence, const char *plug);
 
 	/* Searches all zones for an unknown plug. Returns 0 if none has it. May be NULL. */
-	int (*confirm_absent)(struct fence *fence, const char *plug);
+	int (*confirm_plug_absent)(struct fence *fence, const char *plug);
 
 	/* Runs a verified power cycle. -ENOTSUP falls back to off, then on. May be NULL. */
 	int (*power_cycle)(struct fence *fence, const char *plug);

@@ -15,19 +15,19 @@
 
 #define FENCE_PARAM_NAME_MAX 64
 #define INPUT_WHITESPACE " \t\r\f\v"
-#define INPUT_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
+#define FENCE_INPUT_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
 
-static int input_allocate(struct fence_input *input)
+static int fence_input_allocate(struct fence_input *input)
 {
 	void *pairs;
 
 	if (input->pairs)
 		return 0;
-	pairs = mmap(NULL, INPUT_BUFFER_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
-		     -1, 0);
+	pairs = mmap(NULL, FENCE_INPUT_BUFFER_SIZE, PROT_READ | PROT_WRITE,
+		     MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (pairs == MAP_FAILED)
 		return -ENOMEM;
-	(void)madvise(pairs, INPUT_BUFFER_SIZE, MADV_DONTDUMP);
+	(void)madvise(pairs, FENCE_INPUT_BUFFER_SIZE, MADV_DONTDUMP);
 	input->pairs = pairs;
 	return 0;
 }
@@ -40,7 +40,7 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 
 	if (!name_length || name_length >= FENCE_PARAM_NAME_MAX)
 		return -EINVAL;
-	r = input_allocate(input);
+	r = fence_input_allocate(input);
 	if (r)
 		return r;
 	if (length > FENCE_INPUT_MAX - 2 ||
@@ -143,7 +143,7 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 	AUTO_FENCE_INPUT struct fence_input raw = FENCE_INPUT_INIT, text = FENCE_INPUT_INIT;
 	int length;
 
-	if (input_allocate(&raw) || input_allocate(&text))
+	if (fence_input_allocate(&raw) || fence_input_allocate(&text))
 		return fault_no_memory(fault);
 	length = input_read_all(raw.pairs, fd, deadline, fault);
 	if (length < 0)
@@ -200,8 +200,8 @@ const char *fence_input_get(const char *name, const void *context)
 void fence_input_release(struct fence_input *input)
 {
 	if (input->pairs) {
-		explicit_bzero(input->pairs, INPUT_BUFFER_SIZE);
-		(void)munmap(input->pairs, INPUT_BUFFER_SIZE);
+		explicit_bzero(input->pairs, FENCE_INPUT_BUFFER_SIZE);
+		(void)munmap(input->pairs, FENCE_INPUT_BUFFER_SIZE);
 	}
 	*input = FENCE_INPUT_INIT;
 }

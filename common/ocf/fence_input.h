@@ -68,7 +68,7 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 int fence_input_parse_args(struct fence_input *input, const struct agent *agent, int argc,
 			   char **argv, struct fault *fault);
 
-/* A param_source (ocf/params.h). Returns the value, or NULL; always NULL if name contains "-". */
+/* A param_lookup_fn (ocf/params.h). Returns the value, or NULL; always NULL if name contains "-". */
 const char *fence_input_get(const char *name, const void *input);
 
 /*

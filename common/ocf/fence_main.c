@@ -22,8 +22,8 @@
 
 #define STDIN_TIMEOUT_MS 10000
 #define STDIN_TTY_TIMEOUT_MS 600000
-#define NON_POWER_TIMEOUT_MIN_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
-#define UNLIMITED_TIMEOUT_MS 3600000
+#define NON_POWER_ACTION_TIMEOUT_MIN_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
+#define DISABLED_TIMEOUT_FALLBACK_MS 3600000
 #define DEADLINE_ALARM_DELAY_MS (FENCE_DEADLINE_GRACE_MS + 2000)
 #define LOGGED_FAILURES_MAX 10
 #define ERROR_REPORT_DELAY_MS 3000 /* earlier failures of single requests are often transient */
@@ -123,10 +123,10 @@ static long long main_timeout_ms(const struct fence *fence, const struct fence_i
 	const struct fence_config *c = fence_config(fence);
 
 	if (main_timeout_is_disabled(fence, input))
-		return UNLIMITED_TIMEOUT_MS;
+		return DISABLED_TIMEOUT_FALLBACK_MS;
 	if (main_is_power_action(fence->action))
 		return c->power_wait + c->power_timeout;
-	return MAX(c->login_timeout + c->shell_timeout, NON_POWER_TIMEOUT_MIN_MS);
+	return MAX(c->login_timeout + c->shell_timeout, NON_POWER_ACTION_TIMEOUT_MIN_MS);
 }
 
 static int main_validate(struct fence *fence, const struct fence_input *input)
@@ -205,7 +205,7 @@ static void main_report_error(struct fence *fence, int code)
 	if (fence->fault.kind == FAULT_NONE)
 		return;
 	if (fence->fault.kind == FAULT_TIMEOUT && !strcasestr(fence->fault.reason, "timed out"))
-		fault_prefix(&fence->fault, "timed out: ");
+		fault_prepend(&fence->fault, "timed out: ");
 	if (!fence->config || !fence_config(fence)->quiet)
 		(void)fprintf(stderr, "%s\n", fence->fault.reason);
 	log_line_no_stderr(&fence->log, code == FENCE_EXIT_FAILED ? LOG_ERR : LOG_WARNING, "%s",

@@ -21,7 +21,7 @@
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
-#define NON_PLUG_SCOPE_PARAMS                                                                      \
+#define PARAMS_NOT_AFFECTING_PLUGS                                                                 \
 	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
 	"login_timeout disable_timeout stonith_status_sleep retry_on quiet verbose verbose_level " \
 	"debug_file ca_file ssl_insecure password password_file password_script"
@@ -36,7 +36,7 @@ struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
-	struct buf unevaluated_locations;
+	struct buf unevaluated_constraints;
 	bool is_opt_in_cluster;	     /* the same applies to all devices */
 	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
@@ -89,8 +89,8 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 		return;
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
-	    !word_list_contains(NON_PLUG_SCOPE_PARAMS, name))
-		device->plug_scope_hash += hash_update(hash_text(name), value, strlen(value));
+	    !word_list_contains(PARAMS_NOT_AFFECTING_PLUGS, name))
+		device->plug_namespace_hash += hash_update(hash_text(name), value, strlen(value));
 }
 
 static struct fence_device *map_add_device(struct fence_map *map)
@@ -273,8 +273,8 @@ static bool node_matches_pattern(const char *pattern, const char *node)
  * A node with fencing levels is fenced only by their devices. A level that selects nodes by an
  * attribute is assumed to assign its devices correctly, unless they list their nodes themselves.
  */
-static bool fencing_levels_allow(const struct fencing_constraints *cluster,
-				 const struct plug_mapping *mapping)
+static bool fencing_levels_allow_mapping(const struct fencing_constraints *cluster,
+					 const struct plug_mapping *mapping)
 {
 	bool restricted = false;
 
@@ -295,10 +295,11 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 	return !restricted;
 }
 
-static bool has_unevaluated_location(const struct fencing_constraints *cluster, const char *device)
+static bool has_unevaluated_constraint(const struct fencing_constraints *cluster,
+				       const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_locations.data,
-			       cluster->unevaluated_locations.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_constraints.data,
+			       cluster->unevaluated_constraints.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -313,9 +314,9 @@ static bool has_unevaluated_location(const struct fencing_constraints *cluster, 
  * without a host list is assumed to be kept from its own node by any placement that is not evaluated
  * here. With more nodes, no placement leaves it a single target.
  */
-static bool location_bans_allow(const struct fence_map *map,
-				const struct fencing_constraints *cluster,
-				const struct plug_mapping *mapping)
+static bool location_bans_allow_mapping(const struct fence_map *map,
+					const struct fencing_constraints *cluster,
+					const struct plug_mapping *mapping)
 {
 	size_t others = 0, users = 0;
 
@@ -331,7 +332,7 @@ static bool location_bans_allow(const struct fence_map *map,
 		others++;
 	}
 	if (others == 1 && !mapping->in_host_list &&
-	    has_unevaluated_location(cluster, mapping->device->id.data))
+	    has_unevaluated_constraint(cluster, mapping->device->id.data))
 		return false;
 	return users || !others;
 }
@@ -420,7 +421,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 
 	read_xml_attribute(at, "id", &device->id);
 	read_xml_attribute(at, "type", &device->type);
-	device->plug_scope_hash = hash_text(device->type.data);
+	device->plug_namespace_hash = hash_text(device->type.data);
 	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
 	       !xml_is_element(at, "primitive")) {
 		AUTO_BUF struct buf pair = BUF_INIT;
@@ -477,8 +478,8 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_locations);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_locations);
+		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_constraints);
+		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_constraints);
 	} else if (location && location_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
@@ -493,7 +494,7 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	}
 }
 
-static int map_allocate(struct fence_map *map)
+static int fence_map_allocate(struct fence_map *map)
 {
 	*map = FENCE_MAP_INIT;
 	map->devices = reallocarray(NULL, FENCE_MAP_DEVICES_MAX, sizeof(*map->devices));
@@ -504,13 +505,13 @@ static int map_allocate(struct fence_map *map)
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
-		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
-	int r = map_allocate(map);
+		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_constraints = BUF_INIT};
+	int r = fence_map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
 	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.unevaluated_locations))
+	    buf_error(&cluster.unevaluated_constraints))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
 		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
@@ -518,12 +519,12 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 		struct plug_mapping *mapping = &map->mappings[i];
 
 		mapping->can_fence_node = map_has_node(map, mapping->node) &&
-					  fencing_levels_allow(&cluster, mapping) &&
-					  location_bans_allow(map, &cluster, mapping);
+					  fencing_levels_allow_mapping(&cluster, mapping) &&
+					  location_bans_allow_mapping(map, &cluster, mapping);
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
-	buf_release(&cluster.unevaluated_locations);
+	buf_release(&cluster.unevaluated_constraints);
 	if (r)
 		fence_map_release(map);
 	return r;
@@ -559,7 +560,7 @@ void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input 
 static int map_read_input(struct fence_map *map, const struct fence_input *input)
 {
 	const bool has_target = fence_input_get("nodename", input);
-	int r = map_allocate(map);
+	int r = fence_map_allocate(map);
 	struct fence_device *device = r ? NULL : map_add_device(map);
 
 	if (!device)

@@ -14,16 +14,16 @@
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
 
-#define OPTIONS_MAX 64
+#define GETOPT_OPTIONS_MAX 64
 #define OPTION_NAME_MAX 48
 #define LONG_OPTION_BASE 256 /* getopt value of the first parameter; short options are below it */
 #define USAGE_OPTION_WIDTH 42
 
 struct getopt_tables {
-	const struct param *params[OPTIONS_MAX];
-	char long_names[OPTIONS_MAX][OPTION_NAME_MAX];
-	struct option long_options[OPTIONS_MAX + 1];
-	char short_options[2 * OPTIONS_MAX + 2];
+	const struct param *params[GETOPT_OPTIONS_MAX];
+	char long_names[GETOPT_OPTIONS_MAX][OPTION_NAME_MAX];
+	struct option long_options[GETOPT_OPTIONS_MAX + 1];
+	char short_options[2 * GETOPT_OPTIONS_MAX + 2];
 	int count;
 };
 
@@ -38,7 +38,7 @@ static void getopt_add_param(struct getopt_tables *options, const struct param *
 	size_t used = strlen(options->short_options);
 	char *name;
 
-	if (options->count >= OPTIONS_MAX || strchr(param->name, '-'))
+	if (options->count >= GETOPT_OPTIONS_MAX || strchr(param->name, '-'))
 		return;
 	name = options->long_names[options->count];
 	(void)snprintf(name, OPTION_NAME_MAX, "%s", param->name);

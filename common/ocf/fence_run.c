@@ -29,10 +29,10 @@
 #define PLUGS_MAX 32
 #define PLUG_NAME_MAX 128
 #define FIRST_POLL_DELAY_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define LAST_POLL_MARGIN_MS 1000	  /* the final poll is this long before the deadline */
-#define UNCONFIRMED_RESEND_MS 1000LL	  /* first retry delay after a lost or failed request */
-#define UNCONFIRMED_RESEND_MAX_MS 16000LL /* the retry delay doubles up to this limit */
-#define ACCEPTED_RESEND_MIN_MS 10000LL	  /* minimum wait before repeating an accepted request */
+#define LAST_POLL_MARGIN_MS 1000	   /* the final poll is this long before the deadline */
+#define UNCONFIRMED_RESEND_FIRST_MS 1000LL /* first retry delay after a lost or failed request */
+#define UNCONFIRMED_RESEND_MAX_MS 16000LL  /* the retry delay doubles up to this limit */
+#define ACCEPTED_RESEND_MIN_MS 10000LL	   /* minimum wait before repeating an accepted request */
 #define ACCEPTED_RESEND_MAX_MS 30000LL
 #define PROGRESS_POLL_INTERVAL_MS 500LL /* first interval between progress queries */
 /* The interval between progress queries doubles up to this limit. */
@@ -82,7 +82,7 @@ struct plug_progress {
 	/* These counts determine the exponential back-off. */
 	unsigned int accepted_requests, unconfirmed_requests, progress_queries;
 	struct deadline next_progress_query;
-	struct deadline off_confirmed_after; /* see POWER_OFF_CONFIRM_DELAY_MS */
+	struct deadline must_stay_off_until; /* see POWER_OFF_CONFIRM_DELAY_MS */
 };
 
 struct fence_run {
@@ -160,11 +160,12 @@ static bool plug_selects_machine(const struct fence *fence)
 	return ops->selects_machine_by_plug ? ops->selects_machine_by_plug(fence) : ops->needs_plug;
 }
 
-static bool shares_own_plug_scope(const struct fence_map *map, const struct fence_device *device)
+static bool shares_own_plug_namespace(const struct fence_map *map,
+				      const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].is_own_device &&
-		    map->devices[i].plug_scope_hash == device->plug_scope_hash)
+		    map->devices[i].plug_namespace_hash == device->plug_namespace_hash)
 			return true;
 	return false;
 }
@@ -203,7 +204,7 @@ static int verify_machine_not_shared(struct fence *fence, const char *node, cons
 		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
 
 		if (!mapping->can_fence_node || !strcasecmp(mapping->node, node) ||
-		    !shares_own_plug_scope(fence->device_map, mapping->device) ||
+		    !shares_own_plug_namespace(fence->device_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -314,7 +315,7 @@ static int plug_not_found_error(struct fence_run *run, const struct plug_progres
 
 /*
  * Reads the power state. A machine that the device does not know counts as off only if
- * missing_as_off is set and the confirm_absent callback, if any, finds it nowhere else.
+ * missing_as_off is set and the confirm_plug_absent callback, if any, finds it nowhere else.
  */
 static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 			   enum fence_state *ret_state)
@@ -339,7 +340,7 @@ static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 	if (!fence_config(fence)->missing_as_off || !strcmp(fence->action, "monitor"))
 		return plug_not_found_error(run, plug);
 	*ret_state = FENCE_OFF;
-	return run->ops->confirm_absent ? run->ops->confirm_absent(fence, plug->name) : 0;
+	return run->ops->confirm_plug_absent ? run->ops->confirm_plug_absent(fence, plug->name) : 0;
 }
 
 static long long backoff_ms(long long first, unsigned int times, long long max_ms)
@@ -378,7 +379,7 @@ static void plug_schedule_resend(const struct fence_run *run, struct plug_progre
 	if (result == FENCE_ACCEPTED)
 		plug->resend_after_ms = accepted_resend_delay_ms(run, plug->accepted_requests++);
 	else if (result == FENCE_UNCONFIRMED)
-		plug->resend_after_ms = backoff_ms(UNCONFIRMED_RESEND_MS,
+		plug->resend_after_ms = backoff_ms(UNCONFIRMED_RESEND_FIRST_MS,
 						   plug->unconfirmed_requests++,
 						   UNCONFIRMED_RESEND_MAX_MS);
 	else
@@ -472,7 +473,7 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 			run->ops->query_progress(fence, plug->name) == FENCE_IN_PROGRESS;
 
 		save_last_error(run);
-		return !queued && deadline_passed(&plug->off_confirmed_after);
+		return !queued && deadline_passed(&plug->must_stay_off_until);
 	}
 	if (plug->power_requested && plug->request_result != FENCE_BUSY)
 		return true;
@@ -484,7 +485,7 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = outer;
-	plug->off_confirmed_after =
+	plug->must_stay_off_until =
 		deadline_in(fence->operation_may_be_pending ?
 				    MIN(POWER_OFF_CONFIRM_DELAY_MS, deadline_left_ms(&outer) / 2) :
 				    0);
@@ -633,7 +634,8 @@ static void power_back_on(struct fence_run *run)
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
 	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
-		fault_prefix(&fence->fault, "the node is fenced, but power-on was not confirmed: ");
+		fault_prepend(&fence->fault,
+			      "the node is fenced, but power-on was not confirmed: ");
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
 	}
 }

@@ -36,7 +36,7 @@ const struct param *params_find(const struct agent *agent, const char *name)
 	return NULL;
 }
 
-const char *param_supplied_value(const char *name, param_source source, const void *context)
+const char *param_supplied_value(const char *name, param_lookup_fn source, const void *context)
 {
 	const char *text = source(name, context);
 
@@ -44,7 +44,7 @@ const char *param_supplied_value(const char *name, param_source source, const vo
 }
 
 const char *param_effective_value(const struct agent *agent, const struct param *param,
-				  param_source source, const void *context)
+				  param_lookup_fn source, const void *context)
 {
 	const char *text = param_supplied_value(param->name, source, context);
 
@@ -178,7 +178,7 @@ static int param_parse_value(const struct param *p, const char *text, void *fiel
 	return 0;
 }
 
-static int param_read(const struct agent *agent, const struct param *p, param_source source,
+static int param_read(const struct agent *agent, const struct param *p, param_lookup_fn source,
 		      const void *context, char *config, struct fault *fault)
 {
 	const char *text;
@@ -204,7 +204,7 @@ static int param_read(const struct agent *agent, const struct param *p, param_so
 	return 0;
 }
 
-int params_read(const struct agent *agent, param_source source, const void *context,
+int params_read(const struct agent *agent, param_lookup_fn source, const void *context,
 		void **ret_config, struct fault *fault)
 {
 	char *config = calloc(1, agent->config_size);
@@ -236,8 +236,8 @@ void params_release(const struct agent *agent, void *config)
 	free(config);
 }
 
-const char *params_nth_warning(const struct agent *agent, param_source source, const void *context,
-			       size_t n, char text[256])
+const char *params_nth_warning(const struct agent *agent, param_lookup_fn source,
+			       const void *context, size_t n, char text[256])
 {
 	for (const struct param *p = agent->params; p->name; p++) {
 		if (p->support != PARAM_ALIAS && p->support != PARAM_IGNORED)
@@ -264,7 +264,7 @@ int params_check_secret_files(const struct agent *agent, const void *config, str
 		path = *(const char *const *)((const char *)config + p->field_offset);
 		r = path ? secret_check_permissions(path, fault) : 0;
 		if (r) {
-			fault_prefix(fault, "%s: ", p->name);
+			fault_prepend(fault, "%s: ", p->name);
 			return r;
 		}
 	}
@@ -273,7 +273,7 @@ int params_check_secret_files(const struct agent *agent, const void *config, str
 
 struct param_subset {
 	const struct agent *agent;
-	param_source source;
+	param_lookup_fn source;
 	const void *source_context;
 	bool *param_is_included; /* for each row of the agent's table: whether its value is used */
 };
@@ -296,7 +296,7 @@ static bool param_identifies_resource(const struct agent *agent, const struct pa
 	return row && row->support == PARAM_SUPPORTED && (row->required || row->unique_group);
 }
 
-int params_read_valid_subset(const struct agent *agent, param_source source, const void *context,
+int params_read_valid_subset(const struct agent *agent, param_lookup_fn source, const void *context,
 			     void **ret_config)
 {
 	struct param_subset param_subset = {agent, source, context, NULL};

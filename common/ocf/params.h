@@ -10,7 +10,7 @@ struct agent;
 struct fault;
 
 /* A source of parameter values. Returns the text of the named parameter, or NULL. */
-typedef const char *(*param_source)(const char *name, const void *context);
+typedef const char *(*param_lookup_fn)(const char *name, const void *context);
 
 /*
  * Parses all parameters into a new configuration and runs the agent's check_config(). Ignored parameters
@@ -19,7 +19,7 @@ typedef const char *(*param_source)(const char *name, const void *context);
  * Returns 0 and *ret_config, which the caller frees with params_release(); -EINVAL with the fault
  * naming the first invalid parameter; or -ENOMEM.
  */
-int params_read(const struct agent *agent, param_source source, const void *context,
+int params_read(const struct agent *agent, param_lookup_fn source, const void *context,
 		void **ret_config, struct fault *fault);
 void params_release(const struct agent *agent, void *config);
 
@@ -28,15 +28,15 @@ void params_release(const struct agent *agent, void *config);
  * `n` selects among these parameters, counting from 0. Returns `text`, or NULL if there are no
  * more.
  */
-const char *params_nth_warning(const struct agent *agent, param_source source, const void *context,
-			       size_t n, char text[256]);
+const char *params_nth_warning(const struct agent *agent, param_lookup_fn source,
+			       const void *context, size_t n, char text[256]);
 
 /* Returns the source's value for a name, or NULL if it is unset or empty. */
-const char *param_supplied_value(const char *name, param_source source, const void *context);
+const char *param_supplied_value(const char *name, param_lookup_fn source, const void *context);
 
 /* Returns a parameter's value, else that of an alias, else the default; NULL if it is unset. */
 const char *param_effective_value(const struct agent *agent, const struct param *param,
-				  param_source source, const void *context);
+				  param_lookup_fn source, const void *context);
 
 /* Checks the type, owner and mode of each PARAM_SECRET_FILE. Returns 0 or -errno. */
 int params_check_secret_files(const struct agent *agent, const void *config, struct fault *fault);
@@ -44,7 +44,7 @@ int params_check_secret_files(const struct agent *agent, const void *config, str
 /* Returns the parameter with that name, or NULL. */
 const struct param *params_find(const struct agent *agent, const char *name);
 
-/* A param_source that reads OCF_RESKEY_* variables; the context is unused. */
+/* A param_lookup_fn that reads OCF_RESKEY_* variables; the context is unused. */
 const char *params_getenv(const char *name, const void *context);
 
 /*
@@ -54,5 +54,5 @@ const char *params_getenv(const char *name, const void *context);
  *
  * Returns 0 and *ret_config, which the caller frees with params_release(); -EINVAL; or -ENOMEM.
  */
-int params_read_valid_subset(const struct agent *agent, param_source source, const void *context,
+int params_read_valid_subset(const struct agent *agent, param_lookup_fn source, const void *context,
 			     void **ret_config);

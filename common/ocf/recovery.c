@@ -26,63 +26,64 @@
 
 #define CRM_RESOURCE_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 
-#define RECOVERY_FILE_HEADER "version=1\n" /* the first line of each file */
-#define RECOVERY_PATH_MAX 540
+#define CLEANER_MARKER_HEADER "version=1\n" /* the first line of each file */
+#define CLEANER_MARKER_PATH_MAX 540
 #define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
 
-#define READY_POLL_INTERVAL_MS 250	/* between calls of role_ops.check_ready */
-#define READY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
+#define READINESS_POLL_INTERVAL_MS 250 /* between calls of role_ops.check_ready */
+#define READINESS_POLL_INTERVAL_MAX_MS                                                             \
+	2000				/* the limit of that pause, if the calls are expensive */
 #define POLL_DELAY_TO_RUNTIME_RATIO 50	/* the pause is this many times as long as the call */
-#define CONFIRMING_QUERY_DELAY_MS 1000	/* before a query that confirms the previous one */
+#define PACEMAKER_RECHECK_DELAY_MS 1000 /* before a query that confirms the previous one */
 #define PACEMAKER_POLL_INTERVAL_MS 5000 /* between queries of Pacemaker */
-#define UNREADY_PACEMAKER_POLL_MS 60000 /* the same, while the node cannot serve */
-#define RECOVERY_STEP_TIMEOUT_MS                                                                   \
-	30000			/* limit of a query, and for Pacemaker to count the failure */
-#define PEER_RETRY_WAIT_MS 8000 /* longer than another node waits between two retries */
-#define PEER_RETRIES_TIMEOUT_MS 600000	 /* after this time, a node no longer yields */
-#define HARD_ERROR_RETRY_DELAY_MS 600000 /* between retries after hard errors of unknown cause */
+#define PACEMAKER_POLL_WHILE_UNREADY_MS 60000 /* the same, while the node cannot serve */
+#define CLEANER_STEP_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
+#define YIELD_TO_PEER_MS 8000	      /* longer than another node waits between two retries */
+#define YIELD_TO_PEER_TOTAL_MAX_MS 600000 /* after this time, a node no longer yields */
+#define HARD_ERROR_RETRY_DELAY_MS 600000  /* between retries after hard errors of unknown cause */
 
 struct failure_cleaner {
 	struct call *call;
 	const char *node;
-	int recovery_file_fd; /* a successful start adds a line */
-	pid_t attrd_pid;      /* fail counts do not outlive this process */
-	struct deadline fail_count_deadline, next_pacemaker_query;
-	struct deadline peer_retries_until, peer_retries_deadline;
+	int marker_fd;	 /* a successful start adds a line */
+	pid_t attrd_pid; /* fail counts do not outlive this process */
+	struct deadline fail_count_wait_deadline, next_pacemaker_query;
+	struct deadline yield_to_peer_until, yield_to_peer_at_most_until;
 	struct deadline
 		retry_not_before; /* before it, only the end of an outage clears the failure */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long
-		peer_failure_time_sum; /* the previous result of sum_peer_failure_times() */
+		peer_failure_timestamp_sum; /* the previous result of sum_peer_failure_timestamps() */
 	unsigned long long
-		peer_ready_time_sum; /* the previous sum of the other nodes' announcements */
-	bool may_serve_impaired;     /* the node may serve although it is impaired */
-	bool ready_announced;	     /* the other nodes know that this node is ready again */
+		peer_ready_timestamp_sum; /* the previous sum of the other nodes' announcements */
+	bool may_serve_impaired;	  /* the node may serve although it is impaired */
+	bool ready_announced;		  /* the other nodes know that this node is ready again */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
 	bool ran_nowhere_at_last_query; /* the previous query found the resource on no node */
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
-static void recovery_create_marker(const char *path)
+static void cleaner_create_marker(const char *path)
 {
 	(void)file_ensure_directory(call_run_directory());
 	(void)unlink(path);
-	(void)file_create(path, RECOVERY_FILE_HEADER, strlen(RECOVERY_FILE_HEADER));
+	(void)file_create(path, CLEANER_MARKER_HEADER, strlen(CLEANER_MARKER_HEADER));
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
-static const char *recovery_marker_path(const struct call *call, const char *action,
-					const char *suffix, char path[RECOVERY_PATH_MAX])
+static const char *cleaner_action_marker_path(const struct call *call, const char *action,
+					      const char *suffix,
+					      char path[CLEANER_MARKER_PATH_MAX])
 {
-	(void)line_join(path, RECOVERY_PATH_MAX,
-			(const char *const[]){call->recovery_marker_file, ".", action, suffix,
-					      NULL});
+	(void)str_concat(path, CLEANER_MARKER_PATH_MAX,
+			 (const char *const[]){call->cleaner_marker_path, ".", action, suffix,
+					       NULL});
 	return path;
 }
 
 /* Runs crm_resource for this resource. Returns its exit status, or -errno. */
-static int recovery_run_crm_resource(const struct failure_cleaner *recovery, bool cleanup,
-				     struct buf *output)
+static int cleaner_run_crm_resource(const struct failure_cleaner *recovery, bool cleanup,
+				    struct buf *output)
 {
 	const struct call *call = recovery->call;
 	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
@@ -98,7 +99,7 @@ static int recovery_run_crm_resource(const struct failure_cleaner *recovery, boo
 }
 
 /* Returns whether Pacemaker has a fail count for the failed action, or cannot be queried. */
-static bool recovery_has_fail_count(const struct call *call)
+static bool cleaner_has_fail_count(const struct call *call)
 {
 	AUTO_BUF struct buf count = BUF_INIT;
 	char name[sizeof(call->instance) + 64];
@@ -120,7 +121,7 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *recov
 	unsigned long long sum = 0;
 	int status;
 
-	(void)LINE_JOIN(name, prefix, call->instance, suffix);
+	(void)STR_CONCAT(name, prefix, call->instance, suffix);
 	(void)spawn_run(argv, &call->deadline, &output, &status);
 	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
 		if (strcmp(node, recovery->node) != 0)
@@ -129,7 +130,7 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *recov
 }
 
 /* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
-static unsigned long long sum_peer_failure_times(const struct failure_cleaner *recovery)
+static unsigned long long sum_peer_failure_timestamps(const struct failure_cleaner *recovery)
 {
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
 	if (strcmp(recovery->call->action, "start") != 0 || call_get_meta("clone_max"))
@@ -138,29 +139,29 @@ static unsigned long long sum_peer_failure_times(const struct failure_cleaner *r
 }
 
 /* Tells a node that serves as the last resort that this one is ready again. */
-static void recovery_announce_ready(struct failure_cleaner *recovery)
+static void cleaner_announce_ready(struct failure_cleaner *recovery)
 {
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
 	if (recovery->ready_announced || !call->agent->role_ops->allow_serving_impaired)
 		return;
-	(void)LINE_JOIN(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
+	(void)STR_CONCAT(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
 	recovery->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
-static bool recovery_peer_has_recovered(struct failure_cleaner *recovery)
+static bool cleaner_peer_has_recovered(struct failure_cleaner *recovery)
 {
-	const unsigned long long previous = recovery->peer_ready_time_sum;
+	const unsigned long long previous = recovery->peer_ready_timestamp_sum;
 
-	recovery->peer_ready_time_sum =
+	recovery->peer_ready_timestamp_sum =
 		sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
-	return recovery->peer_ready_time_sum > previous;
+	return recovery->peer_ready_timestamp_sum > previous;
 }
 
-static void recovery_allow_serving_impaired(struct failure_cleaner *recovery, bool allowed)
+static void cleaner_allow_serving_impaired(struct failure_cleaner *recovery, bool allowed)
 {
 	recovery->may_serve_impaired = allowed;
 	recovery->call->agent->role_ops->allow_serving_impaired(recovery->call, allowed);
@@ -170,31 +171,31 @@ static void recovery_allow_serving_impaired(struct failure_cleaner *recovery, bo
  * Returns whether to leave the retries to a node that has failed more recently. If the nodes took turns,
  * each retry would also move the resources that this one is colocated with, such as a primary database.
  */
-static bool recovery_leaves_retries_to_peer(struct failure_cleaner *recovery)
+static bool cleaner_yields_retry_to_peer(struct failure_cleaner *recovery)
 {
-	const unsigned long long peer_failures = sum_peer_failure_times(recovery);
+	const unsigned long long peer_failures = sum_peer_failure_timestamps(recovery);
 
-	if (peer_failures != recovery->peer_failure_time_sum)
-		recovery->peer_retries_until = deadline_in(PEER_RETRY_WAIT_MS);
-	recovery->peer_failure_time_sum = peer_failures;
-	return !deadline_passed(&recovery->peer_retries_until) &&
-	       !deadline_passed(&recovery->peer_retries_deadline);
+	if (peer_failures != recovery->peer_failure_timestamp_sum)
+		recovery->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
+	recovery->peer_failure_timestamp_sum = peer_failures;
+	return !deadline_passed(&recovery->yield_to_peer_until) &&
+	       !deadline_passed(&recovery->yield_to_peer_at_most_until);
 }
 
-static void recovery_clear_failures(struct failure_cleaner *recovery, const char *reason)
+static void cleaner_clear_failures(struct failure_cleaner *recovery, const char *reason)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	const struct log *log = &recovery->call->log;
 
 	log_line(log, LOG_NOTICE, "clearing the failures on this node: %s", reason);
-	if (recovery_run_crm_resource(recovery, true, &output)) {
+	if (cleaner_run_crm_resource(recovery, true, &output)) {
 		log_line(log, LOG_WARNING, "cannot clear the failures with crm_resource: %s",
 			 output.length ? output.data : "no output");
 		return;
 	}
 	recovery->node_was_unready = false;
 	recovery->ran_nowhere_at_last_query = false;
-	recovery->fail_count_deadline = deadline_in(0);
+	recovery->fail_count_wait_deadline = deadline_in(0);
 }
 
 /* Returns whether the output of crm_resource --locate shows an instance that serves. */
@@ -206,62 +207,63 @@ static bool resource_has_active_instance(const struct call *call, const char *lo
 }
 
 /* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
-static bool recovery_clear_failures_if_due(struct failure_cleaner *recovery, int readiness)
+static bool cleaner_clear_failures_if_due(struct failure_cleaner *recovery, int readiness)
 {
 	struct call *call = recovery->call;
 	AUTO_BUF struct buf located = BUF_INIT;
 	const bool was_stopped = recovery->ran_nowhere_at_last_query;
-	char path[RECOVERY_PATH_MAX];
+	char path[CLEANER_MARKER_PATH_MAX];
 	int r;
 
 	recovery->ran_nowhere_at_last_query = false;
-	recovery->next_pacemaker_query =
-		deadline_in(readiness < 0 ? UNREADY_PACEMAKER_POLL_MS : PACEMAKER_POLL_INTERVAL_MS);
+	recovery->next_pacemaker_query = deadline_in(
+		readiness < 0 ? PACEMAKER_POLL_WHILE_UNREADY_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != recovery->attrd_pid)
 		return false;
 	if (recovery->may_serve_impaired &&
-	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->node_was_unready))
-		recovery_allow_serving_impaired(recovery, false);
-	if (!readiness && !recovery_has_fail_count(call)) {
+	    (readiness ? cleaner_peer_has_recovered(recovery) : recovery->node_was_unready))
+		cleaner_allow_serving_impaired(recovery, false);
+	if (!readiness && !cleaner_has_fail_count(call)) {
 		if (recovery->node_was_unready)
-			recovery_announce_ready(recovery);
-		recovery->next_pacemaker_query = deadline_in(CONFIRMING_QUERY_DELAY_MS);
-		return !deadline_passed(&recovery->fail_count_deadline);
+			cleaner_announce_ready(recovery);
+		recovery->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
+		return !deadline_passed(&recovery->fail_count_wait_deadline);
 	}
 	if (!readiness && recovery->node_was_unready) {
-		recovery_clear_failures(recovery, "the fault has ended");
-		recovery_announce_ready(recovery);
+		cleaner_clear_failures(recovery, "the fault has ended");
+		cleaner_announce_ready(recovery);
 		return true;
 	}
-	if (!readiness && recovery_leaves_retries_to_peer(recovery))
+	if (!readiness && cleaner_yields_retry_to_peer(recovery))
 		return true;
-	r = recovery_run_crm_resource(recovery, false, &located);
+	r = cleaner_run_crm_resource(recovery, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&recovery->retry_not_before) ||
 	    resource_has_active_instance(call, located.data) ||
-	    (readiness && !recovery_has_fail_count(call)))
+	    (readiness && !cleaner_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!was_stopped) {
 		recovery->ran_nowhere_at_last_query = true;
-		recovery->next_pacemaker_query = deadline_in(CONFIRMING_QUERY_DELAY_MS);
+		recovery->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return true;
 	}
 	if (readiness && call->agent->role_ops->allow_serving_impaired) {
-		(void)recovery_peer_has_recovered(recovery);
-		recovery_allow_serving_impaired(recovery, true);
+		(void)cleaner_peer_has_recovered(recovery);
+		cleaner_allow_serving_impaired(recovery, true);
 	}
 	if (recovery->is_hard_error)
-		recovery_create_marker(recovery_marker_path(call, call->action, "-retried", path));
-	recovery_clear_failures(recovery, "no other node provides the service");
+		cleaner_create_marker(
+			cleaner_action_marker_path(call, call->action, "-retried", path));
+	cleaner_clear_failures(recovery, "no other node provides the service");
 	return true;
 }
 
 /* Calls role_ops.check_ready with the current run record, in the resource's network namespace. */
-static int recovery_check_readiness(struct call *call)
+static int cleaner_check_node_ready(struct call *call)
 {
 	int r;
 
-	call->deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS);
+	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
 	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
@@ -276,68 +278,70 @@ static void failure_cleaner_loop(struct failure_cleaner *recovery)
 	struct stat st;
 	int previous = 0;
 
-	while (!fstat(recovery->recovery_file_fd, &st) && st.st_nlink) {
-		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
+	while (!fstat(recovery->marker_fd, &st) && st.st_nlink) {
+		const bool started = (size_t)st.st_size > strlen(CLEANER_MARKER_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
-		const int readiness = recovery_check_readiness(recovery->call);
+		const int readiness = cleaner_check_node_ready(recovery->call);
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
 		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / NS_PER_MS,
-					    READY_POLL_INTERVAL_MS);
+					    READINESS_POLL_INTERVAL_MS);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
-			recovery->next_pacemaker_query = deadline_in(
-				readiness ? PACEMAKER_POLL_INTERVAL_MS : READY_POLL_INTERVAL_MS);
+			recovery->next_pacemaker_query =
+				deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
+							READINESS_POLL_INTERVAL_MS);
 		previous = readiness;
 		recovery->node_was_unready = recovery->node_was_unready || readiness;
 		recovery->ready_announced = recovery->ready_announced && !readiness;
 		if ((started && !recovery->node_was_unready) ||
 		    (deadline_passed(&recovery->next_pacemaker_query) &&
-		     !recovery_clear_failures_if_due(recovery, readiness)))
+		     !cleaner_clear_failures_if_due(recovery, readiness)))
 			break;
-		(void)poll(NULL, 0, (int)MIN(pause, READY_POLL_INTERVAL_MAX_MS));
+		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(recovery->recovery_file_fd, &st) && st.st_nlink)
-		(void)unlink(recovery->call->recovery_marker_file);
+	if (!fstat(recovery->marker_fd, &st) && st.st_nlink)
+		(void)unlink(recovery->call->cleaner_marker_path);
 }
 
 static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
 {
-	char path[RECOVERY_PATH_MAX];
+	char path[CLEANER_MARKER_PATH_MAX];
 	const bool retried =
-		hard && !access(recovery_marker_path(call, call->action, "-retried", path), F_OK);
+		hard &&
+		!access(cleaner_action_marker_path(call, call->action, "-retried", path), F_OK);
 	struct failure_cleaner recovery = {
 		.call = call,
 		.node = call_local_node_name(),
-		.fail_count_deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS),
+		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
-		.peer_retries_deadline = deadline_in(PEER_RETRIES_TIMEOUT_MS),
+		.yield_to_peer_at_most_until = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
 		.retry_not_before = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
 		.is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
-	recovery_create_marker(call->recovery_marker_file);
-	recovery.recovery_file_fd = open(call->recovery_marker_file, O_RDONLY | O_CLOEXEC);
-	child = recovery.recovery_file_fd < 0 ? -1 : fork();
+	cleaner_create_marker(call->cleaner_marker_path);
+	recovery.marker_fd = open(call->cleaner_marker_path, O_RDONLY | O_CLOEXEC);
+	child = recovery.marker_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
 			&call->log, LOG_WARNING,
 			"cannot start the process that clears this failure when the fault ends: %s",
 			strerror(errno));
 	if (child) {
-		cleanup_close(&recovery.recovery_file_fd);
+		cleanup_close(&recovery.marker_fd);
 		return;
 	}
 	call->action = action;
 	call_drop_host_check_cache(call);
 	call_unsetenv_secrets(call);
-	detach_this_process("quorate-recover", recovery.recovery_file_fd, call->original_netns);
+	detach_this_process("quorate-recover", recovery.marker_fd, call->original_netns);
 	recovery.attrd_pid = node_attribute_attrd_pid();
-	call->deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS);
-	recovery.peer_failure_time_sum = sum_peer_failure_times(&recovery);
+	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
+	recovery.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&recovery);
 	failure_cleaner_loop(&recovery);
 	_exit(0);
 }
@@ -349,37 +353,38 @@ static bool failure_cleanup_applies(const struct call *call)
 	       call_local_node_name();
 }
 
-void recovery_create_start_marker(const struct call *call)
+void failure_cleaner_on_action_start(const struct call *call)
 {
-	char path[RECOVERY_PATH_MAX];
+	char path[CLEANER_MARKER_PATH_MAX];
 
 	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
-		recovery_create_marker(recovery_marker_path(call, "start", "", path));
+		cleaner_create_marker(cleaner_action_marker_path(call, "start", "", path));
 }
 
-void recovery_on_action_exit(struct call *call, int code)
+void failure_cleaner_on_action_exit(struct call *call, int code)
 {
 	const bool start = !strcmp(call->action, "start"), stop = !strcmp(call->action, "stop");
-	const bool monitor = !strcmp(call->action, "monitor") && !call->probe;
+	const bool monitor = !strcmp(call->action, "monitor") && !call->is_probe;
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
-	char path[RECOVERY_PATH_MAX];
+	char path[CLEANER_MARKER_PATH_MAX];
 
 	if (!(start || stop || monitor || !strcmp(call->action, "promote")) ||
 	    !failure_cleanup_applies(call))
 		return;
 	if (stop) {
-		if (code == OCF_SUCCESS && !unlink(recovery_marker_path(call, "start", "", path)))
+		if (code == OCF_SUCCESS &&
+		    !unlink(cleaner_action_marker_path(call, "start", "", path)))
 			fork_failure_cleaner(call, "start", false);
 		return;
 	}
 	if (start)
-		(void)unlink(recovery_marker_path(call, "start", "", path));
+		(void)unlink(cleaner_action_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
-		(void)file_write_existing(call->recovery_marker_file,
-					  RECOVERY_FILE_HEADER "started=1\n");
+		(void)file_write_existing(call->cleaner_marker_path,
+					  CLEANER_MARKER_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
-		(void)unlink(recovery_marker_path(call, call->action, "-retried", path));
+		(void)unlink(cleaner_action_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
@@ -388,5 +393,5 @@ void recovery_on_action_exit(struct call *call, int code)
 
 bool failure_cleanup_pending(const struct call *call)
 {
-	return !access(call->recovery_marker_file, F_OK);
+	return !access(call->cleaner_marker_path, F_OK);
 }

@@ -32,13 +32,13 @@
 struct call;
 
 /* Notes that a start is in progress. Call it before every action. */
-void recovery_create_start_marker(const struct call *call);
+void failure_cleaner_on_action_start(const struct call *call);
 
 /*
  * Reports the exit code of an action. Starts the process after a failure,
  * unless the action was run by hand or its on-fail setting requires an administrator.
  */
-void recovery_on_action_exit(struct call *call, int code);
+void failure_cleaner_on_action_exit(struct call *call, int code);
 
 /* Returns whether the resource has failed on this node, and the recovery has not finished. */
 bool failure_cleanup_pending(const struct call *call);

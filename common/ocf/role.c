@@ -164,7 +164,7 @@ static bool role_publish_degraded(struct call *call, const char *reason)
 {
 	char name[ROLE_ATTRIBUTE_NAME_MAX];
 
-	(void)LINE_JOIN(name, call->instance, "-degraded");
+	(void)STR_CONCAT(name, call->instance, "-degraded");
 	if (record_get(&call->run_record, RECORD_KEY_LEGACY_DEGRADED)) {
 		cached_attribute_invalidate(call, name);
 		call_store_in_record(call, RECORD_KEY_LEGACY_DEGRADED, NULL);
@@ -229,7 +229,7 @@ static int role_stop_and_verify(struct call *call, const void *config)
 	if (call->fault.kind == FAULT_NONE)
 		return fault_set(&call->fault, FAULT_GENERIC, -EBUSY,
 				 "the resource is still running after stop");
-	fault_prefix(&call->fault, "still running after stop: ");
+	fault_prepend(&call->fault, "still running after stop: ");
 	return -EBUSY;
 }
 
@@ -249,17 +249,17 @@ static int role_stop_instance(struct call *call, const void *config)
 }
 
 /* Returns whether the instance was started with different non-reloadable parameters. */
-static bool role_params_changed(const struct call *call)
+static bool role_params_need_restart(const struct call *call)
 {
 	return call->config_at_start && (!call->config || call_param_needing_restart(call));
 }
 
 /* Stops an instance that was started with other parameters and never stopped. */
-static int role_stop_if_params_changed(struct call *call)
+static int role_stop_if_restart_needed(struct call *call)
 {
 	int r;
 
-	if (!role_params_changed(call))
+	if (!role_params_need_restart(call))
 		return 0;
 	log_line(
 		&call->log, LOG_WARNING,
@@ -304,7 +304,7 @@ int role_start(struct call *call)
 	int r = role_lock_and_load_record(call);
 
 	if (!r)
-		r = role_stop_if_params_changed(call);
+		r = role_stop_if_restart_needed(call);
 	if (!r)
 		r = params_check_secret_files(call->agent, call->config, &call->fault);
 	if (!r)
@@ -332,7 +332,7 @@ int role_promote(struct call *call)
 	int r = role_lock_and_load_record(call);
 
 	if (!r)
-		r = role_stop_if_params_changed(call);
+		r = role_stop_if_restart_needed(call);
 	if (!r)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
@@ -362,7 +362,7 @@ int role_demote(struct call *call)
 	const void *config;
 	int r = role_lock_and_load_record(call);
 
-	config = role_params_changed(call) ? call->config_at_start : call->config;
+	config = role_params_need_restart(call) ? call->config_at_start : call->config;
 	if (!r && !config)
 		r = recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	if (!r)
@@ -386,7 +386,7 @@ int role_demote(struct call *call)
 		if (call->fault.kind == FAULT_NONE)
 			return fault_set(&call->fault, FAULT_GENERIC, -EBUSY,
 					 "the resource is still active after demote");
-		fault_prefix(&call->fault, "still active after demote: ");
+		fault_prepend(&call->fault, "still active after demote: ");
 		return -EBUSY;
 	}
 	if (r)
@@ -419,7 +419,7 @@ static int role_load_params_for_stop(struct call *call)
 		return 0;
 	}
 	if (recorded_role(call) != ROLE_ABSENT) {
-		fault_prefix(&call->fault, "cannot stop the started instance: ");
+		fault_prepend(&call->fault, "cannot stop the started instance: ");
 		return -EINVAL;
 	}
 	log_line(
@@ -443,7 +443,7 @@ int role_stop(struct call *call)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	if (role_params_changed(call))
+	if (role_params_need_restart(call))
 		other = role_stop_instance(call, call->config_at_start);
 	if (call->config) {
 		struct fault fault = call->fault;
@@ -468,7 +468,7 @@ static int role_exit_code(struct call *call, enum role_state state)
 
 	switch (state) {
 	case ROLE_ABSENT:
-		if (call->probe)
+		if (call->is_probe)
 			call->fault = FAULT_INIT;
 		return OCF_NOT_RUNNING;
 	case ROLE_STANDBY:
@@ -492,7 +492,7 @@ static int role_exit_code(struct call *call, enum role_state state)
  * error, or a node that is not upgraded yet) must not stop a running resource, so in that case the
  * recorded parameters are used, as far as they can be parsed.
  */
-static const void *role_monitored_config(struct call *call)
+static const void *role_config_for_monitor(struct call *call)
 {
 	if (call->config)
 		return call->config;
@@ -514,11 +514,11 @@ static int role_report_monitor_result(struct call *call, const void *config,
 	const enum role_state state = check->decision.state;
 	const bool problem = state == ROLE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
 	const bool warning_only =
-		problem && (check->decision.warning_only ||
-			    (state == ROLE_STANDBY_DEGRADED && call->promotable && !call->probe));
+		problem && (check->decision.warning_only || (state == ROLE_STANDBY_DEGRADED &&
+							     call->promotable && !call->is_probe));
 	const bool published = warning_only || (problem && call->promotable);
-	const int r = check->ops->publish ?
-			      check->ops->publish(call, config, check->observation, state) :
+	const int r = check->ops->publish_state ?
+			      check->ops->publish_state(call, config, check->observation, state) :
 			      0;
 
 	if (r)
@@ -542,7 +542,7 @@ static int role_reload_if_demoted(struct call *call)
 {
 	int r;
 
-	if (!record_get(&call->run_record, RECORD_KEY_DEMOTED) || !call->config || call->probe ||
+	if (!record_get(&call->run_record, RECORD_KEY_DEMOTED) || !call->config || call->is_probe ||
 	    strcmp(call->action, "monitor") != 0 || !call_params_differ_from_record(call))
 		return 0;
 	r = role_reload(call);
@@ -554,7 +554,7 @@ static int role_reload_if_demoted(struct call *call)
 int role_monitor(struct call *call)
 {
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
-	const void *config = role_monitored_config(call);
+	const void *config = role_config_for_monitor(call);
 	int r;
 
 	if (!config) /* the fault names the invalid parameter */
@@ -564,7 +564,7 @@ int role_monitor(struct call *call)
 		return r;
 	r = role_enter_namespace(call, config);
 	if (r == -ENOENT) { /* its network namespace no longer exists */
-		if (call->probe)
+		if (call->is_probe)
 			call->fault = FAULT_INIT;
 		return OCF_NOT_RUNNING;
 	}

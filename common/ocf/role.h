@@ -51,7 +51,7 @@ struct role_decision {
 struct role_ops {
 	/*
 	 * Size of the agent's observation, the struct that `observe` fills in. It is zeroed once,
-	 * and the same memory is passed to `observe`, `decide`, `reconcile` and `publish`, so it
+	 * and the same memory is passed to `observe`, `decide`, `reconcile` and `publish_state`, so it
 	 * can carry a connection or the outcome of `reconcile` into the next `observe`. `release_observation`,
 	 * which may be NULL, is called at the end, also after an error.
 	 */
@@ -88,8 +88,8 @@ struct role_ops {
 	 * Announces the final state of a monitor or probe, for example in node attributes
 	 * (ocf/attribute_cache.h). Returns 0, or -errno with the call's fault set. May be NULL.
 	 */
-	int (*publish)(struct call *call, const void *config, const void *observation,
-		       enum role_state state);
+	int (*publish_state)(struct call *call, const void *config, const void *observation,
+			     enum role_state state);
 
 	/* Makes the instance ACTIVE from any state, completely or not at all. */
 	int (*activate)(struct call *call, const void *config);

@@ -26,7 +26,7 @@
 	FUNCTION(XML_SetStartDoctypeDeclHandler)                                                   \
 	FUNCTION(XML_StopParser)                                                                   \
 	FUNCTION(XML_Parse)
-#define EXPAT_MEMBER(name) __typeof__(name) *(name);
+#define EXPAT_FUNCTION_POINTER(name) __typeof__(name) *(name);
 #define EXPAT_SYMBOL(name) {#name, (void **)&reader.name},
 
 /* An element whose end tag has not been read. The bottom of the stack holds the root. */
@@ -36,7 +36,7 @@ struct xml_element {
 };
 
 struct xml_reader {
-	EXPAT_FUNCTIONS(EXPAT_MEMBER)
+	EXPAT_FUNCTIONS(EXPAT_FUNCTION_POINTER)
 	XML_Parser parser;
 	struct xml_element open_elements[XML_DEPTH_MAX + 2];
 	size_t depth;
@@ -141,6 +141,6 @@ int xml_to_json(const char *bytes, size_t length, struct fault *fault, json_t **
 	    reader.failed)
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the response is malformed or unsupported XML");
-	*ret_json = TAKE(reader.open_elements[0].children);
+	*ret_json = TAKE_PTR(reader.open_elements[0].children);
 	return 0;
 }

@@ -22,27 +22,28 @@
 #include "ocf/call.h"
 
 #define SESSION_PLUGS_MAX 32
-#define LOCAL_STATE_TIMEOUT_MS 5000   /* for reading this node's state, beyond the API's latency */
+#define LOCAL_POWER_STATE_TIMEOUT_MS                                                               \
+	5000			      /* for reading this node's state, beyond the API's latency */
 #define PLUG_LOOKUP_TIMEOUT_MS 5000   /* the same for resolving the names of the other nodes */
 #define REGION_SEARCH_TIMEOUT_MS 5000 /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
-#define LOCAL_BUSY_FENCE_DELAY_MS 10000
+#define FENCING_DELAY_IF_SELF_BUSY_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
 #define FAST_BUSY_RETRIES_MAX 5
 
 struct local_instance {
-	char id[VARIABLE_SIZE]; /* "" if unknown */
+	char id[TEMPLATE_VAR_SIZE]; /* "" if unknown */
 	/* The rest is read only if the provider's IDs are names. */
-	char location[VARIABLE_SIZE], project[VARIABLE_SIZE];
-	bool in_other_project;	/* it is in another project than the configured one */
-	bool in_other_location; /* it is in another project, zone or resource group */
+	char location[TEMPLATE_VAR_SIZE], project[TEMPLATE_VAR_SIZE];
+	bool outside_configured_project;  /* it is in another project than the configured one */
+	bool outside_configured_location; /* it is in another project, zone or resource group */
 };
 
 /* A plug whose server has been found. */
 struct session_plug {
-	char name[VARIABLE_SIZE], server_id[VARIABLE_SIZE];
+	char name[TEMPLATE_VAR_SIZE], server_id[TEMPLATE_VAR_SIZE];
 	struct power_operation last_operation;
 	enum fence_state requested_state; /* the power state that was last requested */
 	bool operation_done;
@@ -64,7 +65,7 @@ struct session {
 	/* end of the PLUG_LOOKUP_TIMEOUT_MS; 0 if they have not started */
 	struct deadline plug_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
-	/* end of the LOCAL_BUSY_FENCE_DELAY_MS delay; 0 if it has not started */
+	/* end of the FENCING_DELAY_IF_SELF_BUSY_MS delay; 0 if it has not started */
 	struct deadline fence_delayed_until;
 };
 
@@ -81,7 +82,7 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 			       struct cloud_config *config, struct cloud *other,
 			       struct fault *fault)
 {
-	const enum cloud_list_scope scope = cloud->provider->power->list_scope;
+	const enum cloud_list_scope scope = cloud->provider->power_api->list_scope;
 
 	*config = *cloud->config;
 	config->login_cache_path = NULL;
@@ -93,7 +94,7 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 }
 
 /* Returns whether a metadata value is known, and differs from the parameter. */
-static bool differs_from_configured(const char *own, const char *configured)
+static bool metadata_differs_from_param(const char *own, const char *configured)
 {
 	return *own && configured && strcasecmp(own, configured) != 0;
 }
@@ -102,7 +103,7 @@ static bool differs_from_configured(const char *own, const char *configured)
 static int local_instance_read_location(struct cloud *cloud, struct fault *fault,
 					struct local_instance *self)
 {
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	const struct cloud_config *c = cloud->config;
 	/* Google Cloud also accepts a project's number, which cannot be compared with its ID. */
 	const bool is_number = c->project && !c->project[strspn(c->project, "0123456789")];
@@ -110,12 +111,12 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 
 	if ((!r || r == -ENOENT) && !is_number)
 		r = metadata_get(cloud, &api->own_project_query, fault, self->project);
-	self->in_other_project = differs_from_configured(self->project, c->project);
-	self->in_other_location =
-		self->in_other_project ||
-		differs_from_configured(self->location, api->list_scope == CLOUD_SCOPE_ZONE ?
-								c->zone :
-								c->resource_group);
+	self->outside_configured_project = metadata_differs_from_param(self->project, c->project);
+	self->outside_configured_location =
+		self->outside_configured_project ||
+		metadata_differs_from_param(self->location, api->list_scope == CLOUD_SCOPE_ZONE ?
+								    c->zone :
+								    c->resource_group);
 	return r == -ENOENT ? 0 : r;
 }
 
@@ -123,15 +124,15 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 static int local_instance_read(struct cloud *cloud, struct fault *fault,
 			       struct local_instance *ret_self)
 {
-	struct local_instance self = {.in_other_location = false};
+	struct local_instance self = {.outside_configured_location = false};
 	int r;
 
 	cloud->metadata_retry_limit_ms = METADATA_SHORT_TIMEOUT_MS;
-	r = metadata_get(cloud, &cloud->provider->metadata.server_id, fault, self.id);
+	r = metadata_get(cloud, &cloud->provider->metadata_api.server_id, fault, self.id);
 	if (!r && (!*self.id || !plug_is_server_id(cloud, self.id)))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
 			      "the metadata service returned an invalid server ID");
-	if (!r && cloud->provider->power->id_format == CLOUD_ID_NAME)
+	if (!r && cloud->provider->power_api->id_format == CLOUD_SERVER_ID_IS_NAME)
 		r = local_instance_read_location(cloud, fault, &self);
 	if (!r)
 		*ret_self = self;
@@ -141,40 +142,40 @@ static int local_instance_read(struct cloud *cloud, struct fault *fault,
 /* Returns whether a server of the configured location is this instance. */
 static bool local_instance_matches(const struct local_instance *self, const char *server)
 {
-	return !self->in_other_location && !strcasecmp(self->id, server);
+	return !self->outside_configured_location && !strcasecmp(self->id, server);
 }
 
 /* Reads the state of this instance, even outside the configured location. Returns 0 or -errno. */
 static int local_instance_power_state(struct cloud *cloud, const struct local_instance *self,
 				      struct fault *fault, enum power_state *ret_state)
 {
-	char target[VARIABLE_SIZE], own_location[VARIABLE_SIZE];
+	char target[TEMPLATE_VAR_SIZE], own_location[TEMPLATE_VAR_SIZE];
 	AUTO_CLOUD struct cloud other = {.provider = NULL};
 	struct cloud_config config;
 	int r;
 
 	memcpy(own_location, self->location, sizeof(own_location));
-	if (!self->in_other_location) {
+	if (!self->outside_configured_location) {
 		memcpy(target, cloud->variables.server, sizeof(target));
-		(void)variables_set(cloud->variables.server, self->id);
+		(void)template_var_set(cloud->variables.server, self->id);
 		r = power_read_state(cloud, fault, ret_state);
 		memcpy(cloud->variables.server, target, sizeof(target));
 		if ((r && r != -EACCES) || (!r && *ret_state != POWER_NOT_FOUND) || *own_location ||
-		    metadata_get(cloud, &cloud->provider->power->own_location_query, NULL,
+		    metadata_get(cloud, &cloud->provider->power_api->own_location_query, NULL,
 				 own_location))
 			return r;
 	}
 	r = connect_to_location(cloud, *own_location ? own_location : NULL, &config, &other, fault);
-	(void)variables_set(other.variables.server, self->id);
-	if (self->in_other_project)
-		(void)variables_set(other.variables.project, self->project);
+	(void)template_var_set(other.variables.server, self->id);
+	if (self->outside_configured_project)
+		(void)template_var_set(other.variables.project, self->project);
 	return r ? r : power_read_state(&other, fault, ret_state);
 }
 
 struct instance_search {
 	const char *plug;
 	const char *ignored_id; /* NULL if the search must prove that there is no server */
-	bool found_not_off;
+	bool found_server_not_off;
 };
 
 static void match_listed_instance(const char *id, const char *name, enum power_state state,
@@ -185,7 +186,7 @@ static void match_listed_instance(const char *id, const char *name, enum power_s
 	if (match->ignored_id && !strcasecmp(id, match->ignored_id))
 		return;
 	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug)))
-		match->found_not_off = true;
+		match->found_server_not_off = true;
 }
 
 /*
@@ -204,10 +205,10 @@ static int instance_search_location(struct cloud *cloud, struct instance_search 
 				       match.ignored_id ? NULL : match.plug, fault,
 				       match_listed_instance, &match);
 	if (r && location)
-		fault_prefix(fault, "%.40s: ", location);
-	if (match.found_not_off)
-		(void)variables_set(cloud->variables.found_value,
-				    location ?: "this account, with a different spelling");
+		fault_prepend(fault, "%.40s: ", location);
+	if (match.found_server_not_off)
+		(void)template_var_set(cloud->variables.found_value,
+				       location ?: "this account, with a different spelling");
 	return r;
 }
 
@@ -221,7 +222,7 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 	int r = connect_to_location(cloud, NULL, &config, &fresh, fault);
 
 	if (!r)
-		r = cloud->provider->power->list_locations(&fresh, fault, &names);
+		r = cloud->provider->power_api->list_locations(&fresh, fault, &names);
 	if (r || buf_error(&names))
 		return r ? r : -ENOMEM;
 	if (!names.length)
@@ -235,8 +236,8 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 static int verify_local_instance_in_account(struct cloud *cloud, const struct local_instance *self,
 					    struct fault *fault)
 {
-	enum power_state state = self->in_other_project ? POWER_NOT_FOUND : POWER_ON;
-	int r = *self->id && !self->in_other_project ?
+	enum power_state state = self->outside_configured_project ? POWER_NOT_FOUND : POWER_ON;
+	int r = *self->id && !self->outside_configured_project ?
 			local_instance_power_state(cloud, self, fault, &state) :
 			0;
 
@@ -290,11 +291,11 @@ static void session_set_login_cache_path(struct session *session, const struct f
 	const char *directory = call_run_directory();
 	char key[1024], hash[24];
 
-	(void)LINE_JOIN(key, c->token_file ?: "", " ", c->api_url ?: "", " ", c->region ?: "");
+	(void)STR_CONCAT(key, c->token_file ?: "", " ", c->api_url ?: "", " ", c->region ?: "");
 	(void)num_format(hash_text(key), hash);
 	if (!file_ensure_directory(directory) &&
-	    LINE_JOIN(session->login_cache_path, directory, "/", fence->agent->name, "-", hash,
-		      ".login") < sizeof(session->login_cache_path))
+	    STR_CONCAT(session->login_cache_path, directory, "/", fence->agent->name, "-", hash,
+		       ".login") < sizeof(session->login_cache_path))
 		session->config.login_cache_path = session->login_cache_path;
 }
 
@@ -350,9 +351,9 @@ static void session_add_plug(struct session *session, const char *name)
 {
 	struct session_plug *plug = &session->plugs[session->plug_count];
 
-	if (session->plug_count == SESSION_PLUGS_MAX || variables_set(plug->name, name))
+	if (session->plug_count == SESSION_PLUGS_MAX || template_var_set(plug->name, name))
 		return;
-	(void)variables_set(plug->server_id, session->cloud.variables.server);
+	(void)template_var_set(plug->server_id, session->cloud.variables.server);
 	session->plug_count++;
 }
 
@@ -364,11 +365,11 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 	int r = 0;
 
 	if (plug) {
-		(void)variables_set(session->cloud.variables.server, plug->server_id);
+		(void)template_var_set(session->cloud.variables.server, plug->server_id);
 		r = power_read_state(&session->cloud, &fence->fault, &state);
 		plug->status_reads++;
 		fence->min_poll_ms = MIN((long long)plug->status_reads * POLL_INTERVAL_STEP_MS,
-					 session->cloud.provider->power->min_read_interval_ms);
+					 session->cloud.provider->power_api->min_read_interval_ms);
 	}
 	if (!r && state == POWER_NOT_FOUND)
 		r = power_resolve_plug(&session->cloud, name, &fence->fault, &state);
@@ -377,7 +378,7 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 	if (!r && state != POWER_NOT_FOUND && !plug)
 		session_add_plug(session, name);
 	else if (!r && state != POWER_NOT_FOUND)
-		(void)variables_set(plug->server_id, session->cloud.variables.server);
+		(void)template_var_set(plug->server_id, session->cloud.variables.server);
 	if (session_find_plug(session, name))
 		session_find_plug(session, name)->is_paused = state == POWER_PAUSED;
 	if (state == POWER_OFF_BUT_BUSY && plug && plug->requested_state == FENCE_OFF &&
@@ -385,7 +386,7 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
 	else if (state == POWER_OFF && plug && plug->requested_state == FENCE_OFF &&
 		 plug->busy_refusals && !plug->request_accepted &&
-		 session->cloud.provider->power->off_is_idempotent)
+		 session->cloud.provider->power_api->off_is_idempotent)
 		state = POWER_OFF_BUT_BUSY;
 	*ret_state = fence_state_by_power_state[state];
 	return r;
@@ -414,7 +415,7 @@ static bool local_node_may_fence(struct fence *fence)
 	struct cloud *cloud = &session->cloud;
 	const struct local_instance *self = session_local_instance(fence);
 	const struct deadline limit = deadline_capped(
-		&fence->deadline, LOCAL_STATE_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+		&fence->deadline, LOCAL_POWER_STATE_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_NOT_FOUND;
 	int r;
@@ -431,7 +432,7 @@ static bool local_node_may_fence(struct fence *fence)
 		return true;
 	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
 		if (!session->fence_delayed_until.at_ns)
-			session->fence_delayed_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
+			session->fence_delayed_until = deadline_in(FENCING_DELAY_IF_SELF_BUSY_MS);
 		if (deadline_passed(&session->fence_delayed_until))
 			return true;
 	}
@@ -459,7 +460,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 		return FENCE_BUSY;
 	plug->requested_state = wanted;
 	plug->operation_done = false;
-	(void)variables_set(session->cloud.variables.server, plug->server_id);
+	(void)template_var_set(session->cloud.variables.server, plug->server_id);
 	if (wanted == FENCE_ON || local_node_may_fence(fence))
 		r = wanted == FENCE_OFF && plug->is_paused ?
 			    power_leave_paused_state(&session->cloud, &fence->fault) :
@@ -474,11 +475,11 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	 * refusal without a pending operation means that the server is already off.
 	 */
 	fence->operation_may_be_pending =
-		r == API_UNCONFIRMED || r == -ETIMEDOUT ||
+		r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
 		(!r && plug->last_operation.server_not_off_yet) ||
-		(r == API_BUSY && !session->cloud.provider->power->busy_field);
+		(r == API_BUSY && !session->cloud.provider->power_api->busy_field);
 	if (r == API_BUSY) {
-		const long long gap = session->cloud.provider->power->min_change_interval_ms;
+		const long long gap = session->cloud.provider->power_api->min_change_interval_ms;
 		const long long wait =
 			cloud_busy_backoff_ms(&session->cloud, plug->busy_refusals++);
 
@@ -498,7 +499,8 @@ static enum fence_progress session_query_progress(struct fence *fence, const cha
 
 	if (!plug || plug->operation_done)
 		return FENCE_PROGRESS_UNKNOWN;
-	if (plug->requested_state == FENCE_ON && session->cloud.provider->power->send_power_on_once)
+	if (plug->requested_state == FENCE_ON &&
+	    session->cloud.provider->power_api->send_power_on_once)
 		return FENCE_IN_PROGRESS;
 	progress = power_query_progress(&session->cloud, &plug->last_operation, &fence->fault);
 	plug->operation_done = progress == API_PROGRESS_DONE;
@@ -521,7 +523,7 @@ static void session_append_machine_id(struct fence *fence, const char *name, str
 }
 
 /* Sends a request only if the other plug is a name that may stand for the plug's server. */
-static bool session_same_machine(struct fence *fence, const char *name, const char *other)
+static bool session_is_same_machine(struct fence *fence, const char *name, const char *other)
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
@@ -562,17 +564,17 @@ static int plug_is_local_machine(struct fence *fence, const char *name)
  * Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or if the
  * credentials do not show this instance and so may belong to another account.
  */
-static int session_confirm_absent(struct fence *fence, const char *plug)
+static int session_confirm_plug_absent(struct fence *fence, const char *plug)
 {
 	struct cloud *cloud = &((struct session *)fence->agent_session)->cloud;
 	struct fault *fault = &fence->fault;
-	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power_api;
 	const struct instance_search match = {.plug = plug};
 	struct template_vars *v = &cloud->variables;
 	int r = verify_local_instance_in_account(cloud, session_local_instance(fence), fault);
 
 	*v->found_value = '\0';
-	(void)variables_set(v->server_name, plug);
+	(void)template_var_set(v->server_name, plug);
 	if (!r)
 		r = api->search_all_locations ? api->search_all_locations(cloud, fault) :
 		    api->list_locations	      ? instance_search_all_locations(cloud, match, fault) :
@@ -585,7 +587,7 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	if (!r && api->check_can_list_all_servers)
 		r = api->check_can_list_all_servers(cloud, fault);
 	if (r)
-		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
+		fault_prepend(fault, "cannot confirm that '%.60s' does not exist: ", plug);
 	return r > 0 ? -EIO : r;
 }
 
@@ -606,7 +608,7 @@ static int session_power_cycle(struct fence *fence, const char *name)
 static int session_check_access(struct fence *fence)
 {
 	struct session *session = fence->agent_session;
-	const int r = api_request(&session->cloud, &session->cloud.provider->power->check_login,
+	const int r = api_request(&session->cloud, &session->cloud.provider->power_api->check_login,
 				  &fence->fault, NULL);
 
 	return r > 0 ? -EIO : r;
@@ -643,9 +645,9 @@ static const struct fence_ops fence_cloud_ops = {
 	.set_power = session_set_power,
 	.query_progress = session_query_progress,
 	.append_machine_id = session_append_machine_id,
-	.is_same_machine = session_same_machine,
+	.is_same_machine = session_is_same_machine,
 	.is_local_machine = plug_is_local_machine,
-	.confirm_absent = session_confirm_absent,
+	.confirm_plug_absent = session_confirm_plug_absent,
 	.power_cycle = session_power_cycle,
 	.list_plugs = session_list_plugs,
 };

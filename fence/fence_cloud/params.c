@@ -141,7 +141,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 	if (c->cloud.api_url && !api_url_is_safe(c->cloud.api_url))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "api_url must begin with https://");
-	return cloud_check_config(provider, &c->cloud, provider->power->required_params, fault);
+	return cloud_check_config(provider, &c->cloud, provider->power_api->required_params, fault);
 }
 
 /* Appends the rows of fence_cloud for a list of names such as "project zone". Returns the new end. */
@@ -171,7 +171,7 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 	rows = variant_add_params(rows, "token_file", false);
 	rows[-1].help = description->token_file_help ?: TOKEN_FILE_DEFAULT_HELP;
 	rows = variant_add_params(rows, "token", false);
-	rows = variant_add_params(rows, provider->power->required_params, true);
+	rows = variant_add_params(rows, provider->power_api->required_params, true);
 	rows = variant_add_params(rows, description->optional_params, false);
 	rows = variant_add_params(rows, "api_url ca_file proxy proxy_password_file metadata_host",
 				  false);

@@ -277,7 +277,7 @@ static void bmc_logout(struct bmc *bmc)
 	bmc->is_logged_in = bmc->login_failed_temporarily = bmc->connection.uses_basic_auth = false;
 }
 
-int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFISH_ENUM_TEXT_MAX])
 {
 	for (bool renewed = false;;) {
 		AUTO_JSON json_t *json = NULL;
@@ -295,7 +295,7 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_EN
 			bmc_logout(bmc);
 		else if (r)
 			return r;
-		else if (json_scalar_text_at(json, "PowerState", power, BMC_ENUM_TEXT_MAX) &&
+		else if (json_scalar_text_at(json, "PowerState", power, REDFISH_ENUM_TEXT_MAX) &&
 			 *power)
 			return bmc_read_reset_action(bmc, json, fault);
 		else
@@ -347,16 +347,16 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 }
 
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_ENUM_TEXT_MAX])
+			  char type[REDFISH_ENUM_TEXT_MAX])
 {
 	if (!*bmc->reset_uri)
 		return fault_set(
 			fault, FAULT_GENERIC, -ENOTSUP,
 			"cannot change the power state: the BMC offers no usable ComputerSystem.Reset action for this system");
 	for (const char *next = types; *next; next += strspn(next, " ")) {
-		char padded[BMC_ENUM_TEXT_MAX + 2];
+		char padded[REDFISH_ENUM_TEXT_MAX + 2];
 
-		(void)snprintf(type, BMC_ENUM_TEXT_MAX, "%.*s", (int)strcspn(next, " "), next);
+		(void)snprintf(type, REDFISH_ENUM_TEXT_MAX, "%.*s", (int)strcspn(next, " "), next);
 		(void)snprintf(padded, sizeof(padded), " %s ", type);
 		/* If the BMC does not list its types, every type counts as supported. */
 		if (!*bmc->allowed_reset_types || strstr(bmc->allowed_reset_types, padded))
@@ -371,7 +371,7 @@ int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault
 int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
-	char type[BMC_ENUM_TEXT_MAX], body[64];
+	char type[REDFISH_ENUM_TEXT_MAX], body[64];
 	int r = bmc_choose_reset_type(bmc, types, fault, type);
 
 	if (r)

@@ -15,7 +15,7 @@
 #include "fence_quorate_redfish/config.h"
 #include "fence_quorate_redfish/connection.h"
 
-#define BMC_ENUM_TEXT_MAX 32
+#define REDFISH_ENUM_TEXT_MAX 32
 #define BMC_RESET_TYPES_SIZE 256
 
 struct bmc {
@@ -50,7 +50,7 @@ void bmc_close(struct bmc *bmc);
  * Reads the system's PowerState. Returns 0; -ENOTUNIQ if there are several systems and none was selected;
  * -EACCES; or -errno.
  */
-int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX]);
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFISH_ENUM_TEXT_MAX]);
 
 /*
  * Returns whether `host` is another spelling of this BMC's address. `known` is that host's BMC, or
@@ -64,7 +64,7 @@ bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc 
  * Returns 0 or -ENOTSUP.
  */
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_ENUM_TEXT_MAX]);
+			  char type[REDFISH_ENUM_TEXT_MAX]);
 
 /*
  * Sends the type that bmc_choose_reset_type() chooses, with the same precondition. Returns an enum

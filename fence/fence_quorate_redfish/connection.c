@@ -207,8 +207,9 @@ void fault_from_response(const struct http_response *response, struct fault *fau
 }
 
 /* Returns the milliseconds to wait before retrying a read, or -errno if a retry cannot succeed. */
-static long long connection_retry_ms(struct connection *connection,
-				     const struct http_response *response, struct fault *fault)
+static long long connection_retry_delay_ms(struct connection *connection,
+					   const struct http_response *response,
+					   struct fault *fault)
 {
 	const long seconds = http_retry_after_s(response, time(NULL));
 	const long long wait = seconds > 0 && seconds < CONNECTION_RETRY_AFTER_MAX_S ?
@@ -254,7 +255,7 @@ int connection_get_json(struct connection *connection, const char *uri, struct f
 				return 0;
 			}
 		} else if (!r) {
-			wait = connection_retry_ms(connection, &response, fault);
+			wait = connection_retry_delay_ms(connection, &response, fault);
 			if (wait < 0)
 				return (int)wait;
 		}

@@ -13,7 +13,7 @@
 
 struct deadline;
 struct fault;
-struct http;
+struct http_session;
 struct http_response;
 
 #define CONNECTION_URI_MAX 512
@@ -22,7 +22,7 @@ struct http_response;
 struct connection {
 	const char *user, *password; /* borrowed */
 	const struct deadline *deadline;
-	struct http *http;
+	struct http_session *http;
 	char base_url[CONNECTION_BASE_URL_MAX]; /* "https://host:port" */
 	struct secret session_token;		/* the session's token, if logged in */
 	bool uses_basic_auth;			/* without a session: send user and password */

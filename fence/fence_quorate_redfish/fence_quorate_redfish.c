@@ -34,7 +34,7 @@ static int session_open(struct fence *fence)
 		return secret_copy(c->password, &fence->fault, &session->password);
 	r = secret_read_password(c->password_file, &fence->fault, &session->password);
 	if (r)
-		fault_prefix(&fence->fault, "password_file: ");
+		fault_prepend(&fence->fault, "password_file: ");
 	return r;
 }
 
@@ -80,7 +80,7 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 
 static int session_read_power(struct fence *fence, const char *plug, enum fence_state *ret_state)
 {
-	char power[BMC_ENUM_TEXT_MAX] = "", type[BMC_ENUM_TEXT_MAX];
+	char power[REDFISH_ENUM_TEXT_MAX] = "", type[REDFISH_ENUM_TEXT_MAX];
 	struct bmc *bmc = NULL;
 	int r = session_get_bmc(fence, plug, &bmc);
 
@@ -154,7 +154,7 @@ static void session_append_machine_id(struct fence *fence, const char *plug, str
 		buf_addf(identity, "%s%s", bmc->connection.base_url, bmc->system_uri);
 }
 
-static bool session_same_machine(struct fence *fence, const char *plug, const char *other)
+static bool session_is_same_machine(struct fence *fence, const char *plug, const char *other)
 {
 	const struct bmc *bmc = session_find_bmc(fence->agent_session, plug);
 
@@ -162,7 +162,7 @@ static bool session_same_machine(struct fence *fence, const char *plug, const ch
 }
 
 static const struct fence_ops redfish_ops = {
-	.is_same_machine = session_same_machine,
+	.is_same_machine = session_is_same_machine,
 	.selects_machine_by_plug = session_selects_machine_by_plug,
 	.append_machine_id = session_append_machine_id,
 	.open = session_open,

@@ -137,7 +137,7 @@ static void handle(struct server_request *request, const char *line, void *data)
 		attribute_set(&member->attribute, line + 10);
 	else
 		r = -EINVAL;
-	server_answer(request, r, r ? strerror(-r) : text);
+	control_answer(request, r, r ? strerror(-r) : text);
 }
 
 static void on_term(int number, void *data)
@@ -160,7 +160,7 @@ static int serve(const char *group, const char *path)
 	    loop_add_signal_handler(member.loop, SIGTERM, on_term, &member) ||
 	    peers_open(member.loop, group, &peers_ops, &member, &member.peers, &fault) ||
 	    quorum_open(member.loop, member.peers, &quorum_ops, &member, &member.quorum, &fault) ||
-	    server_open(member.loop, path, handle, &member, &member.server, &fault)) {
+	    control_server_open(member.loop, path, handle, &member, &member.server, &fault)) {
 		(void)fprintf(stderr, "%s\n", fault.reason);
 		return 1;
 	}
@@ -168,7 +168,7 @@ static int serve(const char *group, const char *path)
 	loop_timer_init(&member.again, member.loop, burst, &member);
 	loop_run(member.loop);
 	attribute_release(&member.attribute);
-	server_close(&member.server);
+	control_server_close(&member.server);
 	quorum_close(&member.quorum);
 	peers_close(&member.peers);
 	loop_timer_clear(&member.again);

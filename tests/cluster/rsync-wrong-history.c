@@ -10,11 +10,11 @@
 #include "rsync/state/lineage.h"
 
 bool wrong_contains(const struct lineage *lineage,
-		    const struct position *position) __asm__("__wrap_lineage_contains");
+		    const struct sync_position *position) __asm__("__wrap_lineage_contains");
 enum lineage_relation wrong_compare(const struct lineage *a,
 				    const struct lineage *b) __asm__("__wrap_lineage_compare");
 
-bool wrong_contains(const struct lineage *lineage, const struct position *position)
+bool wrong_contains(const struct lineage *lineage, const struct sync_position *position)
 {
 	return true;
 }

@@ -21,7 +21,7 @@ int main(void)
 			struct call call = {.action = actions[i],
 					    .fault = {.kind = (enum fault_kind)kind},
 					    .run_record = RECORD_INIT,
-					    .probe = !strcmp(actions[i], "probe")};
+					    .is_probe = !strcmp(actions[i], "probe")};
 
 			(void)printf("%s %d\n", actions[i], exit_code_for_result(&call, -EIO));
 		}

@@ -49,7 +49,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if ((r == -EINVAL) != (fault.kind != FAULT_NONE) ||
 	    (tool && strcmp(tool, "a") != 0 && strcmp(tool, "b") != 0))
 		abort();
-	if (r == PARSE_RUN &&
+	if (r == PARSED_RUN_COMMAND &&
 	    (line.command != &copy || line.operand_count < copy.min_operands ||
 	     line.operand_count > copy.max_operands || line.operands[line.operand_count]))
 		abort();

@@ -145,8 +145,8 @@ static void fuzz_profile(const char *text)
 
 	if (secret_copy(text, NULL, &file))
 		return;
-	(void)profile_keep_only(&file, "other");
-	if (profile_keep_only(&file, NULL))
+	(void)aws_keep_only_profile(&file, "other");
+	if (aws_keep_only_profile(&file, NULL))
 		abort();
 }
 

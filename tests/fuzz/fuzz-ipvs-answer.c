@@ -36,7 +36,7 @@ static const struct {
 	{{.kind = CHECK_TEXT, .request = "x", .reply_pattern = "hello"}, NULL},
 	{{.kind = CHECK_AGENT}, NULL},
 	{{.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "192"}, NULL},
-	{{.kind = CHECK_UDP, .hex_payload = true, .reply_pattern = "4? 0?"}, NULL},
+	{{.kind = CHECK_UDP, .payload_is_hex = true, .reply_pattern = "4? 0?"}, NULL},
 	{{.kind = CHECK_PING}, NULL},
 	{{.kind = CHECK_MYSQL, .wanted_read_only = -1, .max_lag_ms = -1}, NULL},
 	{{.kind = CHECK_MYSQL,
@@ -120,7 +120,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	target.url = fuzz_checks[choice].url;
 	demand(!inet_parse("192.0.2.7", &target.address));
 	receive = target.url ? target.url->body_regex : target.check->reply_pattern;
-	if (receive && !target.check->hex_payload)
+	if (receive && !target.check->payload_is_hex)
 		demand(!pattern_compile(receive, &fault, &pattern));
 	target.pattern = pattern;
 	progress = fuzz_carry(&exchange,

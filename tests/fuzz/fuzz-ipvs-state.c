@@ -40,8 +40,8 @@ static void fuzz_gauge(const uint8_t *data, size_t size)
 /* Accepted overrides must survive a round trip through the file format. */
 static void fuzz_manual(const char *text)
 {
-	AUTO_OVERRIDES struct overrides list = OVERRIDES_INIT;
-	AUTO_OVERRIDES struct overrides again = OVERRIDES_INIT;
+	AUTO_OVERRIDES struct server_overrides list = OVERRIDES_INIT;
+	AUTO_OVERRIDES struct server_overrides again = OVERRIDES_INIT;
 	AUTO_BUF struct buf once = BUF_INIT;
 	AUTO_BUF struct buf twice = BUF_INIT;
 	int r = overrides_parse(text, &list);
@@ -64,7 +64,7 @@ static void fuzz_reports(const uint8_t *data, size_t size)
 	buf_add(&other, data + size / 2, size - size / 2);
 	demand(ranking_prefers_local_node(&own, &other, 1) ==
 	       ranking_prefers_local_node(&own, (const struct buf[]){other, other}, 2));
-	(void)reports_contain_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
+	(void)health_reports_list_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

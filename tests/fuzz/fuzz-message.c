@@ -21,14 +21,14 @@ static void demand(bool holds)
 		abort();
 }
 
-static void write_again(const struct message *received, struct changes *changes)
+static void write_again(const struct sync_message *received, struct changes *changes)
 {
-	AUTO_CHANGES struct changes again = CHANGES_INIT(changes->limit);
+	AUTO_CHANGES struct changes again = CHANGES_INIT(changes->max_paths);
 	size_t from = 0;
 
 	do {
 		AUTO_BUF struct buf bytes = BUF_INIT;
-		struct message d;
+		struct sync_message d;
 
 		demand(!message_encode_changes(received->generation, received->sequence, changes,
 					       &from, &bytes));
@@ -48,16 +48,16 @@ static void write_again(const struct message *received, struct changes *changes)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(1000);
-	struct message received;
+	struct sync_message received;
 
 	if (message_decode(data, size, &received))
 		return 0;
 	if (received.kind != MESSAGE_CHANGES) {
 		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_LINEAGE);
 		demand(received.lineage.parent_count <= LINEAGE_PARENTS_MAX);
-		demand(strlen(received.state.error) < sizeof(received.state.error));
-		demand(received.state.role == MESSAGE_ROLE_TARGET ||
-		       received.state.role == MESSAGE_ROLE_SOURCE);
+		demand(strlen(received.sender_state.error) < sizeof(received.sender_state.error));
+		demand(received.sender_state.role == MESSAGE_ROLE_TARGET ||
+		       received.sender_state.role == MESSAGE_ROLE_SOURCE);
 		return 0;
 	}
 	message_get_changes(&received, &changes);

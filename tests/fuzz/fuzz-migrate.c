@@ -67,10 +67,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	(void)convert_input_file(
 		&plan, &(struct input_file){"other", text.data + size / 2, "/etc/file", "n2"},
 		NULL);
-	files_finish_plan(&plan);
+	plan_finish_after_last_file(&plan);
 	if (plan.error == -E2BIG)
 		return 0;
-	demand(!commands_print(&plan, &catalog, false, &commands));
+	demand(!print_plan_as_commands(&plan, &catalog, false, &commands));
 	demand_commands(commands.data);
 	return 0;
 }

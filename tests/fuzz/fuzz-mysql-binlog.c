@@ -43,7 +43,7 @@ static void read_events(int fd, const uint8_t *data, size_t size)
 static void read_description(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *info = strndup((const char *)data, size);
-	struct binlog_event event = {.type = BINLOG_QUERY, .info_column = info};
+	struct binlog_event event = {.type = BINLOG_QUERY, .show_events_info = info};
 	struct binlog_query query;
 	struct binlog_gtid gtid;
 
@@ -56,15 +56,16 @@ static void read_description(const uint8_t *data, size_t size)
 /* Reads the file twice, because a transaction can continue in the next relay log. */
 static void read_as_relay_log(int fd)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.received = GTID_SET_INIT(GTID_MARIADB)};
+	AUTO_LOG_SCAN struct log_scan relay = {.received_gtids = GTID_SET_INIT(GTID_MARIADB)};
 	AUTO_BINLOG_READER struct binlog_reader first = BINLOG_READER_INIT(fd), second = first;
 
-	demand(!gtid_parse(&relay.received, "0-1-3"));
+	demand(!gtid_parse(&relay.received_gtids, "0-1-3"));
 	if (log_scan_file(&relay, "relay.000001", &first))
 		return;
 	(void)log_scan_file(&relay, "relay.000002", &second);
-	demand(gtid_count_transactions(&relay.received) >= 3);
-	demand(!relay.missing_count || (*relay.first_gtid_file && relay.first_gtid_offset >= 4));
+	demand(gtid_count_transactions(&relay.received_gtids) >= 3);
+	demand(!relay.missing_gtid_count ||
+	       (*relay.first_missing_file && relay.first_missing_offset >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)
@@ -88,7 +89,7 @@ static void read_as_binary_log(int fd, size_t size)
 	(void)db_creation_search_file(&search, fd);
 	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
 	if (!mysql_errant_tail_find(fd, &known, false, &tail) && tail.transaction_count)
-		demand(tail.header_size >= 4 && tail.header_size <= tail.start_offset &&
+		demand(tail.file_header_size >= 4 && tail.file_header_size <= tail.start_offset &&
 		       tail.start_offset < size && tail.file_size == size);
 }
 
@@ -97,11 +98,11 @@ static void compare_with_itself(int fd)
 	const struct deadline deadline = deadline_in(600000);
 	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
 	struct logfile_location logs = {.server_uid = geteuid()};
-	struct conflict_scan search = {.relay_cursor.offset = 0};
+	struct row_conflict_scan search = {.relay_cursor.offset = 0};
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "/proc/self/fd/%d", index);
-	demand(!conflicts_find(&search, &logs, &logs, &deadline));
+	demand(!row_conflict_find(&search, &logs, &logs, &deadline));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -42,7 +42,7 @@ static void try_line(const char *text)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = strndup((const char *)data, size);
-	enum tls_psk_message_type kind;
+	enum copy_message_type kind;
 	struct copy_request request;
 	size_t length;
 

@@ -63,12 +63,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; text && i < 3; i++)
 		read_result(&results[i], &rest);
 	for (size_t i = 0; i < 3; i++) {
-		AUTO_STATUS struct server_status status = {.lag = 0};
+		AUTO_STATUS struct server_status status = {.lag_s = 0};
 
 		if (status_from_rows(&status, dialects[i], &results[0], &results[1], &results[2]))
 			continue;
-		demand(gtid_contains(&status.received, &status.executed));
-		demand(!(status.receiving && status.connecting));
+		demand(gtid_contains(&status.received_gtids, &status.executed_gtids));
+		demand(!(status.receiving && status.receiver_connecting));
 	}
 	for (size_t i = 0; i < 3; i++)
 		rows_release(&results[i]);

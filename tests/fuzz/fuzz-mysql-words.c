@@ -35,7 +35,7 @@ static void try_report(const uint8_t *data, size_t size, enum gtid_flavour flavo
 	demand(!peer_report_parse(&again, text.data, text.length));
 	peer_report_print(&again, &second);
 	demand(!strcmp(text.data, second.data));
-	demand(!(report.vote.position_final && report.state == STATE_FOLLOWING));
+	demand(!(report.vote.position_final && report.state == STATE_REPLICATING));
 }
 
 static void try_question(const uint8_t *data, size_t size)
@@ -57,7 +57,7 @@ static void try_versioned(const char *text)
 	AUTO_FREE char *output = strdup(text);
 	struct repl_state again;
 
-	store_parse_attributes(output, &copies, repl_state_copies_add_attrd);
+	repl_store_parse_attributes(output, &copies, repl_state_copies_add_attrd);
 	(void)repl_state_parse_full(&copies.attrd_copy, text);
 	repl_state_print_full(&copies.attrd_copy, &printed);
 	demand(!repl_state_parse_full(&again, printed.data));
@@ -67,7 +67,7 @@ static void try_versioned(const char *text)
 
 static void try_status(const char *text)
 {
-	CLEANUP(status_release) struct server_status status = {.lag = 0}, again = {.lag = 0};
+	CLEANUP(status_release) struct server_status status = {.lag_s = 0}, again = {.lag_s = 0};
 	AUTO_BUF struct buf printed = BUF_INIT, second = BUF_INIT;
 	pid_t server, same;
 

@@ -49,9 +49,11 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 
 	*read += !link_decode(message, &link) + !addr_decode(message, &addr) +
 		 !route_decode(message, &route) + !rule_decode(message, &rule) +
-		 !socket_info_decode(message, &socket) + !ipvs_read_service(message, &service) +
-		 !ipvs_read_server(message, AF_INET, &server) + !ipvs_read_sync(message, &sync) +
-		 !ipvs_read_timeouts(message, &timeouts) + !ipvs_read_genl_family(message, &family);
+		 !socket_info_decode(message, &socket) + !ipvs_parse_service(message, &service) +
+		 !ipvs_parse_server(message, AF_INET, &server) +
+		 !ipvs_parse_sync_daemon(message, &sync) +
+		 !ipvs_parse_timeouts(message, &timeouts) +
+		 !ipvs_parse_genl_family(message, &family);
 	return 0;
 }
 

@@ -92,11 +92,11 @@ static void fuzz_prefix(const char *text, int family)
 static void fuzz_line(char *text, size_t size)
 {
 	for (size_t limit = 0; limit <= size && limit < 16; limit++)
-		demand(line_truncated_length(text, limit) <= limit);
+		demand(utf8_truncated_length(text, limit) <= limit);
 	line_sanitize(text);
 	demand(strlen(text) <= size);
 	for (size_t limit = 0, cut; limit <= strlen(text); limit++) {
-		cut = line_truncated_length(text, limit);
+		cut = utf8_truncated_length(text, limit);
 		demand(cut <= limit && limit - cut < 4);
 	}
 }

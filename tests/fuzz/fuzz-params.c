@@ -79,7 +79,7 @@ static void use(const struct vip_config *config)
 		demand(inet_same_address(address, &again) && again.prefix == address->prefix);
 	}
 	demand(!config->nic == !vip_nic_name(config, name));
-	demand(!vip_label(config) || *vip_label(config));
+	demand(!vip_iflabel(config) || *vip_iflabel(config));
 	demand(vip_route_protocol(config) >= -1 && vip_route_protocol(config) <= 255);
 	(void)vip_preferred_lft(config);
 }
@@ -104,7 +104,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (r) {
 		demand(!config && fault.kind == FAULT_CONFIGURED && *fault.reason);
 		demand_clean(fault.reason, strlen(fault.reason));
-		demand_clean(fault.reason, line_truncated_length(fault.reason, OCF_REASON_MAX));
+		demand_clean(fault.reason, utf8_truncated_length(fault.reason, OCF_REASON_MAX));
 		return 0;
 	}
 	demand(fault.kind == FAULT_NONE);

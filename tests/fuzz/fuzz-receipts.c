@@ -39,9 +39,9 @@ static void demand(bool holds)
 }
 
 /* Each path has four versions, which differ in one attribute. */
-static struct entry file_number(size_t number, char path[32])
+static struct fs_entry file_number(size_t number, char path[32])
 {
-	struct entry e = {.parent_fd = -1, .path = path, .st = {.stx_mode = S_IFREG}};
+	struct fs_entry e = {.parent_fd = -1, .path = path, .st = {.stx_mode = S_IFREG}};
 
 	(void)snprintf(path, 32, "d/%zu", number / 4);
 	e.st.stx_ino = number % 4 == 1;
@@ -64,7 +64,7 @@ static void operate(int fd, uint8_t byte, enum receipt model[FILES])
 		return;
 	}
 	for (size_t i = byte % (FILES / RUN); i < FILES; i += FILES / RUN) {
-		const struct entry e = file_number(i, path);
+		const struct fs_entry e = file_number(i, path);
 
 		(removes ? receipts_remove : receipts_add)(fd, &e);
 		model[i] = removes ? RECEIPT_ABSENT : RECEIPT_ISSUED;
@@ -81,7 +81,7 @@ static void exercise(int fd, const uint8_t *data, size_t size, enum receipt init
 	for (size_t i = 0; i < size && i < OPERATIONS; i++)
 		operate(fd, data[i], model);
 	for (size_t i = 0; i < FILES; i++) {
-		const struct entry e = file_number(i, path);
+		const struct fs_entry e = file_number(i, path);
 
 		demand(model[i] == RECEIPT_UNKNOWN ||
 		       receipts_has(fd, &e) == (model[i] == RECEIPT_ISSUED));
@@ -110,10 +110,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(mkdtemp(directory.data) && !untrusted_dir_open(directory.data, &top));
 	demand(!mkdirat(top, CONFIG_PRIVATE_DIR, 0700));
 	fresh = receipts_open(directory.data, true);
-	demand(fresh >= 0 && receipts_verified_generation(fresh) == RECEIPTS_NO_GENERATION);
+	demand(fresh >= 0 && receipts_verified_generation(fresh) == RECEIPTS_NEW_FILE_GENERATION);
 	exercise(fresh, data, size, RECEIPT_ABSENT);
 	damage(directory.data, data, size, IDENTITY);
 	damage(directory.data, data, size, 0);
-	demand(!untrusted_dir_remove(top, CONFIG_PRIVATE_DIR) && !rmdir(directory.data));
+	demand(!untrusted_dir_remove_entry(top, CONFIG_PRIVATE_DIR) && !rmdir(directory.data));
 	return 0;
 }

@@ -29,10 +29,11 @@ struct asked {
 
 struct answered {
 	unsigned int codes[OUTCOME_COUNT], count;
-	struct outcome last;
+	struct probe_outcome last;
 };
 
-static void probed(struct probe *probe, const struct outcome *outcome, long long took, void *data)
+static void probed(struct probe *probe, const struct probe_outcome *outcome, long long took,
+		   void *data)
 {
 	struct answered *answered = data;
 
@@ -85,7 +86,7 @@ static bool set_flag(struct asked *asked, const char *name)
 		{"tls", &asked->check.tls},
 		{"verify", &asked->check.verify_tls},
 		{"sni", &asked->check.send_sni},
-		{"hex", &asked->check.hex_payload},
+		{"hex", &asked->check.payload_is_hex},
 		{"reply", &asked->check.require_reply},
 		{"lag_weight", &asked->check.weight_by_lag},
 		{"no_match", &asked->url.negate_body_regex},
@@ -145,14 +146,14 @@ static int equip(struct asked *asked, struct pattern **pattern, struct tls_conte
 
 	asked->target.check = &asked->check;
 	asked->target.url = asked->url.path ? &asked->url : NULL;
-	if (receive && !asked->check.hex_payload)
+	if (receive && !asked->check.payload_is_hex)
 		r = pattern_compile(receive, &fault, pattern);
 	if (!r && asked->check.tls)
-		r = tls_new(&asked->check, &fault, &fault, tls);
+		r = tls_context_new(&asked->check, &fault, &fault, tls);
 	if (fault.kind)
 		(void)fprintf(stderr, "%s\n", fault.reason);
 	asked->target.pattern = *pattern;
-	asked->target.tls = *tls;
+	asked->target.tls_context = *tls;
 	return r;
 }
 
@@ -193,7 +194,7 @@ int main(int argc, char **argv)
 		.check = {.timeout_ms = 2000, .wanted_read_only = -1, .max_lag_ms = -1},
 		.times = 1};
 	AUTO_PATTERN struct pattern *pattern = NULL;
-	AUTO_TLS struct tls_context *tls = NULL;
+	AUTO_TLS_CONTEXT struct tls_context *tls = NULL;
 	long long port;
 
 	(void)signal(SIGPIPE, SIG_IGN);

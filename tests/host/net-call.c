@@ -329,8 +329,8 @@ static int scene_questions(struct scene *scene, const struct link_list *links,
 static int call_probe(struct scene *scene, bool held)
 {
 	AUTO_LINK_LIST struct link_list own = LINK_LIST_INIT;
-	AUTO_PROBE struct conflict_probe probe = {
-		.fd = -1, .local_links = &own, .already_assigned = held};
+	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
+		.fd = -1, .local_links = &own, .host_holds_addresses = held};
 	const struct inet source = scene_inet(scene, 2);
 	char address[INET_TEXT_MAX], text[LINK_ADDRESS_TEXT_MAX];
 	const bool several = strchr(scene->argv[0], ',');
@@ -346,7 +346,7 @@ static int call_probe(struct scene *scene, bool held)
 	began = clock_ns(CLOCK_MONOTONIC);
 	r = probe_run(&probe, scene_number(scene, 1, 150), &scene->deadline, &scene->fault);
 	printf("took %lld ms\n", (clock_ns(CLOCK_MONOTONIC) - began) / 1000000);
-	for (size_t i = 0; !r && i < probe.count; i++) {
+	for (size_t i = 0; !r && i < probe.target_count; i++) {
 		const struct address_claim *claim = &probe.targets[i].first_claim;
 
 		if (!claim->mac_length)

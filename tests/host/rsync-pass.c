@@ -142,7 +142,7 @@ static int watch(struct here *here, struct fault *fault)
 					      .on_scan_found_changes = ignore,
 					      .on_serving = say_ready,
 					      .on_failure = say_fault,
-					      .on_refill_change = tell_refilling,
+					      .on_refill_state_change = tell_refilling,
 					      .on_directory_lost = tell_lost};
 	static const struct lineage lineage = {.position = {.generation = 7, .generation_id = 1}};
 	int r = guard_init_dir_for_generation(here->config->directory, 7, fault);
@@ -181,7 +181,7 @@ static void say_result(const struct pass_result *result, void *data)
 		result->deleted_count, result->withheld_deletions,
 		(unsigned long long)result->source_path_count, result->found_differences,
 		result->checksum_mismatches,
-		*result->failure_reason ? result->failure_reason : result->hold_reason);
+		*result->failure_reason ? result->failure_reason : result->deletion_hold_reason);
 	here->status = result->outcome != OUTCOME_DONE;
 	hooks_run(&here->ctx);
 	loop_timer_set(&here->poll, 0);
@@ -225,11 +225,11 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 
 	here->options = (struct pass_options){
 		.full_pass = !prewarmed && strcmp(kind, "batch") != 0,
-		.ignore_limits = !strcmp(kind, "allowed"),
+		.ignore_delete_limits = !strcmp(kind, "allowed"),
 		.may_have_conflicts = !strcmp(kind, "conflicts"),
 		.source_generation = (uint64_t)here->generation,
 		.local_generation = (uint64_t)here->known,
-		.last_path_count = (uint64_t)here->files,
+		.last_source_path_count = (uint64_t)here->files,
 		.changes_missed_since = here->since,
 		.recent_deletion_count = (size_t)here->gone,
 		.source_address = here->address,

@@ -66,7 +66,7 @@ static void announce(struct here *here, char *line)
 {
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(1000);
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message message;
+	struct sync_message message;
 	size_t from = 0;
 
 	if (!strcmp(line, "full"))

@@ -106,7 +106,7 @@ static int call_stats(struct call *call)
 	char service[IPVS_KEY_TEXT_MAX], server[IPVS_KEY_TEXT_MAX];
 	int r = ipvs_dump(&call->ipvs, &call->fault, &table);
 
-	for (size_t i = 0; i < table.count; i++)
+	for (size_t i = 0; i < table.service_count; i++)
 		for (size_t n = 0; n < table.services[i].server_count; n++) {
 			const struct ipvs_server *d = &table.services[i].servers[n];
 
@@ -129,7 +129,7 @@ static int call_sync(struct call *call)
 	if (!strcmp(call->argv[1], "unsync"))
 		return ipvs_sync_stop(&call->ipvs, sync.role, &call->fault);
 	(void)snprintf(sync.interface, sizeof(sync.interface), "%s", call_argument(call, 3));
-	sync.id = (uint32_t)call_number(call, 4);
+	sync.sync_id = (uint32_t)call_number(call, 4);
 	(void)inet_parse(call_argument(call, 5), &sync.mcast_group);
 	sync.port = (uint16_t)call_number(call, 6);
 	sync.ttl = (uint8_t)call_number(call, 7);
@@ -147,7 +147,7 @@ static int call_syncs(struct call *call)
 		r = ipvs_sync_read_settings(&call->ipvs, roles[i], &sync, &call->fault);
 		if (!r && sync.interface[0])
 			printf("%s %s %u %s %u %u\n", ipvs_sync_role_text(sync.role),
-			       sync.interface, sync.id, inet_text(&sync.mcast_group, group),
+			       sync.interface, sync.sync_id, inet_text(&sync.mcast_group, group),
 			       sync.port, sync.ttl);
 	}
 	return r;
@@ -168,7 +168,7 @@ static bool call_has(const struct ipvs_table *table, const char *server)
 {
 	char text[IPVS_KEY_TEXT_MAX];
 
-	for (size_t i = 0; i < table->count; i++)
+	for (size_t i = 0; i < table->service_count; i++)
 		for (size_t n = 0; n < table->services[i].server_count; n++)
 			if (!strcmp(ipvs_server_text(&table->services[i].servers[n], text), server))
 				return true;
@@ -273,7 +273,7 @@ static int call_cost(struct call *call)
 		is->servers[0].weight = 0;
 	before = call_spent();
 	r = ipvs_dump(&call->ipvs, &call->fault, &none);
-	printf("dump %zu %lld %d\n", none.count, call_spent() - before, r);
+	printf("dump %zu %lld %d\n", none.service_count, call_spent() - before, r);
 	call_weigh(call, "one", &none, &table);
 	if (!r && is && is->server_count)
 		r = call_single(call, is);

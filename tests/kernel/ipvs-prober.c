@@ -192,7 +192,7 @@ static int run(struct bench *bench, long long seconds)
 	struct pollfd polled = {.events = POLLIN};
 
 	bench->since = clock_ns(CLOCK_MONOTONIC);
-	if (plan_make(&bench->lb_config, &fault, &bench->plan) ||
+	if (probe_plan_build(&bench->lb_config, &fault, &bench->plan) ||
 	    prober_start(&bench->plan, NULL, &bench->prober, &fault)) {
 		(void)fprintf(stderr, "%s\n", fault.reason);
 		return 1;
@@ -207,7 +207,7 @@ static int run(struct bench *bench, long long seconds)
 	}
 	sum_up(bench);
 	prober_stop(&bench->prober);
-	plan_release(&bench->plan);
+	probe_plan_release(&bench->plan);
 	free(bench->servers);
 	free(bench->alive);
 	return 0;

@@ -57,7 +57,7 @@ void scripted_run(const struct lb_check *check, const struct check_url *url, con
 
 	*ret_scripted = SCRIPTED_INIT;
 	assert_int_equal(inet_parse("192.0.2.7", &target.address), 0);
-	if (receive && !check->hex_payload)
+	if (receive && !check->payload_is_hex)
 		assert_int_equal(pattern_compile(receive, &fault, &pattern), 0);
 	target.pattern = pattern;
 	progress = scripted_collect(

@@ -9,10 +9,10 @@
 #include "ipvs/check/exchange.h"
 
 struct scripted {
-	struct outcome outcome; /* code NONE: the check waits for more */
-	struct buf sent;	/* everything the check has sent */
-	bool secured;		/* it has requested TLS; the handshake completes immediately */
-	uint16_t second;	/* the port of the second connection that it requested, or 0 */
+	struct probe_outcome outcome; /* code NONE: the check waits for more */
+	struct buf sent;	      /* everything the check has sent */
+	bool secured;	 /* it has requested TLS; the handshake completes immediately */
+	uint16_t second; /* the port of the second connection that it requested, or 0 */
 };
 
 #define SCRIPTED_INIT ((struct scripted){.outcome = OUTCOME_INIT, .sent = BUF_INIT})

@@ -86,11 +86,11 @@ static struct datadir_facts agent_facts(const struct world *w, const struct node
 	node_status(w, n, &status);
 	return (struct datadir_facts){
 		.node = n->name,
-		.cluster_repl = repl,
-		.datadir_repl = &n->data.known,
+		.cluster_repl_state = repl,
+		.datadir_repl_state = &n->data.known,
 		.has_watermark = n->mark.set,
 		.watermark_epoch = n->mark.epoch,
-		.same_datadir = !n->mark.files || n->mark.files == n->data.files,
+		.watermark_datadir_matches = !n->mark.files || n->mark.files == n->data.files,
 		.reaches_watermark = status_has_received_gtid_text(&status, n->mark.position),
 		.has_errant_gtids = status.errant_count > 0};
 }
@@ -100,7 +100,7 @@ static bool agent_is_verified(const struct world *w, const struct node *n,
 {
 	const struct datadir_facts facts = agent_facts(w, n, repl);
 
-	return data_verdict(&facts) == DATA_VERIFIED;
+	return data_verdict_from_facts(&facts) == DATA_VERIFIED;
 }
 
 static void agent_publish(struct world *w, struct node *n, const struct repl_state *repl)
@@ -190,7 +190,7 @@ void event_refresh(struct world *w, struct node *n)
 
 void event_freeze(struct world *w, struct node *n)
 {
-	if (n->state == STATE_FOLLOWING)
+	if (n->state == STATE_REPLICATING)
 		n->state = STATE_RECEIVER_STOPPED;
 }
 
@@ -250,7 +250,7 @@ void event_follow(struct world *w, struct node *n)
 		n->stored = repl;
 	d->known = repl;
 	d->source = (int)(primary - w->nodes);
-	n->state = STATE_FOLLOWING;
+	n->state = STATE_REPLICATING;
 	n->relay_hidden = false;
 	n->acknowledges = node_names_has(&repl.ack_nodes, n->name);
 	agent_publish(w, n, &repl);
@@ -314,7 +314,7 @@ void event_promote(struct world *w, struct node *n)
 	event_freeze(w, n);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		struct election_vote *vote = &votes[voters.count];
-		AUTO_STATUS struct server_status status = {.lag = 0};
+		AUTO_STATUS struct server_status status = {.lag_s = 0};
 
 		if (!agent_answers(n, o) || (o != n && !world_random(w, 8)))
 			continue;
@@ -322,7 +322,7 @@ void event_promote(struct world *w, struct node *n)
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
 		vote->position_final = o == n || (o->may_vote && server_state_may_vote(o->state));
-		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received), 0);
+		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received_gtids), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
 	}

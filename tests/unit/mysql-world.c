@@ -89,20 +89,20 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%d", self);
 	history_parse(&d->received, d->applied, &status->slave_pos);
 	history_parse(&d->received, n->relay_hidden ? d->applied : d->received.length,
-		      &status->received_from_source);
+		      &status->gtids_from_source);
 	history_position(&d->received, d->applied, last);
 	if (d->local)
 		(void)snprintf(last, sizeof(last), "0-%d-%d", self, d->applied + d->local);
-	assert_int_equal(gtid_parse(&status->executed, last), 0);
+	assert_int_equal(gtid_parse(&status->executed_gtids, last), 0);
 	assert_int_equal(binlog_state_add_text(&status->binlog_state, last), 0);
 	for (int i = 0; i < d->applied; i++)
 		(void)binlog_state_add_entry(
 			&status->binlog_state,
 			&(struct binlog_state_entry){0, (uint32_t)d->received.commits[i].server,
 						     (uint64_t)i + 1});
-	assert_int_equal(gtid_merge(&status->received, &status->executed), 0);
-	status->gtids_inconsistent = gtid_merge(&status->received, &status->received_from_source) !=
-				     0;
+	assert_int_equal(gtid_merge(&status->received_gtids, &status->executed_gtids), 0);
+	status->gtids_inconsistent =
+		gtid_merge(&status->received_gtids, &status->gtids_from_source) != 0;
 	assert_int_equal(status_exclude_errant(status), 0);
 }
 
@@ -117,7 +117,7 @@ void node_acknowledge(struct world *w, struct node *primary, int up_to)
 /* A server sends only to a receiver whose history is a prefix of its own. */
 bool node_receives(const struct world *w, const struct node *n)
 {
-	const struct node *from = n->state == STATE_FOLLOWING ? &w->nodes[n->data.source] : NULL;
+	const struct node *from = n->state == STATE_REPLICATING ? &w->nodes[n->data.source] : NULL;
 
 	return from && from->state == STATE_PRIMARY && node_reaches(from, n) &&
 	       history_has_prefix(&from->data.received, &n->data.received, n->data.received.length);
@@ -152,8 +152,8 @@ void event_deliver(struct world *w, struct node *n)
 
 void event_apply(struct world *w, struct node *n)
 {
-	if ((n->state == STATE_FOLLOWING || n->state == STATE_RECEIVER_STOPPED) && !n->data.local &&
-	    n->data.applied < n->data.received.length)
+	if ((n->state == STATE_REPLICATING || n->state == STATE_RECEIVER_STOPPED) &&
+	    !n->data.local && n->data.applied < n->data.received.length)
 		n->data.applied++;
 }
 

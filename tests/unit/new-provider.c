@@ -15,7 +15,7 @@ static const struct cloud_address_api address = {
 };
 
 static const struct cloud_power_api power = {
-	.status = {"GET", .path = "/servers/{server}", .ok_statuses = {200}},
+	.read_status = {"GET", .path = "/servers/{server}", .ok_statuses = {200}},
 	.required_params = "zone",
 };
 
@@ -23,10 +23,10 @@ const struct cloud_provider new_provider = {
 	.name = "newcloud",
 	.display_name = "New Cloud",
 	.base_url = "https://api.newcloud.example",
-	.auth_method = CLOUD_API_TOKEN,
+	.auth_method = CLOUD_AUTH_API_TOKEN,
 	.floating_api = &address,
 	.private_ip_api = &private_address,
-	.power = &power,
+	.power_api = &power,
 	.fence_agent =
 		{
 			.name = "fence_newcloud",

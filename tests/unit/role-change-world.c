@@ -23,10 +23,10 @@ long long world_now;
 
 static struct world *the_world;
 
-void server_answer(struct server_request *request, int code, const char *text)
+void control_answer(struct control_request *request, int code, const char *text)
 {
 	assert_false(request->answered);
-	*request = (struct server_request){.answered = true, .result = code};
+	*request = (struct control_request){.answered = true, .result = code};
 	(void)snprintf(request->text, sizeof(request->text), "%s", text);
 }
 
@@ -81,7 +81,7 @@ struct source_status source_get_status(const struct source *source)
 	return source ? source->facts : (struct source_status){.serving = false};
 }
 
-struct target_status target_get_status(const struct target *target)
+struct target_status target_get_status(const struct sync_target *target)
 {
 	return target->facts;
 }
@@ -194,20 +194,21 @@ int world_teardown(void **state)
 
 void world_other(struct world *w, enum message_role role, uint64_t generation, uint64_t sequence)
 {
-	const struct message said = {.kind = MESSAGE_STATE,
-				     .generation = generation,
-				     .sequence = sequence,
-				     .state = {.role = role, .flags = MESSAGE_COPY_COMPLETE}};
+	const struct sync_message said = {.kind = MESSAGE_STATE,
+					  .generation = generation,
+					  .sequence = sequence,
+					  .sender_state = {.role = role,
+							   .flags = NODE_FLAG_COPY_COMPLETE}};
 
 	node_table_store_state(&w->daemon.cluster.node_table, WORLD_OTHER, 7, &said);
 }
 
 void world_own(struct world *w, uint64_t generation, uint64_t sequence)
 {
-	const struct message said = {.kind = MESSAGE_STATE,
-				     .generation = generation,
-				     .sequence = sequence,
-				     .state = {.flags = MESSAGE_COPY_COMPLETE}};
+	const struct sync_message said = {.kind = MESSAGE_STATE,
+					  .generation = generation,
+					  .sequence = sequence,
+					  .sender_state = {.flags = NODE_FLAG_COPY_COMPLETE}};
 
 	w->daemon.local_copy.state =
 		(struct state_file){.lineage = lineage_from_legacy(generation, sequence),

@@ -19,7 +19,7 @@
 #define WORLD_OTHER 2
 
 /* The answer to a request. */
-struct server_request {
+struct control_request {
 	bool answered;
 	int result;
 	char text[256];
@@ -31,7 +31,7 @@ struct source {
 	struct source_status facts;
 };
 
-struct target {
+struct sync_target {
 	struct target_status facts;
 };
 
@@ -41,8 +41,8 @@ struct world {
 	struct scratch *scratch;
 	char directory[SCRATCH_PATH_MAX];
 	struct source source;
-	struct target target;
-	struct server_request promote, demote, other;
+	struct sync_target target;
+	struct control_request promote, demote, other;
 	size_t sent; /* messages */
 	bool queue_full;
 	bool quorate;

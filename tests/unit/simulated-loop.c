@@ -115,7 +115,7 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 
 void blocking_job_abandon(struct blocking_job **job)
 {
-	AUTO_FREE struct blocking_job *taken = TAKE(*job);
+	AUTO_FREE struct blocking_job *taken = TAKE_PTR(*job);
 	struct blocking_job **link = &simulated.jobs;
 
 	if (!taken)
@@ -123,7 +123,7 @@ void blocking_job_abandon(struct blocking_job **job)
 	while (*link != taken)
 		link = &(*link)->next;
 	*link = taken->next;
-	taken->ops->abandon(taken->data);
+	taken->ops->free_if_abandoned(taken->data);
 }
 
 void *simulated_job(void)

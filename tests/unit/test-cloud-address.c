@@ -46,14 +46,14 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 	const char *missing = NULL;
 
 	buf_addf(&asked, "%s ", request->method);
-	if (variables_expand_escaped(&cloud->variables, request->path, VARIABLES_ESCAPE_URL, &asked,
-				     &missing))
+	if (template_expand_escaped(&cloud->variables, request->path, TEMPLATE_ESCAPE_URL, &asked,
+				    &missing))
 		fail_msg("%s lacks %s", request->path, missing);
 	buf_adds(&asked, " ");
 	if (request->body && request->body_is_literal)
 		buf_adds(&asked, request->body);
-	else if (request->body && variables_expand_escaped(&cloud->variables, request->body,
-							   VARIABLES_ESCAPE_JSON, &asked, &missing))
+	else if (request->body && template_expand_escaped(&cloud->variables, request->body,
+							  TEMPLATE_ESCAPE_JSON, &asked, &missing))
 		fail_msg("%s lacks %s", request->body, missing);
 	if (script.used++ >= script.count)
 		fail_msg("unexpected: %s", asked.data);
@@ -87,15 +87,15 @@ long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals
 }
 
 const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			       char text[VARIABLE_SIZE])
+			       char text[TEMPLATE_VAR_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 	const char *missing;
 
-	if (!path || variables_expand_escaped(&cloud->variables, path, VARIABLES_ESCAPE_NONE,
-					      &filled, &missing))
+	if (!path || template_expand_escaped(&cloud->variables, path, TEMPLATE_ESCAPE_NONE, &filled,
+					     &missing))
 		return NULL;
-	return json_scalar_text_at(response, filled.data, text, VARIABLE_SIZE);
+	return json_scalar_text_at(response, filled.data, text, TEMPLATE_VAR_SIZE);
 }
 
 /* Returns a cloud that has already identified this server as n1, and resolved the address. */
@@ -111,12 +111,12 @@ static struct cloud with(const struct cloud_provider *provider,
 
 	assert_int_equal(inet_parse(ip, &inet), 0);
 	address_set_template_vars(&cloud, &inet);
-	(void)variables_set(cloud.variables.server, "n1");
-	(void)variables_set(cloud.variables.nic, provider == &cloud_gcp ? "nic0" : "eni-1");
-	(void)variables_set(cloud.variables.zone, "z");
-	(void)variables_set(cloud.variables.project, "p");
-	(void)variables_set(cloud.variables.region, "r");
-	(void)variables_set(cloud.variables.network, "net");
+	(void)template_var_set(cloud.variables.server, "n1");
+	(void)template_var_set(cloud.variables.nic, provider == &cloud_gcp ? "nic0" : "eni-1");
+	(void)template_var_set(cloud.variables.zone, "z");
+	(void)template_var_set(cloud.variables.project, "p");
+	(void)template_var_set(cloud.variables.region, "r");
+	(void)template_var_set(cloud.variables.network, "net");
 	assert_int_equal(address_resolve_id(&cloud, &fault), 0);
 	return cloud;
 }
@@ -182,7 +182,7 @@ static void test_aws_route_is_created_or_replaced(void **state)
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
-	assert_false(address_can_release(cloud.address_api));
+	assert_false(address_api_can_unassign(cloud.address_api));
 	SCRIPT({"RouteTableId.1=rtb-1", ROUTE_TO("eni-1")}, {"RouteTableId.1=rtb-2", TABLE("")});
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 	assert_int_equal(owner, ADDRESS_UNASSIGNED);
@@ -294,10 +294,10 @@ static void test_detects_owner_of_azure_address(void **state)
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
-	(void)variables_set(cloud.variables.ip, "203.0.113.7");
-	(void)variables_set(cloud.variables.project, "p");
-	(void)variables_set(cloud.variables.resource_group, "g");
-	(void)variables_set(cloud.variables.nic, "nic/ipConfigurations/c");
+	(void)template_var_set(cloud.variables.ip, "203.0.113.7");
+	(void)template_var_set(cloud.variables.project, "p");
+	(void)template_var_set(cloud.variables.resource_group, "g");
+	(void)template_var_set(cloud.variables.nic, "nic/ipConfigurations/c");
 	assert_int_equal(address_resolve_id(&cloud, &fault), 0);
 	SCRIPT({"/publicIPAddresses/web", PUBLIC("G", "NIC")},
 	       {"/publicIPAddresses/web", PUBLIC("other", "nic")});
@@ -360,8 +360,8 @@ static void test_linode_address_can_be_assigned_but_not_released(void **state)
 	const struct cloud_config config = {.ip_id = NULL};
 	struct cloud cloud = with(&cloud_linode, cloud_linode.floating_api, &config, "203.0.113.7");
 
-	assert_false(address_can_release(cloud.address_api));
-	(void)variables_set(cloud.variables.server, "42");
+	assert_false(address_api_can_unassign(cloud.address_api));
+	(void)template_var_set(cloud.variables.server, "42");
 	SCRIPT({"GET /networking/ips/203.0.113.7",
 		"{\"address\":\"203.0.113.7\",\"linode_id\":41}"},
 	       {"POST /networking/ips/assign {\"region\":\"r\",\"assignments\":"

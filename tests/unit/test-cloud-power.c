@@ -62,12 +62,12 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 	const char *missing;
 
 	assert_non_null(request->method);
-	assert_int_equal(variables_expand_escaped(&cloud->variables, request->path,
-						  VARIABLES_ESCAPE_URL, &path, &missing),
+	assert_int_equal(template_expand_escaped(&cloud->variables, request->path,
+						 TEMPLATE_ESCAPE_URL, &path, &missing),
 			 0);
 	if (request->body)
-		assert_int_equal(variables_expand_escaped(&cloud->variables, request->body,
-							  VARIABLES_ESCAPE_JSON, &path, &missing),
+		assert_int_equal(template_expand_escaped(&cloud->variables, request->body,
+							 TEMPLATE_ESCAPE_JSON, &path, &missing),
 				 0);
 	(void)snprintf(script.last, sizeof(script.last), "%s", path.data);
 	if (script.used >= script.count)
@@ -89,15 +89,15 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 }
 
 const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			       char text[VARIABLE_SIZE])
+			       char text[TEMPLATE_VAR_SIZE])
 {
-	return path ? json_scalar_text_at(response, path, text, VARIABLE_SIZE) : NULL;
+	return path ? json_scalar_text_at(response, path, text, TEMPLATE_VAR_SIZE) : NULL;
 }
 
-enum api_progress api_progress(const struct cloud *cloud, const json_t *response,
-			       struct fault *fault)
+enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+					 struct fault *fault)
 {
-	char word[VARIABLE_SIZE];
+	char word[TEMPLATE_VAR_SIZE];
 
 	if (!json_scalar_text_at(response, "action.status", word, sizeof(word)))
 		return API_PROGRESS_UNKNOWN;
@@ -111,13 +111,15 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
 	return json_scalar_text_at(response, "action.id", cloud->variables.operation_id,
-				   VARIABLE_SIZE) != NULL;
+				   TEMPLATE_VAR_SIZE) != NULL;
 }
 
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault)
 {
-	return api_progress(cloud, response, fault) == API_PROGRESS_DONE ? 0 : API_UNCONFIRMED;
+	return api_operation_progress(cloud, response, fault) == API_PROGRESS_DONE ?
+		       0 :
+		       API_OUTCOME_UNKNOWN;
 }
 
 static struct cloud with(const struct cloud_provider *provider)
@@ -287,8 +289,8 @@ static int list(const struct cloud_provider *provider, int *ret_count)
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	(void)variables_set(cloud.variables.zone, "z");
-	(void)variables_set(cloud.variables.project, "p");
+	(void)template_var_set(cloud.variables.zone, "z");
+	(void)template_var_set(cloud.variables.project, "p");
 	*ret_count = 0;
 	r = power_list_servers(&cloud, NULL, &fault, count, ret_count);
 	assert_int_equal(script.used, script.count);
@@ -376,7 +378,7 @@ static void test_tracks_progress_of_power_request(void **state)
 	struct fault fault = FAULT_INIT;
 	struct power_operation action;
 
-	(void)variables_set(cloud.variables.server, "42");
+	(void)template_var_set(cloud.variables.server, "42");
 	SCRIPT({"power_off", 0, "{\"action\":{\"id\":9,\"status\":\"in-progress\"}}"},
 	       {"/v2/actions/9", 0, "{\"action\":{\"id\":9,\"status\":\"in-progress\"}}"},
 	       {"/v2/actions/9", 0, "{\"action\":{\"id\":9,\"status\":\"errored\"}}"},
@@ -390,7 +392,8 @@ static void test_tracks_progress_of_power_request(void **state)
 	assert_non_null(strstr(fault.reason, "errored"));
 	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_BUSY);
-	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_UNCONFIRMED);
+	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault),
+			 API_OUTCOME_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
 	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_ON, &action, &fault), -EACCES);
@@ -427,9 +430,9 @@ static void test_classifies_transitional_power_states(void **state)
 		struct cloud cloud = with(cases[i].provider);
 		enum power_state is;
 
-		(void)variables_set(cloud.variables.server, "42");
-		(void)variables_set(cloud.variables.project, "p");
-		(void)variables_set(cloud.variables.resource_group, "g");
+		(void)template_var_set(cloud.variables.server, "42");
+		(void)template_var_set(cloud.variables.project, "p");
+		(void)template_var_set(cloud.variables.resource_group, "g");
 		SCRIPT({"42", 0, cases[i].text});
 		assert_int_equal(power_read_state(&cloud, NULL, &is), 0);
 		assert_int_equal(is, cases[i].is);
@@ -442,7 +445,7 @@ static int cycle(const struct cloud_provider *provider)
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	(void)variables_set(cloud.variables.server, "42");
+	(void)template_var_set(cloud.variables.server, "42");
 	r = power_cycle(&cloud, &fault);
 	if (r && r != -ENOTSUP)
 		assert_string_not_equal(fault.reason, "");
@@ -461,7 +464,7 @@ static void test_power_cycle_is_refused_where_unsupported(void **state)
 	assert_int_equal(cycle(&cloud_digitalocean), -ENOTSUP);
 	SCRIPT({"droplets/42", 0, on}, {"power_cycle", 0, "{}"});
 	assert_int_equal(cycle(&cloud_digitalocean), -ENOTSUP);
-	SCRIPT({"droplets/42", 0, on}, {"power_cycle", API_UNCONFIRMED, NULL});
+	SCRIPT({"droplets/42", 0, on}, {"power_cycle", API_OUTCOME_UNKNOWN, NULL});
 	assert_int_equal(cycle(&cloud_digitalocean), -ENOTSUP);
 	SCRIPT({"droplets/42", 0, on}, {"power_cycle", API_BUSY, NULL},
 	       {"droplets/42", 0, "{\"droplet\":{\"status\":\"off\"}}"});
@@ -490,8 +493,8 @@ static void test_recognizes_server_id_formats(void **state)
 		struct cloud cloud = with(cases[i].provider);
 		enum power_state is;
 
-		(void)variables_set(cloud.variables.zone, "z");
-		(void)variables_set(cloud.variables.project, "p");
+		(void)template_var_set(cloud.variables.zone, "z");
+		(void)template_var_set(cloud.variables.project, "p");
 		SCRIPT({"", -EIO, NULL});
 		assert_int_equal(power_resolve_plug(&cloud, cases[i].plug, NULL, &is), -EIO);
 		assert_int_equal(
@@ -506,19 +509,19 @@ static void test_recognizes_server_id_formats(void **state)
 static void test_every_provider_sets_required_table_fields(void **state)
 {
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++) {
-		const struct cloud_power_api *api = (*p)->power;
+		const struct cloud_power_api *api = (*p)->power_api;
 
-		assert_non_null(api->status.method);
-		assert_non_null(api->on.method);
-		assert_non_null(api->off.method);
+		assert_non_null(api->read_status.method);
+		assert_non_null(api->power_on.method);
+		assert_non_null(api->power_off.method);
 		assert_non_null(api->check_login.method);
-		assert_non_null(api->list.method);
+		assert_non_null(api->list_servers.method);
 		assert_non_null(api->state_field);
 		assert_non_null(api->on_states[0]);
 		assert_non_null(api->off_states[0]);
 		assert_non_null(api->id_field);
-		assert_true(api->find_by_name.method || api->id_format == CLOUD_ID_NAME);
-		assert_true(!api->poll_operation.method || (*p)->in_progress_states);
+		assert_true(api->find_by_name.method || api->id_format == CLOUD_SERVER_ID_IS_NAME);
+		assert_true(!api->poll_operation.method || (*p)->operation_running_states);
 		assert_ptr_equal(cloud_provider_find((*p)->name), *p);
 		assert_string_equal(cloud_provider_names[p - cloud_providers], (*p)->name);
 		assert_non_null((*p)->fence_agent.name);

@@ -21,10 +21,10 @@ static void selects(const char *text, const char *name, const char *key, int tok
 	AUTO_SECRET struct secret file = SECRET_INIT, value = SECRET_INIT, token = SECRET_INIT;
 
 	assert_int_equal(secret_copy(text, NULL, &file), 0);
-	assert_int_equal(profile_keep_only(&file, name), key ? 0 : -ENOENT);
+	assert_int_equal(aws_keep_only_profile(&file, name), key ? 0 : -ENOENT);
 	if (!key)
 		return;
-	assert_int_equal(profile_keep_only(&file, name), 0);
+	assert_int_equal(aws_keep_only_profile(&file, name), 0);
 	assert_int_equal(secret_find_value(&file, "aws_access_key_id", &value), 0);
 	assert_string_equal(value.text, key);
 	assert_int_equal(secret_find_value(&file, "aws_session_token", &token), token_result);

@@ -22,20 +22,20 @@ static struct cloud accepted(void)
 	const long long then = clock_ns(CLOCK_MONOTONIC) - MINUTE;
 
 	return (struct cloud){.deadline = &passed,
-			      .last_success_at = then,
-			      .release_progress = {.request_sent = true,
-						   .request_accepted = true,
-						   .saved_last_success_at = then}};
+			      .last_api_success_at = then,
+			      .ip_release_progress = {.request_sent = true,
+						      .request_accepted = true,
+						      .last_success_as_of_unassign = then}};
 }
 
 static void test_accepted_ip_release_counts_as_done_unless_still_assigned(void **state)
 {
 	struct cloud cloud = accepted();
 
-	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, false));
+	assert_true(address_appears_released(&cloud, METADATA_INCONCLUSIVE, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
-	cloud.release_progress.request_had_no_effect = true;
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	cloud.ip_release_progress.request_had_no_effect = true;
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
 
 /* An API that is only slow has not failed, even at the deadline. */
@@ -44,13 +44,13 @@ static void test_slow_api_is_not_evidence_of_address_release(void **state)
 	struct cloud cloud = accepted();
 
 	cloud.latency_ms = 600000;
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, false));
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
-	cloud.release_progress.was_in_metadata = true;
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, false));
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
+	cloud.ip_release_progress.was_in_metadata = true;
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	cloud.last_success_at++; /* it has responded since, and has not confirmed the release */
+	cloud.last_api_success_at++; /* it has responded since, and has not confirmed the release */
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
 
 /* The API may refuse the node's new source address. */
@@ -60,22 +60,23 @@ static void test_api_error_after_accepted_ip_release_counts_as_released(void **s
 	struct cloud cloud = accepted();
 
 	cloud.deadline = &later;
-	cloud.last_success_at = cloud.release_progress.saved_last_success_at =
+	cloud.last_api_success_at = cloud.ip_release_progress.last_success_as_of_unassign =
 		clock_ns(CLOCK_MONOTONIC);
-	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	assert_true(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
 
 static void test_address_release_with_lost_response_needs_metadata_proof(void **state)
 {
 	struct cloud cloud = {.deadline = &passed,
-			      .release_progress = {.request_sent = true, .was_in_metadata = true}};
+			      .ip_release_progress = {.request_sent = true,
+						      .was_in_metadata = true}};
 
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
-	cloud.release_progress = (struct release_progress){.request_sent = true};
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
+	cloud.ip_release_progress = (struct ip_release_progress){.request_sent = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	cloud.release_progress = (struct release_progress){.was_in_metadata = true};
+	cloud.ip_release_progress = (struct ip_release_progress){.was_in_metadata = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
@@ -83,8 +84,9 @@ static void test_address_still_listed_in_metadata_is_not_released(void **state)
 {
 	struct cloud cloud = accepted();
 
-	cloud.release_progress.was_in_metadata = cloud.release_progress.still_in_metadata = true;
-	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	cloud.ip_release_progress.was_in_metadata = cloud.ip_release_progress.still_in_metadata =
+		true;
+	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 

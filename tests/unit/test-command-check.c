@@ -64,10 +64,10 @@ static void check(const struct planted *mistake, struct findings *findings)
 			     &texts[i]);
 	(void)cib_parse(texts[0].data, texts[0].length, &fault, &input.cib);
 	assert_string_equal(fault.reason, "");
-	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync), 0);
+	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync_settings), 0);
 	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
 	read_metadata(&input.agent_catalog);
-	check_input_run_tools(&input);
+	check_input_run_crm_tools(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);
@@ -264,7 +264,8 @@ static void test_recognizes_secret_file_parameters_of_all_agents(void **state)
 		read_all(path, &text);
 		assert_int_equal(xml_parse(path, text.data, text.length, NULL, &document), 0);
 		XML_EACH_IN_TREE(node, xmlDocGetRootElement(document)) {
-			xmlChar *words = xml_is(node, "parameter") ? xmlNodeGetContent(node) : NULL;
+			xmlChar *words = xml_has_tag(node, "parameter") ? xmlNodeGetContent(node) :
+									  NULL;
 			bool secret;
 
 			for (char *c = (char *)words; c && *c; c++)
@@ -294,7 +295,7 @@ static void test_prints_findings_as_json(void **state)
 	findings_add_fix(&findings, "one");
 	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);
-	assert_int_equal(check_report_json(&findings, &corosync, &text), 0);
+	assert_int_equal(findings_report_json(&findings, &corosync, &text), 0);
 	assert_int_equal(json_parse(text.data, text.length, NULL, &json), 0);
 	assert_string_equal(json_scalar_text_at(json, "findings[0].rule", value, sizeof(value)),
 			    "some-rule");

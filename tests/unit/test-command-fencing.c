@@ -136,7 +136,7 @@ static void test_parses_failed_list_action_of_fence_device(void **state)
 	assert_int_equal(events.count, 2);
 	assert_string_equal(events.items[0].subject, "n3");
 	assert_string_equal(event_fence_device(&events.items[0]), "fence_pve");
-	assert_string_equal(events.items[0].detail, "Unable to login");
+	assert_string_equal(events.items[0].node_or_reason, "Unable to login");
 }
 
 /* The last attempt no longer used the level with ipmi. An attempt without a device supersedes nothing. */
@@ -167,7 +167,7 @@ static void test_finds_error_on_fence_agent_stdout(void **state)
 		events_parse_line(&events, line.data, WRITTEN);
 	}
 	assert_int_equal(events.count, 1);
-	assert_string_equal(events.items[0].detail, "the outlet is locked");
+	assert_string_equal(events.items[0].node_or_reason, "the outlet is locked");
 }
 
 static void test_status_metrics_and_why_commands_show_failed_fencing(void **state)
@@ -196,15 +196,15 @@ static void test_status_metrics_and_why_commands_show_failed_fencing(void **stat
 	       "fencing_error{node=\"n3\",device=\"fence_digitalocean\",error=\"" REJECTED);
 
 	findings_add(&findings, "n3 is unclean");
-	append_fencing_advice(&(const struct evidence){.cib = &cib,
-						       .state = stage.state,
-						       .fencing_failures = stage.failures},
+	append_fencing_advice(&(const struct cluster_snapshot){.cib = &cib,
+							       .state = stage.state,
+							       .fencing_failures = stage.failures},
 			      "n3", &findings);
 	expect(findings.items[0].text.data, REJECTED);
 	fixes = &findings.items[0].fixes;
 	expect(fixes->items[fixes->count - 2].command, "stonith_admin --reboot n3");
 	expect(fixes->items[fixes->count - 1].command, "stonith_admin --confirm n3");
-	assert_non_null(fix_warning(&fixes->items[fixes->count - 1]));
+	assert_non_null(fix_risk_warning(&fixes->items[fixes->count - 1]));
 }
 
 static void test_explains_that_partition_without_quorum_does_not_fence(void **state)
@@ -213,7 +213,7 @@ static void test_explains_that_partition_without_quorum_does_not_fence(void **st
 	AUTO_BUF struct buf xml = BUF_INIT;
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	const struct evidence evidence = {
+	const struct cluster_snapshot evidence = {
 		.cib = &cib, .state = stage.state, .fencing_failures = stage.failures};
 
 	planted_read("sound.xml", NULL, &xml);

@@ -31,7 +31,7 @@ static void expect_output(json_t *out, const char *const expected[])
 }
 
 /* The status uses apostrophes for quotes. */
-static void expect(enum daemon_agent agent, const char *status, const char *const expected[])
+static void expect(enum agent_with_daemon agent, const char *status, const char *const expected[])
 {
 	AUTO_JSON json_t *out = json_object();
 	AUTO_BUF struct buf quoted = BUF_INIT;
@@ -51,10 +51,10 @@ static void test_prints_metrics_in_prometheus_format(void **state)
 	AUTO_JSON json_t *out = json_object();
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	exposition_add(out, "a", LABELS("x", "\\\"\n", "y", ""), 0.5, "A.");
+	exposition_add(out, "a", METRIC_LABELS("x", "\\\"\n", "y", ""), 0.5, "A.");
 	exposition_add(out, "b_total", NULL, 1763790000, "B.");
-	exposition_add(out, "a", LABELS("x", "2"), 2, "A.");
-	exposition_add(out, "a", LABELS("x", "2"), 3, "A.");
+	exposition_add(out, "a", METRIC_LABELS("x", "2"), 2, "A.");
+	exposition_add(out, "a", METRIC_LABELS("x", "2"), 3, "A.");
 	exposition_print(out, &text);
 	assert_string_equal(text.data,
 			    "# HELP quorate_a A.\n# TYPE quorate_a gauge\n"
@@ -68,22 +68,23 @@ static void test_exports_mysql_metrics(void **state)
 	expect(DAEMON_MYSQL,
 	       "{'node':'a','nodes':[" PRIMARY
 	       ",{'node':'b','role':'following','in_sync':true,'lag':0}]}",
-	       LABELS(IS("mysql_primary", 1), IS("mysql_waiting_commits", 3),
-		      IS("mysql_in_sync_replicas", 1),
-		      IS("mysql_transactions_total", 1234567890123), "!lag_seconds", "!copy_done"));
+	       METRIC_LABELS(IS("mysql_primary", 1), IS("mysql_waiting_commits", 3),
+			     IS("mysql_in_sync_replicas", 1),
+			     IS("mysql_transactions_total", 1234567890123), "!lag_seconds",
+			     "!copy_done"));
 	expect(DAEMON_MYSQL, "{'node':'a','error':'timed out','nodes':[" PRIMARY "]}",
-	       LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
+	       METRIC_LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
 	expect(DAEMON_MYSQL,
 	       "{'node':'b','nodes':[" PRIMARY
 	       ",{'node':'b','role':'following','in_sync':true,'lag':null}]}",
-	       LABELS(IS("mysql_replicating", 0), IS("mysql_in_sync", 0),
-		      IS("mysql_in_sync_replicas", 0), "!lag_seconds"));
+	       METRIC_LABELS(IS("mysql_replicating", 0), IS("mysql_in_sync", 0),
+			     IS("mysql_in_sync_replicas", 0), "!lag_seconds"));
 	expect(DAEMON_MYSQL,
 	       "{'node':'b','copy_progress':{'done':5,'total':9},'nodes':[" PRIMARY
 	       ",{'node':'b','role':'detached','copying':true}]}",
-	       LABELS(IS("mysql_copy_wanted", 1), IS("mysql_copy_done_bytes", 5),
-		      IS("mysql_copy_size_bytes", 9)));
-	expect(DAEMON_MYSQL, "{}", LABELS(IS("mysql_server_up", 0), "!} 1\n"));
+	       METRIC_LABELS(IS("mysql_copy_wanted", 1), IS("mysql_copy_done_bytes", 5),
+			     IS("mysql_copy_size_bytes", 9)));
+	expect(DAEMON_MYSQL, "{}", METRIC_LABELS(IS("mysql_server_up", 0), "!} 1\n"));
 }
 
 static void test_exports_rsync_metrics(void **state)
@@ -91,14 +92,14 @@ static void test_exports_rsync_metrics(void **state)
 	expect(DAEMON_RSYNC,
 	       "{'node':'b','nodes':[" SOURCE
 	       ",{'node':'b','role':'target','generation':4,'whole':true,'lag':7}]}",
-	       LABELS(IS("rsync_in_sync", 1), IS("rsync_replication_lag_seconds", 7)));
+	       METRIC_LABELS(IS("rsync_in_sync", 1), IS("rsync_replication_lag_seconds", 7)));
 	expect(DAEMON_RSYNC,
 	       "{'node':'b','pass':{'done':2,'total':0},'nodes':[" SOURCE
 	       ",{'node':'b','role':'target','generation':3,'whole':true}]}",
-	       LABELS(IS("rsync_in_sync", 0), IS("rsync_pass_done_paths", 2), "!pass_size"));
+	       METRIC_LABELS(IS("rsync_in_sync", 0), IS("rsync_pass_done_paths", 2), "!pass_size"));
 	expect(DAEMON_RSYNC,
 	       "{'node':'b','nodes':[{'node':'b','role':'target','generation':4,'whole':true,'lag':0}]}",
-	       LABELS(IS("rsync_in_sync", 0), "!lag_seconds"));
+	       METRIC_LABELS(IS("rsync_in_sync", 0), "!lag_seconds"));
 }
 
 static void test_exports_ipvs_metrics(void **state)
@@ -109,24 +110,27 @@ static void test_exports_ipvs_metrics(void **state)
 	       "{'server':'new','state':'unknown','in_table':true,'weight':1},"
 	       "{'server':'out','state':'alive','manual':'drain','in_table':true,'weight':1},"
 	       "{'server':'sorry','state':'alive','fallback':true,'in_table':true,'weight':1}]}]}",
-	       LABELS("available_servers{resource=\"r\",service=\"s\"} 1\n",
-		      "server_up{resource=\"r\",service=\"s\",server=\"new\",fallback=\"false\"} 0\n",
-		      "server_drained{resource=\"r\",service=\"s\",server=\"out\",fallback=\"false\"} 1\n"));
+	       METRIC_LABELS(
+		       "available_servers{resource=\"r\",service=\"s\"} 1\n",
+		       "server_up{resource=\"r\",service=\"s\",server=\"new\",fallback=\"false\"} 0\n",
+		       "server_drained{resource=\"r\",service=\"s\",server=\"out\",fallback=\"false\"} 1\n"));
 }
 
 static void test_stale_daemon_reports_are_not_exported_as_healthy(void **state)
 {
 	expect(DAEMON_MYSQL,
 	       "{'node':'a','nodes':[{'node':'a','role':'writer','stale':true,'waiting':0}]}",
-	       LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
+	       METRIC_LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
 	expect(DAEMON_MYSQL,
 	       "{'node':'b','nodes':[{'node':'a','role':'writer','stale':true},"
 	       "{'node':'b','role':'following','in_sync':true,'lag':0}]}",
-	       LABELS(IS("mysql_in_sync", 0), IS("mysql_in_sync_replicas", 0), "!lag_seconds"));
+	       METRIC_LABELS(IS("mysql_in_sync", 0), IS("mysql_in_sync_replicas", 0),
+			     "!lag_seconds"));
 	expect(DAEMON_RSYNC,
 	       "{'node':'b','nodes':[{'node':'a','role':'source','generation':4,'stale':true},"
 	       "{'node':'b','role':'target','generation':4,'whole':true,'lag':0}]}",
-	       LABELS(IS("rsync_in_sync", 0), IS("rsync_in_sync_replicas", 0), "!lag_seconds"));
+	       METRIC_LABELS(IS("rsync_in_sync", 0), IS("rsync_in_sync_replicas", 0),
+			     "!lag_seconds"));
 }
 
 /* The resource is active on a and on b, which is lost and has left an attribute behind. */
@@ -150,12 +154,12 @@ static void expect_cluster(const char *dc, const char *const expected[])
 
 static void test_stale_cluster_state_is_not_exported_as_current(void **state)
 {
-	expect_cluster("name='a'",
-		       LABELS("node=\"a\",role=\"Started\"} 1", "node=\"b\",role=\"Unknown\"} 1",
-			      "degraded{resource=\"r\",node=\"a\"} 0",
-			      "!degraded{resource=\"r\",node=\"b\"}",
-			      "!failed{resource=\"r\",node=\"b\"}"));
-	expect_cluster("", LABELS("cluster_quorate 0", "!node_status", "!resource_"));
+	expect_cluster("name='a'", METRIC_LABELS("node=\"a\",role=\"Started\"} 1",
+						 "node=\"b\",role=\"Unknown\"} 1",
+						 "degraded{resource=\"r\",node=\"a\"} 0",
+						 "!degraded{resource=\"r\",node=\"b\"}",
+						 "!failed{resource=\"r\",node=\"b\"}"));
+	expect_cluster("", METRIC_LABELS("cluster_quorate 0", "!node_status", "!resource_"));
 }
 
 int main(void)

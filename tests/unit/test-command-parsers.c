@@ -79,7 +79,7 @@ static void test_parses_options_and_operands(void **state)
 		generate(&g, &seed);
 		for (char *rest = g.words.data; rest && *rest;)
 			argv[argc++] = strsep(&rest, "\n");
-		assert_int_equal(parse_command_line(&line, argc, argv, &fault), PARSE_RUN);
+		assert_int_equal(parse_command_line(&line, argc, argv, &fault), PARSED_RUN_COMMAND);
 		assert_int_equal(line.operand_count, g.count);
 		for (size_t i = 0; i < g.count; i++)
 			assert_string_equal(line.operands[i], g.operands[i]);

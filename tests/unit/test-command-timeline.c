@@ -260,7 +260,7 @@ static void summarize(const struct failovers *failovers, struct buf *text)
 			describe_failover_step(&failover->steps[n], text);
 			buf_adds(text, "]");
 		}
-		buf_adds(text, failover_closing_remark(failover) ? " !" : "");
+		buf_adds(text, incomplete_recovery_remark(failover) ? " !" : "");
 	}
 	for (size_t i = 0; i < failovers->planned_shutdown_count; i++)
 		buf_adds(text, " planned");

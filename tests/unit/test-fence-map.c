@@ -163,8 +163,9 @@ static void test_devices_with_the_same_ip_share_plug_names(void **state)
 		   "");
 	add_device(&xml, PAIR("ip", "b") PAIR("password_file", "one") LIST("n2"), "");
 	assert_int_equal(fence_map_parse_cib(&map, xml.data), 0);
-	assert_int_equal(map.devices[0].plug_scope_hash, map.devices[1].plug_scope_hash);
-	assert_int_not_equal(map.devices[0].plug_scope_hash, map.devices[2].plug_scope_hash);
+	assert_int_equal(map.devices[0].plug_namespace_hash, map.devices[1].plug_namespace_hash);
+	assert_int_not_equal(map.devices[0].plug_namespace_hash,
+			     map.devices[2].plug_namespace_hash);
 }
 
 int main(void)

@@ -28,9 +28,9 @@ void bmc_close(struct bmc *bmc)
 {
 }
 
-int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFISH_ENUM_TEXT_MAX])
 {
-	(void)snprintf(power, BMC_ENUM_TEXT_MAX, "%s", power_state);
+	(void)snprintf(power, REDFISH_ENUM_TEXT_MAX, "%s", power_state);
 	return 0;
 }
 
@@ -40,7 +40,7 @@ bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc 
 }
 
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_ENUM_TEXT_MAX])
+			  char type[REDFISH_ENUM_TEXT_MAX])
 {
 	return 0;
 }

@@ -18,7 +18,7 @@
 static void test_derives_resource_state_from_api_and_metadata(void **state)
 {
 	static const struct {
-		enum metadata_listing metadata;
+		enum metadata_ip_presence metadata;
 		enum health_api_result api;
 		bool was_assigned_here;
 		long long last_response_age_ms;
@@ -26,13 +26,13 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		enum role_state wanted;
 	} rows[] = {
 		/* The API has answered, which overrides everything else. */
-		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, -1, 0, ROLE_ACTIVE},
-		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
-		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, true, 10, 0, ROLE_ACTIVE},
+		{METADATA_INCONCLUSIVE, HEALTH_API_ASSIGNED_HERE, false, -1, 0, ROLE_ACTIVE},
+		{METADATA_INCONCLUSIVE, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
+		{METADATA_INCONCLUSIVE, HEALTH_API_ASSIGNED_HERE, true, 10, 0, ROLE_ACTIVE},
 		{METADATA_LACKS_IP, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
 		{METADATA_LISTS_IP, HEALTH_API_ASSIGNED_HERE, true, GRACE + 1, 0, ROLE_ACTIVE},
-		{METADATA_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
-		{METADATA_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, false, -1, 0, ROLE_ABSENT},
+		{METADATA_INCONCLUSIVE, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
+		{METADATA_INCONCLUSIVE, HEALTH_API_NOT_ASSIGNED_HERE, false, -1, 0, ROLE_ABSENT},
 		{METADATA_LISTS_IP, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
 		/*
@@ -40,26 +40,28 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		 * agrees.
 		 */
 		{METADATA_LISTS_IP, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
-		{METADATA_UNKNOWN, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
-		{METADATA_UNKNOWN, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_INCONCLUSIVE, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
+		{METADATA_INCONCLUSIVE, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
 		/* The API fails, but the metadata service shows the address here. */
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE},
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
 		/* The API fails, and its last result remains valid during the grace period. */
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, 10, 0, ROLE_DEGRADED},
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		/* There is no valid result. */
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
-		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, -1, HEALTH_UNKNOWN, 0},
-		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_IP_OWNER_UNKNOWN,
+		 0},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_IP_OWNER_UNKNOWN, 0},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, false, GRACE + 1,
+		 HEALTH_IP_OWNER_UNKNOWN, 0},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, false, -1, HEALTH_IP_OWNER_UNKNOWN, 0},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, -1, HEALTH_IP_OWNER_UNKNOWN, 0},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, -1, HEALTH_IP_OWNER_UNKNOWN, 0},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -72,7 +74,7 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		};
 		enum role_state reached = ROLE_FAILED;
 
-		assert_int_equal(health_state(&view, &reached), rows[i].result);
+		assert_int_equal(floatip_decide_role_state(&view, &reached), rows[i].result);
 		assert_int_equal(reached, rows[i].result ? ROLE_FAILED : rows[i].wanted);
 	}
 }
@@ -81,28 +83,28 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 {
 	const struct health_observation view = {.api_result = HEALTH_API_FAILED,
-						.metadata_result = METADATA_UNKNOWN,
+						.metadata_result = METADATA_INCONCLUSIVE,
 						.was_assigned_here = true,
 						.api_response_age_ms = 0};
 	enum role_state reached = ROLE_FAILED;
 
-	assert_int_equal(health_state(&view, &reached), HEALTH_UNKNOWN);
+	assert_int_equal(floatip_decide_role_state(&view, &reached), HEALTH_IP_OWNER_UNKNOWN);
 }
 
 static void test_monitor_queries_api_only_when_needed(void **state)
 {
 	static const struct {
-		enum metadata_listing metadata;
+		enum metadata_ip_presence metadata;
 		bool was_assigned_here;
 		long long last_response_age_ms;
 		bool needs, expects;
 	} rows[] = {
-		{METADATA_UNKNOWN, false, -1, true, false},
-		{METADATA_UNKNOWN, true, -1, true, true},
-		{METADATA_UNKNOWN, true, 0, false, true},
-		{METADATA_UNKNOWN, true, INTERVAL - 1, false, true},
-		{METADATA_UNKNOWN, true, INTERVAL, true, true},
-		{METADATA_UNKNOWN, false, 0, false, false},
+		{METADATA_INCONCLUSIVE, false, -1, true, false},
+		{METADATA_INCONCLUSIVE, true, -1, true, true},
+		{METADATA_INCONCLUSIVE, true, 0, false, true},
+		{METADATA_INCONCLUSIVE, true, INTERVAL - 1, false, true},
+		{METADATA_INCONCLUSIVE, true, INTERVAL, true, true},
+		{METADATA_INCONCLUSIVE, false, 0, false, false},
 		{METADATA_LISTS_IP, true, 0, false, true},
 		{METADATA_LISTS_IP, true, INTERVAL, true, true},
 		{METADATA_LISTS_IP, false, 0, true, true},
@@ -119,7 +121,7 @@ static void test_monitor_queries_api_only_when_needed(void **state)
 			.was_assigned_here = rows[i].was_assigned_here,
 			.api_response_age_ms = rows[i].last_response_age_ms};
 
-		assert_int_equal(health_needs_api(&view, INTERVAL), rows[i].needs);
+		assert_int_equal(health_needs_api_query(&view, INTERVAL), rows[i].needs);
 		assert_int_equal(health_expects_assigned_here(&view), rows[i].expects);
 	}
 }

@@ -79,21 +79,21 @@ static enum cloud_address_mode mode_of(const char *const *values, const char *in
 
 static void test_derives_address_mode_from_parameters(void **state)
 {
-	assert_int_equal(mode_of(NEW("ip", "192.0.2.1"), NULL), CLOUD_MODE_FLOATING);
-	assert_int_equal(mode_of(NEW("ip", "172.32.0.1"), NULL), CLOUD_MODE_FLOATING);
+	assert_int_equal(mode_of(NEW("ip", "192.0.2.1"), NULL), ADDRESS_MODE_FLOATING);
+	assert_int_equal(mode_of(NEW("ip", "172.32.0.1"), NULL), ADDRESS_MODE_FLOATING);
 	assert_int_equal(mode_of(NEW("ip", "10.0.0.1", "mode", "floating"), NULL),
-			 CLOUD_MODE_FLOATING);
+			 ADDRESS_MODE_FLOATING);
 	assert_int_equal(mode_of(NEW("secondary_private_ip", "172.31.0.1"), "net0"),
-			 CLOUD_MODE_PRIVATE);
+			 ADDRESS_MODE_PRIVATE);
 	assert_int_equal(mode_of(NEW("alias_ip", "10.0.0.1/32", "interface", "eth1"), "eth1"),
-			 CLOUD_MODE_PRIVATE);
+			 ADDRESS_MODE_PRIVATE);
 	assert_int_equal(mode_of(NEW("ip", "192.0.2.1", "mode", "private"), "net0"),
-			 CLOUD_MODE_PRIVATE);
+			 ADDRESS_MODE_PRIVATE);
 	refused(NEW("ip", "10.0.0.1", "routing_table", "rtb-1"),
 		"mode=route is not supported at New Cloud");
 	assert_int_equal(mode_of(VALUES("provider", "hetzner", "token", "t", "ip", "10.0.0.1"),
 				 NULL),
-			 CLOUD_MODE_FLOATING);
+			 ADDRESS_MODE_FLOATING);
 }
 
 int main(void)

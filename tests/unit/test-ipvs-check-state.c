@@ -24,9 +24,9 @@ static struct check_state initial_state(const struct lb_check *check)
 	return (struct check_state){.check = check, .result.weight = OUTCOME_NO_WEIGHT};
 }
 
-static struct outcome code(enum outcome_code code)
+static struct probe_outcome code(enum outcome_code code)
 {
-	struct outcome outcome = OUTCOME_INIT;
+	struct probe_outcome outcome = OUTCOME_INIT;
 
 	outcome.code = code;
 	return outcome;
@@ -35,7 +35,7 @@ static struct outcome code(enum outcome_code code)
 static enum check_state_change hear(struct check_state *tested, long long ms, long long took,
 				    enum outcome_code c)
 {
-	const struct outcome outcome = code(c);
+	const struct probe_outcome outcome = code(c);
 
 	return check_state_update(tested, AT(ms), took * MS, &outcome);
 }
@@ -206,7 +206,7 @@ static void test_successful_check_resets_failure_count(void **state)
 
 static void test_stores_weight_reported_by_health_check(void **state)
 {
-	struct outcome outcome = code(OUTCOME_OK);
+	struct probe_outcome outcome = code(OUTCOME_OK);
 	struct check_state tested;
 
 	begin_alive(&tested, &seed);

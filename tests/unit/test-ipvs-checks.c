@@ -60,8 +60,8 @@ static void test_smtp_check_evaluates_greeting_and_helo(void **state)
 		{SMTP, "554 go away\r\n", false, OUTCOME_BAD_STATUS, 0, NULL},
 		{SMTP, "220 hi\r\n421 busy\r\n", false, OUTCOME_BAD_STATUS, 0, NULL},
 		{SMTP, "220 hi\r\n", false, OUTCOME_NONE, 0, "HELO me.example\r\n"},
-		{SMTP, "220 hi\r\n", true, OUTCOME_CLOSED, 0, NULL},
-		{SMTP, "220", true, OUTCOME_CLOSED, 0, NULL},
+		{SMTP, "220 hi\r\n", true, OUTCOME_CLOSED_EARLY, 0, NULL},
+		{SMTP, "220", true, OUTCOME_CLOSED_EARLY, 0, NULL},
 	};
 
 	run(cases, ARRAY_SIZE(cases));
@@ -107,8 +107,9 @@ static void test_ftp_check_fetches_file_over_data_connection(void **state)
 		{NULL, "229 Passive (|||40000|)\r\n150 go\r\n", "x", OUTCOME_OK, 40000},
 		{NULL, "227 (10,0,0,1,156,64)\r\n150 go\r\n226 sent\r\n", "", OUTCOME_OK, 40000},
 		{"el+o", "227 (10,0,0,1,156,64)\r\n150 go\r\n", "hello\n", OUTCOME_OK, 40000},
-		{"bye", "227 (10,0,0,1,156,64)\r\n150 go\r\n", "hello\n", OUTCOME_MISMATCH, 40000},
-		{"a", "227 (10,0,0,1,156,64)\r\n125 go\r\n226 sent\r\n", "", OUTCOME_MISMATCH,
+		{"bye", "227 (10,0,0,1,156,64)\r\n150 go\r\n", "hello\n", OUTCOME_WRONG_RESPONSE,
+		 40000},
+		{"a", "227 (10,0,0,1,156,64)\r\n125 go\r\n226 sent\r\n", "", OUTCOME_WRONG_RESPONSE,
 		 40000},
 		{"a", "227 (10,0,0,1,156,64)\r\n550 no such file\r\n", "", OUTCOME_BAD_STATUS,
 		 40000},
@@ -187,8 +188,8 @@ static void test_simpletcp_check_matches_expected_reply(void **state)
 	static const struct checks_case cases[] = {
 		{TALK, "well, pong", false, OUTCOME_OK, 0, "ping\r\n"},
 		{TALK, "well", false, OUTCOME_NONE, 0, NULL},
-		{TALK, "well", true, OUTCOME_MISMATCH, 0, NULL},
-		{TALK, "", true, OUTCOME_MISMATCH, 0, NULL},
+		{TALK, "well", true, OUTCOME_WRONG_RESPONSE, 0, NULL},
+		{TALK, "", true, OUTCOME_WRONG_RESPONSE, 0, NULL},
 		{{.kind = CHECK_TEXT}, "x", false, OUTCOME_OK, 0, ""},
 	};
 
@@ -255,9 +256,12 @@ static void answer_bytes(const struct lb_check *check, const void *bytes, size_t
 
 static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 {
-	const struct lb_check any = {.kind = CHECK_UDP, .hex_payload = true, .request = "48 656C"};
-	const struct lb_check strict = {
-		.kind = CHECK_UDP, .hex_payload = true, .request = "", .reply_pattern = "0? ff ?1"};
+	const struct lb_check any = {
+		.kind = CHECK_UDP, .payload_is_hex = true, .request = "48 656C"};
+	const struct lb_check strict = {.kind = CHECK_UDP,
+					.payload_is_hex = true,
+					.request = "",
+					.reply_pattern = "0? ff ?1"};
 	const struct check_target silent = {.check = &any}, loud = {.check = &strict};
 	struct scripted scripted;
 
@@ -266,9 +270,9 @@ static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 	assert_int_equal(scripted.outcome.code, OUTCOME_OK);
 	scripted_release(&scripted);
 	answer_bytes(&strict, "\x05\xff\xa1 and more", 12, OUTCOME_OK);
-	answer_bytes(&strict, "\x15\xff\xa1", 3, OUTCOME_MISMATCH);
-	answer_bytes(&strict, "\x05\xfe\xa1", 3, OUTCOME_MISMATCH);
-	answer_bytes(&strict, "\x05\xff", 2, OUTCOME_MISMATCH);
+	answer_bytes(&strict, "\x15\xff\xa1", 3, OUTCOME_WRONG_RESPONSE);
+	answer_bytes(&strict, "\x05\xfe\xa1", 3, OUTCOME_WRONG_RESPONSE);
+	answer_bytes(&strict, "\x05\xff", 2, OUTCOME_WRONG_RESPONSE);
 	assert_true(check_type_udp.reply_optional(&silent));
 	assert_false(check_type_udp.reply_optional(&loud));
 }
@@ -293,10 +297,10 @@ static void test_ldap_check_binds_anonymously(void **state)
 	answer_bytes(&bind, "\x30\x80", 2, OUTCOME_MALFORMED);
 	answer_bytes(&bind, "HTTP/1.1 400 Bad Request\r\n\r\n", 28, OUTCOME_NONE);
 	answer_bytes(&search, BOUND ENTRY DONE, sizeof(BOUND ENTRY DONE) - 1, OUTCOME_OK);
-	answer_bytes(&search, BOUND DONE, sizeof(BOUND DONE) - 1, OUTCOME_MISMATCH);
+	answer_bytes(&search, BOUND DONE, sizeof(BOUND DONE) - 1, OUTCOME_WRONG_RESPONSE);
 	answer_bytes(&search, BOUND, sizeof(BOUND) - 1, OUTCOME_NONE);
 	scripted_run(&bind, NULL, "", 0, (struct scripted_manner){.ends = true}, &scripted);
-	assert_int_equal(scripted.outcome.code, OUTCOME_CLOSED);
+	assert_int_equal(scripted.outcome.code, OUTCOME_CLOSED_EARLY);
 	/* anonymous bind of version 3, id 1 */
 	assert_int_equal(scripted.sent.length, 14);
 	assert_memory_equal(scripted.sent.data,
@@ -335,7 +339,7 @@ static void test_dns_check_validates_response(void **state)
 	const struct lb_check allow_empty_answer = {.kind = CHECK_DNS, .allow_empty_answer = true};
 
 	dns_receives(&check, "\x81\x80", a, sizeof(a) - 1, OUTCOME_OK);
-	dns_receives(&check, "\x81\x80", "", 0, OUTCOME_MISMATCH);
+	dns_receives(&check, "\x81\x80", "", 0, OUTCOME_WRONG_RESPONSE);
 	dns_receives(&check, "\x83\x80", "", 0, OUTCOME_OK); /* truncated */
 	dns_receives(&check, "\x81\x83", "", 0, OUTCOME_BAD_STATUS);
 	dns_receives(&check, "\x81\x80", a, sizeof(a) - 3, OUTCOME_MALFORMED);

@@ -15,7 +15,7 @@
 #include "lvs/ipvs_text.h"
 
 #define ANSWERS .daemon_state = DAEMON_RESPONSIVE
-#define NEVER .seconds_since_restart = HEALTH_NEVER_RESTARTED
+#define NEVER .seconds_since_restart = DAEMON_NEVER_RESTARTED
 
 static const struct {
 	struct health_facts facts;
@@ -61,11 +61,14 @@ static const struct {
 	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x, and more"},
-	{{ANSWERS, .role_is_active = true, .sync_problem = "no sync"}, ROLE_DEGRADED, "no sync"},
-	{{ANSWERS, .role_is_active = true, .sync_problem = "no sync", .sync_restarted = true},
+	{{ANSWERS, .role_is_active = true, .conn_sync_problem = "no sync"},
+	 ROLE_DEGRADED,
+	 "no sync"},
+	{{ANSWERS, .role_is_active = true, .conn_sync_problem = "no sync",
+	  .conn_sync_restarted = true},
 	 ROLE_DEGRADED,
 	 "no sync; repaired"},
-	{{ANSWERS, .sync_problem = "no sync", .sync_restart_error = "no eth1"},
+	{{ANSWERS, .conn_sync_problem = "no sync", .conn_sync_restart_error = "no eth1"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no sync: no eth1"},
 	{{ANSWERS, .role_is_active = true, .down_service = "tcp x"},
@@ -87,7 +90,7 @@ static const struct {
 	 ROLE_STANDBY,
 	 "tcp x: only the fallback is serving"},
 	{{ANSWERS, .role_is_active = true, .quorum_loss_reason = "quorate=0",
-	  .sync_problem = "no sync"},
+	  .conn_sync_problem = "no sync"},
 	 ROLE_FAILED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 2,
@@ -116,7 +119,7 @@ static void test_ipvs_monitor_maps_director_state_to_resource_state(void **state
 	for (size_t i = 0; i < ARRAY_SIZE(health_rows); i++) {
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(health_decide(&health_rows[i].facts, &fault),
+		assert_int_equal(health_decide_role_state(&health_rows[i].facts, &fault),
 				 health_rows[i].reached);
 		assert_string_equal(fault.reason, health_rows[i].reason);
 	}
@@ -133,11 +136,11 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 		{{.daemon_state = DAEMON_NOT_RUNNING, NEVER}, false},
 		{{.daemon_state = DAEMON_NOT_RUNNING,
 		  .services_in_kernel = 1,
-		  .seconds_since_restart = HEALTH_RESTART_WINDOW_S - 1},
+		  .seconds_since_restart = DAEMON_RESTART_WINDOW_S - 1},
 		 false},
 		{{.daemon_state = DAEMON_NOT_RUNNING,
 		  .services_in_kernel = 1,
-		  .seconds_since_restart = HEALTH_RESTART_WINDOW_S},
+		  .seconds_since_restart = DAEMON_RESTART_WINDOW_S},
 		 true},
 		{{ANSWERS, .services_in_kernel = 1, NEVER}, false},
 	};
@@ -154,13 +157,14 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 	}
 
 	/* The monitor has tried to start the daemon, without success. */
-	assert_int_equal(health_decide(&(struct health_facts){.daemon_state = DAEMON_NOT_RUNNING,
-							      .daemon_down_reason = "it died",
-							      .daemon_restart_error = "no memory",
-							      .services_in_kernel = 1,
-							      NEVER},
-				       &fault),
-			 ROLE_FAILED);
+	assert_int_equal(
+		health_decide_role_state(&(struct health_facts){.daemon_state = DAEMON_NOT_RUNNING,
+								.daemon_down_reason = "it died",
+								.daemon_restart_error = "no memory",
+								.services_in_kernel = 1,
+								NEVER},
+					 &fault),
+		ROLE_FAILED);
 	assert_string_equal(fault.reason, "it died, and restarting it failed: no memory");
 }
 
@@ -172,7 +176,7 @@ static const char *want(struct lb_service *service, const struct server_availabi
 
 	assert_int_equal(wanted_table_build(&lb_config, available, quorum, &table), 0);
 	buf_clear(text);
-	for (size_t i = 0; i < table.count; i++) {
+	for (size_t i = 0; i < table.service_count; i++) {
 		buf_adds(text, "service");
 		for (size_t n = 0; n < table.services[i].server_count; n++)
 			buf_addf(text, " %u:%d", table.services[i].servers[n].port,

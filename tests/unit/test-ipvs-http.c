@@ -55,8 +55,8 @@ static void test_http_check_evaluates_status_code(void **state)
 		{"HTTP/1.1 2000 OK\r\n", NULL, OUTCOME_MALFORMED},
 		{"HTTP/x.1 200 OK\r\n", NULL, OUTCOME_MALFORMED},
 		{"SSH-2.0-OpenSSH\r\n", NULL, OUTCOME_MALFORMED},
-		{"HTTP/1.1 20", NULL, OUTCOME_CLOSED},
-		{"", NULL, OUTCOME_CLOSED},
+		{"HTTP/1.1 20", NULL, OUTCOME_CLOSED_EARLY},
+		{"", NULL, OUTCOME_CLOSED_EARLY},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -75,11 +75,12 @@ static void test_http_check_compares_body_digest(void **state)
 	} cases[] = {
 		{"HTTP/1.0 200 OK\r\n\r\nhello", HELLO, true, OUTCOME_OK},
 		{"HTTP/1.0 200 OK\r\n\r\nhello", HELLO, false, OUTCOME_NONE},
-		{"HTTP/1.0 200 OK\r\n\r\nhello!", HELLO, true, OUTCOME_MISMATCH},
+		{"HTTP/1.0 200 OK\r\n\r\nhello!", HELLO, true, OUTCOME_WRONG_RESPONSE},
 		{"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello", HELLO, false, OUTCOME_OK},
 		{"HTTP/1.1 200 OK\r\ncontent-length:5 \r\n\r\nhello and more", HELLO, false,
 		 OUTCOME_OK},
-		{"HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nhello", HELLO, true, OUTCOME_CLOSED},
+		{"HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nhello", HELLO, true,
+		 OUTCOME_CLOSED_EARLY},
 		{"HTTP/1.1 200 OK\r\nContent-Length: -5\r\n\r\nhello", HELLO, true,
 		 OUTCOME_MALFORMED},
 		{"HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999\r\n\r\n", HELLO, true,
@@ -124,15 +125,16 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 	} cases[] = {
 		{"HTTP/1.0 200 OK\r\n\r\nall is well", "is w.ll", false, false, OUTCOME_OK},
 		{"HTTP/1.0 200 OK\r\n\r\nall is well", "is bad", false, false, OUTCOME_NONE},
-		{"HTTP/1.0 200 OK\r\n\r\nall is well", "is bad", false, true, OUTCOME_MISMATCH},
+		{"HTTP/1.0 200 OK\r\n\r\nall is well", "is bad", false, true,
+		 OUTCOME_WRONG_RESPONSE},
 		{"HTTP/1.0 200 OK\r\n\r\nall is well", "is bad", true, true, OUTCOME_OK},
-		{"HTTP/1.0 200 OK\r\n\r\nall is bad", "is bad", true, true, OUTCOME_MISMATCH},
+		{"HTTP/1.0 200 OK\r\n\r\nall is bad", "is bad", true, true, OUTCOME_WRONG_RESPONSE},
 		/* headers are not the body */
 		{"HTTP/1.0 200 OK\r\nX: is bad\r\n\r\nwell", "is bad", false, true,
-		 OUTCOME_MISMATCH},
+		 OUTCOME_WRONG_RESPONSE},
 		/* would backtrack indefinitely without a limit */
 		{"HTTP/1.0 200 OK\r\n\r\naaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!",
-		 "^(a+)+$", false, true, OUTCOME_MISMATCH},
+		 "^(a+)+$", false, true, OUTCOME_WRONG_RESPONSE},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {

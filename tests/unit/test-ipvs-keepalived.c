@@ -38,8 +38,8 @@ static void print_table(struct buf *out, const struct lb_config *lb_config)
 
 		buf_addf(out, "%s%s %s", i ? "\n" : "", ipvs_key_text(&s->ipvs.key, text),
 			 s->ipvs.scheduler);
-		if (s->ipvs.persistence_s)
-			buf_addf(out, " %u/%d", s->ipvs.persistence_s,
+		if (s->ipvs.persistence_timeout_s)
+			buf_addf(out, " %u/%d", s->ipvs.persistence_timeout_s,
 				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, " >");
 		for (size_t n = 0; n < s->server_count; n++)

@@ -65,8 +65,8 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 		const struct lb_service *s = &lb_config->services[i];
 
 		buf_addf(out, "%s %s", ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler);
-		if (s->ipvs.persistence_s)
-			buf_addf(out, " %u/%d", s->ipvs.persistence_s,
+		if (s->ipvs.persistence_timeout_s)
+			buf_addf(out, " %u/%d", s->ipvs.persistence_timeout_s,
 				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, "\n");
 		for (size_t n = 0; n < s->server_count; n++)

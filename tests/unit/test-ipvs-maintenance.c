@@ -18,7 +18,7 @@ static bool look_up(const char *name, struct inet *ret_address, void *data)
 }
 
 /* Returns whether the list contains the server, using the director's lookup. */
-static bool is_out(const struct overrides *list, const char *text, uint16_t port)
+static bool is_out(const struct server_overrides *list, const char *text, uint16_t port)
 {
 	struct inet address;
 
@@ -33,7 +33,7 @@ static void test_file_in_maintenancedir_disables_server(void **state)
 					    "[2001:db8::8]:80", "web1:443",	"web2",
 					    "web1:http",	".192.0.2.6",	"notes"};
 	struct scratch *scratch = *state;
-	struct overrides list, again;
+	struct server_overrides list, again;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(scratch, files[i], "");

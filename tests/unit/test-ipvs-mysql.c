@@ -214,10 +214,14 @@ static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 		enum outcome_code want;
 		int weight;
 	} cases[] = {
-		{"0", OUTCOME_OK, 100},	     {"3", OUTCOME_OK, 70},
-		{"10", OUTCOME_OK, 1},	     {"11", OUTCOME_MISMATCH, 0},
-		{NULL, OUTCOME_MISMATCH, 0}, {"", OUTCOME_OK, 100}, /* not a replica */
-		{"-1", OUTCOME_MISMATCH, 0}, {"99999999999999999999", OUTCOME_MISMATCH, 0},
+		{"0", OUTCOME_OK, 100},
+		{"3", OUTCOME_OK, 70},
+		{"10", OUTCOME_OK, 1},
+		{"11", OUTCOME_WRONG_RESPONSE, 0},
+		{NULL, OUTCOME_WRONG_RESPONSE, 0},
+		{"", OUTCOME_OK, 100}, /* not a replica */
+		{"-1", OUTCOME_WRONG_RESPONSE, 0},
+		{"99999999999999999999", OUTCOME_WRONG_RESPONSE, 0},
 	};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	AUTO_BUF struct buf head = BUF_INIT;
@@ -238,7 +242,7 @@ static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 	buf_clear(&answer);
 	buf_add(&answer, head.data, head.length);
 	result(&answer, "x", "y"); /* the first column says 1: read-only */
-	expect(&primary, &answer, OUTCOME_MISMATCH);
+	expect(&primary, &answer, OUTCOME_WRONG_RESPONSE);
 }
 
 static void test_mysql_check_evaluates_query_result(void **state)
@@ -250,7 +254,8 @@ static void test_mysql_check_evaluates_query_result(void **state)
 	static const struct {
 		const char *value;
 		enum outcome_code want;
-	} cases[] = {{"yes", OUTCOME_OK}, {"no", OUTCOME_MISMATCH}, {"", OUTCOME_MISMATCH}};
+	} cases[] = {
+		{"yes", OUTCOME_OK}, {"no", OUTCOME_WRONG_RESPONSE}, {"", OUTCOME_WRONG_RESPONSE}};
 
 	greeting(&head, "8.4.0", false);
 	accepted(&head, 2);

@@ -48,10 +48,10 @@ static void scene_set(struct scene *scene, struct lb_check check)
 
 static size_t planned(struct scene *scene)
 {
-	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
+	AUTO_PROBE_PLAN struct probe_plan plan = PROBE_PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(plan_make(&scene->lb_config, &fault, &plan), 0);
+	assert_int_equal(probe_plan_build(&scene->lb_config, &fault, &plan), 0);
 	for (size_t i = 0; i < plan.check_count; i++)
 		assert_ptr_equal(plan_find_check(&plan, plan.checks[i].dedup_key), &plan.checks[i]);
 	assert_null(plan_find_check(&plan, "no such check"));
@@ -92,18 +92,18 @@ static void test_ldirectord_external_checks_run_once_per_service(void **state)
 	scene_set(&scene, (struct lb_check){.kind = CHECK_EXTERNAL, .command = command});
 	/* ldirectord's programs get the service as arguments, keepalived's do not */
 	assert_int_equal(planned(&scene), 4);
-	scene.check.external_style = EXTERNAL_MISC_CHECK;
+	scene.check.external_style = EXTERNAL_STYLE_MISC_CHECK;
 	assert_int_equal(planned(&scene), 2);
 }
 
 static void test_rejects_invalid_regular_expression_in_health_check(void **state)
 {
-	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
+	AUTO_PROBE_PLAN struct probe_plan plan = PROBE_PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 	struct scene scene;
 
 	scene_set(&scene, (struct lb_check){.kind = CHECK_TEXT, .reply_pattern = "a(b"});
-	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), -EINVAL);
+	assert_int_equal(probe_plan_build(&scene.lb_config, &fault, &plan), -EINVAL);
 	assert_non_null(strstr(fault.reason, "invalid regular expression \"a(b\""));
 }
 
@@ -131,7 +131,7 @@ static void test_builds_command_line_of_external_check(void **state)
 		assert_string_equal(argv[i], want[i]);
 	assert_null(argv[ARRAY_SIZE(want)]);
 	free(argv);
-	check.external_style = EXTERNAL_MISC_DYNAMIC;
+	check.external_style = EXTERNAL_STYLE_MISC_DYNAMIC;
 	check.run_as_user = "root";
 	assert_int_equal(external_check_build_argv(&target, &argv), 0);
 	assert_string_equal(argv[0], "/usr/bin/setpriv");
@@ -152,22 +152,22 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 		enum outcome_code want;
 		int weight;
 	} cases[] = {
-		{EXTERNAL_LDIRECTORD, 0, false, OUTCOME_OK, -1},
-		{EXTERNAL_LDIRECTORD, 1 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
-		{EXTERNAL_LDIRECTORD, 5 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
-		{EXTERNAL_MISC_CHECK, 5 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
-		{EXTERNAL_MISC_DYNAMIC, 0, false, OUTCOME_OK, -1},
-		{EXTERNAL_MISC_DYNAMIC, 1 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
-		{EXTERNAL_MISC_DYNAMIC, 2 << 8, false, OUTCOME_OK, 0},
-		{EXTERNAL_MISC_DYNAMIC, 255 << 8, false, OUTCOME_OK, 253},
-		{EXTERNAL_MISC_DYNAMIC, 0, true, OUTCOME_TIMEOUT, -1},
-		{EXTERNAL_MISC_DYNAMIC, 9, false, OUTCOME_PROGRAM_FAILED, -1}, /* SIGKILL */
+		{EXTERNAL_STYLE_LDIRECTORD, 0, false, OUTCOME_OK, -1},
+		{EXTERNAL_STYLE_LDIRECTORD, 1 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
+		{EXTERNAL_STYLE_LDIRECTORD, 5 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
+		{EXTERNAL_STYLE_MISC_CHECK, 5 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 0, false, OUTCOME_OK, -1},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 1 << 8, false, OUTCOME_PROGRAM_FAILED, -1},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 2 << 8, false, OUTCOME_OK, 0},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 255 << 8, false, OUTCOME_OK, 253},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 0, true, OUTCOME_TIMEOUT, -1},
+		{EXTERNAL_STYLE_MISC_DYNAMIC, 9, false, OUTCOME_PROGRAM_FAILED, -1}, /* SIGKILL */
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct lb_check check = {.kind = CHECK_EXTERNAL, .external_style = cases[i].style};
 		struct check_target target = {.check = &check};
-		struct outcome outcome;
+		struct probe_outcome outcome;
 
 		external_check_exit_to_outcome(&target, cases[i].status, cases[i].late, &outcome);
 		assert_int_equal(outcome.code, cases[i].want);
@@ -179,14 +179,14 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 static void test_restarted_prober_keeps_previous_check_results(void **state)
 {
 	const struct check_result before[2] = {{.state_known = true, .alive = true}};
-	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
+	AUTO_PROBE_PLAN struct probe_plan plan = PROBE_PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 	struct check_result result = before[0];
 	struct prober prober;
 	struct scene scene;
 
 	scene_set(&scene, (struct lb_check){.kind = CHECK_ON, .interval_ms = 60000});
-	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), 0);
+	assert_int_equal(probe_plan_build(&scene.lb_config, &fault, &plan), 0);
 	assert_int_equal(prober_start(&plan, before, &prober, &fault), 0);
 	(void)shared_result_read(&prober.results->items[0], &result);
 	prober_stop(&prober);

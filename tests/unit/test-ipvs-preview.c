@@ -113,7 +113,7 @@ static void check_difference(const struct running *running)
 	read_text(web, &lb_config);
 	assert_int_equal(ipvs_table_parse(running->have, &have), 0);
 	assert_int_equal(ipvs_table_parse("service 4 0 6 192.0.2.9 80 rr - 0 0 32\n", &owned), 0);
-	assert_int_equal(preview_difference(&lb_config, &have, &owned, running->status, &text), 0);
+	assert_int_equal(preview_reload_diff(&lb_config, &have, &owned, running->status, &text), 0);
 	assert_string_equal(text.data, running->difference);
 }
 
@@ -162,7 +162,7 @@ static void test_reload_preview_does_not_add_dead_real_server(void **state)
 		  &lb_config);
 	assert_int_equal(ipvs_table_parse("service 4 0 6 192.0.2.10 80 rr - 1 60 32\n", &have), 0);
 	assert_int_equal(
-		preview_difference(
+		preview_reload_diff(
 			&lb_config, &have, &have,
 			"tcp 192.0.2.10:80 rr\n"
 			"  - 10.0.0.21:80  dead  00:00:01 weight 1  not in the table  L4CON\n",

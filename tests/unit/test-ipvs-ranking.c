@@ -82,7 +82,7 @@ static void report(const char *view, int quorum, struct buf *text)
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(services); i++)
 		met[i] = service_has_quorum(&services[i], available, true);
-	ranking_build_report(&generation, view[0] == 'A', &BUF_INIT, NOW, text);
+	health_report_build(&generation, view[0] == 'A', &BUF_INIT, NOW, text);
 }
 
 static const struct row {
@@ -168,12 +168,12 @@ static void test_director_report_lists_client_side_interface(void **state)
 	struct buf reports[2] = {BUF_INIT};
 
 	health_report_add_interface(&links, &address, "eth0");
-	ranking_build_report(&empty, false, &links, NOW, &reports[0]);
+	health_report_build(&empty, false, &links, NOW, &reports[0]);
 	report("A DDDD", 1, &reports[1]);
-	assert_true(reports_contain_interface(reports, 1, &address, "eth0"));
-	assert_false(reports_contain_interface(reports, 1, &address, "eth1"));
-	assert_false(reports_contain_interface(reports, 2, &address,
-					       "eth0")); /* the active one decides */
+	assert_true(health_reports_list_interface(reports, 1, &address, "eth0"));
+	assert_false(health_reports_list_interface(reports, 1, &address, "eth1"));
+	assert_false(health_reports_list_interface(reports, 2, &address,
+						   "eth0")); /* the active one decides */
 	assert_false(ranking_prefers_local_node(&reports[0], &reports[1], 1));
 	buf_release(&reports[0]);
 	buf_release(&reports[1]);

@@ -63,7 +63,7 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 
 		buf_addf(out, "%s %s flags %x persistence %u/%d quorum %d/%d\n",
 			 ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler, s->ipvs.flags,
-			 s->ipvs.persistence_s, ipvs_persistence_prefix_length(&s->ipvs),
+			 s->ipvs.persistence_timeout_s, ipvs_persistence_prefix_length(&s->ipvs),
 			 s->quorum_weight, s->hysteresis);
 		for (size_t n = 0; n < s->server_count; n++)
 			print_server(out, "server", &s->servers[n]);

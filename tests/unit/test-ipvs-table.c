@@ -85,7 +85,7 @@ static void kernel_change(const struct ipvs_change *change)
 		assert_non_null(service);
 		if (service) {
 			free(service->servers);
-			*service = kernel.has.services[--kernel.has.count];
+			*service = kernel.has.services[--kernel.has.service_count];
 		}
 		break;
 	case IPVS_CMD_NEW_DEST:
@@ -215,7 +215,7 @@ static void test_ipvs_table_is_reread_after_kernel_error(void **state)
 	begin(state, "", &table);
 	kernel.error = -EIO;
 	assert_int_equal(set(&table, WEB ONE, &changes), -EIO);
-	assert_false(table.kernel_in_sync);
+	assert_false(table.kernel_matches_desired);
 	kernel.error = 0;
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
 	capture_end(&capture, text, sizeof(text));

@@ -61,16 +61,16 @@ static void test_down_timestamp_is_kept_when_check_failure_reason_changes(void *
 	scene_set(&scene, 1);
 	scene.results[0] = result_of(true, false, OUTCOME_NO_WEIGHT, false);
 	(void)look(&scene, NULL, false, MS);
-	assert_int_equal(scene.state.outcome, OUTCOME_REFUSED);
+	assert_int_equal(scene.state.check_outcome, OUTCOME_REFUSED);
 	/* The server is now down for another reason; the time at which it went down is kept. */
 	scene.results[0].last_outcome = OUTCOME_CONNECT_TIMEOUT;
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
-	assert_int_equal(scene.state.outcome, OUTCOME_CONNECT_TIMEOUT);
+	assert_int_equal(scene.state.check_outcome, OUTCOME_CONNECT_TIMEOUT);
 	assert_int_equal(scene.state.changed_at, MS);
 	/* A change of state is reported by server_state_update() first. */
 	scene.results[0] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
-	assert_int_equal(scene.state.outcome, OUTCOME_CONNECT_TIMEOUT);
+	assert_int_equal(scene.state.check_outcome, OUTCOME_CONNECT_TIMEOUT);
 	assert_false(scene.state.alive);
 }
 
@@ -87,7 +87,7 @@ static void test_real_server_is_up_only_if_all_its_checks_succeed(void **state)
 	scene.results[1].last_outcome = OUTCOME_TIMEOUT;
 	assert_int_equal(look(&scene, NULL, false, 3), SERVER_STATE_CHANGED);
 	assert_false(scene.state.alive);
-	assert_int_equal(scene.state.outcome, OUTCOME_TIMEOUT);
+	assert_int_equal(scene.state.check_outcome, OUTCOME_TIMEOUT);
 	assert_int_equal(scene.state.changed_at, 3);
 	scene.results[0].state_known = false;
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_STATE_CHANGED);
@@ -114,8 +114,8 @@ static void test_real_server_is_down_if_node_left_or_name_is_unresolved(void **s
 	scene.state.departed_node = "web1";
 	assert_int_equal(look(&scene, NULL, false, 2), SERVER_STATE_CHANGED);
 	assert_true(scene.state.state_known && !scene.state.alive);
-	assert_int_equal(scene.state.outcome, OUTCOME_NODE_LEFT);
-	assert_string_equal(scene.state.reason, "web1 is not a cluster member");
+	assert_int_equal(scene.state.check_outcome, OUTCOME_NODE_LEFT);
+	assert_string_equal(scene.state.check_reason, "web1 is not a cluster member");
 	/* when its node returns, its checks decide again */
 	scene.state.departed_node = NULL;
 	scene.results[0].alive = false;
@@ -125,8 +125,8 @@ static void test_real_server_is_down_if_node_left_or_name_is_unresolved(void **s
 	scene.server.host_name = "www.example.org";
 	scene.server.unresolved = true;
 	assert_int_equal(look(&scene, NULL, false, 5), SERVER_STATE_CHANGED);
-	assert_int_equal(scene.state.outcome, OUTCOME_UNRESOLVED);
-	assert_string_equal(scene.state.reason, "www.example.org cannot be resolved");
+	assert_int_equal(scene.state.check_outcome, OUTCOME_NAME_UNRESOLVED);
+	assert_string_equal(scene.state.check_reason, "www.example.org cannot be resolved");
 }
 
 static void test_derives_server_weight_from_check_results(void **state)
@@ -207,7 +207,7 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 	assert_int_equal(scene.state.weight, 7);
 }
 
-static void add(struct overrides *list, enum override_mode mode, const char *server)
+static void add(struct server_overrides *list, enum override_mode mode, const char *server)
 {
 	struct server_override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
 
@@ -215,7 +215,7 @@ static void add(struct overrides *list, enum override_mode mode, const char *ser
 	assert_int_equal(overrides_set(list, &override), 0);
 }
 
-static enum override_mode found(const struct overrides *list, const char *server)
+static enum override_mode found(const struct server_overrides *list, const char *server)
 {
 	const struct server_override *m;
 	struct inet address;
@@ -228,9 +228,9 @@ static enum override_mode found(const struct overrides *list, const char *server
 
 static void test_stores_and_finds_drain_and_maintenance_overrides(void **state)
 {
-	AUTO_OVERRIDES struct overrides list = OVERRIDES_INIT;
-	AUTO_OVERRIDES struct overrides again = OVERRIDES_INIT;
-	AUTO_OVERRIDES struct overrides later = OVERRIDES_INIT;
+	AUTO_OVERRIDES struct server_overrides list = OVERRIDES_INIT;
+	AUTO_OVERRIDES struct server_overrides again = OVERRIDES_INIT;
+	AUTO_OVERRIDES struct server_overrides later = OVERRIDES_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	add(&list, OVERRIDE_DRAIN, "192.0.2.7");
@@ -275,7 +275,7 @@ static void test_damaged_overrides_file_keeps_valid_lines(void **state)
 	uint16_t port;
 
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		AUTO_OVERRIDES struct overrides list = OVERRIDES_INIT;
+		AUTO_OVERRIDES struct server_overrides list = OVERRIDES_INIT;
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		buf_addf(&text, "%sdrain 192.0.2.9 0 5 60\n", bad[i]);
@@ -305,13 +305,13 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 			counters[i] += 1000.0 * weights[i] / (weights[0] + weights[1]) * carries[i];
 			servers[i] =
 				(struct bytraffic_server){.state = &balances[i],
-							  .weight = configured[i],
+							  .configured_weight = configured[i],
 							  .in_service = true,
 							  .byte_counter = (uint64_t)counters[i]};
 		}
 		if (step == 20)
 			memcpy(last, counters, sizeof(last));
-		balance_update_weights(servers, 2);
+		bytraffic_update_weights(servers, 2);
 		weights[0] = servers[0].adjusted_weight;
 		weights[1] = servers[1].adjusted_weight;
 	}
@@ -335,10 +335,10 @@ static void test_traffic_based_weights_are_stable(void **state)
 		counter = step == 25 ? 0 : counter + 100000;
 		for (int i = 0; i < 3; i++)
 			servers[i] = (struct bytraffic_server){.state = &balances[i],
-							       .weight = i == 2 ? 0 : 10,
+							       .configured_weight = i == 2 ? 0 : 10,
 							       .in_service = i != 1,
 							       .byte_counter = i ? 0 : counter};
-		balance_update_weights(servers, 3);
+		bytraffic_update_weights(servers, 3);
 		assert_int_equal(servers[0].adjusted_weight, 20);
 		assert_int_equal(servers[1].adjusted_weight, 20);
 		assert_int_equal(servers[2].adjusted_weight, 0);

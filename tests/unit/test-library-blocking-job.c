@@ -46,7 +46,7 @@ static void abandon(void *data)
 	(void)!write(scene->over[1], "", 1);
 }
 
-static const struct blocking_job_ops ops = {.run = run, .done = done, .abandon = abandon};
+static const struct blocking_job_ops ops = {.run = run, .done = done, .free_if_abandoned = abandon};
 
 static void open_scene(struct scene *scene)
 {

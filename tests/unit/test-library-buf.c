@@ -90,7 +90,7 @@ static void test_buffer_keeps_contents_after_failed_allocation(void **state)
 static void test_take_macros_transfer_ownership(void **state)
 {
 	AUTO_FREE char *text = strdup("text");
-	AUTO_FREE char *taken = TAKE(text);
+	AUTO_FREE char *taken = TAKE_PTR(text);
 	int fd = 7;
 
 	assert_null(text);

@@ -50,7 +50,7 @@ static void done(int status, bool late, void *data)
 	loop_stop(scene->loop);
 }
 
-static const struct child_ops ops = {.output = output, .done = done};
+static const struct child_ops ops = {.on_output = output, .on_exited = done};
 
 static void open_scene(struct scene *scene)
 {
@@ -78,8 +78,8 @@ static void begin(struct scene *scene, const char *script, long long millisecond
 					   .ops = &ops,
 					   .data = scene,
 					   .timeout_ms = milliseconds,
-					   .input = input,
-					   .input_length = input ? strlen(input) : 0};
+					   .stdin_data = input,
+					   .stdin_length = input ? strlen(input) : 0};
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(child_start(scene->loop, &plan, &scene->child, &fault), 0);
@@ -113,7 +113,7 @@ static void test_async_child_accepts_input_after_start(void **state)
 					   .ops = &ops,
 					   .data = &scene,
 					   .timeout_ms = LIMIT_MS,
-					   .input_is_deferred = true};
+					   .stdin_is_written_later = true};
 	struct fault fault = FAULT_INIT;
 
 	memset(input, 'x', sizeof(input) - 1);

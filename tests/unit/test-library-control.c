@@ -41,7 +41,7 @@ static void answer_kept(void *data)
 {
 	struct serving *serving = data;
 
-	server_answer(TAKE(serving->kept), 0, "at last\n");
+	control_answer(TAKE_PTR(serving->kept), 0, "at last\n");
 }
 
 /* "keep" is answered when the next request arrives, or at the latest by the timer of "soon". */
@@ -55,7 +55,7 @@ static void handle(struct server_request *request, const char *line, void *data)
 
 		memset(text, 'x', length);
 		text[length] = '\0';
-		server_answer(request, 0, text);
+		control_answer(request, 0, text);
 	} else if (!strcmp(line, "keep")) {
 		serving->kept = request;
 	} else if (!strcmp(line, "soon")) {
@@ -63,10 +63,10 @@ static void handle(struct server_request *request, const char *line, void *data)
 		loop_timer_set(&serving->timer, 20);
 	} else if (!strcmp(line, "release")) {
 		if (serving->kept)
-			server_answer(TAKE(serving->kept), 0, "late\n");
-		server_answer(request, 0, "released\n");
+			control_answer(TAKE_PTR(serving->kept), 0, "late\n");
+		control_answer(request, 0, "released\n");
 	} else {
-		server_answer(request, -EINVAL, "there is no such request");
+		control_answer(request, -EINVAL, "there is no such request");
 	}
 }
 
@@ -84,7 +84,8 @@ static pid_t serve(const char *path)
 		struct fault fault = FAULT_INIT;
 
 		if (loop_new(&serving.loop, &fault) ||
-		    server_open(serving.loop, path, handle, &serving, &serving.server, &fault))
+		    control_server_open(serving.loop, path, handle, &serving, &serving.server,
+					&fault))
 			_exit(1);
 		loop_timer_init(&serving.timer, serving.loop, answer_kept, &serving);
 		(void)!write(ready[1], "", 1);
@@ -180,7 +181,7 @@ static void test_control_server_recovers_from_full_backlog(void **state)
 	struct fault fault;
 
 	assert_int_equal(kill(pid, SIGSTOP), 0);
-	for (int i = 0; i < SERVER_CLIENTS_MAX + 3; i++)
+	for (int i = 0; i < CONTROL_CLIENTS_MAX + 3; i++)
 		assert_int_equal(ask(path, "ping", 5, &answer, &fault), -ETIMEDOUT);
 	assert_int_equal(kill(pid, SIGCONT), 0);
 	assert_int_equal(ask(path, "ping", 20000, &answer, &fault), 0);
@@ -194,15 +195,15 @@ static void test_control_server_serves_clients_up_to_the_limit(void **state)
 	AUTO_BUF struct buf answer = BUF_INIT;
 	pid_t pid = serve(path);
 	struct fault fault;
-	int fds[SERVER_CLIENTS_MAX];
+	int fds[CONTROL_CLIENTS_MAX];
 
-	for (int i = 0; i < SERVER_CLIENTS_MAX - 1; i++)
+	for (int i = 0; i < CONTROL_CLIENTS_MAX - 1; i++)
 		fds[i] = connect_raw(path, i % 2 ? "keep\n" : "pin");
 	for (int i = 0; i < 50; i++)
 		assert_int_equal(ask(path, "ping", 20000, &answer, &fault), 0);
-	fds[SERVER_CLIENTS_MAX - 1] = connect_raw(path, "");
+	fds[CONTROL_CLIENTS_MAX - 1] = connect_raw(path, "");
 	assert_int_equal(ask(path, "ping", 50, &answer, &fault), -ETIMEDOUT);
-	for (int i = 0; i < SERVER_CLIENTS_MAX; i++)
+	for (int i = 0; i < CONTROL_CLIENTS_MAX; i++)
 		(void)close(fds[i]);
 	assert_int_equal(ask(path, "ping", 20000, &answer, &fault), 0);
 	end(pid);

@@ -42,21 +42,21 @@ static void on_term(int number, void *data)
 
 static void handle(struct server_request *request, const char *line, void *data)
 {
-	server_answer(request, -EINVAL, "no");
+	control_answer(request, -EINVAL, "no");
 }
 
 /* Starts a process in its own session with the daemon's marker, and waits until it has executed. */
 static void start_loose(const struct daemon_ctl *daemon_ctl)
 {
 	const char *const argv[] = {"/bin/sleep", "4711", NULL};
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	int pidfd;
 	pid_t pid;
 
 	(void)setenv(DAEMON_LOCK_ENV_VAR, daemon_ctl->lock_path, 1);
 	launch.argv = argv;
 	launch.new_session = true;
-	if (launch_start(&launch, &pid, &pidfd))
+	if (launch_process(&launch, &pid, &pidfd))
 		_exit(4);
 }
 
@@ -70,7 +70,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 	if (daemon_ctl_lock_at_startup(daemon_ctl, &fd, &fault) || loop_new(&loop, &fault))
 		_exit(1);
 	if (!(manner & MUTE) &&
-	    server_open(loop, daemon_ctl->socket_path, handle, NULL, &server, &fault))
+	    control_server_open(loop, daemon_ctl->socket_path, handle, NULL, &server, &fault))
 		_exit(2);
 	if (daemon_ctl_kill_predecessor(daemon_ctl, &fd, &fault))
 		_exit(5);
@@ -82,7 +82,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 		start_loose(daemon_ctl);
 	(void)!write(ready, "", 1);
 	loop_run(loop);
-	server_close(&server);
+	control_server_close(&server);
 	_exit(0);
 }
 
@@ -303,11 +303,11 @@ static void test_daemon_is_started_if_not_running(void **state)
 /* A daemon was killed between binding its socket and renaming it. */
 static void test_daemon_stop_removes_temporary_socket(void **state)
 {
-	char draft[CONTROL_PATH_MAX];
+	char draft[CONTROL_SOCKET_PATH_MAX];
 	struct daemon_ctl daemon_ctl;
 
 	init(&daemon_ctl, state);
-	assert_int_equal(control_temporary_path(daemon_ctl.socket_path, draft), 0);
+	assert_int_equal(control_temp_socket_path(daemon_ctl.socket_path, draft), 0);
 	assert_string_not_equal(draft, daemon_ctl.socket_path);
 	assert_int_equal(mknod(draft, S_IFSOCK | 0600, 0), 0);
 	assert_int_equal(end(&daemon_ctl, 5000), 0);

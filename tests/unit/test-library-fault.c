@@ -31,10 +31,10 @@ static void test_fault_set_joined_concatenates_reason(void **state)
 	const char *const pieces[] = {"192.0.2.1", " is not\n", "here", NULL};
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(fault_set_joined(&fault, FAULT_GENERIC, -EIO, pieces), -EIO);
+	assert_int_equal(fault_set_concat(&fault, FAULT_GENERIC, -EIO, pieces), -EIO);
 	assert_int_equal(fault.kind, FAULT_GENERIC);
 	assert_string_equal(fault.reason, "192.0.2.1 is not here");
-	assert_int_equal(fault_set_joined(NULL, FAULT_ARGS, -EIO, pieces), -EIO);
+	assert_int_equal(fault_set_concat(NULL, FAULT_ARGS, -EIO, pieces), -EIO);
 }
 
 static void test_fault_reason_is_sanitized_to_one_line(void **state)
@@ -69,19 +69,19 @@ static void test_fault_prefix_is_prepended_to_reason(void **state)
 	struct fault fault = FAULT_INIT;
 	char text[2 * FAULT_REASON_MAX + 1] = "";
 
-	fault_prefix(&fault, "to nothing: ");
+	fault_prepend(&fault, "to nothing: ");
 	assert_int_equal(fault.kind, FAULT_NONE);
 	assert_string_equal(fault.reason, "");
-	fault_prefix(NULL, "to nobody: ");
+	fault_prepend(NULL, "to nobody: ");
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "it broke");
-	fault_prefix(&fault, "%s, ", "inside\n");
-	fault_prefix(&fault, "outside, ");
+	fault_prepend(&fault, "%s, ", "inside\n");
+	fault_prepend(&fault, "outside, ");
 	assert_string_equal(fault.reason, "outside, inside , it broke");
 	memset(text, 'x', sizeof(text) - 1);
-	fault_prefix(&fault, "%s", text);
+	fault_prepend(&fault, "%s", text);
 	assert_int_equal(strlen(fault.reason), FAULT_REASON_MAX - 1);
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "%s", text);
-	fault_prefix(&fault, "before ");
+	fault_prepend(&fault, "before ");
 	assert_int_equal(strlen(fault.reason), FAULT_REASON_MAX - 1);
 	assert_memory_equal(fault.reason, "before xxx", 10);
 }

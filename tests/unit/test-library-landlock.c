@@ -35,7 +35,7 @@ static int run(struct scratch *scratch, const char *script)
 	const char *const argv[] = {"/bin/sh", "-c", script, NULL};
 	char inside[SCRATCH_PATH_MAX];
 	const char *const places[] = {inside, "/no/such/place", NULL};
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	AUTO_CLOSE int pidfd = -1;
 	int status = -1;
 	pid_t pid;
@@ -44,7 +44,7 @@ static int run(struct scratch *scratch, const char *script)
 	launch.argv = argv;
 	launch.working_dir = scratch->directory;
 	launch.writable_paths = places;
-	assert_int_equal(launch_start(&launch, &pid, &pidfd), 0);
+	assert_int_equal(launch_process(&launch, &pid, &pidfd), 0);
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }

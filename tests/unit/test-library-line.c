@@ -67,25 +67,25 @@ static void test_line_truncation_keeps_whole_utf8_characters(void **state)
 	static const size_t ends[] = {0, 1, 1, 3, 3, 3, 6, 6, 6, 6, 10, 10, 10};
 
 	for (size_t limit = 0; limit < sizeof(ends) / sizeof(ends[0]); limit++)
-		assert_int_equal(line_truncated_length(text, limit), ends[limit]);
-	assert_int_equal(line_truncated_length("", 5), 0);
-	assert_int_equal(line_truncated_length("\x80\x80\x80", 2), 2);
-	assert_int_equal(line_truncated_length("abc", 3), 3);
+		assert_int_equal(utf8_truncated_length(text, limit), ends[limit]);
+	assert_int_equal(utf8_truncated_length("", 5), 0);
+	assert_int_equal(utf8_truncated_length("\x80\x80\x80", 2), 2);
+	assert_int_equal(utf8_truncated_length("abc", 3), 3);
 }
 
 static void test_line_join_truncates_and_returns_full_length(void **state)
 {
 	char text[6];
 
-	assert_int_equal(LINE_JOIN(text, "a", "", "bc"), 3);
+	assert_int_equal(STR_CONCAT(text, "a", "", "bc"), 3);
 	assert_string_equal(text, "abc");
-	assert_int_equal(LINE_JOIN(text, "abc", "de"), 5);
+	assert_int_equal(STR_CONCAT(text, "abc", "de"), 5);
 	assert_string_equal(text, "abcde");
-	assert_int_equal(LINE_JOIN(text, "abc", "def"), 6);
+	assert_int_equal(STR_CONCAT(text, "abc", "def"), 6);
 	assert_string_equal(text, "abcde");
-	assert_int_equal(LINE_JOIN(text, "abcdefgh", "ijk"), 11);
+	assert_int_equal(STR_CONCAT(text, "abcdefgh", "ijk"), 11);
 	assert_string_equal(text, "abcde");
-	assert_int_equal(LINE_JOIN(text, ""), 0);
+	assert_int_equal(STR_CONCAT(text, ""), 0);
 	assert_string_equal(text, "");
 }
 

@@ -35,7 +35,7 @@ static uint64_t told(const char *status, const char *name)
 static void launched(const struct privileges *most, struct buf *status)
 {
 	const char *const argv[] = {"/bin/cat", "/proc/self/status", NULL};
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	AUTO_CLOSE int pidfd = -1;
 	char bytes[4096];
 	pid_t pid;
@@ -46,7 +46,7 @@ static void launched(const struct privileges *most, struct buf *status)
 	launch.argv = argv;
 	launch.stdout_fd = ends[1];
 	launch.max_privileges = most;
-	assert_int_equal(launch_start(&launch, &pid, &pidfd), 0);
+	assert_int_equal(launch_process(&launch, &pid, &pidfd), 0);
 	(void)close(ends[1]);
 	while ((n = read(ends[0], bytes, sizeof(bytes))) > 0)
 		buf_add(status, bytes, (size_t)n);
@@ -79,7 +79,7 @@ static void test_child_gets_no_new_privs_if_requested(void **state)
 /* Returns 0, or the number of the check that failed. */
 static int be_alone(void)
 {
-	static const struct privileges most = {.seccomp = true};
+	static const struct privileges most = {.use_seccomp_filter = true};
 	char name[] = "true";
 	char *const argv[] = {name, NULL}, *const environment[] = {NULL};
 	AUTO_BUF struct buf status = BUF_INIT;

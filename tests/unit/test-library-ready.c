@@ -152,11 +152,11 @@ static void say(const struct fault *fault, char word[400])
 	pid = fork();
 	assert_true(pid >= 0);
 	if (!pid) {
-		(void)setenv(READY_ENV_VAR, "1", 1);
-		if (dup2(ends[1], READY_FD) < 0)
+		(void)setenv(STARTUP_STATUS_ENV_VAR, "1", 1);
+		if (dup2(ends[1], STARTUP_STATUS_FD) < 0)
 			_exit(1);
 		if (!report_startup_status(fault) || report_startup_status(fault) ||
-		    close(READY_FD) == 0)
+		    close(STARTUP_STATUS_FD) == 0)
 			_exit(2);
 		_exit(0);
 	}

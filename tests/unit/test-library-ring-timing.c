@@ -115,8 +115,8 @@ static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
 
 static void test_only_long_process_stall_may_hide_a_membership_change(void **state)
 {
-	assert_false(ring_may_have_changed(&usual, 1500)); /* a busy machine */
-	assert_true(ring_may_have_changed(&usual, 5000));
+	assert_false(stall_may_have_changed_ring(&usual, 1500)); /* a busy machine */
+	assert_true(stall_may_have_changed_ring(&usual, 5000));
 }
 
 int main(void)

@@ -227,7 +227,7 @@ static void test_two_children_run_concurrently(void **state)
 	const struct scratch *scratch = *state;
 	const struct deadline deadline = deadline_in(20000);
 	struct buf outputs[2] = {BUF_INIT, BUF_INIT};
-	struct spawn spawns[2];
+	struct spawned_process spawns[2];
 	int status = -1;
 
 	for (size_t i = 0; i < 2; i++) {

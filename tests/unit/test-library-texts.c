@@ -95,15 +95,15 @@ static void say_prefix(const char *text, struct buf *said)
 	struct fault fault = FAULT_INIT;
 
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "that");
-	fault_prefix(&fault, "%s: ", text);
+	fault_prepend(&fault, "%s: ", text);
 	buf_adds(said, fault.reason);
 }
 
 static void say_outcome(const char *text, struct buf *said)
 {
-	struct outcome outcome = OUTCOME_INIT;
+	struct probe_outcome outcome = OUTCOME_INIT;
 
-	outcome_set(&outcome, OUTCOME_MISMATCH, "%s", text);
+	outcome_set(&outcome, OUTCOME_WRONG_RESPONSE, "%s", text);
 	buf_adds(said, outcome.reason);
 }
 
@@ -185,11 +185,11 @@ static void test_cloud_templates_escape_special_characters(void **state)
 		const char *missing = NULL;
 
 		(void)snprintf(v.server, sizeof(v.server), "%s", awkward[i]);
-		assert_int_equal(variables_expand_escaped(&v, "{\"a\":\"{server}\"}",
-							  VARIABLES_ESCAPE_JSON, &text, &missing),
+		assert_int_equal(template_expand_escaped(&v, "{\"a\":\"{server}\"}",
+							 TEMPLATE_ESCAPE_JSON, &text, &missing),
 				 0);
-		assert_int_equal(variables_expand_escaped(&v, "{server}", VARIABLES_ESCAPE_URL,
-							  &url, &missing),
+		assert_int_equal(template_expand_escaped(&v, "{server}", TEMPLATE_ESCAPE_URL, &url,
+							 &missing),
 				 0);
 		assert_int_equal(strspn(url.data, "%-._~ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 						  "abcdefghijklmnopqrstuvwxyz0123456789"),
@@ -259,7 +259,7 @@ static bool is_taken(const struct lb_check *check)
 	assert_int_equal(reader_parse_scheduler(&reading, "wrr", &service->ipvs), 0);
 	assert_int_equal(reader_parse_server(&reading, "192.0.2.2", IPPROTO_TCP, server), 0);
 	assert_int_equal(reader_add_check(&reading, server, check), 0);
-	r = reader_finish(&reading);
+	r = reader_finish_config(&reading);
 	if (r)
 		expect_sentence("a refusal", fault.reason);
 	lb_config_release(&lb_config);

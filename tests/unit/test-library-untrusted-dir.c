@@ -35,15 +35,15 @@ static void test_read_in_user_directory_accepts_only_regular_files(void **state)
 	AUTO_BUF struct buf buf = BUF_INIT;
 
 	scratch_write(*state, "file", "text");
-	assert_int_equal(untrusted_dir_read(dir, "file", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_read_file(dir, "file", 4, &buf), 0);
 	assert_string_equal(buf.data, "text");
-	assert_int_equal(untrusted_dir_read(dir, "file", 3, &buf), -EFBIG);
-	assert_int_equal(untrusted_dir_read(dir, "none", 4, &buf), -ENOENT);
+	assert_int_equal(untrusted_dir_read_file(dir, "file", 3, &buf), -EFBIG);
+	assert_int_equal(untrusted_dir_read_file(dir, "none", 4, &buf), -ENOENT);
 	assert_int_equal(symlinkat("file", dir, "link"), 0);
-	assert_int_equal(untrusted_dir_read(dir, "link", 4, &buf), -ELOOP);
+	assert_int_equal(untrusted_dir_read_file(dir, "link", 4, &buf), -ELOOP);
 	assert_int_equal(mkfifoat(dir, "pipe", 0600), 0);
-	assert_int_equal(untrusted_dir_read(dir, "pipe", 4, &buf), -EINVAL);
-	assert_int_equal(untrusted_dir_read(dir, ".", 4, &buf), -EISDIR);
+	assert_int_equal(untrusted_dir_read_file(dir, "pipe", 4, &buf), -EINVAL);
+	assert_int_equal(untrusted_dir_read_file(dir, ".", 4, &buf), -EISDIR);
 }
 
 static void test_write_in_user_directory_does_not_follow_symlinks(void **state)
@@ -56,15 +56,15 @@ static void test_write_in_user_directory_does_not_follow_symlinks(void **state)
 	scratch_write(*state, "precious", "kept");
 	assert_int_equal(symlinkat("precious", dir, "name"), 0);
 	assert_int_equal(symlinkat("precious", dir, "name.new"), 0);
-	assert_int_equal(untrusted_dir_create(dir, "name", &fd), -EEXIST);
-	assert_int_equal(untrusted_dir_replace(dir, "name", "text", 4), 0);
-	assert_int_equal(untrusted_dir_read(dir, "name", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_create_file(dir, "name", &fd), -EEXIST);
+	assert_int_equal(untrusted_dir_replace_file(dir, "name", "text", 4), 0);
+	assert_int_equal(untrusted_dir_read_file(dir, "name", 4, &buf), 0);
 	assert_string_equal(buf.data, "text");
 	assert_int_equal(fstatat(dir, "name", &st, AT_SYMLINK_NOFOLLOW), 0);
 	assert_int_equal(st.st_mode, S_IFREG | 0600);
 	assert_int_equal(fstatat(dir, "name.new", &st, AT_SYMLINK_NOFOLLOW), -1);
 	buf_clear(&buf);
-	assert_int_equal(untrusted_dir_read(dir, "precious", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_read_file(dir, "precious", 4, &buf), 0);
 	assert_string_equal(buf.data, "kept");
 }
 
@@ -114,11 +114,11 @@ static void test_removal_in_user_directory_does_not_follow_symlinks(void **state
 	assert_int_equal(symlinkat("..", deep, "directory"), 0);
 	assert_int_equal(mkdirat(deep, "below", 0700), 0);
 	assert_int_equal(mkfifoat(deep, "below/pipe", 0600), 0);
-	assert_int_equal(untrusted_dir_remove(dir, "tree"), 0);
+	assert_int_equal(untrusted_dir_remove_entry(dir, "tree"), 0);
 	assert_int_equal(fstatat(dir, "tree", &st, AT_SYMLINK_NOFOLLOW), -1);
 	assert_int_equal(fstatat(dir, "precious", &st, AT_SYMLINK_NOFOLLOW), 0);
-	assert_int_equal(untrusted_dir_remove(dir, "tree"), 0);
-	assert_int_equal(untrusted_dir_remove(dir, "precious"), 0);
+	assert_int_equal(untrusted_dir_remove_entry(dir, "tree"), 0);
+	assert_int_equal(untrusted_dir_remove_entry(dir, "precious"), 0);
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
@@ -136,7 +136,7 @@ static void test_removes_deeply_nested_directories(void **state)
 		(void)close(at);
 		at = next;
 	}
-	assert_int_equal(untrusted_dir_remove(dir, "d"), 0);
+	assert_int_equal(untrusted_dir_remove_entry(dir, "d"), 0);
 	assert_int_equal(faccessat(dir, "d", F_OK, 0), -1);
 }
 

@@ -125,8 +125,8 @@ static void convert(const struct sample *sample, size_t file, size_t changed, st
 						    NULL),
 				 0);
 	}
-	files_finish_plan(plan);
-	assert_int_equal(commands_print(plan, &AGENT_CATALOG_INIT, false, commands), 0);
+	plan_finish_after_last_file(plan);
+	assert_int_equal(print_plan_as_commands(plan, &AGENT_CATALOG_INIT, false, commands), 0);
 }
 
 static bool is_skipped(const struct plan *plan, size_t file, size_t index, const char *words)

@@ -79,7 +79,7 @@ static void print(const struct plan *plan, const struct agent_catalog *catalog, 
 		buf_addf(output, "%s\n", plan->warnings[i]);
 	for (size_t i = 0; i < plan->problem_count; i++)
 		buf_addf(output, "%s\n", plan->problems[i]);
-	assert_int_equal(commands_print(plan, catalog, crm, output), 0);
+	assert_int_equal(print_plan_as_commands(plan, catalog, crm, output), 0);
 }
 
 static void expect(const char *folder)
@@ -96,7 +96,7 @@ static void expect(const char *folder)
 	(void)snprintf(path, sizeof(path), FOLDER "/%s", folder);
 	assert_int_equal(chdir(path), 0);
 	crm = read_words(&plan);
-	files_finish_plan(&plan);
+	plan_finish_after_last_file(&plan);
 	print(&plan, &catalog, crm, &output);
 	assert_int_equal(file_read("output", 1U << 20, &expected), 0);
 	assert_int_equal(chdir(top), 0);

@@ -35,7 +35,7 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 	assert_int_equal(convert_input_file(plan, &(struct input_file){"f", text.data, "/f", NULL},
 					    NULL),
 			 0);
-	files_finish_plan(plan);
+	plan_finish_after_last_file(plan);
 	for (size_t i = 0; !check && i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:track"))
 			check = &plan->resources[i];

@@ -110,7 +110,8 @@ static void test_detects_server_that_lost_its_own_transactions(void **state)
 
 		assert_int_equal(binlog_state_add_text(&mine, rows[i].mine), 0);
 		assert_int_equal(binlog_state_add_text(&theirs, rows[i].theirs), 0);
-		assert_int_equal(binlog_state_lags_for_server(&mine, &theirs, 1), rows[i].behind);
+		assert_int_equal(binlog_state_lacks_server_gtids(&mine, &theirs, 1),
+				 rows[i].behind);
 	}
 }
 

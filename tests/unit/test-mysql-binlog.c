@@ -36,8 +36,8 @@ static void finds_create_database(void **state)
 	binlog_file_add_query(&log, "news", "CREATE TABLE t (a INT)");
 	binlog_file_add_query(&log, "news2", "CREATE DATABASE news2");
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(search.has_create[0]);
-	assert_false(search.has_create[1]);
+	assert_true(search.create_found[0]);
+	assert_false(search.create_found[1]);
 	assert_false(binlog_creates_all_databases(&search));
 	assert_int_equal(search.first_file_time, BINLOG_FILE_TIME);
 	assert_false(search.files_purged);

@@ -24,7 +24,7 @@ struct log {
 
 struct pair {
 	struct log relay, binary;
-	struct conflict_scan search;
+	struct row_conflict_scan search;
 };
 
 static void add_event(const struct log *log, uint8_t type, uint8_t server, const void *body,
@@ -60,7 +60,7 @@ static void open_pair(struct pair *pair)
 {
 	open_log(&pair->relay, LOGFILE_RELAY);
 	open_log(&pair->binary, LOGFILE_BINARY);
-	pair->search = (struct conflict_scan){.relay_cursor.offset = 0};
+	pair->search = (struct row_conflict_scan){.relay_cursor.offset = 0};
 }
 
 /* Adds an update event. `columns` is the bitmap of both images. */
@@ -91,7 +91,7 @@ static uint64_t find(struct pair *pair)
 {
 	const struct deadline deadline = deadline_in(600000);
 
-	return conflicts_find(&pair->search, &pair->relay.set, &pair->binary.set, &deadline);
+	return row_conflict_find(&pair->search, &pair->relay.set, &pair->binary.set, &deadline);
 }
 
 static void test_reports_row_overwritten_by_other_primary_once(void **state)

@@ -37,7 +37,7 @@ struct row {
 	unsigned facts;
 	enum role_state state;
 	enum decide_action actions[5];
-	enum follow_result follow; /* the result of ACTION_FOLLOW */
+	enum follow_result follow; /* the result of ACTION_FOLLOW_PRIMARY */
 	const char *flag;	   /* set in the run record, to the current epoch or position */
 };
 
@@ -52,13 +52,13 @@ static void describe_server(struct server_status *v, unsigned facts)
 				    .semisync_replica = !(facts & PRIMARY),
 				    .semisync_source = facts & PRIMARY,
 				    .semisync_clients = facts & PRIMARY ? 1 : 0,
-				    .io_errno = facts & PURGED ? IO_ERROR_FATAL : 0,
+				    .io_errno = facts & PURGED ? IO_THREAD_SOURCE_FATAL : 0,
 				    .sql_errno = facts & DATA_ERROR ? 1062 : 0,
 				    .source_host = "n2",
-				    .executed = GTID_SET_INIT(GTID_MARIADB),
-				    .received = GTID_SET_INIT(GTID_MARIADB)};
-	assert_int_equal(gtid_parse(&v->executed, "0-2-10"), 0);
-	assert_int_equal(gtid_parse(&v->received, facts & BACKLOG ? "0-2-11" : "0-2-10"), 0);
+				    .executed_gtids = GTID_SET_INIT(GTID_MARIADB),
+				    .received_gtids = GTID_SET_INIT(GTID_MARIADB)};
+	assert_int_equal(gtid_parse(&v->executed_gtids, "0-2-10"), 0);
+	assert_int_equal(gtid_parse(&v->received_gtids, facts & BACKLOG ? "0-2-11" : "0-2-10"), 0);
 }
 
 static void describe(struct observation *o, struct call *call, struct mysql_config *config,
@@ -82,7 +82,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 				 0);
 	*o = (struct observation){.ctx = {.config = config,
 					  .call = call,
-					  .self = "n1",
+					  .local_node = "n1",
 					  .nodes = {{{"n1", "n1", 0}, {"n2", "n2", 0}}, 2}},
 				  .trigger = row->trigger,
 				  .server_pid = 1,
@@ -102,7 +102,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 	ctx->repl.revision = 7;
 	ctx->repl.freshness = FRESHNESS_CURRENT;
 	ctx->datadir_state = (struct node_state){
-		.repl = ctx->repl, .server_state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
+		.repl = ctx->repl, .server_state = was_primary ? STATE_PRIMARY : STATE_REPLICATING};
 	describe_server(&ctx->status, facts);
 }
 
@@ -115,7 +115,7 @@ static void check_row(const struct row *row)
 	describe(&o, &call, &config, row);
 	for (size_t i = 0; i < ARRAY_SIZE(row->actions); i++) {
 		struct fault problem = FAULT_INIT;
-		const struct decision d = decide(&o, &problem);
+		const struct decision d = decide_state_and_action(&o, &problem);
 
 		if (d.action != row->actions[i] || (!i && d.state != row->state))
 			fail_msg("%s: step %zu: action %d (%s), state %d (%s)", row->name, i,
@@ -124,7 +124,7 @@ static void check_row(const struct row *row)
 			break;
 		assert_true(*d.reason);
 		o.done_action_mask |= 1U << d.action;
-		if (d.action == ACTION_FOLLOW)
+		if (d.action == ACTION_FOLLOW_PRIMARY)
 			o.follow_result = row->follow;
 		if (d.action == ACTION_STOP_WRITES)
 			o.ctx.status.read_only = true;
@@ -144,29 +144,29 @@ static const struct row monitors[] = {
 	{"dead watcher", TRIGGER_MONITOR, UNWATCHED, ROLE_STANDBY,
 	 .actions = {ACTION_START_WATCHER}},
 	{"writable replica", TRIGGER_MONITOR, WRITABLE, ROLE_FAILED,
-	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
+	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
 	{"stopped receiver", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_OK},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, .follow = FOLLOW_OK},
 	{"unreplayed relay log", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 FOLLOW_NOT_READY, RECORD_UNPROMOTABLE},
 	{"purged logs", TRIGGER_MONITOR, PURGED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"purged logs, but in sync", TRIGGER_MONITOR, PURGED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, .follow = FOLLOW_DIVERGED},
 	{"diverged, and the watcher does not take over", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_REPAIR, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
-	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REPAIR}, .flag = RECORD_REPAIR_STATUS},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_REPAIR, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATUS},
 	{"purged logs, resync=none", TRIGGER_MONITOR, PURGED | OUT_OF_SYNC | NO_RESYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"data error in sync", TRIGGER_MONITOR, DATA_ERROR, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
 	{"data error out of sync", TRIGGER_MONITOR, DATA_ERROR | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
 	{"waiting for a copy", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_AWAIT_COPY}, .flag = RECORD_RESYNC_REASON},
+	 {ACTION_READ_REPL_STATE, ACTION_KEEP_OR_CANCEL_COPY}, .flag = RECORD_RESYNC_REASON},
 	{"fenced primary", TRIGGER_MONITOR, PROMOTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION, ACTION_ALLOW_CANDIDACY},
+	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION, ACTION_MARK_PROMOTABLE},
 	 .flag = RECORD_WRITE_FENCED},
 };
 
@@ -186,23 +186,23 @@ static const struct row probes[] = {
 
 static const struct row starts[] = {
 	{"in sync", TRIGGER_START, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_OK},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, .follow = FOLLOW_OK},
 	{"out of sync", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_DENY_CANDIDACY}, .follow = FOLLOW_OK},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_MARK_UNPROMOTABLE}, .follow = FOLLOW_OK},
 	{"primary down", TRIGGER_START, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_PREPARE_CANDIDACY}, .follow = FOLLOW_NOT_READY},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_PREPARE_FOR_ELECTION}, .follow = FOLLOW_NOT_READY},
 	{"last primary", TRIGGER_START, RESTARTED | PROMOTED, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_PREPARE_CANDIDACY}},
+	 .actions = {ACTION_PREPARE_FOR_ELECTION}},
 	{"diverged", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, but in sync", TRIGGER_START, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_PREPARE_CANDIDACY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_PREPARE_FOR_ELECTION}, .follow = FOLLOW_DIVERGED},
 	{"diverged, resync=none", TRIGGER_START, RESTARTED | OUT_OF_SYNC | NO_RESYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, resync=none, no watcher", TRIGGER_START, RESTARTED | NO_RESYNC | UNWATCHED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
 	{"pre-existing databases", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_PREEXISTING_DATA},
+	 {ACTION_FOLLOW_PRIMARY, ACTION_FAIL}, .follow = FOLLOW_PREEXISTING_DATA},
 };
 
 static const struct row notifications[] = {
@@ -211,9 +211,9 @@ static const struct row notifications[] = {
 	 .actions = {ACTION_PREPARE_VOTE}},
 	{"election", TRIGGER_PRE_PROMOTE, 0, ROLE_STANDBY, .actions = {ACTION_PREPARE_VOTE}},
 	{"new primary", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW}, .follow = FOLLOW_NOT_READY},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY}, .follow = FOLLOW_NOT_READY},
 	{"diverged", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
 	{"waiting for a copy", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE}, .flag = RECORD_RESYNC_REASON},
 	{"promoted", TRIGGER_POST_PROMOTE, PRIMARY, ROLE_ACTIVE,
@@ -224,10 +224,10 @@ static const struct row catch_ups[] = {
 	{"applier working", TRIGGER_WATCHER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE}, .flag = RECORD_CATCH_UP_POSITION},
 	{"applier working", TRIGGER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_CHECK_CANDIDACY}, FOLLOW_NOT_READY,
+	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_CHECK_PROMOTABLE}, FOLLOW_NOT_READY,
 	 RECORD_CATCH_UP_POSITION},
 	{"applier finished", TRIGGER_WATCHER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
+	 {ACTION_READ_REPL_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 .flag = RECORD_CATCH_UP_POSITION},
 	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PENDING_PROMOTION},
@@ -238,7 +238,7 @@ static const struct row catch_ups[] = {
 	{"pending promotion", TRIGGER_PROBE, PROMOTED | DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PENDING_PROMOTION},
 	{"recovery finished", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FINISH_START, ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, FOLLOW_OK,
+	 {ACTION_FINISH_START, ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, FOLLOW_OK,
 	 RECORD_IN_CRASH_RECOVERY},
 };
 
@@ -252,10 +252,10 @@ static const struct row storage_faults[] = {
 	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_AND_DEFER_START}},
 	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
 	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_FAILED,
-	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
+	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
 	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR_STATUS},
 	{"suspended, and the space is back", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
-	 {ACTION_REPAIR}, .flag = RECORD_REPAIR_STATUS},
+	 {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATUS},
 };
 /* clang-format on */
 
@@ -299,17 +299,17 @@ static void test_unresponsive_primary_keeps_its_role_until_the_timeout(void **st
 
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	o.query_error = -ETIMEDOUT;
-	o.timeout_tolerated = true;
+	o.query_timeout_tolerated = true;
 	for (o.storage_state = STORAGE_OK; o.storage_state <= STORAGE_RECOVERED;
 	     o.storage_state++) {
-		assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
+		assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_DEGRADED);
 		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
 	}
-	o.timeout_tolerated = false;
-	assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
+	o.query_timeout_tolerated = false;
+	assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_DEGRADED);
 	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNPROMOTABLE);
 	o.storage_state = STORAGE_OK;
-	assert_int_equal(decide(&o, &problem).state, ROLE_FAILED);
+	assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_FAILED);
 	record_release(&call.run_record);
 }
 
@@ -323,13 +323,13 @@ static void test_lag_on_one_of_two_primaries_is_only_a_warning(void **state)
 
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	v->has_source = true;
-	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_YES);
+	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_YES);
 	v->applier_blocked = true;
-	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
+	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
 	v->applier_blocked = false;
-	v->lag = config.max_slave_lag + 1;
-	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
-	assert_true(decide(&o, &problem).warning_only);
+	v->lag_s = config.max_slave_lag + 1;
+	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
+	assert_true(decide_state_and_action(&o, &problem).warning_only);
 	assert_string_equal(problem.reason, "replication lag exceeds max_slave_lag");
 	record_release(&call.run_record);
 }

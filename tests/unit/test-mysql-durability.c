@@ -37,7 +37,7 @@ int renameat(int from, const char *old, int to, const char *new)
 static void test_node_state_is_flushed_to_disk(void **state)
 {
 	const struct scratch *scratch = *state;
-	struct node_state node = {.server_state = STATE_FOLLOWING};
+	struct node_state node = {.server_state = STATE_REPLICATING};
 	AUTO_CLOSE int dir = -1;
 
 	assert_int_equal(repl_state_parse(&node.repl, STATE), 0);
@@ -94,12 +94,12 @@ static void test_full_copy_is_flushed_before_marked_complete(void **state)
 	sync_log_begin(scratch->directory, NULL);
 	sync_log_fail(1);
 	assert_int_equal(staging_mark_complete(&staging, &copied), -EIO);
-	assert_false(staging_is_complete(&config));
+	assert_false(staging_has_complete_copy(&config));
 	assert_int_equal(staging_create_dirs(&staging), 0);
 	sync_log_begin(scratch->directory, "db.copy/data/" STAGING_COPY_INFO_FILE);
 	assert_int_equal(staging_mark_complete(&staging, &copied), 0);
 	assert_string_equal(sync_log(), "syncfs(db.copy) syncfs(db.copy)+");
-	assert_true(staging_is_complete(&config));
+	assert_true(staging_has_complete_copy(&config));
 }
 
 /* The original is deleted only after its copy and the copy's name are on disk. */

@@ -141,11 +141,11 @@ static void test_validates_changes_to_in_sync_set(void **state)
 	assert_int_equal(node_names_parse(&voters, "b,c"), 0);
 	l = repl_state_next_epoch(&l, "b", &voters);
 	assert_repl_state(&l, "epoch=8 writer=b sync=b acks=b,c");
-	assert_int_equal(repl_state_add_to_sync(&l, "b", "a"), -EPERM);
-	assert_int_equal(repl_state_add_to_sync(&l, "c", "c"), -EPERM);
-	assert_int_equal(repl_state_add_to_sync(&l, "b", "c"), 0);
-	assert_int_equal(repl_state_add_to_sync(&l, "b", "c"), 0);
-	assert_int_equal(repl_state_add_to_acks(&l, "b", "a"), 0);
+	assert_int_equal(repl_state_add_to_sync_set(&l, "b", "a"), -EPERM);
+	assert_int_equal(repl_state_add_to_sync_set(&l, "c", "c"), -EPERM);
+	assert_int_equal(repl_state_add_to_sync_set(&l, "b", "c"), 0);
+	assert_int_equal(repl_state_add_to_sync_set(&l, "b", "c"), 0);
+	assert_int_equal(repl_state_add_ack_node(&l, "b", "a"), 0);
 	assert_repl_state(&l, "epoch=8 writer=b sync=b,c acks=b,c,a");
 	assert_int_equal(repl_state_remove_node(&l, "b", "b"), -EPERM);
 	assert_int_equal(repl_state_remove_node(&l, "a", "c"), -EPERM);

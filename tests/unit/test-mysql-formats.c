@@ -48,10 +48,10 @@ static void test_reads_released_state_file_formats(void **state)
 		enum server_state state;
 	} files[] = {
 		{REPL_STATE "\nstate=writer partial=0\n", STATE_PRIMARY},
-		{REPL_STATE "\nstate=following partial=0\n", STATE_FOLLOWING},
+		{REPL_STATE "\nstate=following partial=0\n", STATE_REPLICATING},
 		{REPL_STATE " since=1\nstate=writer partial=0 version=2\n", STATE_PRIMARY},
 		{REPL_STATE "\nstate=following partial=0\nserver=a line of a later release\n",
-		 STATE_FOLLOWING},
+		 STATE_REPLICATING},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {

@@ -43,11 +43,11 @@ static void set_up(struct scene *s, const char *nodes)
 			(struct peer_health){.can_take_over = i, .reached_nodes = names(nodes)};
 		(void)snprintf(entry->report.vote.node, NODE_NAME_MAX, "%c", (int)('a' + i));
 	}
-	s->facts = (struct health_facts){.self = "a",
+	s->facts = (struct health_facts){.local_node = "a",
 					 .repl = &s->repl,
 					 .reports = &s->reports,
 					 .node_count = s->reports.count,
-					 .now = NOW,
+					 .now_ms = NOW,
 					 .health_timeout_ms = TIMEOUT,
 					 .committed_since_promotion = true};
 }
@@ -67,7 +67,7 @@ static void hang_storage(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
 	s->facts.since_commit_ms = 30000;
-	s->facts.commit_probe = COMMIT_PROBE_OVERDUE;
+	s->facts.commit_probe_outcome = COMMIT_PROBE_OVERDUE;
 	s->facts.storage_failed = true;
 }
 
@@ -108,7 +108,7 @@ static void test_failed_storage_causes_failover_after_timeout(void **state)
 	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.storage_failed = false;
-	s.facts.commit_probe = COMMIT_PROBE_STORAGE_ERROR;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_STORAGE_ERROR;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.health_timeout_ms = 0;
 	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
@@ -136,14 +136,14 @@ static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.commit_probe = COMMIT_PROBE_LOCK_TIMEOUT;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_LOCK_TIMEOUT;
 	expect(&s, 10 * TIMEOUT, PROBLEM_LOCK_WAIT, false, false);
 	s.facts.storage_failed = false;
-	s.facts.commit_probe = COMMIT_PROBE_OVERDUE;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_OVERDUE;
 	expect(&s, 10 * TIMEOUT, PROBLEM_SLOW_COMMITS, false, false);
-	s.facts.commit_probe = COMMIT_PROBE_OTHER_ERROR;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_OTHER_ERROR;
 	expect(&s, 10 * TIMEOUT, PROBLEM_COMMIT_PROBE_FAILED, false, false);
-	s.facts.commit_probe = COMMIT_PROBE_NO_ERROR;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_NO_ERROR;
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
@@ -153,7 +153,7 @@ static void test_stalled_primary_may_shrink_sync_set_if_a_node_reaches_it(void *
 
 	set_up(&s, "a,b,c");
 	block(&s, 'b', "a");
-	s.facts.commit_probe = COMMIT_PROBE_OVERDUE;
+	s.facts.commit_probe_outcome = COMMIT_PROBE_OVERDUE;
 	s.facts.since_commit_ms = s.facts.ack_wait_ms = 1000;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 	s.facts.since_commit_ms = s.facts.ack_wait_ms = 6000;

@@ -11,8 +11,9 @@
 
 #include "mysql/server/settings.h"
 
-static const struct settings_check_scope maria = {.flavour = GTID_MARIADB, .replicates = true};
-static const struct settings_check_scope mysql = {.flavour = GTID_MYSQL, .replicates = true};
+static const struct settings_check_scope maria = {.flavour = GTID_MARIADB,
+						  .uses_replication = true};
+static const struct settings_check_scope mysql = {.flavour = GTID_MYSQL, .uses_replication = true};
 
 #define GOOD "--log-bin=b --log-slave-updates --sync-binlog=1 --binlog-format=ROW "
 

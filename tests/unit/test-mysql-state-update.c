@@ -20,13 +20,13 @@ static struct repl_state delivered; /* the state in the node attributes of all m
 static const char *const *running[NODE_NAMES_MAX];
 static size_t started, finished;
 
-int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
+int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn)
 {
 	running[started++ % NODE_NAMES_MAX] = argv;
 	return 0;
 }
 
-int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
+int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status)
 {
 	const char *const *argv = running[finished++ % NODE_NAMES_MAX];
@@ -74,8 +74,8 @@ static int update(const char *quorum, const char *shown)
 	assert_int_equal(repl_state_parse(&own, OWN_STATE), 0);
 	assert_int_equal(repl_state_parse(&delivered, shown), 0);
 	delivered.revision = own.revision + 1;
-	r = store_read_partition_members(&store, &preferred, &members);
-	return r ? r : store_announce_repl_state(&store, &members, &own);
+	r = query_partition_members(&store, &preferred, &members);
+	return r ? r : repl_store_announce(&store, &members, &own);
 }
 
 static void test_replication_state_update_needs_quorum(void **state)

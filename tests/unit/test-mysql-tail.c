@@ -69,7 +69,7 @@ static void finds_binlog_transactions_that_another_server_lacks(void **state)
 	assert_int_equal(tail.transaction_count, 0);
 	assert_int_equal(find(&log, UUID ":1-2", &tail), 0);
 	assert_int_equal(tail.transaction_count, 2);
-	assert_int_equal(tail.header_size, head);
+	assert_int_equal(tail.file_header_size, head);
 	assert_int_equal(tail.start_offset, third);
 	assert_false(tail.irreversible);
 	assert_string_equal(tail.first_gtid, UUID ":3");

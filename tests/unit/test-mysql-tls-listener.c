@@ -54,7 +54,7 @@ static int be_a_node(const char *secret)
 	char piece[TLS_PSK_MESSAGE_MAX + 1] = "";
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	struct fault fault = FAULT_INIT;
-	enum tls_psk_message_type kind;
+	enum copy_message_type kind;
 	size_t length;
 	int r = tls_psk_open(knock(), &options, &fault, &tls);
 
@@ -85,7 +85,7 @@ static void welcome(struct tls_listener *listener)
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(tls_listener_accept(listener, &fault, &tls), 0);
-	assert_int_equal(tls_psk_send(tls, TLS_PSK_REQUEST, "hello", 5, &fault), 0);
+	assert_int_equal(tls_psk_send(tls, COPY_MESSAGE_REQUEST, "hello", 5, &fault), 0);
 }
 
 static void expect_end(pid_t pid)

@@ -139,7 +139,7 @@ static void test_status_shows_node_awaiting_full_copy_as_detached(void **state)
 {
 	struct peer_reports reports = {.count = 1};
 	const struct cluster_status status = {.resource = "db",
-					      .self = "",
+					      .local_node = "",
 					      .reports = &reports,
 					      .poll_error = "",
 					      .copy_progress_text = ""};
@@ -160,7 +160,7 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 {
 	struct peer_reports reports = {.count = 0};
 	struct cluster_status status = {.resource = "db",
-					.self = "db2",
+					.local_node = "db2",
 					.reports = &reports,
 					.first_peer_query_id = 50,
 					.last_peer_query_id = 60,
@@ -215,7 +215,7 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 {
 	struct peer_reports reports = {.count = 0};
 	const struct cluster_status status = {.resource = "db",
-					      .self = "db3",
+					      .local_node = "db3",
 					      .reports = &reports,
 					      .first_peer_query_id = 50,
 					      .last_peer_query_id = 60,
@@ -250,26 +250,26 @@ static void test_mysql_server_status_round_trip(void **state)
 {
 	struct server_status status = {.read_only = true,
 				       .receiving = true,
-				       .lag = STATUS_LAG_UNKNOWN,
-				       .waiting_commits = 3,
+				       .lag_s = STATUS_LAG_UNKNOWN,
+				       .commits_awaiting_ack = 3,
 				       .source_port = 3306,
 				       .source_host = "192.0.2.1",
-				       .error_message = "a \\ and\na line",
-				       .executed = GTID_SET_INIT(GTID_MARIADB),
-				       .received = GTID_SET_INIT(GTID_MARIADB)};
-	CLEANUP(status_release) struct server_status read = {.lag = 0}, none = {.lag = 0};
+				       .last_repl_error = "a \\ and\na line",
+				       .executed_gtids = GTID_SET_INIT(GTID_MARIADB),
+				       .received_gtids = GTID_SET_INIT(GTID_MARIADB)};
+	CLEANUP(status_release) struct server_status read = {.lag_s = 0}, none = {.lag_s = 0};
 	AUTO_BUF struct buf text = BUF_INIT, queued = BUF_INIT;
 	pid_t server = 0;
 
-	assert_int_equal(gtid_parse(&status.executed, "0-1-100"), 0);
-	assert_int_equal(gtid_parse(&status.received, "0-1-101,3-2-7"), 0);
+	assert_int_equal(gtid_parse(&status.executed_gtids, "0-1-100"), 0);
+	assert_int_equal(gtid_parse(&status.received_gtids, "0-1-101,3-2-7"), 0);
 	assert_int_equal(status_print(&status, 4711, &text), 0);
 	assert_int_equal(status_parse(&read, text.data, &server), 0);
 	assert_int_equal(server, 4711);
 	assert_true(read.read_only && read.receiving && !read.applying && !read.gtids_inconsistent);
-	assert_int_equal(read.waiting_commits, 3);
-	assert_int_equal(read.lag, STATUS_LAG_UNKNOWN);
-	assert_string_equal(read.error_message, status.error_message);
+	assert_int_equal(read.commits_awaiting_ack, 3);
+	assert_int_equal(read.lag_s, STATUS_LAG_UNKNOWN);
+	assert_string_equal(read.last_repl_error, status.last_repl_error);
 	assert_int_equal(status_print(&read, 4711, &queued), 0);
 	assert_string_equal(queued.data, text.data);
 	assert_int_equal(status_parse(&none, "server=1\nmysql=0\n", &server), -EINVAL);
@@ -283,7 +283,7 @@ static long long headroom_step(struct connection_headroom *headroom, long long l
 {
 	const struct server_status status = {.max_connections = limit,
 					     .connections = connections,
-					     .connections_full = connections >= limit};
+					     .max_connections_reached = connections >= limit};
 	const long long next = plan_max_connections(headroom, &status);
 
 	return next ? next : limit;
@@ -291,16 +291,16 @@ static long long headroom_step(struct connection_headroom *headroom, long long l
 
 static void test_max_connections_is_raised_and_restored(void **state)
 {
-	struct connection_headroom headroom = {.wanted = false};
+	struct connection_headroom headroom = {.needed_by_cluster = false};
 	long long limit = 20;
 
 	assert_int_equal(headroom_step(&headroom, 20, 20), 20);
-	headroom.wanted = true;
+	headroom.needed_by_cluster = true;
 	assert_int_equal(headroom_step(&headroom, 20, 19), 20);
 	for (int i = 0; i < 20; i++)
 		limit = headroom_step(&headroom, limit, limit);
 	assert_int_equal(limit, 148);
-	headroom.wanted = false;
+	headroom.needed_by_cluster = false;
 	assert_int_equal(headroom_step(&headroom, 148, 25), 25);
 	assert_int_equal(headroom_step(&headroom, 25, 3), 20);
 	assert_int_equal(headroom_step(&headroom, 500, 3), 500); /* set by the administrator */

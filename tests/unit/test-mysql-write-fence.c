@@ -141,14 +141,14 @@ static int setup(void **state)
 	w->quorum = &world.quorum;
 	w->clustered = w->server.has_status = true;
 	w->server.node_state.repl.epoch = EPOCH;
-	w->call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
-	(void)snprintf(w->self, sizeof(w->self), "a");
-	(void)snprintf(w->call.lock_path, sizeof(w->call.lock_path), "%s",
+	w->ocf_call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
+	(void)snprintf(w->local_node, sizeof(w->local_node), "a");
+	(void)snprintf(w->ocf_call.lock_path, sizeof(w->ocf_call.lock_path), "%s",
 		       scratch_path(*state, "lock"));
-	(void)snprintf(w->call.record_path, sizeof(w->call.record_path), "%s",
+	(void)snprintf(w->ocf_call.record_path, sizeof(w->ocf_call.record_path), "%s",
 		       scratch_path(*state, "record"));
-	assert_int_equal(record_set(&w->call.run_record, "role", "active"), 0);
-	assert_int_equal(record_save(&w->call.run_record, w->call.record_path), 0);
+	assert_int_equal(record_set(&w->ocf_call.run_record, "role", "active"), 0);
+	assert_int_equal(record_save(&w->ocf_call.run_record, w->ocf_call.record_path), 0);
 	log_init(&w->log, "test", NULL);
 	loop_timer_init(&w->defer_timer, NULL, ignore_deferred_tasks, NULL);
 	start_server();
@@ -165,7 +165,7 @@ static int teardown(void **state)
 		(void)server_was_killed();
 	simulated_reset();
 	cleanup_close(&w->server.pidfd);
-	call_release(&w->call);
+	call_release(&w->ocf_call);
 	return scratch_teardown(state);
 }
 
@@ -173,8 +173,8 @@ static void assert_stops_writes(long score)
 {
 	assert_non_null(simulated_job());
 	assert_int_equal(world.score, score);
-	call_load_record(&w->call);
-	assert_non_null(record_get(&w->call.run_record, RECORD_WRITE_FENCED));
+	call_load_record(&w->ocf_call);
+	assert_non_null(record_get(&w->ocf_call.run_record, RECORD_WRITE_FENCED));
 }
 
 static void lose_quorum(void)
@@ -294,7 +294,7 @@ static void test_write_fence_does_not_restart_stopped_resource(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
-	assert_int_equal(unlink(w->call.record_path), 0);
+	assert_int_equal(unlink(w->ocf_call.record_path), 0);
 	write_fence_restart_server(w);
 	assert_null(simulated_job());
 }

@@ -23,21 +23,21 @@ static int read_service(const struct nlmsghdr *message)
 {
 	struct ipvs_service service;
 
-	return ipvs_read_service(message, &service);
+	return ipvs_parse_service(message, &service);
 }
 
 static int read_server(const struct nlmsghdr *message)
 {
 	struct ipvs_server server;
 
-	return ipvs_read_server(message, AF_INET, &server);
+	return ipvs_parse_server(message, AF_INET, &server);
 }
 
 static int read_sync(const struct nlmsghdr *message)
 {
 	struct ipvs_sync_daemon sync;
 
-	return ipvs_read_sync(message, &sync);
+	return ipvs_parse_sync_daemon(message, &sync);
 }
 
 /* Calls the parser for each message of a recording, and for each truncation of it. */
@@ -65,7 +65,7 @@ static int take_service(const struct nlmsghdr *message, void *data)
 {
 	struct ipvs_service service;
 
-	assert_int_equal(ipvs_read_service(message, &service), 0);
+	assert_int_equal(ipvs_parse_service(message, &service), 0);
 	assert_non_null(ipvs_table_add(data, &service));
 	return 0;
 }
@@ -75,7 +75,7 @@ static int take_server(const struct nlmsghdr *message, void *data)
 	struct ipvs_table *table = data;
 	struct ipvs_server server;
 
-	assert_int_equal(ipvs_read_server(message, AF_INET, &server), 0);
+	assert_int_equal(ipvs_parse_server(message, AF_INET, &server), 0);
 	assert_non_null(ipvs_service_add_server(&table->services[0], &server));
 	return 0;
 }
@@ -100,17 +100,17 @@ static int take_sync(const struct nlmsghdr *message, void *data)
 {
 	struct ipvs_sync_daemon *syncs = data;
 
-	assert_int_equal(ipvs_read_sync(message, &syncs[syncs[0].role ? 1 : 0]), 0);
+	assert_int_equal(ipvs_parse_sync_daemon(message, &syncs[syncs[0].role ? 1 : 0]), 0);
 	return 0;
 }
 
 static void test_parses_captured_sync_daemon_list(void **state)
 {
-	struct ipvs_sync_daemon syncs[2] = {{.id = 0}};
+	struct ipvs_sync_daemon syncs[2] = {{.sync_id = 0}};
 
 	assert_int_equal(recorded("ipvs-syncs", read_sync, take_sync, syncs), 2);
 	assert_int_equal(syncs[0].role, IPVS_SYNC_MASTER);
-	assert_int_equal(syncs[0].id, 7);
+	assert_int_equal(syncs[0].sync_id, 7);
 	assert_string_equal(syncs[0].interface, "d0");
 	assert_int_equal(syncs[1].role, IPVS_SYNC_BACKUP);
 	assert_int_equal(syncs[1].mcast_group.family, AF_INET6);
@@ -119,7 +119,7 @@ static void test_parses_captured_sync_daemon_list(void **state)
 static void test_compares_ipvs_sync_daemon_settings(void **state)
 {
 	const struct ipvs_sync_daemon wanted = {
-		.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
+		.role = IPVS_SYNC_MASTER, .interface = "d0", .sync_id = 7};
 	struct ipvs_sync_daemon runs = wanted;
 
 	runs.max_packet_size = 1472;
@@ -127,23 +127,23 @@ static void test_compares_ipvs_sync_daemon_settings(void **state)
 	runs.ttl = 1;
 	assert_int_equal(inet_parse("224.0.0.81", &runs.mcast_group), 0);
 	assert_true(ipvs_sync_runs_as_wanted(&runs, &wanted));
-	runs.id = 8;
+	runs.sync_id = 8;
 	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
-	runs.id = 7;
+	runs.sync_id = 7;
 	runs.ttl = 2;
 	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
 }
 
 static int take_family(const struct nlmsghdr *message, void *data)
 {
-	return ipvs_read_genl_family(message, data);
+	return ipvs_parse_genl_family(message, data);
 }
 
 static int read_family(const struct nlmsghdr *message)
 {
 	int family;
 
-	return ipvs_read_genl_family(message, &family);
+	return ipvs_parse_genl_family(message, &family);
 }
 
 static void test_parses_captured_netlink_family_id(void **state)
@@ -171,12 +171,12 @@ static void test_rejects_malformed_ipvs_replies(void **state)
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	service.key.family = AF_INET6;
-	service.client_host_mask = 128U - 129;
+	service.persistence_host_mask = 128U - 129;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	/* An unknown attribute among the known ones. */
-	service.client_host_mask = 64;
+	service.persistence_host_mask = 64;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	mnl_attr_put_u32(message, 99, 1);
 	ipvs_put_service(message, &service);
@@ -242,7 +242,7 @@ static void test_parses_ipvs_table_from_text(void **state)
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(right); i++) {
 		assert_int_equal(ipvs_table_parse(right[i], &table), 0);
-		assert_int_equal(table.count, 1);
+		assert_int_equal(table.service_count, 1);
 		assert_int_equal(table.services[0].servers[0].weight, 2);
 		ipvs_table_release(&table);
 	}

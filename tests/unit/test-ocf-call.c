@@ -189,18 +189,18 @@ static void test_detects_probe_and_promotable_clone(void **state)
 	struct fake *fake = *state;
 	struct call call = begin(fake, "monitor");
 
-	assert_true(call.probe);
+	assert_true(call.is_probe);
 	assert_false(call.promotable);
 	assert_int_equal(call.lock_fd, -1);
 	assert_int_equal(call.original_netns, -1);
 	call = begin(fake, "start");
-	assert_false(call.probe);
+	assert_false(call.is_probe);
 	fake_let("CRM_meta_interval", "0");
 	call = begin(fake, "monitor");
-	assert_true(call.probe);
+	assert_true(call.is_probe);
 	fake_let("CRM_meta_interval", "10000");
 	call = begin(fake, "monitor");
-	assert_false(call.probe);
+	assert_false(call.is_probe);
 	fake_let("CRM_meta_promoted_max", "1");
 	call = begin(fake, "monitor");
 	assert_true(call.promotable);

@@ -66,7 +66,7 @@ static void test_only_start_promote_and_validate_return_hard_errors(void **state
  */
 static void test_probe_maps_setup_errors_to_not_running(void **state)
 {
-	struct call call = {.fault = FAULT_INIT, .run_record = RECORD_INIT, .probe = true};
+	struct call call = {.fault = FAULT_INIT, .run_record = RECORD_INIT, .is_probe = true};
 
 	assert_int_equal(end_of(&call, "monitor", FAULT_NONE), OCF_ERR_GENERIC);
 	assert_int_equal(end_of(&call, "monitor", FAULT_GENERIC), OCF_ERR_GENERIC);

@@ -53,13 +53,14 @@ static void test_identity_is_read_from_certificate(void **state)
 		const char *certificate, *name, *address;
 		uint32_t flags;
 	} rows[] = {
-		{common, "n1", "192.0.2.1", MESSAGE_CERT_HAS_NAME},
-		{common, "N1", "192.0.2.1", MESSAGE_CERT_HAS_NAME},
+		{common, "n1", "192.0.2.1", NODE_FLAG_CERT_HAS_NAME},
+		{common, "N1", "192.0.2.1", NODE_FLAG_CERT_HAS_NAME},
 		{common, "n2", "192.0.2.1", 0},
 		{common, "", "192.0.2.1", 0},
 		{common, "a node without a name", "192.0.2.1", 0},
-		{alternative, "n2", "192.0.2.2", MESSAGE_CERT_HAS_NAME | MESSAGE_CERT_HAS_ADDRESS},
-		{alternative, "n1", "2001:db8::2", MESSAGE_CERT_HAS_ADDRESS},
+		{alternative, "n2", "192.0.2.2",
+		 NODE_FLAG_CERT_HAS_NAME | NODE_FLAG_CERT_HAS_ADDRESS},
+		{alternative, "n1", "2001:db8::2", NODE_FLAG_CERT_HAS_ADDRESS},
 		{alternative, "any", "192.0.2.1", 0},
 		{"no certificate", "n1", "192.0.2.1", 0},
 	};
@@ -85,12 +86,12 @@ static void test_openssl_verify_option_matches_certificate_identity(void **state
 		const char *name, *address, *option;
 	} rows[] = {
 		{0, "n1", "192.0.2.1", ""},
-		{MESSAGE_COPY_COMPLETE, "n1", "192.0.2.1", ""},
-		{MESSAGE_CERT_HAS_NAME, "n1", "192.0.2.1", "-verify_hostname n1"},
-		{MESSAGE_CERT_HAS_NAME, "n1; id", "192.0.2.1", ""},
-		{MESSAGE_CERT_HAS_NAME, "-quiet", "192.0.2.1", ""},
-		{MESSAGE_CERT_HAS_ADDRESS, "n1", "2001:db8::2", "-verify_ip 2001:db8::2"},
-		{MESSAGE_CERT_HAS_NAME | MESSAGE_CERT_HAS_ADDRESS, "n1", "192.0.2.1",
+		{NODE_FLAG_COPY_COMPLETE, "n1", "192.0.2.1", ""},
+		{NODE_FLAG_CERT_HAS_NAME, "n1", "192.0.2.1", "-verify_hostname n1"},
+		{NODE_FLAG_CERT_HAS_NAME, "n1; id", "192.0.2.1", ""},
+		{NODE_FLAG_CERT_HAS_NAME, "-quiet", "192.0.2.1", ""},
+		{NODE_FLAG_CERT_HAS_ADDRESS, "n1", "2001:db8::2", "-verify_ip 2001:db8::2"},
+		{NODE_FLAG_CERT_HAS_NAME | NODE_FLAG_CERT_HAS_ADDRESS, "n1", "192.0.2.1",
 		 "-verify_ip 192.0.2.1"},
 	};
 

@@ -49,7 +49,7 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return 0;
 }
 
-int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
+int peers_send_to_new_releases(struct peers *peers, const void *bytes, size_t length)
 {
 	return 0;
 }
@@ -138,7 +138,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-	free(TAKE(the_world));
+	free(TAKE_PTR(the_world));
 	return 0;
 }
 
@@ -153,9 +153,9 @@ static void joins(struct world *w, uint32_t node)
 
 static void sends_state(struct world *w, uint32_t node, uint32_t pid)
 {
-	const struct message_state state = {.role = MESSAGE_ROLE_TARGET};
+	const struct reported_state state = {.role = MESSAGE_ROLE_TARGET};
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message message;
+	struct sync_message message;
 
 	assert_int_equal(message_encode_state(0, 0, &state, &bytes), 0);
 	assert_int_equal(message_decode(bytes.data, bytes.length, &message), 0);
@@ -199,7 +199,7 @@ static void test_lost_corosync_connection_clears_member_list(void **state)
 	connection(w, PEERS_JOINED);
 	sends_state(w, OWN, OWN * 100);
 	assert_true(w->cluster.all_states_received);
-	connection(w, PEERS_UNCONFIRMED);
+	connection(w, PEERS_JOINED_UNCONFIRMED);
 	assert_true(w->cluster.all_states_received);
 	connection(w, PEERS_DISCONNECTED);
 	assert_false(w->cluster.all_states_received);

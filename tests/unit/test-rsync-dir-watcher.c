@@ -427,7 +427,7 @@ static void test_detects_replacement_of_all_directory_content(void **state)
 /* No replacement is reported for a directory with more top-level names than the table holds. */
 static void test_too_many_top_level_entries_disable_replacement_detection(void **state)
 {
-	struct dir_watcher tree = {.top_fd = -1};
+	struct dir_watcher tree = {.top_dir_fd = -1};
 	struct dir_watcher_status facts;
 	char name[16];
 

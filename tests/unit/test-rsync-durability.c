@@ -67,7 +67,7 @@ static void test_generation_token_is_flushed_to_disk(void **state)
 static void test_conflict_copy_is_flushed_to_disk(void **state)
 {
 	struct scratch *scratch = *state;
-	AUTO_ENTRY struct entry original = ENTRY_INIT, saved = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry original = FS_ENTRY_INIT, saved = FS_ENTRY_INIT;
 	AUTO_CLOSE int top = -1;
 
 	scratch_write(scratch, "original", "the only copy");

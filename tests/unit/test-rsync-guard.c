@@ -123,21 +123,21 @@ static void test_source_directory_may_be_emptied_but_not_unmounted(void **state)
 		int result;
 	} rows[] = {
 		{{.exists = true, .has_generation_token = true, .generation = 5},
-		 GUARD_DIR_UNCHANGED},
+		 SERVED_DIR_UNCHANGED},
 		{{.exists = true, .has_generation_token = true, .generation = 5, .empty = true},
-		 GUARD_DIR_EMPTIED},
+		 SERVED_DIR_EMPTIED},
 		{{.exists = true, .has_generation_token = true, .generation = 4}, -ESTALE},
-		{{.exists = true}, GUARD_GENERATION_TOKEN_MISSING},
-		{{.exists = true, .empty = true}, GUARD_DIR_EMPTIED},
-		{{.was_replaced = true}, GUARD_DIR_EMPTIED},
+		{{.exists = true}, SERVED_DIR_TOKEN_MISSING},
+		{{.exists = true, .empty = true}, SERVED_DIR_EMPTIED},
+		{{.was_replaced = true}, SERVED_DIR_EMPTIED},
 		{{.was_replaced = true, .remounted = true}, -ENOENT},
-		{{.exists = true, .was_replaced = true}, GUARD_DIR_REPLACED},
-		{{.exists = true, .was_replaced = true, .empty = true}, GUARD_DIR_EMPTIED},
+		{{.exists = true, .was_replaced = true}, SERVED_DIR_REPLACED},
+		{{.exists = true, .was_replaced = true, .empty = true}, SERVED_DIR_EMPTIED},
 		{{.exists = true,
 		  .was_replaced = true,
 		  .has_generation_token = true,
 		  .generation = 5},
-		 GUARD_DIR_REPLACED},
+		 SERVED_DIR_REPLACED},
 		{{.exists = true,
 		  .was_replaced = true,
 		  .has_generation_token = true,
@@ -190,13 +190,13 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), 0);
 	assert_true(view.exists && !view.has_generation_token && !view.was_replaced &&
 		    !view.is_mountpoint);
-	assert_true(guard_dir_is_empty(scratch->directory, &nothing));
+	assert_true(replicated_dir_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_generation_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_inspect_directory(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_true(view.has_generation_token && view.generation == 12 && !view.was_replaced);
-	assert_false(guard_dir_is_empty(scratch->directory, &nothing));
+	assert_false(replicated_dir_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_true(view.was_replaced);
@@ -249,10 +249,10 @@ static void test_directory_ranking_ignores_excluded_files(void **state)
 	scratch_write(scratch, "cache/a", "12345");
 	scratch_write(scratch, ".quorate/generation", "1");
 	scratch_write(scratch, "a.local", "12345");
-	assert_true(guard_dir_is_empty(scratch->directory, &filter));
+	assert_true(replicated_dir_is_empty(scratch->directory, &filter));
 	assert_int_equal(guard_measure_content_size(scratch->directory, &filter), 0);
 	scratch_write(scratch, "index.html", "stock");
-	assert_false(guard_dir_is_empty(scratch->directory, &filter));
+	assert_false(replicated_dir_is_empty(scratch->directory, &filter));
 	stock = guard_measure_content_size(scratch->directory, &filter);
 	assert_int_equal(CONTENT_SIZE_FILE_COUNT(stock), 1);
 	scratch_write(scratch, "index.html", "edited");
@@ -266,12 +266,12 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 {
 	struct scratch *scratch = *state;
 	const struct state_file told = {.lineage = {.position = {7, 77, 8},
-						    .last_file_change = {6, 66, 3},
+						    .last_change_position = {6, 66, 3},
 						    .parents = {{6, 66, 4}},
 						    .parent_count = 1},
 					.last_confirmed_position = {7, 77, 5},
 					.unclean_shutdown = true,
-					.missed_change = {9, 99, 1},
+					.missed_change_position = {9, 99, 1},
 					.node_with_missed_change = 3,
 					.highest_generation = 9,
 					.was_source = true,
@@ -294,10 +294,11 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_int_equal(read.legacy_source_until_ns, 1700000001);
 	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
 		    !read.lineage.ancestry_assumed);
-	assert_true(read.lineage.last_file_change.sequence == 3 &&
+	assert_true(read.lineage.last_change_position.sequence == 3 &&
 		    read.lineage.parents[0].sequence == 4);
 	assert_true(read.last_confirmed_position.sequence == 5 && read.unclean_shutdown);
-	assert_true(read.missed_change.generation_id == 99 && read.node_with_missed_change == 3);
+	assert_true(read.missed_change_position.generation_id == 99 &&
+		    read.node_with_missed_change == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"

@@ -46,14 +46,14 @@ static void test_tracks_recently_received_files(void **state)
 {
 	struct pass_history history = {.legacy_source_until_ns = 0};
 
-	assert_false(history_is_new_path(&history, "a"));
-	history_record_new_path(&history, "a");
-	history_record_new_path(&history, "b");
-	assert_true(history_is_new_path(&history, "a"));
-	assert_int_equal(history_count_new_paths(&history), 2);
+	assert_false(history_path_arrived_recently(&history, "a"));
+	history_record_path_arrival(&history, "a");
+	history_record_path_arrival(&history, "b");
+	assert_true(history_path_arrived_recently(&history, "a"));
+	assert_int_equal(history_count_recent_arrivals(&history), 2);
 	path_times_drop(&history.new_path_arrivals, "a");
-	assert_false(history_is_new_path(&history, "a"));
-	assert_int_equal(history_count_new_paths(&history), 1);
+	assert_false(history_path_arrived_recently(&history, "a"));
+	assert_int_equal(history_count_recent_arrivals(&history), 1);
 	history_release(&history);
 }
 
@@ -62,14 +62,14 @@ static void test_net_shrinkage_uses_path_count_before_held_deletions(void **stat
 {
 	struct pass_history history = {.legacy_source_until_ns = 0};
 
-	assert_int_equal(history_track_net_shrinkage(&history, 100, 3), 97);
-	assert_int_equal(history_track_net_shrinkage(&history, 190, 95), 5);
-	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), 0);
-	assert_int_equal(history_track_net_shrinkage(&history, 190, 2000), SIZE_MAX);
+	assert_int_equal(history_track_path_count_drop(&history, 100, 3), 97);
+	assert_int_equal(history_track_path_count_drop(&history, 190, 95), 5);
+	assert_int_equal(history_track_path_count_drop(&history, 190, 120), 0);
+	assert_int_equal(history_track_path_count_drop(&history, 190, 2000), SIZE_MAX);
 	history.deletions_held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
-	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), SIZE_MAX);
+	assert_int_equal(history_track_path_count_drop(&history, 190, 120), SIZE_MAX);
 	history.path_count_before_hold = 0;
-	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), 70);
+	assert_int_equal(history_track_path_count_drop(&history, 190, 120), 70);
 }
 
 int main(void)

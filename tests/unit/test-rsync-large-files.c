@@ -36,7 +36,7 @@ struct pull {
 	bool runs;
 };
 
-struct pass {
+struct sync_pass {
 	struct pass_options options;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
@@ -50,7 +50,7 @@ struct world {
 };
 
 static struct pull query;
-static struct pass passes[SLOTS];
+static struct sync_pass passes[SLOTS];
 static uint64_t room;
 static struct loop_timer *timer;
 static unsigned again;
@@ -66,25 +66,25 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 }
 
 int pass_start(const struct daemon_context *ctx, const struct pass_options *options,
-	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
-	       struct fault *fault)
+	       void (*done)(const struct pass_result *, void *), void *data,
+	       struct sync_pass **ret_pass, struct fault *fault)
 {
-	struct pass *pass = &passes[passes[0].runs];
+	struct sync_pass *pass = &passes[passes[0].runs];
 
 	assert_false(pass->runs || options->full_pass || !options->large_file_slot.dir_name);
-	*pass = (struct pass){.options = *options, .done = done, .data = data, .runs = true};
+	*pass = (struct sync_pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;
 }
 
-void pass_kill(struct pass **pass)
+void pass_kill(struct sync_pass **pass)
 {
 	if (*pass)
 		(*pass)->runs = false;
 	*pass = NULL;
 }
 
-void pass_pause(const struct pass *pass, bool pause)
+void pass_pause(const struct sync_pass *pass, bool pause)
 {
 	passes[pass - passes].paused = pause;
 }
@@ -150,7 +150,7 @@ static void go(void)
 	timer->fire(timer->data);
 }
 
-static struct pass *running(const char *path)
+static struct sync_pass *running(const char *path)
 {
 	for (size_t i = 0; i < SLOTS; i++)
 		if (passes[i].runs && changes_find(passes[i].options.announced_paths, path))
@@ -158,7 +158,7 @@ static struct pass *running(const char *path)
 	return NULL;
 }
 
-static void end(struct pass *pass, enum outcome outcome)
+static void end(struct sync_pass *pass, enum sync_outcome outcome)
 {
 	const struct pass_result result = {.outcome = outcome,
 					   .failure_reason = "as the test says"};

@@ -131,10 +131,10 @@ static int open_receipts(struct scratch *scratch)
 
 static void test_received_file_stays_recorded_across_promotions(void **state)
 {
-	const struct entry kept = {.path = "kept"}, dropped = {.path = "dropped"};
+	const struct fs_entry kept = {.path = "kept"}, dropped = {.path = "dropped"};
 	AUTO_CLOSE int receipts = open_receipts(*state);
 	struct lineage lineage = parse("0:0:0 1:11:5");
-	struct position stamp;
+	struct sync_position stamp;
 
 	receipts_set_current_position(receipts, &lineage.position);
 	receipts_add(receipts, &kept);

@@ -19,7 +19,7 @@ static void test_change_list_message_round_trip(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10), received = CHANGES_INIT(10);
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message d;
+	struct sync_message d;
 	size_t from = 0;
 
 	changes_add(&sent, CHANGE_FILE, "a/b");
@@ -44,7 +44,7 @@ static void test_full_sync_announcement_round_trips(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10), received = CHANGES_INIT(10);
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message d;
+	struct sync_message d;
 	size_t from = 0;
 
 	changes_require_full_sync(&sent);
@@ -67,7 +67,7 @@ static void test_large_change_list_is_split_into_messages(void **state)
 	}
 	while (from < sent.count) {
 		AUTO_BUF struct buf bytes = BUF_INIT;
-		struct message d;
+		struct sync_message d;
 
 		assert_int_equal(message_encode_changes(1, pieces++, &sent, &from, &bytes), 0);
 		assert_true(bytes.length <= MESSAGE_SIZE_MAX);
@@ -81,13 +81,13 @@ static void test_large_change_list_is_split_into_messages(void **state)
 static void test_node_state_message_round_trip(void **state)
 {
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message_state sent = {.role = MESSAGE_ROLE_SOURCE,
-				     .flags = MESSAGE_DELETIONS_HELD,
-				     .pending_paths = 3,
-				     .lag_s = 4,
-				     .port = 1873,
-				     .error = "no \x01 way"};
-	struct message d;
+	struct reported_state sent = {.role = MESSAGE_ROLE_SOURCE,
+				      .flags = NODE_FLAG_DELETIONS_HELD,
+				      .pending_paths = 3,
+				      .lag_s = 4,
+				      .port = 1873,
+				      .error = "no \x01 way"};
+	struct sync_message d;
 
 	assert_int_equal(inet_parse("2001:db8::7", &sent.address), 0);
 	assert_int_equal(message_encode_state(5, 6, &sent, &bytes), 0);
@@ -95,21 +95,21 @@ static void test_node_state_message_round_trip(void **state)
 	assert_int_equal(d.kind, MESSAGE_STATE);
 	assert_int_equal(d.generation, 5);
 	assert_int_equal(d.sequence, 6);
-	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
-	assert_int_equal(d.state.flags, MESSAGE_DELETIONS_HELD);
-	assert_int_equal(d.state.pending_paths, 3);
-	assert_int_equal(d.state.lag_s, 4);
-	assert_int_equal(d.state.port, 1873);
-	assert_true(inet_same_address(&d.state.address, &sent.address));
-	assert_string_equal(d.state.error, "no   way");
+	assert_int_equal(d.sender_state.role, MESSAGE_ROLE_SOURCE);
+	assert_int_equal(d.sender_state.flags, NODE_FLAG_DELETIONS_HELD);
+	assert_int_equal(d.sender_state.pending_paths, 3);
+	assert_int_equal(d.sender_state.lag_s, 4);
+	assert_int_equal(d.sender_state.port, 1873);
+	assert_true(inet_same_address(&d.sender_state.address, &sent.address));
+	assert_string_equal(d.sender_state.error, "no   way");
 }
 
 static void test_generation_history_message_round_trip(void **state)
 {
-	const struct message_state sent = {.role = MESSAGE_ROLE_SOURCE, .error = "text"};
+	const struct reported_state sent = {.role = MESSAGE_ROLE_SOURCE, .error = "text"};
 	struct lineage lineage = {.parent_count = 0};
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message d;
+	struct sync_message d;
 
 	for (uint64_t generation = 1; generation < 100; generation++) {
 		lineage_push_generation(&lineage, generation, UINT32_MAX);
@@ -118,8 +118,8 @@ static void test_generation_history_message_round_trip(void **state)
 	assert_int_equal(message_encode_lineage(&lineage, &sent, &bytes), 0);
 	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 	assert_int_equal(d.kind, MESSAGE_LINEAGE);
-	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
-	assert_string_equal(d.state.error, "text");
+	assert_int_equal(d.sender_state.role, MESSAGE_ROLE_SOURCE);
+	assert_string_equal(d.sender_state.error, "text");
 	assert_int_equal(d.lineage.parent_count, LINEAGE_PARENTS_MAX);
 	assert_int_equal(lineage_compare(&d.lineage, &lineage), LINEAGE_EQUAL);
 }
@@ -129,7 +129,7 @@ static void test_rejects_malformed_rsync_cluster_messages(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10);
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message d;
+	struct sync_message d;
 	size_t from = 0;
 
 	changes_add(&sent, CHANGE_FILE, "a/b");

@@ -12,10 +12,10 @@
 static void send_state(struct node_table *node_table, uint32_t node, enum message_role role,
 		       uint64_t generation, uint64_t sequence, uint32_t flags)
 {
-	const struct message message = {.kind = MESSAGE_STATE,
-					.generation = generation,
-					.sequence = sequence,
-					.state = {.role = role, .flags = flags}};
+	const struct sync_message message = {.kind = MESSAGE_STATE,
+					     .generation = generation,
+					     .sequence = sequence,
+					     .sender_state = {.role = role, .flags = flags}};
 
 	node_table_store_state(node_table, node, node * 100, &message);
 }
@@ -49,21 +49,21 @@ static void test_promotion_score_prefers_newest_complete_copy(void **state)
 	struct node_table node_table = {.count = 0};
 
 	assert_int_equal(node_table_promotion_score(&node_table, 1), 10);
-	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 7, 40, MESSAGE_COPY_COMPLETE);
-	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 7, 41, MESSAGE_COPY_COMPLETE);
+	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 7, 40, NODE_FLAG_COPY_COMPLETE);
+	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 7, 41, NODE_FLAG_COPY_COMPLETE);
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 7, 99,
 		   0); /* a higher sequence, but incomplete */
-	send_state(&node_table, 4, MESSAGE_ROLE_TARGET, 6, 500, MESSAGE_COPY_COMPLETE);
+	send_state(&node_table, 4, MESSAGE_ROLE_TARGET, 6, 500, NODE_FLAG_COPY_COMPLETE);
 	assert_int_equal(node_table_promotion_score(&node_table, 2), 25);
 	assert_int_equal(node_table_promotion_score(&node_table, 1), 20);
 	assert_int_equal(node_table_promotion_score(&node_table, 3), 15);
 	assert_int_equal(node_table_promotion_score(&node_table, 4), 10);
 	assert_int_equal(node_table_count_better_copies(&node_table, 4), 3);
 	assert_int_equal(node_table_count_better_copies(&node_table, 2), 0);
-	send_state(&node_table, 4, MESSAGE_ROLE_SOURCE, 8, 0, MESSAGE_COPY_COMPLETE);
+	send_state(&node_table, 4, MESSAGE_ROLE_SOURCE, 8, 0, NODE_FLAG_COPY_COMPLETE);
 	assert_int_equal(node_table_promotion_score(&node_table, 4), 1000);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 7, 41,
-		   MESSAGE_COPY_COMPLETE | MESSAGE_DIR_REJECTED);
+		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_DIR_REJECTED);
 	assert_true(node_table_promotion_score(&node_table, 2) < 0);
 	/* A directory that the guard rejects must not keep the others from being promoted. */
 	assert_int_equal(node_table_count_better_copies(&node_table, 2), 3);
@@ -75,19 +75,20 @@ static void test_promotion_score_prefers_newest_complete_copy(void **state)
 static void test_target_scores_stay_constant_while_source_runs(void **state)
 {
 	struct node_table node_table = {.count = 0};
-	struct message lagging = {.kind = MESSAGE_STATE,
-				  .generation = 7,
-				  .sequence = 48,
-				  .state = {.role = MESSAGE_ROLE_TARGET,
-					    .flags = MESSAGE_COPY_COMPLETE,
-					    .lag_s = LAG_TOLERANCE_S}};
+	struct sync_message lagging = {.kind = MESSAGE_STATE,
+				       .generation = 7,
+				       .sequence = 48,
+				       .sender_state = {.role = MESSAGE_ROLE_TARGET,
+							.flags = NODE_FLAG_COPY_COMPLETE,
+							.lag_s = LAG_TOLERANCE_S}};
 
 	for (uint64_t sequence = 10; sequence < 50; sequence++) {
-		send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 7, sequence, MESSAGE_COPY_COMPLETE);
+		send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 7, sequence,
+			   NODE_FLAG_COPY_COMPLETE);
 		send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 7, sequence - sequence % 2,
-			   MESSAGE_COPY_COMPLETE);
+			   NODE_FLAG_COPY_COMPLETE);
 		send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 7, sequence - sequence % 3,
-			   MESSAGE_COPY_COMPLETE);
+			   NODE_FLAG_COPY_COMPLETE);
 		assert_int_equal(node_table_promotion_score(&node_table, 2), 10);
 		assert_int_equal(node_table_promotion_score(&node_table, 3), 10);
 	}
@@ -95,7 +96,7 @@ static void test_target_scores_stay_constant_while_source_runs(void **state)
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 3));
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 7, 49,
-		   MESSAGE_COPY_COMPLETE | MESSAGE_SYNC_STALLED);
+		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_SYNC_STALLED);
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 3));
 	node_table_remove(&node_table, 1, 100);
@@ -130,9 +131,9 @@ static void test_copy_accepted_by_administrator_scores_higher_than_source(void *
 {
 	struct node_table node_table = {.count = 0};
 
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 4, 70, MESSAGE_COPY_COMPLETE);
-	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 5, 0, MESSAGE_COPY_COMPLETE);
-	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 4, 70, MESSAGE_COPY_COMPLETE);
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 4, 70, NODE_FLAG_COPY_COMPLETE);
+	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 5, 0, NODE_FLAG_COPY_COMPLETE);
+	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 4, 70, NODE_FLAG_COPY_COMPLETE);
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 1));
 	assert_true(node_table_promotion_score(&node_table, 1) >
@@ -144,13 +145,13 @@ static void test_infers_history_of_source_running_older_release(void **state)
 {
 	struct node_table node_table = {.count = 0};
 
-	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 4, 70, MESSAGE_COPY_COMPLETE);
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 5, 0, MESSAGE_COPY_COMPLETE);
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 5, 9, MESSAGE_COPY_COMPLETE);
+	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 4, 70, NODE_FLAG_COPY_COMPLETE);
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 5, 0, NODE_FLAG_COPY_COMPLETE);
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 5, 9, NODE_FLAG_COPY_COMPLETE);
 	assert_true(lineage_contains(&node_table_find(&node_table, 1)->lineage,
-				     &(struct position){4, 0, 70}));
+				     &(struct sync_position){4, 0, 70}));
 	assert_false(lineage_contains(&node_table_find(&node_table, 1)->lineage,
-				      &(struct position){4, 0, 71}));
+				      &(struct sync_position){4, 0, 71}));
 }
 
 static void test_member_list_ignores_nodes_beyond_limit(void **state)
@@ -168,16 +169,16 @@ static void test_node_table_tracks_members_that_owe_a_query_reply(void **state)
 	struct node_table node_table = {.count = 0};
 	uint64_t queried;
 
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, NODE_FLAG_SUPPORTS_STATE_QUERY);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 1, 5, 0); /* an earlier release */
-	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
+	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, NODE_FLAG_SUPPORTS_STATE_QUERY);
 	queried = node_table.update_count;
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
-	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 1), queried));
-	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 2), queried));
-	assert_true(node_table_entry_owes_reply(node_table_find(&node_table, 3), queried));
-	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
-	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 3), queried));
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, NODE_FLAG_SUPPORTS_STATE_QUERY);
+	assert_false(node_table_entry_reply_pending(node_table_find(&node_table, 1), queried));
+	assert_false(node_table_entry_reply_pending(node_table_find(&node_table, 2), queried));
+	assert_true(node_table_entry_reply_pending(node_table_find(&node_table, 3), queried));
+	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, NODE_FLAG_SUPPORTS_STATE_QUERY);
+	assert_false(node_table_entry_reply_pending(node_table_find(&node_table, 3), queried));
 }
 
 int main(void)

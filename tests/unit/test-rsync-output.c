@@ -169,7 +169,7 @@ static void test_classifies_rsync_exit_status(void **state)
 	static const struct {
 		int code;
 		bool stopped, partial, full;
-		enum outcome wanted;
+		enum sync_outcome wanted;
 	} rows[] = {
 		{0, false, false, false, OUTCOME_DONE},
 		{0, false, true, false, OUTCOME_PARTIAL}, /* in an earlier run */
@@ -179,11 +179,11 @@ static void test_classifies_rsync_exit_status(void **state)
 		{23, false, false, true, OUTCOME_DISK_FULL},
 		{11, false, false, true, OUTCOME_DISK_FULL},
 		{11, false, false, false, OUTCOME_FAILED},
-		{10, false, false, false, OUTCOME_NETWORK},
-		{12, false, false, false, OUTCOME_NETWORK},
-		{30, false, false, false, OUTCOME_NETWORK},
-		{35, false, false, false, OUTCOME_NETWORK},
-		{5, false, false, false, OUTCOME_AUTH},
+		{10, false, false, false, OUTCOME_NETWORK_ERROR},
+		{12, false, false, false, OUTCOME_NETWORK_ERROR},
+		{30, false, false, false, OUTCOME_NETWORK_ERROR},
+		{35, false, false, false, OUTCOME_NETWORK_ERROR},
+		{5, false, false, false, OUTCOME_AUTH_FAILED},
 		{25, false, false, false, OUTCOME_DELETE_LIMIT},
 		{20, true, false, false, OUTCOME_STOPPED},
 		{20, false, false, false, OUTCOME_FAILED},

@@ -48,13 +48,13 @@ static struct state_file kept(struct world *w)
 
 static void promote(struct world *w)
 {
-	w->promote = (struct server_request){.answered = false};
+	w->promote = (struct control_request){.answered = false};
 	role_change_promote(&w->daemon, &w->promote);
 }
 
 static void demote(struct world *w)
 {
-	w->demote = (struct server_request){.answered = false};
+	w->demote = (struct control_request){.answered = false};
 	role_change_demote(&w->daemon, &w->demote, 40);
 }
 
@@ -212,8 +212,8 @@ static void test_promoting_copy_with_paths_under_a_mount_resets_history(void **s
 	world_own(w, 5, 40);
 	w->daemon.local_copy.pass_history.paths_under_mounts = 1;
 	be_source(w);
-	assert_false(
-		lineage_contains(&w->daemon.local_copy.state.lineage, &(struct position){5, 0, 1}));
+	assert_false(lineage_contains(&w->daemon.local_copy.state.lineage,
+				      &(struct sync_position){5, 0, 1}));
 }
 
 static void test_copy_that_missed_a_change_is_not_promoted(void **state)
@@ -221,7 +221,7 @@ static void test_copy_that_missed_a_change_is_not_promoted(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.local_copy.state.missed_change = (struct position){5, 0, 41};
+	w->daemon.local_copy.state.missed_change_position = (struct sync_position){5, 0, 41};
 	w->daemon.local_copy.state.node_with_missed_change = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
@@ -341,11 +341,11 @@ static void test_demotion_stops_waiting_for_lagging_target_at_timeout(void **sta
 /* Pacemaker may promote the target that lacks the last changes. */
 static void test_demotion_with_lagging_target_enables_conflict_saving(void **state)
 {
-	const struct message in_sync = {.kind = MESSAGE_STATE,
-					.generation = 6,
-					.sequence = 12,
-					.state = {.role = MESSAGE_ROLE_TARGET,
-						  .flags = MESSAGE_COPY_COMPLETE}};
+	const struct sync_message in_sync = {.kind = MESSAGE_STATE,
+					     .generation = 6,
+					     .sequence = 12,
+					     .sender_state = {.role = MESSAGE_ROLE_TARGET,
+							      .flags = NODE_FLAG_COPY_COMPLETE}};
 	struct world *w = *state;
 
 	world_own(w, 5, 40);

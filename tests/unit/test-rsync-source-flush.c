@@ -60,7 +60,7 @@ void rsyncd_stop(struct rsyncd **module)
 	*module = NULL;
 }
 
-void rsyncd_hand_over(struct rsyncd **module, struct handover *handover)
+void rsyncd_hand_over(struct rsyncd **module, struct reexec_state *handover)
 {
 	*module = NULL;
 }

@@ -32,7 +32,7 @@
 #define GENERATION 3
 #define INTERVAL 60000
 
-struct pass {
+struct sync_pass {
 	struct pass_options options;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
@@ -46,7 +46,7 @@ struct world {
 	uint64_t sequence;
 };
 
-static struct pass the_pass;
+static struct sync_pass the_pass;
 static bool guard_refuses;
 static struct loop_timer *retry, *verify; /* due: in milliseconds */
 static long long uptime = 1000;
@@ -58,22 +58,23 @@ int clock_gettime(clockid_t clock_id, struct timespec *tp)
 }
 
 int pass_start(const struct daemon_context *ctx, const struct pass_options *options,
-	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
-	       struct fault *fault)
+	       void (*done)(const struct pass_result *, void *), void *data,
+	       struct sync_pass **ret_pass, struct fault *fault)
 {
 	assert_false(the_pass.runs);
 	if (guard_refuses)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "the tree is not mounted");
-	the_pass = (struct pass){.options = *options, .done = done, .data = data, .runs = true};
+	the_pass =
+		(struct sync_pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = &the_pass;
 	return 0;
 }
 
-void pass_stop(struct pass *pass)
+void pass_stop(struct sync_pass *pass)
 {
 }
 
-void pass_kill(struct pass **pass)
+void pass_kill(struct sync_pass **pass)
 {
 	if (*pass)
 		(*pass)->runs = false;
@@ -84,7 +85,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 {
 }
 
-void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expected)
+void pass_progress(const struct sync_pass *pass, size_t *ret_named, size_t *ret_expected)
 {
 	*ret_named = *ret_expected = 0;
 }
@@ -133,7 +134,7 @@ static void assert_waits(const struct loop_timer *timer, long long milliseconds)
 }
 
 /* The running pass ends with this outcome. */
-static void ends_with(enum outcome outcome)
+static void ends_with(enum sync_outcome outcome)
 {
 	const struct pass_result result = {.outcome = outcome,
 					   .failure_reason = "as the test says"};
@@ -147,7 +148,7 @@ static void announce_kind(struct world *w, enum change_kind kind, const char *pa
 {
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(100);
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message message;
+	struct sync_message message;
 	size_t from = 0;
 
 	changes_add(&changes, kind, path);
@@ -256,7 +257,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	assert_false(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_true(the_pass.runs && the_pass.options.full_pass);
-	ends_with(OUTCOME_NETWORK);
+	ends_with(OUTCOME_NETWORK_ERROR);
 	assert_waits(retry, 1000);
 	assert_false(verify->is_armed);
 	fire(retry);
@@ -264,7 +265,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, INTERVAL);
 	announce(w, "one");
-	ends_with(OUTCOME_NETWORK);
+	ends_with(OUTCOME_NETWORK_ERROR);
 	fire(verify);
 	assert_waits(retry, 1000);
 	fire(retry);
@@ -322,7 +323,7 @@ static void test_file_renamed_during_sync_is_not_a_failure(void **state)
 /* After repeated failures, new changes are delayed too: by 1, 2 and 4 s. */
 static void test_failed_sync_is_retried_with_backoff(void **state)
 {
-	static const enum outcome outcomes[] = {OUTCOME_PARTIAL, OUTCOME_NETWORK};
+	static const enum sync_outcome outcomes[] = {OUTCOME_PARTIAL, OUTCOME_NETWORK_ERROR};
 	struct world *w = *state;
 
 	for (size_t i = 0; i < ARRAY_SIZE(outcomes); i++) {
@@ -341,7 +342,7 @@ static void test_failed_sync_is_retried_with_backoff(void **state)
 	}
 	announce(w, "one");
 	announce(w, "two");
-	ends_with(OUTCOME_NETWORK);
+	ends_with(OUTCOME_NETWORK_ERROR);
 	assert_waits(retry, 1000);
 }
 
@@ -465,17 +466,17 @@ static void test_sync_request_waits_for_large_files(void **state)
 	int result = 1;
 
 	assert_int_equal(target_start_manual_sync(w->target, true, answered, &result, &fault), 0);
-	assert_true(the_pass.options.full_pass && the_pass.options.ignore_limits);
+	assert_true(the_pass.options.full_pass && the_pass.options.ignore_delete_limits);
 	scripted_large_files.facts.pending_count = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
-	assert_false(the_pass.options.full_pass || the_pass.options.ignore_limits);
+	assert_false(the_pass.options.full_pass || the_pass.options.ignore_delete_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
 	scripted_large_files.facts.pending_count = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
-	assert_true(the_pass.options.full_pass && !the_pass.options.ignore_limits);
+	assert_true(the_pass.options.full_pass && !the_pass.options.ignore_delete_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_start_manual_sync(w->target, false, answered, &result, &fault), 0);
@@ -508,7 +509,7 @@ static void test_sync_fails_if_every_pass_still_repairs_files(void **state)
 }
 
 /* The running pass applies everything except this path, or except unknown paths for NULL. */
-static void ends_blocked(enum outcome outcome, const char *path)
+static void ends_blocked(enum sync_outcome outcome, const char *path)
 {
 	AUTO_CHANGES struct changes blocked = CHANGES_INIT(1);
 	const struct pass_result result = {.outcome = outcome,
@@ -599,7 +600,7 @@ static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **st
 	announce(w, "one");
 	since = the_pass.options.changes_missed_since;
 	assert_true(since > 0);
-	ends_with(OUTCOME_NETWORK);
+	ends_with(OUTCOME_NETWORK_ERROR);
 	fire(retry);
 	assert_int_equal(the_pass.options.changes_missed_since, since);
 	ends_with(OUTCOME_DONE);
@@ -614,7 +615,7 @@ static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **st
 static void deletes(size_t losses, size_t pruned)
 {
 	const struct pass_result result = {.outcome = OUTCOME_DONE,
-					   .counted_deletions = losses,
+					   .data_loss_deletions = losses,
 					   .old_release_deletions = pruned};
 
 	assert_true(the_pass.runs);
@@ -626,7 +627,7 @@ static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
 	assert_int_equal(the_pass.options.recent_deletion_count, losses);
-	assert_int_equal(the_pass.options.recent_old_release_count, pruned);
+	assert_int_equal(the_pass.options.recent_release_deletions, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

@@ -56,7 +56,7 @@ static void test_omitted_vip_parameters_get_defaults(void **state)
 
 	assert_int_equal(config->ip.count, 1);
 	assert_null(vip_nic_name(config, name));
-	assert_null(vip_label(config));
+	assert_null(vip_iflabel(config));
 	assert_int_equal(vip_prefix_length(config, &config->ip.items[0]), INET_NO_PREFIX);
 	assert_true(vip_preferred_lft(config) == ADDR_FOREVER);
 	assert_int_equal(vip_route_protocol(config), -1);
@@ -114,7 +114,7 @@ static void test_parses_nic_and_label(void **state)
 
 		assert_string_equal(vip_nic_name(config, name) ? name : "",
 				    cases[i].name ? cases[i].name : "");
-		assert_string_equal(vip_label(config) ? vip_label(config) : "",
+		assert_string_equal(vip_iflabel(config) ? vip_iflabel(config) : "",
 				    cases[i].label ? cases[i].label : "");
 		params_release(&table, config);
 	}

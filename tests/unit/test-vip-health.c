@@ -21,7 +21,7 @@ struct scene {
 	struct addr addr_items[4];
 	struct link_list links;
 	struct addr_list addrs;
-	struct placement placements[4];
+	struct addr_placement placements[4];
 	struct health_input view;
 };
 
@@ -117,12 +117,12 @@ static void test_monitor_expects_interface_chosen_at_start(void **state)
 	expect(&scene, config, ROLE_ACTIVE, "");
 	scene.view.placements = scene.placements;
 	expect(&scene, config, ROLE_ACTIVE, "");
-	scene.placements[0] = (struct placement){"eth0", 24};
-	scene.placements[1] = (struct placement){"eth1", 24};
+	scene.placements[0] = (struct addr_placement){"eth0", 24};
+	scene.placements[1] = (struct addr_placement){"eth1", 24};
 	expect(&scene, config, ROLE_ACTIVE, "");
-	scene.placements[1] = (struct placement){"eth0", 24};
+	scene.placements[1] = (struct addr_placement){"eth0", 24};
 	expect(&scene, config, ROLE_FAILED, "192.0.2.11 is on eth1, not on eth0");
-	scene.placements[1] = (struct placement){"eth9", 24};
+	scene.placements[1] = (struct addr_placement){"eth9", 24};
 	expect(&scene, config, ROLE_FAILED,
 	       "192.0.2.11 is on eth1, not on the interface that is configured or was selected at start");
 	scene.view.nic_index = 3;
@@ -138,7 +138,7 @@ static void test_monitor_expects_prefix_chosen_at_start(void **state)
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(2, "192.0.2.10/32", "eth0"));
-	scene.placements[0] = (struct placement){"eth0", 24};
+	scene.placements[0] = (struct addr_placement){"eth0", 24};
 	scene.view.placements = scene.placements;
 	expect(&scene, config, ROLE_FAILED, "192.0.2.10 has prefix length /32 instead of /24");
 	expect(&scene, given, ROLE_ACTIVE, "");
@@ -159,7 +159,7 @@ static void test_missing_address_error_names_down_or_deleted_interface(void **st
 	scene.addrs.count = 0;
 	scene.view.nic_index = 0;
 	scene.view.placements = scene.placements;
-	scene.placements[0] = scene.placements[1] = (struct placement){"eth0.83", 24};
+	scene.placements[0] = scene.placements[1] = (struct addr_placement){"eth0.83", 24};
 	expect(&scene, config, ROLE_ABSENT,
 	       "eth0.83 no longer exists, and 2 of 2 addresses are missing: 192.0.2.10 ...");
 	scene.placements[0].link_name[4] = '\0';

@@ -22,7 +22,7 @@ struct scene {
 	struct link link_items[3];
 	struct route route_items[8];
 	struct addr addr_items[2];
-	struct snapshot snapshot;
+	struct net_snapshot snapshot;
 };
 
 static struct route *scene_route(struct scene *scene, const char *net, int index, uint32_t metric)
@@ -48,7 +48,7 @@ static void scene_make(struct scene *scene)
 {
 	*scene = (struct scene){
 		.link_items = {vip_link(1, "lo"), vip_link(2, "eth0"), vip_link(3, "eth1")},
-		.snapshot = SNAPSHOT_INIT,
+		.snapshot = NET_SNAPSHOT_INIT,
 	};
 	scene->snapshot.links = (struct link_list){.items = scene->link_items, .count = 3};
 	scene->snapshot.addrs = (struct addr_list){.items = scene->addr_items};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Parameters for tests. VALUES("ip", "192.0.2.1", "nic", "eth0") is the context for
- * values_source(), a param_source of ocf/params.h. The first value of a name wins. VALUES(NULL)
+ * values_source(), a param_lookup_fn of ocf/params.h. The first value of a name wins. VALUES(NULL)
  * sets no parameters.
  */
 #pragma once

@@ -26,7 +26,7 @@ static enum exchange_progress agent_check_begin(struct exchange *exchange)
 static bool agent_check_parse_word(struct exchange *exchange, char *word)
 {
 	const size_t length = strlen(word);
-	struct outcome *outcome = &exchange->outcome;
+	struct probe_outcome *outcome = &exchange->outcome;
 	long long percent;
 
 	if (!strcasecmp(word, "down") || !strcasecmp(word, "failed") ||
@@ -57,7 +57,7 @@ static enum exchange_progress agent_check_parse_line(struct exchange *exchange, 
 
 	if (reason)
 		*reason++ = '\0';
-	exchange->outcome = (struct outcome){.code = OUTCOME_OK, .weight = OUTCOME_NO_WEIGHT};
+	exchange->outcome = (struct probe_outcome){.code = OUTCOME_OK, .weight = OUTCOME_NO_WEIGHT};
 	for (char *next = NULL, *word = strtok_r(line, separators, &next); word;
 	     word = strtok_r(NULL, separators, &next), words++)
 		if (!agent_check_parse_word(exchange, word)) {

@@ -132,7 +132,7 @@ static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 	const struct dialogue_step greeting[] = {{"+OK", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {{"+OK", "USER", .argument = check->login},
 					      {"+OK", "PASS",
-					       .argument = check_password_or_empty(check)},
+					       .argument = lb_check_password_or_empty(check)},
 					      {"+OK", .command = "QUIT"},
 					      {0}};
 
@@ -249,7 +249,7 @@ static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 	const struct dialogue_step greeting[] = {{"220", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {
 		{"220", "USER", .argument = check->login},
-		{"331", "PASS", .argument = check_password_or_empty(check)},
+		{"331", "PASS", .argument = lb_check_password_or_empty(check)},
 		{"230", .command = check->request ? "TYPE I" : "QUIT"},
 		/* Without a file to fetch, the table ends here. */
 		{check->request ? "200" : NULL, .command = ipv6 ? "EPSV" : "PASV"},
@@ -267,8 +267,8 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 	struct ftp_state *state = exchange->private_state;
 
 	if (error)
-		return exchange_finish(exchange, OUTCOME_CLOSED, "the FTP file transfer failed: %s",
-				       strerror(error));
+		return exchange_finish(exchange, OUTCOME_CLOSED_EARLY,
+				       "the FTP file transfer failed: %s", strerror(error));
 	state->file_received = !length;
 	if (length) {
 		exchange_add_content(exchange, bytes, length);
@@ -278,7 +278,7 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 	 * If no data arrived, the file is empty or the server refused it: wait for its reply on the
 	 * control connection to tell which.
 	 */
-	return exchange->content.length || state->transfer_confirmed ?
+	return exchange->content_to_match.length || state->transfer_confirmed ?
 		       ftp_match_content(exchange, false) :
 		       EXCHANGE_IN_PROGRESS;
 }

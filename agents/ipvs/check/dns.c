@@ -63,7 +63,7 @@ static bool dns_make_reverse_name(const char *text, char name[NS_MAXDNAME])
 	return true;
 }
 
-static enum exchange_progress dns_begin(struct exchange *exchange)
+static enum exchange_progress dns_check_begin(struct exchange *exchange)
 {
 	const struct lb_check *check = exchange->target->check;
 	const char *name = check->request ? check->request : ".";
@@ -142,7 +142,7 @@ static enum exchange_progress dns_match_records(struct exchange *exchange, const
 			return exchange_succeed(exchange);
 	}
 	if (!ns_msg_count(message, ns_s_an) && !truncated)
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the DNS response contains no record");
 	return exchange_match_pattern(exchange, text.data, text.length, false);
 }
@@ -201,6 +201,6 @@ const struct check_type check_type_dns = {
 	.default_port = NS_DEFAULTPORT,
 	.transport = TRANSPORT_UDP,
 	.state_size = DNS_ID_SIZE,
-	.begin = dns_begin,
+	.begin = dns_check_begin,
 	.receive = dns_receive,
 };

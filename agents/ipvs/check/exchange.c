@@ -78,7 +78,7 @@ void exchange_on_eof(struct exchange *exchange)
 	const struct check_type *kind = exchange->check_type;
 
 	if (kind->transport != TRANSPORT_TCP || kind->receive(exchange, true) != EXCHANGE_DONE)
-		(void)exchange_finish(exchange, OUTCOME_CLOSED,
+		(void)exchange_finish(exchange, OUTCOME_CLOSED_EARLY,
 				      "the connection closed before the response was complete");
 }
 
@@ -87,7 +87,7 @@ void exchange_release(struct exchange *exchange)
 	free(exchange->private_state);
 	buf_release(&exchange->in);
 	buf_release(&exchange->out);
-	buf_release(&exchange->content);
+	buf_release(&exchange->content_to_match);
 	*exchange = EXCHANGE_INIT;
 }
 
@@ -128,22 +128,22 @@ enum exchange_progress exchange_match_pattern(struct exchange *exchange, const c
 		return exchange_succeed(exchange);
 	r = pattern_match(target->pattern, bytes, length);
 	if (r < 0)
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the regular expression exceeded its match limit");
 	if (!r && more)
 		return EXCHANGE_IN_PROGRESS;
 	if (r && unwanted)
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the response matches the pattern that it must not match");
 	if (!r && !unwanted)
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the response does not match the expected pattern");
 	return exchange_succeed(exchange);
 }
 
 enum exchange_progress exchange_match_content(struct exchange *exchange, bool more)
 {
-	const struct buf *content = &exchange->content;
+	const struct buf *content = &exchange->content_to_match;
 
 	if (buf_error(content))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
@@ -157,7 +157,7 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 
 void exchange_add_content(struct exchange *exchange, const char *bytes, size_t length)
 {
-	struct buf *content = &exchange->content;
+	struct buf *content = &exchange->content_to_match;
 
 	if (exchange->target->pattern)
 		buf_add(content, bytes, MIN(length, EXCHANGE_CONTENT_MAX - content->length));

@@ -27,8 +27,8 @@ struct tls_context;
 /* The subject of a probe: one check of one server. All pointers are borrowed. */
 struct check_target {
 	const struct lb_check *check;
-	const struct check_url *url;   /* the URL that an HTTP check requests, or NULL */
-	const struct tls_context *tls; /* TLS context; NULL if the check does not use TLS */
+	const struct check_url *url;	       /* the URL that an HTTP check requests, or NULL */
+	const struct tls_context *tls_context; /* TLS context; NULL if the check does not use TLS */
 	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
 	struct inet address;	       /* address to connect to */
 	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
@@ -41,9 +41,9 @@ struct check_target {
 struct exchange {
 	const struct check_type *check_type;
 	const struct check_target *target;
-	struct buf in;	    /* received and not consumed */
-	struct buf out;	    /* data to send; the caller empties it */
-	struct buf content; /* the page, file or rows received so far, for the pattern */
+	struct buf in;		     /* received and not consumed */
+	struct buf out;		     /* data to send; the caller empties it */
+	struct buf content_to_match; /* the page, file or rows received so far, for the pattern */
 	size_t last_match_attempt_length; /* length of the data at the last match attempt */
 	int stage;			  /* private to the check type: its protocol state */
 	bool wants_reconnect; /* the check type asks to restart on a new TCP connection */
@@ -54,7 +54,7 @@ struct exchange {
 	bool wants_tls;
 	uint16_t data_conn_port; /* the check type asks for a second connection to this port */
 	void *private_state;	 /* private: kind->state_size zeroed bytes, or NULL */
-	struct outcome outcome;
+	struct probe_outcome outcome;
 };
 
 enum exchange_progress {
@@ -69,8 +69,10 @@ enum parse_progress {
 };
 
 #define EXCHANGE_INIT                                                                              \
-	((struct exchange){                                                                        \
-		.in = BUF_INIT, .out = BUF_INIT, .content = BUF_INIT, .outcome = OUTCOME_INIT})
+	((struct exchange){.in = BUF_INIT,                                                         \
+			   .out = BUF_INIT,                                                        \
+			   .content_to_match = BUF_INIT,                                           \
+			   .outcome = OUTCOME_INIT})
 
 /*
  * Starts the exchange on an established connection. Returns EXCHANGE_DONE if the check already has
@@ -114,7 +116,7 @@ bool exchange_find_line(const struct exchange *exchange, size_t at, size_t *ret_
 
 /*
  * Matches the bytes against the target's pattern. Returns EXCHANGE_DONE with OUTCOME_OK or
- * OUTCOME_MISMATCH, or EXCHANGE_IN_PROGRESS if there is no match yet and `more` says that further data may
+ * OUTCOME_WRONG_RESPONSE, or EXCHANGE_IN_PROGRESS if there is no match yet and `more` says that further data may
  * arrive. Without a pattern it succeeds.
  */
 enum exchange_progress exchange_match_pattern(struct exchange *exchange, const char *bytes,

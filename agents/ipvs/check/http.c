@@ -279,7 +279,7 @@ static void http_add_path(struct buf *out, const char *path)
 	}
 }
 
-static enum exchange_progress http_begin(struct exchange *exchange)
+static enum exchange_progress http_check_begin(struct exchange *exchange)
 {
 	const struct check_target *target = exchange->target;
 	const struct lb_check *check = target->check;
@@ -331,7 +331,7 @@ static bool http_parse_location(const struct exchange *exchange, size_t head, ch
  */
 static const char *http_redirect_path(const struct check_target *target, const char *location)
 {
-	const char *const scheme = target->tls ? "https://" : "http://";
+	const char *const scheme = target->tls_context ? "https://" : "http://";
 	char text[INET_TEXT_MAX];
 	const char *host = http_host_header(target, text);
 	unsigned int port = target->port;
@@ -439,7 +439,7 @@ static enum exchange_progress http_receive_body(struct exchange *exchange, bool 
 	if (r != PARSE_COMPLETE && !(end && state->framing.ends_at_close))
 		return matching ? exchange_match_content(exchange, true) : EXCHANGE_IN_PROGRESS;
 	if (wanted && strcasecmp(MD5End(&state->md5, digest), wanted))
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the body's digest is %s, not %s", digest, wanted);
 	return exchange_match_content(exchange, false);
 }
@@ -459,6 +459,6 @@ const struct check_type check_type_http = {
 	.default_tls_port = 443,
 	.transport = TRANSPORT_TCP,
 	.state_size = sizeof(struct http_state),
-	.begin = http_begin,
+	.begin = http_check_begin,
 	.receive = http_receive,
 };

@@ -27,8 +27,8 @@ enum ldap_tag {
 };
 
 enum ldap_stage {
-	LDAP_BINDING,
-	LDAP_SEARCHING
+	LDAP_STAGE_BIND,
+	LDAP_STAGE_SEARCH
 };
 
 /* One element of BER with a definite length. */
@@ -72,7 +72,7 @@ static const char *ldap_base_dn(const struct exchange *exchange)
 	return base ? base + (*base == '/') : ""; /* ldirectord allows a leading slash */
 }
 
-static enum exchange_progress ldap_begin(struct exchange *exchange)
+static enum exchange_progress ldap_check_begin(struct exchange *exchange)
 {
 	const struct lb_check *check = exchange->target->check;
 	AUTO_BUF struct buf bind = BUF_INIT;
@@ -97,7 +97,7 @@ static void ldap_search(struct exchange *exchange)
 	ldap_append_text(&search, LDAP_FILTER_PRESENT, "objectClass");
 	ldap_append_element(&search, LDAP_SEQUENCE, "", 0);
 	ldap_send(exchange, 2, LDAP_SEARCH, &search);
-	exchange->stage = LDAP_SEARCHING;
+	exchange->stage = LDAP_STAGE_SEARCH;
 }
 
 /* Returns an enum parse_progress, or -EBADMSG. */
@@ -132,11 +132,11 @@ static int ldap_parse_element(const char *bytes, size_t length, struct ldap_elem
 static enum exchange_progress ldap_on_response(struct exchange *exchange,
 					       const struct ldap_element *answer)
 {
-	const bool searching = exchange->stage == LDAP_SEARCHING;
+	const bool searching = exchange->stage == LDAP_STAGE_SEARCH;
 	struct ldap_element code;
 
 	if (searching && answer->tag == LDAP_SEARCH_ENTRY)
-		buf_add(&exchange->content, answer->value, answer->length);
+		buf_add(&exchange->content_to_match, answer->value, answer->length);
 	if (searching && (answer->tag == LDAP_SEARCH_ENTRY || answer->tag == LDAP_SEARCH_REFERENCE))
 		return EXCHANGE_IN_PROGRESS;
 	if (answer->tag != (searching ? LDAP_SEARCH_DONE : LDAP_BIND_RESPONSE))
@@ -178,7 +178,7 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 					       "the response is not LDAP");
 		if (ldap_on_response(exchange, &answer) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (exchange->content.length > EXCHANGE_INPUT_BYTES_MAX)
+		if (exchange->content_to_match.length > EXCHANGE_INPUT_BYTES_MAX)
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "the LDAP entry in the response is too large");
 	}
@@ -189,6 +189,6 @@ const struct check_type check_type_ldap = {
 	.default_port = 389,
 	.default_tls_port = 636,
 	.transport = TRANSPORT_TCP,
-	.begin = ldap_begin,
+	.begin = ldap_check_begin,
 	.receive = ldap_receive,
 };

@@ -218,7 +218,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	return PARSE_PARTIAL;
 }
 
-static void mysql_update_lag(struct mysql_result *result, const char *text, size_t length)
+static void mysql_parse_lag_column(struct mysql_result *result, const char *text, size_t length)
 {
 	char digits[24];
 	long long lag = -1;
@@ -244,7 +244,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 		if (!mysql_read_lenenc_string(&reader, &text, &length))
 			return -EBADMSG;
 		if (i == result->lag_column)
-			mysql_update_lag(result, text, length);
+			mysql_parse_lag_column(result, text, length);
 		if (!i && !result->row_count)
 			result->read_only = text && !(length == 1 && *text == '0') &&
 					    !(length == 3 && !memcmp(text, "OFF", 3));
@@ -346,7 +346,7 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	state->result = (struct mysql_result){.lag_s = -1};
-	buf_clear(&exchange->content);
+	buf_clear(&exchange->content_to_match);
 	buf_addf(&payload, "%c%s", COM_QUERY, query);
 	mysql_add_packet(&exchange->out, 0, &payload);
 	exchange->stage = (int)stage;
@@ -436,8 +436,8 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (!check->tls)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the account's authentication method requires TLS");
-	buf_add(&payload, check_password_or_empty(check),
-		strlen(check_password_or_empty(check)) + 1);
+	buf_add(&payload, lb_check_password_or_empty(check),
+		strlen(lb_check_password_or_empty(check)) + 1);
 	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -451,22 +451,22 @@ static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 	switch ((enum mysql_stage)exchange->stage) {
 	case MYSQL_STAGE_READ_ONLY:
 		if (result->read_only != (check->wanted_read_only != 0))
-			return exchange_finish(exchange, OUTCOME_MISMATCH,
+			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 					       "the server is %sread-only",
 					       result->read_only ? "" : "not ");
 		break;
 	case MYSQL_STAGE_LAG:
 		if (result->row_count && result->lag_s < 0)
-			return exchange_finish(exchange, OUTCOME_MISMATCH,
+			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 					       "replication is not running");
 		state->lag_s = result->lag_s < 0 ? 0 : result->lag_s;
 		if (check->max_lag_ms >= 0 && state->lag_s * 1000 > check->max_lag_ms)
-			return exchange_finish(exchange, OUTCOME_MISMATCH, "lag %lld s",
+			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE, "lag %lld s",
 					       state->lag_s);
 		break;
 	default:
 		if (!result->row_count)
-			return exchange_finish(exchange, OUTCOME_MISMATCH,
+			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 					       "the query returned no row");
 		if (exchange_match_content(exchange, false) == EXCHANGE_DONE &&
 		    exchange->outcome.code != OUTCOME_OK)
@@ -496,7 +496,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	else if (state->result.stage == MYSQL_EXPECT_COLUMN_DEFS)
 		r = mysql_parse_column_definition(&state->result, packet);
 	else
-		r = mysql_parse_row(&state->result, packet, &exchange->content);
+		r = mysql_parse_row(&state->result, packet, &exchange->content_to_match);
 	if (r < 0)
 		return exchange_finish(exchange, OUTCOME_MALFORMED, "malformed query result");
 	return r == PARSE_COMPLETE ? mysql_evaluate_result(exchange) : EXCHANGE_IN_PROGRESS;

@@ -6,16 +6,16 @@
 
 #include "base/line.h"
 
-void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *format,
+void outcome_vset(struct probe_outcome *outcome, enum outcome_code code, const char *format,
 		  va_list arguments)
 {
 	outcome->code = code;
 	(void)vsnprintf(outcome->reason, sizeof(outcome->reason), format, arguments);
-	outcome->reason[line_truncated_length(outcome->reason, sizeof(outcome->reason) - 1)] = '\0';
+	outcome->reason[utf8_truncated_length(outcome->reason, sizeof(outcome->reason) - 1)] = '\0';
 	line_sanitize(outcome->reason);
 }
 
-void outcome_set(struct outcome *outcome, enum outcome_code code, const char *format, ...)
+void outcome_set(struct probe_outcome *outcome, enum outcome_code code, const char *format, ...)
 {
 	va_list arguments;
 
@@ -30,10 +30,10 @@ const char *outcome_code_text(enum outcome_code code)
 		[OUTCOME_NONE] = "unchecked",	      [OUTCOME_OK] = "OK",
 		[OUTCOME_CONNECT_TIMEOUT] = "L4TOUT", [OUTCOME_REFUSED] = "L4CON",
 		[OUTCOME_UNREACHABLE] = "L3ERR",      [OUTCOME_TLS_FAILED] = "L6RSP",
-		[OUTCOME_TIMEOUT] = "L7TOUT",	      [OUTCOME_CLOSED] = "L7CUT",
+		[OUTCOME_TIMEOUT] = "L7TOUT",	      [OUTCOME_CLOSED_EARLY] = "L7CUT",
 		[OUTCOME_MALFORMED] = "L7RSP",	      [OUTCOME_BAD_STATUS] = "L7STS",
-		[OUTCOME_MISMATCH] = "L7DATA",	      [OUTCOME_PROGRAM_FAILED] = "PROCERR",
-		[OUTCOME_NODE_LEFT] = "NODELEFT",     [OUTCOME_UNRESOLVED] = "NONAME",
+		[OUTCOME_WRONG_RESPONSE] = "L7DATA",  [OUTCOME_PROGRAM_FAILED] = "PROCERR",
+		[OUTCOME_NODE_LEFT] = "NODELEFT",     [OUTCOME_NAME_UNRESOLVED] = "NONAME",
 	};
 
 	return (unsigned int)code < OUTCOME_COUNT ? texts[code] : "?";

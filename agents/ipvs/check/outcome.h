@@ -19,13 +19,13 @@ enum outcome_code {
 	OUTCOME_UNREACHABLE,	 /* no route, or another network error */
 	OUTCOME_TLS_FAILED,	 /* the handshake or certificate verification failed */
 	OUTCOME_TIMEOUT,	 /* connected, but timed out before the response was complete */
-	OUTCOME_CLOSED,		 /* the connection closed before the response was complete */
+	OUTCOME_CLOSED_EARLY,	 /* the connection closed before the response was complete */
 	OUTCOME_MALFORMED,	 /* the response is malformed or too large */
 	OUTCOME_BAD_STATUS,	 /* the protocol reports a failure: status, error, login refused */
-	OUTCOME_MISMATCH,	 /* the response is not the expected one */
+	OUTCOME_WRONG_RESPONSE,	 /* the response is not the expected one */
 	OUTCOME_PROGRAM_FAILED,	 /* an external program reports a failure or could not be run */
 	OUTCOME_NODE_LEFT,	 /* the server's cluster node has left; overrides the probes */
-	OUTCOME_UNRESOLVED,	 /* the server's host name does not resolve */
+	OUTCOME_NAME_UNRESOLVED, /* the server's host name does not resolve */
 	OUTCOME_COUNT
 };
 
@@ -33,19 +33,19 @@ enum outcome_code {
 #define OUTCOME_NO_WEIGHT (-1)
 #define OUTCOME_WEIGHT_MAX 65535
 
-struct outcome {
+struct probe_outcome {
 	enum outcome_code code;
 	int weight;		/* weight that the server reported, or OUTCOME_NO_WEIGHT */
 	bool weight_is_percent; /* weight is a percentage of the configured one, 0 to 100 */
 	char reason[OUTCOME_REASON_MAX]; /* one sanitized line (base/line.h), or "" */
 };
 
-#define OUTCOME_INIT ((struct outcome){.weight = OUTCOME_NO_WEIGHT})
+#define OUTCOME_INIT ((struct probe_outcome){.weight = OUTCOME_NO_WEIGHT})
 
-void outcome_set(struct outcome *outcome, enum outcome_code code, const char *format, ...)
+void outcome_set(struct probe_outcome *outcome, enum outcome_code code, const char *format, ...)
 	PRINTF_LIKE(3, 4);
 
-void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *format,
+void outcome_vset(struct probe_outcome *outcome, enum outcome_code code, const char *format,
 		  va_list arguments) PRINTF_LIKE(3, 0);
 
 /* Returns the code's abbreviation, such as "OK" or "L4TOUT". */

@@ -10,7 +10,7 @@
 #include "base/fault.h"
 #include "base/library.h"
 
-#define PATTERN_SONAME "libpcre2-8.so.0"
+#define PCRE_SONAME "libpcre2-8.so.0"
 #define PATTERN_MATCH_LIMIT 100000 /* match limit; takes about ten milliseconds */
 #define PATTERN_HEAP_LIMIT_KIB 512
 
@@ -41,7 +41,7 @@ static int pattern_load_library(struct pattern *pattern, struct fault *fault)
 {
 	const struct library_symbol symbols[] = {PCRE_FUNCTIONS(PCRE_SYMBOL)};
 
-	return library_load(PATTERN_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load(PCRE_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 }
 
 int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_pattern)
@@ -67,13 +67,13 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 		return fault_no_memory(fault);
 	(void)pattern->libpcre.set_match_limit(pattern->match_context, PATTERN_MATCH_LIMIT);
 	(void)pattern->libpcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_LIMIT_KIB);
-	*ret_pattern = TAKE(pattern);
+	*ret_pattern = TAKE_PTR(pattern);
 	return 0;
 }
 
 void pattern_release(struct pattern **pattern)
 {
-	struct pattern *p = TAKE(*pattern);
+	struct pattern *p = TAKE_PTR(*pattern);
 
 	if (p && p->compiled) {
 		p->libpcre.code_free(p->compiled);

@@ -90,7 +90,7 @@ static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress pgsql_begin(struct exchange *exchange)
+static enum exchange_progress pgsql_check_begin(struct exchange *exchange)
 {
 	static const char request[] = {0, 0, 0, 8, 4, (char)0xd2, 0x16, 0x2f};
 
@@ -180,7 +180,7 @@ static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, u
 {
 	const struct lb_check *check = exchange->target->check;
 	const struct pgsql_state *state = exchange->private_state;
-	const char *password = check_password_or_empty(check);
+	const char *password = lb_check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (!check->login)
@@ -240,7 +240,8 @@ static enum exchange_progress pgsql_on_ready(struct exchange *exchange)
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (exchange->stage == PGSQL_STAGE_QUERY && !state->row_count)
-		return exchange_finish(exchange, OUTCOME_MISMATCH, "the query returned no row");
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
+				       "the query returned no row");
 	if (exchange->stage == PGSQL_STAGE_QUERY)
 		return exchange_match_content(exchange, false);
 	exchange->stage = PGSQL_STAGE_QUERY;
@@ -270,11 +271,11 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 	case 'D':
 		state->row_count++;
 		if (exchange->target->pattern &&
-		    exchange->content.length < EXCHANGE_INPUT_BYTES_MAX)
-			pgsql_add_row(&exchange->content, message);
+		    exchange->content_to_match.length < EXCHANGE_INPUT_BYTES_MAX)
+			pgsql_add_row(&exchange->content_to_match, message);
 		return EXCHANGE_IN_PROGRESS;
 	case 'G': /* COPY FROM: the server waits for data */
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the query expects input (COPY FROM)");
 	default:
 		return EXCHANGE_IN_PROGRESS;
@@ -369,6 +370,6 @@ const struct check_type check_type_pgsql = {
 	.starttls = true,
 	.graceful_close = true,
 	.state_size = sizeof(struct pgsql_state),
-	.begin = pgsql_begin,
+	.begin = pgsql_check_begin,
 	.receive = pgsql_receive,
 };

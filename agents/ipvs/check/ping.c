@@ -32,7 +32,7 @@ static uint16_t ping_checksum(const struct ping_packet *packet)
 	return htons((uint16_t)~sum);
 }
 
-static enum exchange_progress ping_begin(struct exchange *exchange)
+static enum exchange_progress ping_check_begin(struct exchange *exchange)
 {
 	struct ping_packet packet = {.type = ICMP_ECHO, .sequence = htons(1)};
 	uint8_t *cookie = exchange->private_state;
@@ -73,6 +73,6 @@ const struct check_type check_type_ping = {
 	.name = "ping",
 	.transport = TRANSPORT_ICMP,
 	.state_size = PING_COOKIE_SIZE,
-	.begin = ping_begin,
+	.begin = ping_check_begin,
 	.receive = ping_receive,
 };

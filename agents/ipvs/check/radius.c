@@ -15,9 +15,9 @@
 
 #include "ipvs/check/kind.h"
 
-#define RADIUS_HEADER_SIZE 20	/* bytes: code, id, length, authenticator */
-#define RADIUS_AUTH_SIZE 16	/* bytes of an authenticator */
-#define RADIUS_PASSWORD_MAX 128 /* bytes at most */
+#define RADIUS_HEADER_SIZE 20	     /* bytes: code, id, length, authenticator */
+#define RADIUS_AUTHENTICATOR_SIZE 16 /* bytes of an authenticator */
+#define RADIUS_PASSWORD_MAX 128	     /* bytes at most */
 
 enum radius_code {
 	RADIUS_REQUEST = 1,
@@ -34,11 +34,11 @@ enum radius_attribute {
 
 static const char *radius_secret(const struct lb_check *check)
 {
-	return check->radius_secret ? check->radius_secret : check_password_or_empty(check);
+	return check->radius_secret ? check->radius_secret : lb_check_password_or_empty(check);
 }
 
 static void radius_md5(const void *a, size_t a_length, const void *b, size_t b_length,
-		       uint8_t ret_digest[RADIUS_AUTH_SIZE])
+		       uint8_t ret_digest[RADIUS_AUTHENTICATOR_SIZE])
 {
 	MD5_CTX md5;
 
@@ -50,7 +50,7 @@ static void radius_md5(const void *a, size_t a_length, const void *b, size_t b_l
 
 /* HMAC-MD5 (RFC 2104). */
 static void radius_hmac(const char *secret, const void *bytes, size_t length,
-			uint8_t ret_digest[RADIUS_AUTH_SIZE])
+			uint8_t ret_digest[RADIUS_AUTHENTICATOR_SIZE])
 {
 	const size_t size = strlen(secret);
 	uint8_t inner[MD5_BLOCK_LENGTH] = {0}, outer[MD5_BLOCK_LENGTH];
@@ -64,7 +64,7 @@ static void radius_hmac(const char *secret, const void *bytes, size_t length,
 		inner[i] ^= 0x36;
 	}
 	radius_md5(inner, sizeof(inner), bytes, length, ret_digest);
-	radius_md5(outer, sizeof(outer), ret_digest, RADIUS_AUTH_SIZE, ret_digest);
+	radius_md5(outer, sizeof(outer), ret_digest, RADIUS_AUTHENTICATOR_SIZE, ret_digest);
 }
 
 static void radius_add_attribute(struct buf *out, enum radius_attribute type, const void *value,
@@ -81,33 +81,33 @@ static void radius_add_attribute(struct buf *out, enum radius_attribute type, co
  * block.
  */
 static void radius_add_password(struct buf *out, const struct lb_check *check,
-				const uint8_t authenticator[RADIUS_AUTH_SIZE])
+				const uint8_t authenticator[RADIUS_AUTHENTICATOR_SIZE])
 {
-	const char *password = check_password_or_empty(check);
+	const char *password = lb_check_password_or_empty(check);
 	const size_t length = strnlen(password, RADIUS_PASSWORD_MAX);
-	const size_t padded = roundup(MAX(length, 1), RADIUS_AUTH_SIZE);
+	const size_t padded = roundup(MAX(length, 1), RADIUS_AUTHENTICATOR_SIZE);
 	const char *secret = radius_secret(check);
 	const uint8_t *before = authenticator;
-	uint8_t hidden[RADIUS_PASSWORD_MAX] = {0}, mask[RADIUS_AUTH_SIZE];
+	uint8_t hidden[RADIUS_PASSWORD_MAX] = {0}, mask[RADIUS_AUTHENTICATOR_SIZE];
 
 	memcpy(hidden, password, length);
-	for (size_t at = 0; at < padded; at += RADIUS_AUTH_SIZE) {
-		radius_md5(secret, strlen(secret), before, RADIUS_AUTH_SIZE, mask);
-		for (size_t i = 0; i < RADIUS_AUTH_SIZE; i++)
+	for (size_t at = 0; at < padded; at += RADIUS_AUTHENTICATOR_SIZE) {
+		radius_md5(secret, strlen(secret), before, RADIUS_AUTHENTICATOR_SIZE, mask);
+		for (size_t i = 0; i < RADIUS_AUTHENTICATOR_SIZE; i++)
 			hidden[at + i] ^= mask[i];
 		before = hidden + at;
 	}
 	radius_add_attribute(out, RADIUS_USER_PASSWORD, hidden, padded);
 }
 
-static enum exchange_progress radius_begin(struct exchange *exchange)
+static enum exchange_progress radius_check_begin(struct exchange *exchange)
 {
-	static const uint8_t placeholder[RADIUS_AUTH_SIZE];
+	static const uint8_t placeholder[RADIUS_AUTHENTICATOR_SIZE];
 	const struct lb_check *check = exchange->target->check;
 	const char *login = check->login ? check->login : "";
 	uint8_t *header = exchange->private_state; /* kept to match and verify the reply */
 	struct buf *out = &exchange->out;
-	uint8_t digest[RADIUS_AUTH_SIZE];
+	uint8_t digest[RADIUS_AUTHENTICATOR_SIZE];
 
 	if (getrandom(header, RADIUS_HEADER_SIZE, 0) != RADIUS_HEADER_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
@@ -133,7 +133,7 @@ static bool radius_is_signed_reply(const struct exchange *exchange, const uint8_
 {
 	const uint8_t *header = exchange->private_state;
 	const char *secret = radius_secret(exchange->target->check);
-	uint8_t digest[RADIUS_AUTH_SIZE];
+	uint8_t digest[RADIUS_AUTHENTICATOR_SIZE];
 	MD5_CTX md5;
 
 	if (length < RADIUS_HEADER_SIZE || bytes[1] != header[1] ||
@@ -141,7 +141,7 @@ static bool radius_is_signed_reply(const struct exchange *exchange, const uint8_
 		return false;
 	MD5Init(&md5);
 	MD5Update(&md5, bytes, 4);
-	MD5Update(&md5, header + 4, RADIUS_AUTH_SIZE);
+	MD5Update(&md5, header + 4, RADIUS_AUTHENTICATOR_SIZE);
 	MD5Update(&md5, bytes + RADIUS_HEADER_SIZE, length - RADIUS_HEADER_SIZE);
 	MD5Update(&md5, (const uint8_t *)secret, strlen(secret));
 	MD5Final(digest, &md5);
@@ -168,6 +168,6 @@ const struct check_type check_type_radius = {
 	.default_tls_port = 2083,
 	.transport = TRANSPORT_UDP,
 	.state_size = RADIUS_HEADER_SIZE,
-	.begin = radius_begin,
+	.begin = radius_check_begin,
 	.receive = radius_receive,
 };

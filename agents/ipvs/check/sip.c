@@ -19,7 +19,7 @@ enum sip_stage {
 	SIP_STAGE_HEADERS
 };
 
-static enum exchange_progress sip_begin(struct exchange *exchange)
+static enum exchange_progress sip_check_begin(struct exchange *exchange)
 {
 	const struct check_target *target = exchange->target;
 	char *call_id = exchange->private_state;
@@ -29,7 +29,7 @@ static enum exchange_progress sip_begin(struct exchange *exchange)
 	const char *host;
 	unsigned long long id;
 
-	(void)LINE_JOIN(anonymous, "quorate@", ipvs_host_text(&target->address, address));
+	(void)STR_CONCAT(anonymous, "quorate@", ipvs_host_text(&target->address, address));
 	host = strchr(user, '@');
 	if (getrandom(&id, sizeof(id), 0) != sizeof(id))
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
@@ -94,6 +94,6 @@ const struct check_type check_type_sip = {
 	.default_tls_port = 5061,
 	.transport = TRANSPORT_UDP,
 	.state_size = SIP_CALL_ID_SIZE,
-	.begin = sip_begin,
+	.begin = sip_check_begin,
 	.receive = sip_receive,
 };

@@ -5,7 +5,7 @@
 
 #define TEXT_MATCH_THROTTLE_MIN_BYTES 4096 /* bytes */
 
-static enum exchange_progress text_begin(struct exchange *exchange)
+static enum exchange_progress text_check_begin(struct exchange *exchange)
 {
 	const char *request = exchange->target->check->request;
 
@@ -16,7 +16,7 @@ static enum exchange_progress text_begin(struct exchange *exchange)
 }
 
 /* Matches each line separately, as ldirectord does. */
-static enum exchange_progress text_match_lines(struct exchange *exchange, bool end)
+static enum exchange_progress text_check_match_lines(struct exchange *exchange, bool end)
 {
 	size_t at = 0, length, total;
 
@@ -28,15 +28,15 @@ static enum exchange_progress text_match_lines(struct exchange *exchange, bool e
 	if (!end)
 		return EXCHANGE_IN_PROGRESS;
 	if (!exchange->in.length && !exchange->target->pattern)
-		return exchange_finish(exchange, OUTCOME_CLOSED,
+		return exchange_finish(exchange, OUTCOME_CLOSED_EARLY,
 				       "the connection closed without a response");
 	return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length, false);
 }
 
-static enum exchange_progress text_receive(struct exchange *exchange, bool end)
+static enum exchange_progress text_check_receive(struct exchange *exchange, bool end)
 {
 	if (exchange->target->check->omit_line_ending)
-		return text_match_lines(exchange, end);
+		return text_check_match_lines(exchange, end);
 	if (!exchange->in.length && !end)
 		return EXCHANGE_IN_PROGRESS;
 	/* Match long data again only when it has doubled, to avoid quadratic work on slow input. */
@@ -50,6 +50,6 @@ static enum exchange_progress text_receive(struct exchange *exchange, bool end)
 const struct check_type check_type_text = {
 	.name = "text",
 	.transport = TRANSPORT_TCP,
-	.begin = text_begin,
-	.receive = text_receive,
+	.begin = text_check_begin,
+	.receive = text_check_receive,
 };

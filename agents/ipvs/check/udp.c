@@ -44,12 +44,12 @@ static bool udp_matches_hex(const char *pattern, const char *bytes, size_t lengt
 	return true;
 }
 
-static enum exchange_progress udp_begin(struct exchange *exchange)
+static enum exchange_progress udp_check_begin(struct exchange *exchange)
 {
 	const struct lb_check *check = exchange->target->check;
 	const char *request = check->request ? check->request : "";
 
-	if (check->hex_payload)
+	if (check->payload_is_hex)
 		udp_decode_hex(&exchange->out, request);
 	else
 		buf_adds(&exchange->out, request);
@@ -62,12 +62,12 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 {
 	const struct lb_check *check = exchange->target->check;
 
-	if (!check->hex_payload)
+	if (!check->payload_is_hex)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,
 					      false);
 	if (check->reply_pattern &&
 	    !udp_matches_hex(check->reply_pattern, exchange->in.data, exchange->in.length))
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
+		return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 				       "the response does not match the expected pattern");
 	return exchange_succeed(exchange);
 }
@@ -80,7 +80,7 @@ static bool udp_reply_optional(const struct check_target *target)
 const struct check_type check_type_udp = {
 	.name = "udp",
 	.transport = TRANSPORT_UDP,
-	.begin = udp_begin,
+	.begin = udp_check_begin,
 	.receive = udp_receive,
 	.reply_optional = udp_reply_optional,
 };

@@ -35,12 +35,12 @@
 bool director_lacks_quorum(const struct director *d)
 {
 	return d->membership.quorum_state == QUORUM_STATE_LOST &&
-	       !(d->generation && d->generation->lb_config.ignores_cluster_quorum);
+	       !(d->active_generation && d->active_generation->lb_config.ignores_cluster_quorum);
 }
 
 static void director_update_server_state(struct director *d, size_t id, long long now)
 {
-	struct config_generation *g = d->generation;
+	struct config_generation *g = d->active_generation;
 	const struct planned_server *server = &g->plan.servers[id];
 	struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *real = &server->config->ipvs;
@@ -70,7 +70,7 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 
 int director_apply_table(struct director *d, struct fault *fault, size_t *ret_changes)
 {
-	struct config_generation *g = d->generation;
+	struct config_generation *g = d->active_generation;
 	const size_t services = g->lb_config.service_count;
 	AUTO_FREE bool *before = calloc(services + 1, sizeof(*before));
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
@@ -80,13 +80,13 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 
 	if (!before)
 		return fault_set_errno(fault, -ENOMEM, "cannot compute the IPVS table");
-	(void)generation_read_results(g);
+	(void)generation_read_check_results(g);
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		director_update_server_state(d, i, now);
 	memcpy(before, g->service_has_quorum, services * sizeof(*before));
 	r = wanted_table_build(&g->lb_config, g->server_availability, g->service_has_quorum, &want);
 	if (!r)
-		r = standby_schedule_only_self(&d->local_host, &g->lb_config, &want);
+		r = standby_route_only_to_local(&d->local_host, &g->lb_config, &want);
 	if (r)
 		return fault_set_errno(fault, r, "cannot compute the IPVS table");
 	events_report_service_quorum(&d->notifier, g, before);
@@ -102,13 +102,13 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
  */
 static bool director_apply_server_change(struct director *d, size_t id)
 {
-	const struct config_generation *g = d->generation;
+	const struct config_generation *g = d->active_generation;
 	const struct planned_server *server = &g->plan.servers[id];
 	const struct lb_service *service = server->service;
 	struct ipvs_server wanted;
 	bool serves;
 
-	if (!d->table.kernel_in_sync || server->is_fallback ||
+	if (!d->table.kernel_matches_desired || server->is_fallback ||
 	    !g->service_has_quorum[service - g->lb_config.services] ||
 	    standby_is_real_server(&d->local_host, service))
 		return false;
@@ -126,35 +126,35 @@ bool director_reread_local_host(struct director *d)
 	const char *role = NULL;
 
 	if (d->agent_call.promotable && !record_load(&record, d->agent_call.record_path))
-		role = record_get(&record, CLAIM_KEY_ROLE);
-	return local_host_update(&d->local_host, &d->generation->lb_config,
-				 role && strcmp(role, "active"));
+		role = record_get(&record, RECORD_KEY_IPVS_ROLE);
+	return local_host_refresh(&d->local_host, &d->active_generation->lb_config,
+				  role && strcmp(role, "active"));
 }
 
 int director_repair_table(struct director *d, struct fault *fault, size_t *ret_changes)
 {
 	(void)director_reread_local_host(d);
-	d->table.kernel_in_sync = false;
+	d->table.kernel_matches_desired = false;
 	return director_apply_table(d, fault, ret_changes);
 }
 
 /* Reads the kernel's counters while a server is draining or a service uses balance=bytraffic. */
 static void director_drain_and_rebalance(struct director *d)
 {
-	const bool rebalance = d->tick_count % (BALANCE_STEP_INTERVAL_MS / 1000) == 0 &&
-			       traffic_balancing_enabled(d->generation);
+	const bool rebalance = d->tick_count % (BYTRAFFIC_STEP_INTERVAL_MS / 1000) == 0 &&
+			       traffic_balancing_enabled(d->active_generation);
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (!rebalance && !any_server_draining(d->generation))
+	if (!rebalance && !any_server_draining(d->active_generation))
 		return;
-	if (table_read(&d->table, &kernel, &fault)) {
+	if (table_read_from_kernel(&d->table, &kernel, &fault)) {
 		log_line(&d->log, LOG_WARNING, "%s", fault.reason);
 		return;
 	}
-	mark_completed_drains(d->generation, &d->overrides, &kernel);
+	mark_completed_drains(d->active_generation, &d->overrides, &kernel);
 	if (rebalance)
-		traffic_rebalance(d->generation, &kernel);
+		traffic_rebalance(d->active_generation, &kernel);
 	(void)director_apply_table(d, &fault, NULL);
 }
 
@@ -163,7 +163,7 @@ static bool resolve_maintenance_file_name(const char *name, struct inet *ret_add
 {
 	struct director *d = data;
 
-	return generation_find_server_by_name(d->generation, name, true, ret_address) ||
+	return generation_find_server_by_name(d->active_generation, name, true, ret_address) ||
 	       resolver_lookup(&d->resolver, name, AF_INET, ret_address) ||
 	       resolver_lookup(&d->resolver, name, AF_INET6, ret_address);
 }
@@ -171,8 +171,8 @@ static bool resolve_maintenance_file_name(const char *name, struct inet *ret_add
 /* Rereads maintenancedir. Returns whether the set of disabled servers has changed. */
 static bool director_read_maintenancedir(struct director *d)
 {
-	const char *directory = d->generation->lb_config.maintenance_directory;
-	AUTO_OVERRIDES struct overrides before = d->maintenancedir_overrides;
+	const char *directory = d->active_generation->lb_config.maintenance_directory;
+	AUTO_OVERRIDES struct server_overrides before = d->maintenancedir_overrides;
 
 	d->maintenancedir_overrides = OVERRIDES_INIT;
 	if (directory)
@@ -187,8 +187,8 @@ static bool director_read_maintenancedir(struct director *d)
 static void director_report_config_load(struct director *d, const struct fault *fault)
 {
 	if (d->reload_request)
-		server_answer(TAKE(d->reload_request), fault ? -EINVAL : 0,
-			      fault ? fault->reason : "");
+		control_answer(TAKE_PTR(d->reload_request), fault ? -EINVAL : 0,
+			       fault ? fault->reason : "");
 	if (d->start_succeeded)
 		return;
 	if (!report_startup_status(fault) && fault)
@@ -219,12 +219,12 @@ static void director_pause_or_resume_sync(struct director *d)
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (d->sync_paused == director_lacks_quorum(d))
+	if (d->conn_sync_paused == director_lacks_quorum(d))
 		return;
-	d->sync_paused = !d->sync_paused;
+	d->conn_sync_paused = !d->conn_sync_paused;
 	call->deadline = deadline_in(DIRECTOR_KERNEL_TIMEOUT_MS);
 	if (ipvs_open(&ipvs, &call->deadline, &fault) ||
-	    shared_state_update_sync(call, &ipvs, config, d->sync_paused, &fault))
+	    sync_daemon_start_or_pause(call, &ipvs, config, d->conn_sync_paused, &fault))
 		log_line(&d->log, LOG_ERR, "%s", fault.reason);
 }
 
@@ -237,8 +237,8 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	int r = 0;
 
 	if (d->lock_fd < 0) {
-		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
-				&d->control_server, fault);
+		r = control_server_open(d->loop, d->daemon_ctl.socket_path, d->on_control_request,
+					d, &d->control_server, fault);
 		if (!r)
 			r = daemon_ctl_kill_predecessor(&d->daemon_ctl, &d->lock_fd, fault);
 		d->notifier.skip_notifications = !r;
@@ -253,7 +253,7 @@ static void director_activate_next_config(struct director *d)
 {
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
-	const bool reloaded = d->generation != NULL;
+	const bool reloaded = d->active_generation != NULL;
 	size_t changes = 0;
 	int r = 0;
 
@@ -268,12 +268,12 @@ static void director_activate_next_config(struct director *d)
 		director_on_config_error(d, &fault);
 		return;
 	}
-	generation_replace(&d->generation, TAKE(d->next_generation));
+	generation_replace(&d->active_generation, TAKE_PTR(d->next_generation));
 	(void)director_read_maintenancedir(d);
 	if (!reloaded)
-		r = table_read(&d->table, &kernel, &fault);
+		r = table_read_from_kernel(&d->table, &kernel, &fault);
 	if (!reloaded && !r)
-		restore_completed_drains(d->generation, &kernel);
+		restore_completed_drains(d->active_generation, &kernel);
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
@@ -283,11 +283,12 @@ static void director_activate_next_config(struct director *d)
 		log_line(
 			&d->log, LOG_INFO,
 			"loaded %zu virtual services with %zu real servers; made %zu changes to the IPVS table",
-			d->generation->lb_config.service_count, d->generation->plan.server_count,
-			changes);
+			d->active_generation->lb_config.service_count,
+			d->active_generation->plan.server_count, changes);
 	director_report_config_load(d, r ? &fault : NULL);
-	if (!r && d->generation->lb_config.after_reload_command && reloaded)
-		notify_run(&d->notifier, d->generation->lb_config.after_reload_command, NULL);
+	if (!r && d->active_generation->lb_config.after_reload_command && reloaded)
+		notify_program_start(&d->notifier,
+				     d->active_generation->lb_config.after_reload_command, NULL);
 }
 
 static void director_on_result_change(void *data)
@@ -296,10 +297,11 @@ static void director_on_result_change(void *data)
 	struct fault fault = FAULT_INIT;
 	size_t server;
 
-	if (d->next_generation && generation_read_results(d->next_generation))
+	if (d->next_generation && generation_read_check_results(d->next_generation))
 		director_activate_next_config(d);
-	else if (d->generation && !(generation_read_changes(d->generation, &server) &&
-				    director_apply_server_change(d, server)))
+	else if (d->active_generation &&
+		 !(generation_read_changed_results(d->active_generation, &server) &&
+		   director_apply_server_change(d, server)))
 		(void)director_apply_table(d, &fault, NULL);
 }
 
@@ -318,16 +320,17 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 		return 0;
 	}
 	d->has_pending_config = false;
-	r = generation_new(&owner, &d->pending_config, d->generation, &next, fault);
+	r = generation_new(&owner, &d->pending_config, d->active_generation, &next, fault);
 	lb_config_release(&d->pending_config);
 	if (r)
 		return r;
 	generation_free(&d->next_generation);
 	d->next_generation = next;
 	loop_timer_set(&d->initial_checks_timer,
-		       generation_read_results(next) ? 0 :
-						       generation_initial_checks_timeout_ms(next) +
-							       INITIAL_CHECKS_MARGIN_MS);
+		       generation_read_check_results(next) ?
+			       0 :
+			       generation_initial_checks_timeout_ms(next) +
+				       INITIAL_CHECKS_MARGIN_MS);
 	return 0;
 }
 
@@ -373,7 +376,7 @@ int director_reload(struct director *d, struct fault *fault)
 			config = d->agent_call.config_at_start;
 	}
 	d->params_from_run_record = true;
-	r = configuration_read(config, &pending_config, fault);
+	r = lb_config_from_params(config, &pending_config, fault);
 	if (r) {
 		lb_config_release(&pending_config);
 		return r;
@@ -389,7 +392,7 @@ int director_reload(struct director *d, struct fault *fault)
 /* Reloads after a file change. An invalid file is logged once and has no effect. */
 static void director_autoreload(struct director *d)
 {
-	const struct lb_config *lb_config = &d->generation->lb_config;
+	const struct lb_config *lb_config = &d->active_generation->lb_config;
 	const uint64_t before = d->config_files_hash;
 	struct fault fault = FAULT_INIT;
 
@@ -418,8 +421,8 @@ void director_send_health_report(struct director *d, struct buf *report)
 
 	(void)membership_get_health_reports(&d->membership, &others);
 	if (others)
-		ranking_build_report(d->generation, !d->local_host.standby, &d->reported_vip_links,
-				     clock_ns(CLOCK_MONOTONIC), report);
+		health_report_build(d->active_generation, !d->local_host.is_standby,
+				    &d->vip_interface_report, clock_ns(CLOCK_MONOTONIC), report);
 	membership_send_health_report(&d->membership, report);
 }
 
@@ -433,13 +436,13 @@ static void director_on_tick(void *data)
 	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
 	if (d->next_generation)
 		generation_restart_hung_prober(d->next_generation);
-	if (!d->generation)
+	if (!d->active_generation)
 		return;
-	generation_restart_hung_prober(d->generation);
+	generation_restart_hung_prober(d->active_generation);
 	director_drain_and_rebalance(d);
 	director_autoreload(d);
-	if (director_read_maintenancedir(d) || !d->table.kernel_in_sync ||
-	    any_server_in_slow_start(d->generation))
+	if (director_read_maintenancedir(d) || !d->table.kernel_matches_desired ||
+	    any_server_in_slow_start(d->active_generation))
 		(void)director_apply_table(d, &fault, NULL);
 	director_send_health_report(d, &report);
 }
@@ -466,7 +469,7 @@ static void director_on_cluster_changed(void *data)
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 
-	if (d->generation)
+	if (d->active_generation)
 		(void)director_apply_table(d, &fault, NULL);
 	director_pause_or_resume_sync(d);
 }
@@ -504,8 +507,8 @@ static void director_on_stop_signal(int signal_number, void *data)
 
 	if (d->notifier.stop_loop_when_idle)
 		return;
-	if (d->generation)
-		events_report_shutdown(&d->notifier, d->generation);
+	if (d->active_generation)
+		events_report_shutdown(&d->notifier, d->active_generation);
 	d->notifier.stop_loop_when_idle = true;
 	if (!d->notifier.running_program_count)
 		loop_stop(d->loop);
@@ -544,8 +547,8 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		r = director_reload(d, fault);
 	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
 	if (!r && d->lock_fd >= 0)
-		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
-				&d->control_server, fault);
+		r = control_server_open(d->loop, d->daemon_ctl.socket_path, d->on_control_request,
+					d, &d->control_server, fault);
 	if (!r)
 		r = loop_add_signal_handler(d->loop, SIGTERM, director_on_stop_signal, d);
 	return r ? r : loop_add_signal_handler(d->loop, SIGINT, director_on_stop_signal, d);
@@ -553,10 +556,10 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 
 static void director_release(struct director *d)
 {
-	server_close(&d->control_server);
+	control_server_close(&d->control_server);
 	loop_timer_clear(&d->initial_checks_timer);
 	loop_timer_clear(&d->tick_timer);
-	generation_free(&d->generation);
+	generation_free(&d->active_generation);
 	generation_free(&d->next_generation);
 	lb_config_release(&d->pending_config);
 	service_probe_release(&d->service_probe);
@@ -566,14 +569,14 @@ static void director_release(struct director *d)
 	overrides_release(&d->maintenancedir_overrides);
 	table_manager_close(&d->table);
 	addr_list_release(&d->local_host.addresses);
-	buf_release(&d->reported_vip_links);
+	buf_release(&d->vip_interface_report);
 	loop_free(&d->loop);
 	call_release(&d->agent_call);
 }
 
 int director_run(const char *base, request_handler *handler)
 {
-	struct director d = {.answer_request = handler, .table.ipvs_socket = IPVS_INIT};
+	struct director d = {.on_control_request = handler, .table.ipvs_socket = IPVS_INIT};
 	struct fault fault = FAULT_INIT;
 
 	log_init(&d.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));

@@ -37,16 +37,16 @@ struct director {
 	struct daemon_ctl daemon_ctl;
 	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
 	struct server *control_server;
-	request_handler *answer_request;
+	request_handler *on_control_request;
 	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
 	bool params_from_run_record; /* reload-agent updates that record */
 	bool start_succeeded, start_failed;
 
-	/* A configuration moves from `pending_config` through `next_generation` to `generation`. */
+	/* A configuration moves from `pending_config` through `next_generation` to `active_generation`. */
 	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
 	bool has_pending_config;
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
-	struct config_generation *generation;	   /* in effect; NULL during the start */
+	struct config_generation *active_generation; /* in effect; NULL during the start */
 	struct server_request *reload_request; /* answered when `next_generation` takes effect */
 	uint64_t config_files_hash;	       /* for autoreload */
 	struct loop_timer initial_checks_timer, tick_timer;
@@ -55,14 +55,14 @@ struct director {
 	struct resolver resolver;
 	struct membership membership;
 	struct notifier notifier;
-	struct overrides overrides;
-	struct overrides maintenancedir_overrides;
+	struct server_overrides overrides;
+	struct server_overrides maintenancedir_overrides;
 	struct table_manager table;
 	struct local_host local_host;
 	struct service_probe service_probe;
-	struct buf reported_vip_links; /* entries for ranking_build_report() */
-	bool sync_paused;	       /* because cluster quorum is lost */
-	bool was_preferred_director;   /* the last answer to the request "preferred" */
+	struct buf vip_interface_report; /* entries for health_report_build() */
+	bool conn_sync_paused;		 /* because cluster quorum is lost */
+	bool was_preferred_director;	 /* the last answer to the request "preferred" */
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */
@@ -101,4 +101,4 @@ void director_send_health_report(struct director *d, struct buf *report);
  *	reload		rereads the configuration; replies when it is in effect
  *	drain SERVER [SECONDS], maint SERVER, undrain SERVER	see ipvs/director/overrides.h
  */
-void requests_answer(struct server_request *request, const char *line, void *director);
+void director_answer_request(struct server_request *request, const char *line, void *director);

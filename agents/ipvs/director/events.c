@@ -23,7 +23,7 @@ struct notify_program {
 	char name[128];
 };
 
-static void notify_on_exit(int status, bool timed_out, void *data)
+static void notify_program_on_exit(int status, bool timed_out, void *data)
 {
 	struct notify_program *notify = data;
 	struct notifier *notifier = notify->notifier;
@@ -41,9 +41,10 @@ static void notify_on_exit(int status, bool timed_out, void *data)
 		loop_stop(notifier->loop);
 }
 
-void notify_run(struct notifier *notifier, const char *const *argv, const char *const *extra_args)
+void notify_program_start(struct notifier *notifier, const char *const *argv,
+			  const char *const *extra_args)
 {
-	static const struct child_ops ops = {.done = notify_on_exit};
+	static const struct child_ops ops = {.on_exited = notify_program_on_exit};
 	struct child_options plan = {.timeout_ms = NOTIFY_TIMEOUT_MS, .ops = &ops};
 	AUTO_FREE const char **all = NULL;
 	struct fault fault = FAULT_INIT;
@@ -76,7 +77,8 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 #define EVENTS_REASON_MAX (OUTCOME_REASON_MAX + 16)
 
 /* Formats a server as "10.0.0.1:80", or "10.0.0.1:80 (web1)" if it is configured by name. */
-static const char *events_server_text(const struct planned_server *server, char *text, size_t size)
+static const char *format_server_for_log(const struct planned_server *server, char *text,
+					 size_t size)
 {
 	const char *name = server->config->host_name;
 	char address[IPVS_KEY_TEXT_MAX];
@@ -87,9 +89,9 @@ static const char *events_server_text(const struct planned_server *server, char 
 }
 
 /* Runs the programs for a change of the server or, if that is NULL, of the service's quorum. */
-static void events_notify(struct notifier *notifier, const struct config_generation *g,
-			  const struct lb_service *service, const struct lb_server *server, bool up,
-			  const char *reason)
+static void run_notify_programs(struct notifier *notifier, const struct config_generation *g,
+				const struct lb_service *service, const struct lb_server *server,
+				bool up, const char *reason)
 {
 	char key[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX];
 	const char *const words[NOTIFY_EXTRA_ARG_COUNT] = {
@@ -98,12 +100,14 @@ static void events_notify(struct notifier *notifier, const struct config_generat
 		reason};
 
 	if (server)
-		notify_run(notifier, up ? server->notify_up_command : server->notify_down_command,
-			   NULL);
+		notify_program_start(notifier,
+				     up ? server->notify_up_command : server->notify_down_command,
+				     NULL);
 	else
-		notify_run(notifier, up ? service->quorum_up_command : service->quorum_down_command,
-			   NULL);
-	notify_run(notifier, g->lb_config.notify_command, words);
+		notify_program_start(notifier,
+				     up ? service->quorum_up_command : service->quorum_down_command,
+				     NULL);
+	notify_program_start(notifier, g->lb_config.notify_command, words);
 }
 
 void events_report_server_state(struct notifier *notifier, const struct config_generation *g,
@@ -112,14 +116,14 @@ void events_report_server_state(struct notifier *notifier, const struct config_g
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256], reason[EVENTS_REASON_MAX];
 
-	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_code_text(state->outcome),
-		       *state->reason ? " " : "", state->reason);
+	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_code_text(state->check_outcome),
+		       *state->check_reason ? " " : "", state->check_reason);
 	log_line(notifier->log, state->alive ? LOG_INFO : LOG_WARNING, "%s: %s %s is %s: %s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
 		 server->is_fallback ? "fallback" : "server",
-		 events_server_text(server, text, sizeof(text)), state->alive ? "alive" : "dead",
+		 format_server_for_log(server, text, sizeof(text)), state->alive ? "alive" : "dead",
 		 reason);
-	events_notify(notifier, g, server->service, server->config, state->alive, reason);
+	run_notify_programs(notifier, g, server->service, server->config, state->alive, reason);
 }
 
 void events_report_server_weight(const struct notifier *notifier,
@@ -133,7 +137,7 @@ void events_report_server_weight(const struct notifier *notifier,
 		return;
 	log_line(notifier->log, LOG_INFO, "%s: server %s %s %d%s%s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
-		 events_server_text(server, text, sizeof(text)),
+		 format_server_for_log(server, text, sizeof(text)),
 		 state->omit_from_table ? "was removed from the table at weight" : "now has weight",
 		 state->weight < 0 ? server->config->ipvs.weight : state->weight,
 		 state->override ? ": " : "", override_mode_text(state->override));
@@ -156,10 +160,10 @@ void events_report_service_quorum(struct notifier *notifier, const struct config
 			 !g->service_has_quorum[i] && service->fallback_count ?
 				 "; using the fallback" :
 				 "");
-		events_notify(notifier, g, service, NULL, g->service_has_quorum[i],
-			      g->service_has_quorum[i] ? "enough servers are alive" :
-			      service->fallback_count  ? "the fallback serves" :
-							 "too few servers are alive");
+		run_notify_programs(notifier, g, service, NULL, g->service_has_quorum[i],
+				    g->service_has_quorum[i] ? "enough servers are alive" :
+				    service->fallback_count  ? "the fallback serves" :
+							       "too few servers are alive");
 	}
 }
 
@@ -172,9 +176,9 @@ void events_report_shutdown(struct notifier *notifier, const struct config_gener
 
 		for (size_t n = 0; service->notify_on_stop && n < service->server_count; n++)
 			if (g->server_states[service->servers[n].id].alive)
-				events_notify(notifier, g, service, &service->servers[n], false,
-					      reason);
+				run_notify_programs(notifier, g, service, &service->servers[n],
+						    false, reason);
 		if (service->notify_on_stop && g->service_has_quorum[i])
-			events_notify(notifier, g, service, NULL, false, reason);
+			run_notify_programs(notifier, g, service, NULL, false, reason);
 	}
 }

@@ -47,4 +47,5 @@ void events_report_shutdown(struct notifier *notifier, const struct config_gener
  * or holds four additional arguments. Failures are logged. The notifier must outlive the
  * program.
  */
-void notify_run(struct notifier *notifier, const char *const *argv, const char *const *extra_args);
+void notify_program_start(struct notifier *notifier, const char *const *argv,
+			  const char *const *extra_args);

@@ -35,7 +35,7 @@ static void generation_unwatch_prober(struct config_generation *generation)
 /* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
 static void generation_restart_prober(struct config_generation *generation, const char *cause)
 {
-	(void)generation_read_results(generation);
+	(void)generation_read_check_results(generation);
 	generation_unwatch_prober(generation);
 	prober_stop(&generation->prober);
 	log_line(generation->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged",
@@ -204,7 +204,7 @@ void generation_replace(struct config_generation **current, struct config_genera
 	} else if (next->inherits_prober) {
 		loop_timer_set(&next->prober_restart_timer, 0);
 	}
-	(void)generation_read_results(next);
+	(void)generation_read_check_results(next);
 	generation_free(current);
 	*current = next;
 }
@@ -224,7 +224,7 @@ int generation_new(const struct generation_context *owner, struct lb_config *lb_
 	*lb_config = LB_CONFIG_INIT;
 	loop_timer_init(&generation->prober_restart_timer, owner->loop, generation_start_prober,
 			generation);
-	r = plan_make(&generation->lb_config, fault, &generation->plan);
+	r = probe_plan_build(&generation->lb_config, fault, &generation->plan);
 	if (!r && before)
 		r = refuse_broken_client_cert(&generation->plan, &before->plan, fault);
 	if (r)
@@ -246,7 +246,7 @@ int generation_new(const struct generation_context *owner, struct lb_config *lb_
 	if (external_checks_start(&generation->external_checks, &generation->plan,
 				  generation->check_results))
 		return fault_no_memory(fault);
-	*ret_generation = TAKE(generation);
+	*ret_generation = TAKE_PTR(generation);
 	return 0;
 }
 
@@ -260,9 +260,9 @@ void generation_free(struct config_generation **generation)
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
 	external_checks_stop(&g->external_checks);
-	plan_release(&g->plan);
+	probe_plan_release(&g->plan);
 	lb_config_release(&g->lb_config);
-	free(TAKE(*generation));
+	free(TAKE_PTR(*generation));
 }
 
 static uint32_t check_result_change_count(const struct config_generation *generation, size_t check)
@@ -271,7 +271,7 @@ static uint32_t check_result_change_count(const struct config_generation *genera
 			       __ATOMIC_SEQ_CST);
 }
 
-static void generation_read_result(struct config_generation *generation, size_t check)
+static void generation_read_check_result(struct config_generation *generation, size_t check)
 {
 	const uint32_t changes = check_result_change_count(generation, check);
 
@@ -281,19 +281,19 @@ static void generation_read_result(struct config_generation *generation, size_t 
 		generation->seen_change_counts[check] = changes;
 }
 
-bool generation_read_results(struct config_generation *generation)
+bool generation_read_check_results(struct config_generation *generation)
 {
 	bool known = true;
 
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		if (generation->prober.results && !generation->plan.checks[i].runs_program)
-			generation_read_result(generation, i);
+			generation_read_check_result(generation, i);
 		known &= generation->check_results[i].state_known;
 	}
 	return known;
 }
 
-bool generation_read_changes(struct config_generation *generation, size_t *ret_server)
+bool generation_read_changed_results(struct config_generation *generation, size_t *ret_server)
 {
 	const struct probe_plan *plan = &generation->plan;
 	size_t servers = 0;
@@ -301,7 +301,7 @@ bool generation_read_changes(struct config_generation *generation, size_t *ret_s
 	for (size_t i = 0; generation->prober.results && i < plan->check_count; i++) {
 		if (check_result_change_count(generation, i) == generation->seen_change_counts[i])
 			continue;
-		generation_read_result(generation, i);
+		generation_read_check_result(generation, i);
 		/* Beyond one, the exact number of servers does not matter. */
 		for (size_t id = 0; servers < 2 && id < plan->server_count; id++)
 			for (size_t k = 0; k < plan->servers[id].check_count; k++)

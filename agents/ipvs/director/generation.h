@@ -62,13 +62,13 @@ void generation_free(struct config_generation **generation);
 void generation_replace(struct config_generation **current, struct config_generation *next);
 
 /* Reads all check results. Returns whether every check has a result. */
-bool generation_read_results(struct config_generation *generation);
+bool generation_read_check_results(struct config_generation *generation);
 
 /*
  * Reads the changed check results. Returns true if they affect exactly one server, whose id is then
  * in *ret_server.
  */
-bool generation_read_changes(struct config_generation *generation, size_t *ret_server);
+bool generation_read_changed_results(struct config_generation *generation, size_t *ret_server);
 
 /*
  * Returns how long to wait for the first round of checks, in milliseconds. That is at most

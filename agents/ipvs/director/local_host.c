@@ -33,15 +33,15 @@ static bool local_host_same_addresses(const struct addr_list *a, const struct ad
 	return a->count == b->count;
 }
 
-bool local_host_update(struct local_host *host, const struct lb_config *lb_config, bool standby)
+bool local_host_refresh(struct local_host *host, const struct lb_config *lb_config, bool standby)
 {
 	const struct deadline deadline = deadline_in(LOCAL_HOST_NETLINK_TIMEOUT_MS);
 	const bool expires = ipvs_sysctl_enabled("expire_quiescent_template");
-	bool changed = standby != host->standby || expires != host->expire_quiescent_template;
+	bool changed = standby != host->is_standby || expires != host->expire_quiescent_template;
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list addresses = ADDR_LIST_INIT;
 
-	host->standby = standby;
+	host->is_standby = standby;
 	host->expire_quiescent_template = expires;
 	if (standby && has_non_nat_servers(lb_config) &&
 	    (netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL) ||
@@ -71,8 +71,8 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 
 bool standby_is_real_server(const struct local_host *host, const struct lb_service *service)
 {
-	for (size_t n = 0; host->standby && host->addresses.count && service_server_at(service, n);
-	     n++)
+	for (size_t n = 0;
+	     host->is_standby && host->addresses.count && service_server_at(service, n); n++)
 		if (is_local_server(host, service, n))
 			return true;
 	return false;
@@ -87,8 +87,8 @@ bool standby_is_any_real_server(const struct local_host *host, const struct lb_c
 }
 
 /* The active director has chosen this node, so its health and connection limits are ignored. */
-static int service_schedule_only_self(const struct local_host *host,
-				      const struct lb_service *service, struct ipvs_table *table)
+static int service_route_only_to_local(const struct local_host *host,
+				       const struct lb_service *service, struct ipvs_table *table)
 {
 	struct ipvs_service *entry = ipvs_table_find(table, &service->ipvs.key);
 	const struct lb_server *server;
@@ -110,16 +110,16 @@ static int service_schedule_only_self(const struct local_host *host,
 		local->upper_threshold = local->lower_threshold = 0;
 	}
 	/* The hashing schedulers would drop a connection that maps to a server of weight 0. */
-	(void)LINE_JOIN(entry->scheduler, "rr");
+	(void)STR_CONCAT(entry->scheduler, "rr");
 	return 0;
 }
 
-int standby_schedule_only_self(const struct local_host *host, const struct lb_config *lb_config,
-			       struct ipvs_table *table)
+int standby_route_only_to_local(const struct local_host *host, const struct lb_config *lb_config,
+				struct ipvs_table *table)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		if (standby_is_real_server(host, &lb_config->services[i]) &&
-		    service_schedule_only_self(host, &lb_config->services[i], table))
+		    service_route_only_to_local(host, &lb_config->services[i], table))
 			return -ENOMEM;
 	return 0;
 }

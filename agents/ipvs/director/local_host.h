@@ -15,7 +15,7 @@
 #include "net/addr.h"
 
 struct local_host {
-	bool standby;
+	bool is_standby;
 	bool expire_quiescent_template; /* net.ipv4.vs.expire_quiescent_template is set */
 	/*
 	 * this node's addresses; filled only on a standby, if a server uses direct routing or a
@@ -25,15 +25,15 @@ struct local_host {
 };
 
 /* Returns whether a property changed. Keeps the old addresses on an error. */
-bool local_host_update(struct local_host *host, const struct lb_config *lb_config, bool standby);
+bool local_host_refresh(struct local_host *host, const struct lb_config *lb_config, bool standby);
 
 /* These count only servers that are reached by direct routing or a tunnel. */
 bool standby_is_real_server(const struct local_host *host, const struct lb_service *service);
 bool standby_is_any_real_server(const struct local_host *host, const struct lb_config *lb_config);
 
 /* Applies to each service for which standby_is_real_server() is true. Returns 0 or -ENOMEM. */
-int standby_schedule_only_self(const struct local_host *host, const struct lb_config *lb_config,
-			       struct ipvs_table *table);
+int standby_route_only_to_local(const struct local_host *host, const struct lb_config *lb_config,
+				struct ipvs_table *table);
 
 /*
  * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps

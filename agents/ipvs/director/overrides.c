@@ -53,7 +53,7 @@ int override_parse_server(const char *text, struct inet *ret_address, uint16_t *
 	return 0;
 }
 
-int overrides_set(struct overrides *list, const struct server_override *override)
+int overrides_set(struct server_overrides *list, const struct server_override *override)
 {
 	struct server_override *added;
 	size_t kept = 0;
@@ -74,7 +74,7 @@ int overrides_set(struct overrides *list, const struct server_override *override
 	return 0;
 }
 
-const struct server_override *overrides_find(const struct overrides *list,
+const struct server_override *overrides_find(const struct server_overrides *list,
 					     const struct inet *address, uint16_t port)
 {
 	const struct server_override *found = NULL;
@@ -89,7 +89,7 @@ const struct server_override *overrides_find(const struct overrides *list,
 	return found;
 }
 
-bool overrides_same(const struct overrides *a, const struct overrides *b)
+bool overrides_same(const struct server_overrides *a, const struct server_overrides *b)
 {
 	if (a->count != b->count)
 		return false;
@@ -121,7 +121,7 @@ static int override_parse_line(char *line, struct server_override *override)
 	return 0;
 }
 
-int overrides_parse(const char *text, struct overrides *ret_list)
+int overrides_parse(const char *text, struct server_overrides *ret_list)
 {
 	int r = 0;
 
@@ -143,7 +143,7 @@ int overrides_parse(const char *text, struct overrides *ret_list)
 	return r;
 }
 
-void overrides_print(const struct overrides *list, struct buf *text)
+void overrides_print(const struct server_overrides *list, struct buf *text)
 {
 	char address[INET_TEXT_MAX];
 
@@ -156,13 +156,13 @@ void overrides_print(const struct overrides *list, struct buf *text)
 	}
 }
 
-void overrides_release(struct overrides *list)
+void overrides_release(struct server_overrides *list)
 {
 	free(list->items);
 	*list = OVERRIDES_INIT;
 }
 
-int overrides_load(struct overrides *list, const char *path, const struct log *log,
+int overrides_load(struct server_overrides *list, const char *path, const struct log *log,
 		   struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -182,7 +182,7 @@ int overrides_load(struct overrides *list, const char *path, const struct log *l
 	return 0;
 }
 
-int overrides_save(const struct overrides *list, const char *path, struct fault *fault)
+int overrides_save(const struct server_overrides *list, const char *path, struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
@@ -197,8 +197,8 @@ int overrides_save(const struct overrides *list, const char *path, struct fault 
 /* ldirectord's maintenancedir ------------------------------------------------------------------ */
 
 /* Parses and resolves a file name such as "web1" or "web1:80". Returns whether that succeeded. */
-static bool maintenance_parse_name(const char *file, name_lookup_fn *lookup, void *data,
-				   struct server_override *override)
+static bool maintenance_file_parse_name(const char *file, name_lookup_fn *lookup, void *data,
+					struct server_override *override)
 {
 	char copy[256], *port_text = copy;
 	const char *name;
@@ -213,7 +213,7 @@ static bool maintenance_parse_name(const char *file, name_lookup_fn *lookup, voi
 }
 
 int maintenancedir_read(const char *directory, name_lookup_fn *lookup, void *data,
-			struct overrides *ret_list)
+			struct server_overrides *ret_list)
 {
 	AUTO_DIR DIR *open = opendir(directory);
 	const struct dirent *entry;
@@ -226,7 +226,7 @@ int maintenancedir_read(const char *directory, name_lookup_fn *lookup, void *dat
 		if (entry->d_name[0] == '.')
 			continue;
 		if (override_parse_server(entry->d_name, &override.address, &override.port) &&
-		    !maintenance_parse_name(entry->d_name, lookup, data, &override))
+		    !maintenance_file_parse_name(entry->d_name, lookup, data, &override))
 			continue;
 		if (overrides_set(ret_list, &override) == -ENOMEM)
 			return -ENOMEM;

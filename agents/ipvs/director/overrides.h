@@ -38,12 +38,12 @@ struct server_override {
 	bool from_maintenance_file;
 };
 
-struct overrides {
+struct server_overrides {
 	struct server_override *items; /* owned */
 	size_t count;
 };
 
-#define OVERRIDES_INIT ((struct overrides){.items = NULL})
+#define OVERRIDES_INIT ((struct server_overrides){.items = NULL})
 #define OVERRIDES_MAX 4096
 #define DRAIN_LIMIT_MAX_S (366LL * 86400) /* seconds */
 
@@ -57,29 +57,29 @@ int override_parse_server(const char *text, struct inet *ret_address, uint16_t *
  * Adds an override, replacing those for the same address and port (all ports if its port is 0).
  * With mode OVERRIDE_NONE, it only removes them. Returns 0, -ENOSPC or -ENOMEM.
  */
-int overrides_set(struct overrides *list, const struct server_override *override);
+int overrides_set(struct server_overrides *list, const struct server_override *override);
 
 /* Returns the server's override, preferring one for its port to one for all ports, or NULL. */
-const struct server_override *overrides_find(const struct overrides *list,
+const struct server_override *overrides_find(const struct server_overrides *list,
 					     const struct inet *address, uint16_t port);
 
-bool overrides_same(const struct overrides *a, const struct overrides *b);
+bool overrides_same(const struct server_overrides *a, const struct server_overrides *b);
 
 /*
  * Parses the file format. Returns 0, -ENOMEM, or -EINVAL if some lines were invalid; the list then
  * holds the valid ones.
  */
-int overrides_parse(const char *text, struct overrides *ret_list);
-void overrides_print(const struct overrides *list, struct buf *text);
-void overrides_release(struct overrides *list);
+int overrides_parse(const char *text, struct server_overrides *ret_list);
+void overrides_print(const struct server_overrides *list, struct buf *text);
+void overrides_release(struct server_overrides *list);
 
 /*
  * Load and save the file. A missing file counts as empty, and damage is logged. Both return 0, or
  * -errno with the fault set.
  */
-int overrides_load(struct overrides *list, const char *path, const struct log *log,
+int overrides_load(struct server_overrides *list, const char *path, const struct log *log,
 		   struct fault *fault);
-int overrides_save(const struct overrides *list, const char *path, struct fault *fault);
+int overrides_save(const struct server_overrides *list, const char *path, struct fault *fault);
 
 const char *override_mode_text(enum override_mode mode);  /* "drain", "maint", "" */
 enum override_mode override_mode_parse(const char *text); /* OVERRIDE_NONE for other words */
@@ -99,4 +99,4 @@ typedef bool name_lookup_fn(const char *name, struct inet *ret_address, void *da
  * Returns 0 or -ENOMEM.
  */
 int maintenancedir_read(const char *directory, name_lookup_fn *lookup, void *data,
-			struct overrides *ret_list);
+			struct server_overrides *ret_list);

@@ -17,7 +17,7 @@
 #define SETPRIV_PATH "/usr/bin/setpriv"
 
 struct external_check {
-	struct external_checks *check_set;
+	struct external_checks *all_checks;
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
@@ -27,7 +27,7 @@ struct external_check {
 };
 
 void external_check_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
-				    struct outcome *ret_outcome)
+				    struct probe_outcome *ret_outcome)
 {
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
@@ -40,7 +40,7 @@ void external_check_exit_to_outcome(const struct check_target *target, int statu
 			    WTERMSIG(status));
 	else if (!code)
 		outcome_set(ret_outcome, OUTCOME_OK, "%s", "");
-	else if (code == 1 || target->check->external_style != EXTERNAL_MISC_DYNAMIC)
+	else if (code == 1 || target->check->external_style != EXTERNAL_STYLE_MISC_DYNAMIC)
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "exit status %d", code);
 	else
 		outcome_set(ret_outcome, OUTCOME_OK, "exit status %d", code);
@@ -67,7 +67,7 @@ int external_check_build_argv(const struct check_target *target, const char ***r
 	const char *setpriv[] = {SETPRIV_PATH, "--init-groups",	   "--regid", NULL,
 				 "--reuid",    check->run_as_user, "--"};
 	const size_t before = check->run_as_user ? ARRAY_SIZE(setpriv) : 0;
-	const size_t after = check->external_style == EXTERNAL_LDIRECTORD ? 4 : 0;
+	const size_t after = check->external_style == EXTERNAL_STYLE_LDIRECTORD ? 4 : 0;
 	size_t count = 0;
 	char(*words)[INET_TEXT_MAX];
 	const char **argv;
@@ -112,7 +112,7 @@ static void external_check_schedule(struct external_check *program)
 }
 
 static void external_check_record_outcome(struct external_check *program,
-					  const struct outcome *outcome)
+					  const struct probe_outcome *outcome)
 {
 	struct check_state *state = &program->state;
 	const bool first = !state->result.state_known;
@@ -124,13 +124,13 @@ static void external_check_record_outcome(struct external_check *program,
 	*program->result = state->result;
 	external_check_schedule(program);
 	if (changed != CHECK_STATE_SAME)
-		program->check_set->on_result_change(program->check_set->callback_data);
+		program->all_checks->on_result_change(program->all_checks->callback_data);
 }
 
 static void external_check_on_exit(int status, bool timed_out, void *data)
 {
 	struct external_check *program = data;
-	struct outcome outcome;
+	struct probe_outcome outcome;
 
 	program->child = NULL;
 	external_check_exit_to_outcome(program->target, status, timed_out, &outcome);
@@ -139,11 +139,11 @@ static void external_check_on_exit(int status, bool timed_out, void *data)
 
 static void external_check_start_program(void *data)
 {
-	static const struct child_ops ops = {.done = external_check_on_exit};
+	static const struct child_ops ops = {.on_exited = external_check_on_exit};
 	struct external_check *program = data;
 	AUTO_FREE const char **argv = NULL;
 	struct fault fault = FAULT_INIT;
-	struct outcome outcome = OUTCOME_INIT;
+	struct probe_outcome outcome = OUTCOME_INIT;
 	struct child_options plan = {
 		.timeout_ms = program->state.check->timeout_ms, .ops = &ops, .data = program};
 	int r = external_check_build_argv(program->target, &argv);
@@ -151,7 +151,7 @@ static void external_check_start_program(void *data)
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
 	plan.argv = argv;
 	if (!r)
-		r = child_start(program->check_set->loop, &plan, &program->child, &fault);
+		r = child_start(program->all_checks->loop, &plan, &program->child, &fault);
 	if (!r)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",
@@ -172,7 +172,7 @@ int external_checks_start(struct external_checks *programs, const struct probe_p
 		if (!plan->checks[i].runs_program)
 			continue;
 		programs->count++;
-		*program = (struct external_check){.check_set = programs,
+		*program = (struct external_check){.all_checks = programs,
 						   .target = target,
 						   .state = {.check = target->check,
 							     .result = results[i]},

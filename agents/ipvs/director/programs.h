@@ -33,7 +33,7 @@ void external_checks_stop(struct external_checks *programs);
 
 /* `status` is that of wait(2). */
 void external_check_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
-				    struct outcome *ret_outcome);
+				    struct probe_outcome *ret_outcome);
 
 /*
  * Builds the NULL-terminated command line in one allocation, which the caller frees. Returns 0,

@@ -24,12 +24,12 @@ struct __attribute__((packed)) health_report_entry {
 #define REPORT_ENTRY_KEY_SIZE offsetof(struct health_report_entry, state)
 
 enum reported_health {
-	SERVER_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
+	SERVER_HEALTH_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
 	SERVER_REPORTED_DOWN,
 	SERVER_REPORTED_UP,
 };
 
-#define INTERFACE_ENTRY_MARKER 3 /* the state of an interface's entry */
+#define HEALTH_REPORT_INTERFACE_ENTRY 3 /* the state of an interface's entry */
 
 static int compare_entry_keys(const void *a, const void *b)
 {
@@ -41,7 +41,7 @@ static int compare_entry_keys(const void *a, const void *b)
 /* Returns the time in which every director notices a change of the server's state, in ms. */
 static long long health_check_cycle_ms(const struct lb_server *server)
 {
-	long long longest = RANKING_CHECK_CYCLE_MIN_MS;
+	long long longest = HEALTH_CHECK_CYCLE_MIN_MS;
 
 	for (size_t i = 0; i < server->check_count; i++) {
 		const struct lb_check *check = server->checks[i];
@@ -59,14 +59,15 @@ static enum reported_health server_health_to_report(const struct lb_server *serv
 {
 	if (!state->state_known || state->override ||
 	    (now - state->changed_at) / NS_PER_MS < health_check_cycle_ms(server))
-		return SERVER_NOT_REPORTED;
+		return SERVER_HEALTH_NOT_REPORTED;
 	if (!state->alive)
 		return SERVER_REPORTED_DOWN;
-	return state->weight && server->ipvs.weight ? SERVER_REPORTED_UP : SERVER_NOT_REPORTED;
+	return state->weight && server->ipvs.weight ? SERVER_REPORTED_UP :
+						      SERVER_HEALTH_NOT_REPORTED;
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
-static uint64_t ranking_server_hash(const struct planned_server *planned)
+static uint64_t health_report_server_hash(const struct planned_server *planned)
 {
 	const struct lb_server *server = planned->config;
 	const struct inet *address = &server->ipvs.address;
@@ -79,70 +80,72 @@ static uint64_t ranking_server_hash(const struct planned_server *planned)
 			   rest, sizeof(rest));
 }
 
-static void report_add_entry(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
+static void health_report_add_entry(struct buf *report, uint64_t service, uint64_t server,
+				    uint8_t state)
 {
 	const struct health_report_entry entry = {htobe64(service), htobe64(server), state};
 
 	buf_add(report, &entry, sizeof(entry));
 }
 
-static void report_add_service(const struct config_generation *g, size_t index, long long now,
-			       struct buf *report)
+static void health_report_add_service(const struct config_generation *g, size_t index,
+				      long long now, struct buf *report)
 {
 	const struct lb_service *service = &g->lb_config.services[index];
 	const struct lb_server *server;
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
-	report_add_entry(report, hash, 0,
-			 (uint8_t)service_health(service, g->server_availability,
-						 g->service_has_quorum[index]));
+	health_report_add_entry(report, hash, 0,
+				(uint8_t)service_health(service, g->server_availability,
+							g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		const enum reported_health health =
 			server_health_to_report(server, &g->server_states[server->id], now);
 
-		if (health != SERVER_NOT_REPORTED)
-			report_add_entry(report, hash,
-					 ranking_server_hash(&g->plan.servers[server->id]),
-					 (uint8_t)health);
+		if (health != SERVER_HEALTH_NOT_REPORTED)
+			health_report_add_entry(
+				report, hash,
+				health_report_server_hash(&g->plan.servers[server->id]),
+				(uint8_t)health);
 	}
 }
 
-static struct health_report_entry report_interface_entry(const struct inet *address,
-							 const char *name)
+static struct health_report_entry make_interface_report_entry(const struct inet *address,
+							      const char *name)
 {
 	const uint64_t hash =
 		hash_update(HASH_SEED, address->bytes, inet_address_size(address->family));
 
 	return (struct health_report_entry){htobe64(hash), htobe64(hash_text(name)),
-					    INTERFACE_ENTRY_MARKER};
+					    HEALTH_REPORT_INTERFACE_ENTRY};
 }
 
 void health_report_add_interface(struct buf *links, const struct inet *address, const char *name)
 {
-	const struct health_report_entry entry = report_interface_entry(address, name);
+	const struct health_report_entry entry = make_interface_report_entry(address, name);
 
 	buf_add(links, &entry, sizeof(entry));
 }
 
-static size_t report_count_entries(const struct buf *report)
+static size_t health_report_entry_count(const struct buf *report)
 {
 	return (report->length - sizeof(struct health_report_header)) /
 	       sizeof(struct health_report_entry);
 }
 
-void ranking_build_report(const struct config_generation *generation, bool active,
-			  const struct buf *links, long long now, struct buf *report)
+void health_report_build(const struct config_generation *generation, bool active,
+			 const struct buf *links, long long now, struct buf *report)
 {
 	const struct health_report_header header = {.version = HEALTH_REPORT_VERSION,
 						    .role_is_active = active};
 
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
-		report_add_service(generation, i, now, report);
+		health_report_add_service(generation, i, now, report);
 	buf_add(report, links->data, links->length);
 	if (!buf_error(report))
-		qsort(report->data + sizeof(header), report_count_entries(report),
+		qsort(report->data + sizeof(header), health_report_entry_count(report),
 		      sizeof(struct health_report_entry), compare_entry_keys);
 }
 
@@ -159,7 +162,7 @@ static const struct health_report_entry *health_report_entries(const struct buf 
 						    sizeof(struct health_report_header));
 }
 
-static bool report_is_valid(const struct buf *report)
+static bool health_report_is_valid(const struct buf *report)
 {
 	return !buf_error(report) &&
 	       report->length % sizeof(struct health_report_entry) ==
@@ -168,76 +171,80 @@ static bool report_is_valid(const struct buf *report)
 }
 
 /* Returns the state of the entry with the same key, or 0 if the report has none. */
-static uint8_t report_lookup_state(const struct buf *report, const struct health_report_entry *key)
+static uint8_t health_report_lookup_state(const struct buf *report,
+					  const struct health_report_entry *key)
 {
 	const struct health_report_entry *entry = bsearch(key, health_report_entries(report),
-							  report_count_entries(report),
+							  health_report_entry_count(report),
 							  sizeof(*key), compare_entry_keys);
 
 	return entry ? entry->state : 0;
 }
 
-bool reports_contain_interface(const struct buf *others, size_t count, const struct inet *address,
-			       const char *name)
+bool health_reports_list_interface(const struct buf *others, size_t count,
+				   const struct inet *address, const char *name)
 {
-	const struct health_report_entry key = report_interface_entry(address, name);
+	const struct health_report_entry key = make_interface_report_entry(address, name);
 	bool listed = false;
 
 	for (size_t i = 0; i < count; i++) {
-		if (!report_is_valid(&others[i]))
+		if (!health_report_is_valid(&others[i]))
 			continue;
 		if (health_report_header(&others[i])->role_is_active)
-			return report_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
-		listed |= report_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
+			return health_report_lookup_state(&others[i], &key) ==
+			       HEALTH_REPORT_INTERFACE_ENTRY;
+		listed |= health_report_lookup_state(&others[i], &key) ==
+			  HEALTH_REPORT_INTERFACE_ENTRY;
 	}
 	return listed;
 }
 
-static bool ranking_is_healthier(const struct buf *a, const struct buf *b)
+static bool director_is_healthier(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < report_count_entries(a); i++) {
+	for (size_t i = 0; i < health_report_entry_count(a); i++) {
 		const struct health_report_entry *entry = &health_report_entries(a)[i];
 		const struct health_report_entry service = {.service_hash = entry->service_hash};
 
 		if (entry->server_hash && entry->state == SERVER_REPORTED_UP &&
-		    report_lookup_state(b, entry) == SERVER_REPORTED_DOWN &&
-		    report_lookup_state(a, &service) > report_lookup_state(b, &service))
+		    health_report_lookup_state(b, entry) == SERVER_REPORTED_DOWN &&
+		    health_report_lookup_state(a, &service) >
+			    health_report_lookup_state(b, &service))
 			return true;
 	}
 	return false;
 }
 
-static bool ranking_outranks(const struct buf *a, const struct buf *b)
+static bool director_outranks(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < report_count_entries(b); i++) {
+	for (size_t i = 0; i < health_report_entry_count(b); i++) {
 		const struct health_report_entry *entry = &health_report_entries(b)[i];
 
-		if (!entry->server_hash && entry->state > report_lookup_state(a, entry))
+		if (!entry->server_hash && entry->state > health_report_lookup_state(a, entry))
 			return false;
 	}
-	return ranking_is_healthier(a, b);
+	return director_is_healthier(a, b);
 }
 
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count)
 {
 	bool active, ahead = false;
 
-	if (!report_is_valid(own))
+	if (!health_report_is_valid(own))
 		return false;
 	active = health_report_header(own)->role_is_active;
 	for (size_t i = 0; i < count; i++) {
 		const struct buf *other = &others[i];
 
-		if (!report_is_valid(other)) {
+		if (!health_report_is_valid(other)) {
 			if (active)
 				continue;
 			return false;
 		}
-		if (active ? ranking_outranks(other, own) :
+		if (active ? director_outranks(other, own) :
 			     health_report_header(other)->role_is_active &&
-				     !ranking_outranks(own, other))
+				     !director_outranks(own, other))
 			return false;
-		ahead |= ranking_is_healthier(own, other);
+		ahead |= director_is_healthier(own, other);
 	}
 	return ahead;
 }

@@ -27,14 +27,14 @@ struct config_generation;
 struct inet;
 
 #define HEALTH_REPORT_VERSION 1
-#define RANKING_CHECK_CYCLE_MIN_MS 10000 /* minimum duration of a check cycle */
+#define HEALTH_CHECK_CYCLE_MIN_MS 10000 /* minimum duration of a check cycle */
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
  * `links` contains entries from health_report_add_interface(). The caller checks buf_error().
  */
-void ranking_build_report(const struct config_generation *generation, bool active,
-			  const struct buf *links, long long now, struct buf *report);
+void health_report_build(const struct config_generation *generation, bool active,
+			 const struct buf *links, long long now, struct buf *report);
 
 /* Appends an entry which states that this director uses the interface for the virtual address. */
 void health_report_add_interface(struct buf *links, const struct inet *address, const char *name);
@@ -43,8 +43,8 @@ void health_report_add_interface(struct buf *links, const struct inet *address, 
  * Returns whether the active director reports that interface for the virtual address. While none is
  * active, as during a move, any director's report counts.
  */
-bool reports_contain_interface(const struct buf *others, size_t count, const struct inet *address,
-			       const char *name);
+bool health_reports_list_interface(const struct buf *others, size_t count,
+				   const struct inet *address, const char *name);
 
 /*
  * Returns whether the director with the report `own` is preferred. It must be ahead of some other

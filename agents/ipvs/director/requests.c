@@ -71,8 +71,9 @@ static void status_print_server(const struct config_generation *generation, size
 				 1000);
 	else
 		buf_adds(text, " not in the table");
-	buf_addf(text, "  %s%s%s%s%s\n", outcome_code_text(state->outcome),
-		 *state->reason ? " " : "", state->reason, server->config->host_name ? "  " : "",
+	buf_addf(text, "  %s%s%s%s%s\n", outcome_code_text(state->check_outcome),
+		 *state->check_reason ? " " : "", state->check_reason,
+		 server->config->host_name ? "  " : "",
 		 server->config->host_name ? server->config->host_name : "");
 }
 
@@ -100,7 +101,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 		[SERVICE_BELOW_QUORUM] = "few",
 		[SERVICE_ON_FALLBACK] = "fallback",
 	};
-	const struct config_generation *generation = d->generation;
+	const struct config_generation *generation = d->active_generation;
 	AUTO_BUF struct buf text = BUF_INIT;
 	size_t dead = 0, all = 0;
 	char name[IPVS_KEY_TEXT_MAX];
@@ -129,7 +130,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
-	server_answer(request, buf_error(&text), text.data);
+	control_answer(request, buf_error(&text), text.data);
 }
 
 static json_t *status_json_check(const struct planned_check *check,
@@ -170,9 +171,10 @@ static json_t *status_json_server(const struct config_generation *generation, si
 			 server->config->host_name, "fallback", server->is_fallback, "state",
 			 status_state_name(state->state_known, state->alive), "since",
 			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
-			 "code", outcome_code_text(state->outcome), "reason", state->reason,
-			 "manual", override_mode_text(state->override), "in_table", entry != NULL,
-			 "weight", status_effective_weight(server, state), "connections",
+			 "code", outcome_code_text(state->check_outcome), "reason",
+			 state->check_reason, "manual", override_mode_text(state->override),
+			 "in_table", entry != NULL, "weight",
+			 status_effective_weight(server, state), "connections",
 			 !entry ? NULL :
 				  json_pack("{s:I, s:I, s:I, s:I}", "active",
 					    (json_int_t)entry->active_conns, "inactive",
@@ -233,7 +235,7 @@ static void status_print_json(const struct config_generation *generation, bool q
  * Firewall mark services have no known address, and are ignored.
  */
 
-#define CLIENT_LINK_NETLINK_TIMEOUT_MS 1000
+#define HOST_NETWORK_NETLINK_TIMEOUT_MS 1000
 
 struct host_network {
 	struct deadline deadline;
@@ -252,7 +254,7 @@ static void host_network_release(struct host_network *network)
 }
 
 /* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
-static const struct inet *vip_unless_repeated(const struct lb_config *lb_config, size_t i)
+static const struct inet *service_vip_unless_duplicate(const struct lb_config *lb_config, size_t i)
 {
 	const struct ipvs_key *key = &lb_config->services[i].ipvs.key;
 	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].ipvs.key : NULL;
@@ -267,7 +269,7 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 {
 	int r;
 
-	network->deadline = deadline_in(CLIENT_LINK_NETLINK_TIMEOUT_MS);
+	network->deadline = deadline_in(HOST_NETWORK_NETLINK_TIMEOUT_MS);
 	r = netlink_open(&network->netlink, NETLINK_ROUTE, &network->deadline, NULL);
 	if (!r)
 		r = link_list(&network->netlink, NULL, &network->links);
@@ -281,7 +283,7 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 	if (!network->address_is_vip)
 		return -ENOMEM;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = vip_unless_repeated(lb_config, i);
+		const struct inet *address = service_vip_unless_duplicate(lb_config, i);
 		const struct addr *copy = NULL;
 
 		while (address &&
@@ -295,8 +297,8 @@ static int host_network_load(struct host_network *network, const struct lb_confi
  * Returns the interface with a host address in the smallest subnet that contains the address, or NULL.
  * Of several such interfaces, it prefers one with a carrier.
  */
-static const struct link *client_link_by_subnet(const struct host_network *network,
-						const struct inet *address)
+static const struct link *vip_interface_by_subnet(const struct host_network *network,
+						  const struct inet *address)
 {
 	const struct link *best = NULL;
 	int bits = 0;
@@ -320,8 +322,8 @@ static const struct link *client_link_by_subnet(const struct host_network *netwo
 }
 
 /* Returns the interface that holds the address, the loopback only if no other does, or NULL. */
-static const struct link *client_link_by_address(const struct host_network *network,
-						 const struct inet *address)
+static const struct link *vip_interface_by_address(const struct host_network *network,
+						   const struct inet *address)
 {
 	const struct link *link = NULL;
 	const struct addr *copy = NULL;
@@ -333,10 +335,10 @@ static const struct link *client_link_by_address(const struct host_network *netw
 }
 
 /*
- * Replaces `links` with the active director's entries for ranking_build_report(). Keeps the previous ones
+ * Replaces `links` with the active director's entries for health_report_build(). Keeps the previous ones
  * while this node holds no virtual address, as during a move, and on an error.
  */
-static void client_link_update_report(const struct lb_config *lb_config, struct buf *links)
+static void update_vip_interface_report(const struct lb_config *lb_config, struct buf *links)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
@@ -344,8 +346,8 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 	if (host_network_load(&network, lb_config))
 		return;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = vip_unless_repeated(lb_config, i);
-		const struct link *holder = address ? client_link_by_address(&network, address) :
+		const struct inet *address = service_vip_unless_duplicate(lb_config, i);
+		const struct link *holder = address ? vip_interface_by_address(&network, address) :
 						      NULL;
 
 		if (!holder)
@@ -353,7 +355,7 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 		if (!cleared)
 			buf_release(links);
 		cleared = true;
-		if (!client_link_by_subnet(&network, address))
+		if (!vip_interface_by_subnet(&network, address))
 			health_report_add_interface(links, address, holder->name);
 	}
 }
@@ -371,15 +373,16 @@ static bool route_has_carrier(struct host_network *network, struct inet address)
 }
 
 /* Returns whether the interface that the active director names for the address is usable here. */
-static bool reported_link_is_usable(struct host_network *network, const struct inet *address,
-				    const struct buf *others, size_t count)
+static bool reported_vip_interface_is_usable(struct host_network *network,
+					     const struct inet *address, const struct buf *others,
+					     size_t count)
 {
 	for (size_t i = 0; i < network->links.count; i++) {
 		const struct link *link = &network->links.items[i];
 
 		/* Packets for an address on the loopback arrive on some other interface. */
 		if (link_has_carrier(link) &&
-		    reports_contain_interface(others, count, address, link->name))
+		    health_reports_list_interface(others, count, address, link->name))
 			return !(link->flags & IFF_LOOPBACK) ||
 			       route_has_carrier(network, *address);
 	}
@@ -391,24 +394,25 @@ static bool reported_link_is_usable(struct host_network *network, const struct i
  * identified, returns false on a standby and true on the active director, which may not have received
  * the address yet. `others` contains the other directors' reports.
  */
-static bool client_link_is_up(const struct lb_config *lb_config, bool active,
-			      const struct buf *others, size_t count)
+static bool vip_interfaces_have_carrier(const struct lb_config *lb_config, bool active,
+					const struct buf *others, size_t count)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 
 	if (host_network_load(&network, lb_config))
 		return active;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = vip_unless_repeated(lb_config, i);
+		const struct inet *address = service_vip_unless_duplicate(lb_config, i);
 		const struct link *link;
 
 		if (!address)
 			continue;
-		link = client_link_by_subnet(&network, address);
+		link = vip_interface_by_subnet(&network, address);
 		if (!link && active)
-			link = client_link_by_address(&network, address);
+			link = vip_interface_by_address(&network, address);
 		if (link ? !link_has_carrier(link) :
-			   !active && !reported_link_is_usable(&network, address, others, count))
+			   !active && !reported_vip_interface_is_usable(&network, address, others,
+									count))
 			return false;
 	}
 	return true;
@@ -425,24 +429,24 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 
 	table_read_for_status(&d->table, &kernel);
-	(void)generation_read_results(d->generation);
+	(void)generation_read_check_results(d->active_generation);
 	/* The reason why a server is down may have changed since the last update. */
-	for (size_t i = 0; i < d->generation->plan.server_count; i++)
-		server_state_update_reason(&d->generation->plan.servers[i],
-					   d->generation->check_results,
-					   &d->generation->server_states[i]);
+	for (size_t i = 0; i < d->active_generation->plan.server_count; i++)
+		server_state_update_reason(&d->active_generation->plan.servers[i],
+					   d->active_generation->check_results,
+					   &d->active_generation->server_states[i]);
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && standby_is_any_real_server(&d->local_host, &d->generation->lb_config))
+	if (!json && standby_is_any_real_server(&d->local_host, &d->active_generation->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
 	if (json)
-		status_print_json(d->generation, director_lacks_quorum(d), &kernel, &text);
+		status_print_json(d->active_generation, director_lacks_quorum(d), &kernel, &text);
 	else
-		status_print_text(d->generation, &kernel, &text);
-	server_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
+		status_print_text(d->active_generation, &kernel, &text);
+	control_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
 }
 
 static void answer_desired_table(struct director *d, struct server_request *request)
@@ -453,7 +457,7 @@ static void answer_desired_table(struct director *d, struct server_request *requ
 	if (director_reread_local_host(d))
 		(void)director_apply_table(d, &fault, NULL);
 	ipvs_table_print(&d->table.desired, &text);
-	server_answer(request, buf_error(&text), text.data);
+	control_answer(request, buf_error(&text), text.data);
 }
 
 static void answer_is_preferred_director(struct director *d, struct server_request *request)
@@ -463,18 +467,19 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 	const struct buf *others = membership_get_health_reports(&d->membership, &count);
 	bool preferred;
 
-	if (count && !d->local_host.standby)
-		client_link_update_report(&d->generation->lb_config, &d->reported_vip_links);
+	if (count && !d->local_host.is_standby)
+		update_vip_interface_report(&d->active_generation->lb_config,
+					    &d->vip_interface_report);
 	director_send_health_report(d, &own);
-	preferred =
-		ranking_prefers_local_node(&own, others, count) &&
-		client_link_is_up(&d->generation->lb_config, !d->local_host.standby, others, count);
+	preferred = ranking_prefers_local_node(&own, others, count) &&
+		    vip_interfaces_have_carrier(&d->active_generation->lb_config,
+						!d->local_host.is_standby, others, count);
 	if (preferred && !d->was_preferred_director)
 		log_line(
 			&d->log, LOG_NOTICE,
 			"this node reaches real servers that another director cannot reach; raising its promotion score");
 	d->was_preferred_director = preferred;
-	server_answer(request, 0, preferred ? "yes" : "no");
+	control_answer(request, 0, preferred ? "yes" : "no");
 }
 
 static void answer_repair(struct director *d, struct server_request *request)
@@ -485,7 +490,7 @@ static void answer_repair(struct director *d, struct server_request *request)
 	int r = director_repair_table(d, &fault, &changes);
 
 	(void)snprintf(text, sizeof(text), "%zu\n", changes);
-	server_answer(request, r, r ? fault.reason : text);
+	control_answer(request, r, r ? fault.reason : text);
 }
 
 static void answer_reload(struct director *d, struct server_request *request)
@@ -494,30 +499,30 @@ static void answer_reload(struct director *d, struct server_request *request)
 	int r;
 
 	if (d->reload_request)
-		server_answer(TAKE(d->reload_request), -ECANCELED,
-			      "reload superseded by a newer one");
+		control_answer(TAKE_PTR(d->reload_request), -ECANCELED,
+			       "reload superseded by a newer one");
 	r = director_reload(d, &fault);
 	if (r)
-		server_answer_with_error(request, r, &fault);
+		control_answer_with_error(request, r, &fault);
 	else
 		d->reload_request = request;
 }
 
-static int set_override(struct director *d, char *const *words, struct fault *fault)
+static int set_server_override(struct director *d, char *const *words, struct fault *fault)
 {
 	struct server_override override = {.mode = override_mode_parse(words[0]),
 					   .created_at = time(NULL),
 					   .drain_limit_s =
-						   d->generation->lb_config.drain_timeout_s};
+						   d->active_generation->lb_config.drain_timeout_s};
 	int r;
 
-	if (!words[1] ||
-	    (override_parse_server(words[1], &override.address, &override.port) &&
-	     !generation_find_server_by_name(d->generation, words[1], false, &override.address)))
+	if (!words[1] || (override_parse_server(words[1], &override.address, &override.port) &&
+			  !generation_find_server_by_name(d->active_generation, words[1], false,
+							  &override.address)))
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
 			"specify a real server as ADDRESS, ADDRESS:PORT or its configured name");
-	if (!generation_has_server(d->generation, &override.address, override.port))
+	if (!generation_has_server(d->active_generation, &override.address, override.port))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no such real server in this resource");
 	if (words[2] && num_parse(words[2], 0, DRAIN_LIMIT_MAX_S, &override.drain_limit_s))
@@ -530,7 +535,7 @@ static int set_override(struct director *d, char *const *words, struct fault *fa
 	return r ? r : director_apply_table(d, fault, NULL);
 }
 
-void requests_answer(struct server_request *request, const char *line, void *director)
+void director_answer_request(struct server_request *request, const char *line, void *director)
 {
 	char copy[REQUEST_LINE_MAX], *words[REQUEST_WORDS_MAX + 1], *rest = NULL;
 	struct director *d = director;
@@ -540,10 +545,10 @@ void requests_answer(struct server_request *request, const char *line, void *dir
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		words[i] = strtok_r(i ? NULL : copy, " ", &rest);
 	if (strlen(line) >= sizeof(copy) || !words[0] || words[REQUEST_WORDS_MAX])
-		server_answer(request, -EINVAL, "unknown request");
-	else if (!d->generation)
-		server_answer(request, -EAGAIN,
-			      "the initial health checks are still running; try again");
+		control_answer(request, -EINVAL, "unknown request");
+	else if (!d->active_generation)
+		control_answer(request, -EAGAIN,
+			       "the initial health checks are still running; try again");
 	else if (!strcmp(words[0], "status"))
 		answer_status(d, request, words[1] && !strcmp(words[1], "json"));
 	else if (!strcmp(words[0], "table"))
@@ -557,9 +562,10 @@ void requests_answer(struct server_request *request, const char *line, void *dir
 	else if (!strcmp(words[0], "reload"))
 		answer_reload(d, request);
 	else if (!strcmp(words[0], "through"))
-		service_probe_begin(&d->service_probe, d->loop, &d->generation->lb_config, request);
+		service_probe_begin(&d->service_probe, d->loop, &d->active_generation->lb_config,
+				    request);
 	else if (override_mode_parse(words[0]) || !strcmp(words[0], "undrain"))
-		server_answer_with_error(request, set_override(d, words, &fault), &fault);
+		control_answer_with_error(request, set_server_override(d, words, &fault), &fault);
 	else
-		server_answer(request, -EINVAL, "unknown request");
+		control_answer(request, -EINVAL, "unknown request");
 }

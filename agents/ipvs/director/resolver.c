@@ -134,8 +134,8 @@ static bool is_duplicate_server(const struct lb_server *servers, size_t count, s
 	return false;
 }
 
-static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *servers,
-				  size_t count)
+static bool resolver_fill_server_addresses(struct resolver *resolver, struct lb_server *servers,
+					   size_t count)
 {
 	bool complete = true;
 
@@ -180,10 +180,10 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 
-		complete &=
-			resolver_fill_servers(resolver, service->servers, service->server_count);
-		complete &= resolver_fill_servers(resolver, service->fallbacks,
-						  service->fallback_count);
+		complete &= resolver_fill_server_addresses(resolver, service->servers,
+							   service->server_count);
+		complete &= resolver_fill_server_addresses(resolver, service->fallbacks,
+							   service->fallback_count);
 	}
 	for (struct resolver_entry **link = &resolver->entries; *link;) {
 		if ((*link)->in_config || (*link)->for_maintenancedir)

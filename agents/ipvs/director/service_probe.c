@@ -71,7 +71,7 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 }
 
 /* Adds the test request as a health check of a server at the virtual address. Returns 0 or -ENOMEM. */
-static int service_probe_add(struct service_probe *test, const struct lb_service *tested)
+static int service_probe_add_service(struct service_probe *test, const struct lb_service *tested)
 {
 	const struct config_reader reader = {.lb_config = &test->lb_config};
 	struct lb_service *service;
@@ -92,12 +92,12 @@ static int service_probe_add(struct service_probe *test, const struct lb_service
 
 void service_probe_release(struct service_probe *test)
 {
-	if (!TAKE(test->control_request))
+	if (!TAKE_PTR(test->control_request))
 		return;
 	loop_timer_clear(&test->timeout_timer);
 	loop_unwatch(test->loop, test->prober.change_eventfd);
 	prober_stop(&test->prober);
-	plan_release(&test->plan);
+	probe_plan_release(&test->plan);
 	lb_config_release(&test->lb_config);
 }
 
@@ -124,7 +124,7 @@ static void service_probe_send_reply(void *data)
 		}
 	}
 	buf_addf(&text, "asked %zu\n", test->lb_config.service_count);
-	server_answer(test->control_request, 0, buf_error(&text) ? "" : text.data);
+	control_answer(test->control_request, 0, buf_error(&text) ? "" : text.data);
 	service_probe_release(test);
 }
 
@@ -145,7 +145,7 @@ static void service_probe_on_results(int fd, short events, void *data)
 static int service_probe_start_prober(struct service_probe *test, struct fault *fault)
 {
 	long long longest = 0;
-	int r = plan_make(&test->lb_config, fault, &test->plan);
+	int r = probe_plan_build(&test->lb_config, fault, &test->plan);
 
 	for (size_t i = 0; i < test->plan.check_count; i++)
 		longest = MAX(longest, test->plan.checks[i].target.check->timeout_ms);
@@ -168,19 +168,19 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	int r = 0;
 
 	if (test->control_request) {
-		server_answer(request, -EBUSY, "another monitor is already sending test requests");
+		control_answer(request, -EBUSY, "another monitor is already sending test requests");
 		return;
 	}
 	*test = (struct service_probe){
 		.control_request = request, .loop = loop, .prober = PROBER_INIT};
 	loop_timer_init(&test->timeout_timer, loop, service_probe_send_reply, test);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		if (service_probe_add(test, &lb_config->services[i]))
+		if (service_probe_add_service(test, &lb_config->services[i]))
 			r = fault_no_memory(&fault);
 	if (!r && test->lb_config.service_count)
 		r = service_probe_start_prober(test, &fault);
 	if (r) {
-		server_answer_with_error(request, r, &fault);
+		control_answer_with_error(request, r, &fault);
 		service_probe_release(test);
 	} else if (!test->lb_config.service_count) {
 		service_probe_send_reply(test);

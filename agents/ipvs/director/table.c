@@ -15,7 +15,7 @@
 #include "lvs/ipvs_text.h"
 
 #define TABLE_KERNEL_TIMEOUT_MS 5000 /* timeout of one exchange with the kernel */
-#define TABLE_STATUS_TIMEOUT_MS 1000
+#define TABLE_STATUS_READ_TIMEOUT_MS 1000
 
 int table_manager_open(struct table_manager *table, const char *path, const struct log *log,
 		       struct fault *fault)
@@ -63,16 +63,17 @@ static int table_claim_services(struct table_manager *table, const struct ipvs_t
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	AUTO_IPVS_TABLE struct ipvs_table added = IPVS_TABLE_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = ipvs_table_add_missing(&added, services, &table->owned_services);
+	int r = ipvs_table_add_missing_services(&added, services, &table->owned_services);
 
-	if (!r && added.count) {
-		r = claims_lock(table->owned_services_path, &deadline, &lock, fault);
+	if (!r && added.service_count) {
+		r = kernel_claims_lock(table->owned_services_path, &deadline, &lock, fault);
 		if (!r)
-			r = claims_read_other_services(table->owned_services_path, &added, NULL,
-						       fault);
+			r = read_other_resources_services(table->owned_services_path, &added, NULL,
+							  fault);
 		if (r)
 			return r;
-		r = ipvs_table_add_missing(&table->owned_services, &added, &table->owned_services);
+		r = ipvs_table_add_missing_services(&table->owned_services, &added,
+						    &table->owned_services);
 		if (!r)
 			r = table_save_owned_services(table);
 	}
@@ -93,7 +94,7 @@ int table_check_conflicts(const char *path, const struct lb_config *lb_config, s
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
 	const int r = table_from_lb_config(lb_config, &services, fault);
 
-	return r ? r : claims_read_other_services(path, &services, NULL, fault);
+	return r ? r : read_other_resources_services(path, &services, NULL, fault);
 }
 
 int table_claim_configured_services(struct table_manager *table, const struct lb_config *lb_config,
@@ -115,18 +116,19 @@ int table_claim_configured_services(struct table_manager *table, const struct lb
 /* A claim is unused once its service is in neither the configuration nor the kernel's table. */
 static int table_drop_unused_claims(struct table_manager *table)
 {
-	const struct ipvs_table *kept =
-		table->configured_services.count ? &table->configured_services : &table->desired;
+	const struct ipvs_table *kept = table->configured_services.service_count ?
+						&table->configured_services :
+						&table->desired;
 	int r;
 
-	if (table->owned_services.count == kept->count)
+	if (table->owned_services.service_count == kept->service_count)
 		return 0;
 	ipvs_table_release(&table->owned_services);
-	r = ipvs_table_add_missing(&table->owned_services, kept, &table->owned_services);
+	r = ipvs_table_add_missing_services(&table->owned_services, kept, &table->owned_services);
 	return r ? r : table_save_owned_services(table);
 }
 
-static int table_connect(struct table_manager *table, struct fault *fault)
+static int table_open_ipvs_socket(struct table_manager *table, struct fault *fault)
 {
 	table->deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0)
@@ -134,12 +136,13 @@ static int table_connect(struct table_manager *table, struct fault *fault)
 	return ipvs_open(&table->ipvs_socket, &table->deadline, fault);
 }
 
-int table_read(struct table_manager *table, struct ipvs_table *ret_have, struct fault *fault)
+int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_have,
+			   struct fault *fault)
 {
 	int r;
 
 	*ret_have = IPVS_TABLE_INIT;
-	r = table_connect(table, fault) ?: ipvs_dump(&table->ipvs_socket, fault, ret_have);
+	r = table_open_ipvs_socket(table, fault) ?: ipvs_dump(&table->ipvs_socket, fault, ret_have);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
 	return r;
@@ -148,7 +151,7 @@ int table_read(struct table_manager *table, struct ipvs_table *ret_have, struct 
 void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have)
 {
 	*ret_have = IPVS_TABLE_INIT;
-	table->deadline = deadline_in(TABLE_STATUS_TIMEOUT_MS);
+	table->deadline = deadline_in(TABLE_STATUS_READ_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0 && ipvs_dump(&table->ipvs_socket, NULL, ret_have))
 		ipvs_close(&table->ipvs_socket);
 }
@@ -163,7 +166,7 @@ static int table_apply_differences(struct table_manager *table, const struct ipv
 		return fault_no_memory(fault);
 	*ret_changes = changes.count;
 	if (changes.count)
-		r = table_connect(table, fault) ?:
+		r = table_open_ipvs_socket(table, fault) ?:
 			    ipvs_apply_changes(&table->ipvs_socket, &changes, fault);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
@@ -174,7 +177,7 @@ int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *re
 		struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
-	const bool in_sync = table->kernel_in_sync;
+	const bool in_sync = table->kernel_matches_desired;
 	int r = table_claim_services(table, want, fault);
 
 	*ret_changes = 0;
@@ -185,14 +188,14 @@ int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *re
 	have = table->desired;
 	table->desired = *want;
 	*want = IPVS_TABLE_INIT;
-	table->kernel_in_sync = false;
+	table->kernel_matches_desired = false;
 	if (!in_sync) {
 		ipvs_table_release(&have);
-		r = table_read(table, &have, fault);
+		r = table_read_from_kernel(table, &have, fault);
 	}
 	if (!r)
 		r = table_apply_differences(table, &have, ret_changes, fault);
-	table->kernel_in_sync = !r;
+	table->kernel_matches_desired = !r;
 	if (r)
 		log_line(table->log, LOG_ERR, "%s", fault->reason);
 	return r;
@@ -206,7 +209,7 @@ bool table_apply_server_change(struct table_manager *table, const struct ipvs_ke
 	struct ipvs_changes changes = {.items = &change, .count = 1};
 	struct ipvs_server *current;
 
-	if (!table->kernel_in_sync || !service)
+	if (!table->kernel_matches_desired || !service)
 		return false;
 	current = ipvs_service_find_server(service, &server->address, server->port);
 	if (current && wanted ? current->weight == wanted->weight : !current && !wanted)
@@ -215,13 +218,14 @@ bool table_apply_server_change(struct table_manager *table, const struct ipvs_ke
 			 current ? IPVS_CMD_SET_DEST :
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
-	if (table_connect(table, NULL) || ipvs_apply_changes(&table->ipvs_socket, &changes, NULL))
-		table->kernel_in_sync = false;
+	if (table_open_ipvs_socket(table, NULL) ||
+	    ipvs_apply_changes(&table->ipvs_socket, &changes, NULL))
+		table->kernel_matches_desired = false;
 	else if (!current)
-		table->kernel_in_sync = ipvs_service_add_server(service, wanted) != NULL;
+		table->kernel_matches_desired = ipvs_service_add_server(service, wanted) != NULL;
 	else if (wanted)
 		*current = *wanted;
 	else
 		ipvs_service_remove_server(service, current);
-	return table->kernel_in_sync;
+	return table->kernel_matches_desired;
 }

@@ -31,7 +31,7 @@ struct table_manager {
 	 */
 	struct ipvs_table configured_services;
 	/* the last update succeeded, so the kernel should match `desired` */
-	bool kernel_in_sync;
+	bool kernel_matches_desired;
 };
 
 /*
@@ -53,10 +53,11 @@ int table_claim_configured_services(struct table_manager *table, const struct lb
 int table_check_conflicts(const char *path, const struct lb_config *lb_config, struct fault *fault);
 
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */
-int table_read(struct table_manager *table, struct ipvs_table *ret_have, struct fault *fault);
+int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_have,
+			   struct fault *fault);
 
 /*
- * Like table_read(), for status output: waits at most a second, and returns an empty table if no
+ * Like table_read_from_kernel(), for status output: waits at most a second, and returns an empty table if no
  * netlink connection is open.
  */
 void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have);

@@ -9,9 +9,9 @@
 
 /* The controller of balance=bytraffic ---------------------------------------------------------- */
 
-#define BALANCE_DECAY_PER_STEP 0.95 /* decay factor per step */
-#define BALANCE_MIN_BYTES 16384.0   /* minimum total bytes for an adjustment */
-#define BALANCE_FACTOR_MAX 16.0
+#define BYTRAFFIC_DECAY_PER_STEP 0.95	      /* decay factor per step */
+#define BYTRAFFIC_MIN_BYTES_TO_ADJUST 16384.0 /* minimum total bytes for an adjustment */
+#define BYTRAFFIC_FACTOR_MAX 16.0
 
 static double clamp(double value, double min, double max)
 {
@@ -19,7 +19,7 @@ static double clamp(double value, double min, double max)
 }
 
 /* Updates the decayed totals. Returns the bytes transferred since the previous step. */
-static double balance_update_byte_totals(struct bytraffic_server *server)
+static double bytraffic_update_byte_totals(struct bytraffic_server *server)
 {
 	struct bytraffic_state *b = server->state;
 	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
@@ -27,75 +27,76 @@ static double balance_update_byte_totals(struct bytraffic_server *server)
 				       server->byte_counter;
 	const double bytes = b->has_byte_counter ? (double)delta : 0;
 
-	b->recent_bytes = b->recent_bytes * BALANCE_DECAY_PER_STEP + bytes;
-	b->expected_bytes *= BALANCE_DECAY_PER_STEP;
+	b->recent_bytes = b->recent_bytes * BYTRAFFIC_DECAY_PER_STEP + bytes;
+	b->expected_bytes *= BYTRAFFIC_DECAY_PER_STEP;
 	b->last_byte_counter = server->byte_counter;
 	b->has_byte_counter = true;
-	if (b->weight_factor < 1 / BALANCE_FACTOR_MAX / BALANCE_FACTOR_MAX)
+	if (b->weight_factor < 1 / BYTRAFFIC_FACTOR_MAX / BYTRAFFIC_FACTOR_MAX)
 		b->weight_factor = 1;
 	return bytes;
 }
 
-static bool balance_server_is_active(const struct bytraffic_server *server)
+static bool bytraffic_server_is_active(const struct bytraffic_server *server)
 {
-	return server->in_service && server->weight > 0;
+	return server->in_service && server->configured_weight > 0;
 }
 
 /*
  * Moves the factor halfway to the value at which the server would carry its share, estimated from
  * its recent traffic.
  */
-static void balance_adjust_factor(struct bytraffic_state *b)
+static void bytraffic_adjust_weight_factor(struct bytraffic_state *b)
 {
 	const double load_ratio = b->expected_bytes > 0 ? b->recent_bytes / b->expected_bytes : 1;
 
-	b->weight_factor += (1 / clamp(load_ratio, 1 / BALANCE_FACTOR_MAX, BALANCE_FACTOR_MAX) -
+	b->weight_factor += (1 / clamp(load_ratio, 1 / BYTRAFFIC_FACTOR_MAX, BYTRAFFIC_FACTOR_MAX) -
 			     b->weight_factor) /
 			    2;
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */
-static int balance_round_weight(struct bytraffic_server *server, double scale)
+static int bytraffic_round_weight(struct bytraffic_server *server, double scale)
 {
 	struct bytraffic_state *b = server->state;
-	const double exact = b->weight_factor * server->weight * scale + b->rounding_remainder;
-	const int weight = (int)clamp(exact + 0.5, 1, BALANCE_WEIGHT_MAX);
+	const double exact =
+		b->weight_factor * server->configured_weight * scale + b->rounding_remainder;
+	const int weight = (int)clamp(exact + 0.5, 1, BYTRAFFIC_WEIGHT_MAX);
 
-	if (server->weight <= 0)
+	if (server->configured_weight <= 0)
 		return 0;
 	b->rounding_remainder = clamp(exact - weight, -1, 1);
 	return weight;
 }
 
-void balance_update_weights(struct bytraffic_server *servers, size_t count)
+void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 {
 	double bytes = 0, recent_bytes = 0, weights = 0, adjusted_weights = 0, mean = 0,
 	       total_weight = 0, scale = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		const double delta = balance_update_byte_totals(&servers[i]);
+		const double delta = bytraffic_update_byte_totals(&servers[i]);
 
-		if (servers[i].weight > 0) {
-			total_weight += servers[i].weight;
-			scale += BALANCE_MEAN_WEIGHT;
+		if (servers[i].configured_weight > 0) {
+			total_weight += servers[i].configured_weight;
+			scale += BYTRAFFIC_MEAN_WEIGHT;
 		}
-		if (!balance_server_is_active(&servers[i]))
+		if (!bytraffic_server_is_active(&servers[i]))
 			continue;
 		bytes += delta;
 		recent_bytes += servers[i].state->recent_bytes;
-		weights += servers[i].weight;
-		adjusted_weights += servers[i].state->weight_factor * servers[i].weight;
+		weights += servers[i].configured_weight;
+		adjusted_weights += servers[i].state->weight_factor * servers[i].configured_weight;
 	}
 	for (size_t i = 0; i < count; i++) {
 		struct bytraffic_state *b = servers[i].state;
 
-		if (!balance_server_is_active(&servers[i]))
+		if (!bytraffic_server_is_active(&servers[i]))
 			continue;
 		b->expected_bytes +=
-			bytes * b->weight_factor * servers[i].weight / adjusted_weights;
-		if (recent_bytes >= BALANCE_MIN_BYTES)
-			balance_adjust_factor(b);
-		mean += b->weight_factor * servers[i].weight / weights;
+			bytes * b->weight_factor * servers[i].configured_weight / adjusted_weights;
+		if (recent_bytes >= BYTRAFFIC_MIN_BYTES_TO_ADJUST)
+			bytraffic_adjust_weight_factor(b);
+		mean += b->weight_factor * servers[i].configured_weight / weights;
 	}
 	/*
 	 * Only ratios matter. Normalize the mean to 1, so that the factors cannot drift to a limit.
@@ -103,9 +104,9 @@ void balance_update_weights(struct bytraffic_server *servers, size_t count)
 	for (size_t i = 0; i < count; i++) {
 		struct bytraffic_server *s = &servers[i];
 
-		if (balance_server_is_active(s))
+		if (bytraffic_server_is_active(s))
 			s->state->weight_factor /= mean;
-		s->adjusted_weight = balance_round_weight(s, scale / total_weight);
+		s->adjusted_weight = bytraffic_round_weight(s, scale / total_weight);
 	}
 }
 
@@ -125,7 +126,7 @@ bool any_server_draining(const struct config_generation *g)
 	return false;
 }
 
-void mark_completed_drains(struct config_generation *g, const struct overrides *overrides,
+void mark_completed_drains(struct config_generation *g, const struct server_overrides *overrides,
 			   const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++) {
@@ -176,11 +177,11 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 
 		servers[i] = (struct bytraffic_server){
 			.state = &g->server_states[id].bytraffic_state,
-			.weight = service->servers[i].ipvs.weight,
+			.configured_weight = service->servers[i].ipvs.weight,
 			.in_service = g->server_states[id].alive && !g->server_states[id].override,
 			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
 	}
-	balance_update_weights(servers, service->server_count);
+	bytraffic_update_weights(servers, service->server_count);
 	for (size_t i = 0; i < service->server_count; i++)
 		g->server_states[service->servers[i].id].bytraffic_weight =
 			servers[i].adjusted_weight;

@@ -12,7 +12,7 @@
 
 struct config_generation;
 struct ipvs_table;
-struct overrides;
+struct server_overrides;
 
 /* Controller state of one real server. Starts zeroed and persists between steps. */
 struct bytraffic_state {
@@ -26,7 +26,7 @@ struct bytraffic_state {
 
 struct bytraffic_server {
 	struct bytraffic_state *state;
-	int weight;	       /* the configured weight */
+	int configured_weight; /* the configured weight */
 	bool in_service;       /* up, and not being drained */
 	uint64_t byte_counter; /* current byte counter; a decrease means that it was reset */
 	int adjusted_weight;   /* output: the weight to set in the kernel */
@@ -37,17 +37,18 @@ struct bytraffic_server {
  * connections as its weight exceeds the others'. Fractional weights are approximated by alternating
  * between integers.
  */
-#define BALANCE_MEAN_WEIGHT 20
-#define BALANCE_WEIGHT_MAX 65535
-#define BALANCE_STEP_INTERVAL_MS 2000
+#define BYTRAFFIC_MEAN_WEIGHT 20
+#define BYTRAFFIC_WEIGHT_MAX 65535
+#define BYTRAFFIC_STEP_INTERVAL_MS 2000
 
-/* Computes new weights for all servers of one service. Call it every BALANCE_STEP_INTERVAL_MS. */
-void balance_update_weights(struct bytraffic_server *servers, size_t count);
+/* Computes new weights for all servers of one service. Call it every BYTRAFFIC_STEP_INTERVAL_MS. */
+void bytraffic_update_weights(struct bytraffic_server *servers, size_t count);
 
 bool any_server_draining(const struct config_generation *generation);
 
 /* Marks a drain as complete if the server has no connections left or its time limit has passed. */
-void mark_completed_drains(struct config_generation *generation, const struct overrides *overrides,
+void mark_completed_drains(struct config_generation *generation,
+			   const struct server_overrides *overrides,
 			   const struct ipvs_table *kernel);
 
 /* At daemon startup, marks the drain of each server that is not in the kernel as complete. */
@@ -56,5 +57,5 @@ void restore_completed_drains(struct config_generation *generation,
 
 bool traffic_balancing_enabled(const struct config_generation *generation);
 
-/* Call it every BALANCE_STEP_INTERVAL_MS. */
+/* Call it every BYTRAFFIC_STEP_INTERVAL_MS. */
 void traffic_rebalance(struct config_generation *generation, const struct ipvs_table *kernel);

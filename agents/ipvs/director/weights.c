@@ -22,8 +22,8 @@ static void combine_check_results(const struct planned_server *server,
 	state->state_known = true;
 	state->alive = !s->unresolved && !state->departed_node;
 	if (!state->alive) {
-		state->outcome = s->unresolved ? OUTCOME_UNRESOLVED : OUTCOME_NODE_LEFT;
-		(void)snprintf(state->reason, sizeof(state->reason), "%.60s %s",
+		state->check_outcome = s->unresolved ? OUTCOME_NAME_UNRESOLVED : OUTCOME_NODE_LEFT;
+		(void)snprintf(state->check_reason, sizeof(state->check_reason), "%.60s %s",
 			       s->unresolved ? s->host_name : state->departed_node,
 			       s->unresolved ? "cannot be resolved" : "is not a cluster member");
 		return;
@@ -37,9 +37,9 @@ static void combine_check_results(const struct planned_server *server,
 		    (deciding->alive && (!result->alive || deciding->last_outcome == OUTCOME_OK)))
 			deciding = result;
 	}
-	state->outcome = deciding ? deciding->last_outcome : OUTCOME_OK;
-	memcpy(state->reason, deciding ? deciding->reason : "",
-	       deciding ? sizeof(state->reason) : 1);
+	state->check_outcome = deciding ? deciding->last_outcome : OUTCOME_OK;
+	memcpy(state->check_reason, deciding ? deciding->reason : "",
+	       deciding ? sizeof(state->check_reason) : 1);
 }
 
 void server_state_update_reason(const struct planned_server *server,

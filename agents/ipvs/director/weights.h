@@ -19,8 +19,8 @@ struct server_state {
 	long long changed_at; /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
 	long long recovered_at; /* time of the last recovery; 0 if it was never down */
 	/* outcome of the first failed check; if none failed, of the last check */
-	enum outcome_code outcome;
-	char reason[OUTCOME_REASON_MAX];
+	enum outcome_code check_outcome;
+	char check_reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
 	bool drain_complete;  /* set by the caller when the drain is complete */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */

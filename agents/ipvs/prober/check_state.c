@@ -27,7 +27,7 @@ static int rise_or_fall_threshold(const struct check_state *state)
 }
 
 enum check_state_change check_state_update(struct check_state *state, long long now,
-					   long long duration, const struct outcome *outcome)
+					   long long duration, const struct probe_outcome *outcome)
 {
 	struct check_result *result = &state->result;
 	const bool alive = outcome->code == OUTCOME_OK;
@@ -67,7 +67,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 
 static int parallel_probes_while_down(const struct lb_check *check)
 {
-	return (int)MIN(1 + (check->timeout_ms - 1) / DOWN_PROBE_INTERVAL_MS,
+	return (int)MIN(1 + (check->timeout_ms - 1) / PROBE_INTERVAL_WHILE_DOWN_MS,
 			PARALLEL_PROBES_WHILE_DOWN_MAX);
 }
 
@@ -81,7 +81,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 	const struct lb_check *check = state->check;
 	const long long period = state->result.alive ?
 					 check->interval_ms :
-					 MIN(check->interval_ms, DOWN_PROBE_INTERVAL_MS);
+					 MIN(check->interval_ms, PROBE_INTERVAL_WHILE_DOWN_MS);
 	const long long interval = state->probe_started_at + period * NS_PER_MS;
 	const long long overdue =
 		MAX(check->timeout_ms * NS_PER_MS / 4, 4 * state->mean_duration_ns);
@@ -92,7 +92,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 		return 0;
 	if (state->running_probe_count && !state->result.alive)
 		return state->running_probe_count < parallel_probes_while_down(state->check) ?
-			       state->probe_started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
+			       state->probe_started_at + PROBE_INTERVAL_WHILE_DOWN_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
 	if (state->running_probe_count &&
 	    state->running_probe_count + state->rise_fall_count >= rise_or_fall_threshold(state))
@@ -113,7 +113,8 @@ long long check_state_stagger_delay_ns(const struct lb_check *check, unsigned in
 {
 	/* Multiples of the golden ratio modulo 1 are evenly spread, for any number of them. */
 	const unsigned long long part = (index * 2654435769U) & 0xffffffffU;
-	const long long range = check->warmup_ms ? check->warmup_ms : check->interval_ms;
+	const long long range = check->stagger_period_ms ? check->stagger_period_ms :
+							   check->interval_ms;
 
 	return (long long)((unsigned long long)range * NS_PER_MS / 4096 * (part >> 20));
 }

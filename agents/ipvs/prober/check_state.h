@@ -12,7 +12,7 @@
  *    duration, further probes start in parallel, up to `fall`. Each has its full timeout, so a
  *    slow server gets as many chances as with sequential probes.
  *  - A success cancels all running probes.
- *  - A server that is down is probed once per interval but at least every DOWN_PROBE_INTERVAL_MS, in
+ *  - A server that is down is probed once per interval but at least every PROBE_INTERVAL_WHILE_DOWN_MS, in
  *    parallel if necessary, so that neither a long interval nor a long timeout prolongs an outage.
  */
 #pragma once
@@ -26,7 +26,7 @@
 struct lb_check;
 
 #define RECHECK_DELAY_MAX_MS 500 /* longest delay before a recheck */
-#define DOWN_PROBE_INTERVAL_MS 10000
+#define PROBE_INTERVAL_WHILE_DOWN_MS 10000
 #define PROBE_TIME_NEVER LLONG_MAX
 
 /* The part of the state that the director reads, and that survives a reload. */
@@ -38,7 +38,7 @@ struct check_result {
 	bool state_known;
 	bool alive;
 	bool weight_is_percent;
-	int weight; /* reported by the last successful probe (see struct outcome) */
+	int weight; /* reported by the last successful probe (see struct probe_outcome) */
 	enum outcome_code last_outcome;		     /* outcome of the last probe */
 	long long changed_at;			     /* time of the last state change */
 	long long probe_ended_at, probe_duration_ns; /* of the last probe */
@@ -68,7 +68,7 @@ void check_state_probe_started(struct check_state *state, long long now);
 
 /* After a success, the caller cancels the other probes. */
 enum check_state_change check_state_update(struct check_state *state, long long now,
-					   long long duration, const struct outcome *outcome);
+					   long long duration, const struct probe_outcome *outcome);
 
 /*
  * Returns the start time of the next probe, possibly in the past, or PROBE_TIME_NEVER if that

@@ -14,7 +14,7 @@
  * Appends a number as hexadecimal digits in reverse order. The order does not matter because keys
  * are only compared, and printf() would take most of a reload's time.
  */
-static void plan_key_add_number(struct buf *key, long long number)
+static void dedup_key_add_number(struct buf *key, long long number)
 {
 	unsigned long long rest = (unsigned long long)number;
 	char digits[17];
@@ -29,37 +29,37 @@ static void plan_key_add_number(struct buf *key, long long number)
 /*
  * Appends a string preceded by its length, so that different lists of strings give different keys.
  */
-static void plan_key_add_text(struct buf *key, const char *text)
+static void dedup_key_add_text(struct buf *key, const char *text)
 {
 	const size_t length = text ? strlen(text) : 0;
 
-	plan_key_add_number(key, text ? (long long)length + 1 : 0);
+	dedup_key_add_number(key, text ? (long long)length + 1 : 0);
 	buf_add(key, text, length);
 }
 
-static void plan_key_add_address(struct buf *key, const struct inet *address, unsigned int port)
+static void dedup_key_add_address(struct buf *key, const struct inet *address, unsigned int port)
 {
 	char text[INET_TEXT_MAX];
 
-	plan_key_add_text(key, address->family ? inet_text_no_prefix(address, text) : NULL);
-	plan_key_add_number(key, port);
+	dedup_key_add_text(key, address->family ? inet_text_no_prefix(address, text) : NULL);
+	dedup_key_add_number(key, port);
 }
 
-static void plan_key_add_program(struct buf *key, const struct check_target *target)
+static void dedup_key_add_program(struct buf *key, const struct check_target *target)
 {
 	const struct lb_check *check = target->check;
 	char service[IPVS_KEY_TEXT_MAX];
 
 	for (const char *const *word = check->command; word && *word; word++)
-		plan_key_add_text(key, *word);
-	plan_key_add_text(key, check->run_as_user);
-	if (check->external_style != EXTERNAL_LDIRECTORD)
+		dedup_key_add_text(key, *word);
+	dedup_key_add_text(key, check->run_as_user);
+	if (check->external_style != EXTERNAL_STYLE_LDIRECTORD)
 		return;
-	plan_key_add_text(key, ipvs_key_text(&target->service_key, service));
-	plan_key_add_address(key, &target->real_server_address, target->port);
+	dedup_key_add_text(key, ipvs_key_text(&target->service_key, service));
+	dedup_key_add_address(key, &target->real_server_address, target->port);
 }
 
-static void plan_build_check_key(struct buf *key, const struct check_target *target)
+static void dedup_key_build(struct buf *key, const struct check_target *target)
 {
 	const struct lb_check *check = target->check;
 	static const struct check_url no_url;
@@ -73,7 +73,7 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     check->tls,
 				     check->verify_tls,
 				     check->send_sni,
-				     check->hex_payload,
+				     check->payload_is_hex,
 				     check->require_reply,
 				     check->needs_rise_at_start,
 				     check->max_lag_ms,
@@ -105,16 +105,16 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     url->status_codes,
 				     url->body_regex};
 
-	plan_key_add_text(key, check_type_of(check)->name);
-	plan_key_add_address(key, &target->address, target->port);
-	plan_key_add_address(key, &check->bind_address, check->bind_port);
-	plan_key_add_text(key, check->bind_interface);
+	dedup_key_add_text(key, check_type_of(check)->name);
+	dedup_key_add_address(key, &target->address, target->port);
+	dedup_key_add_address(key, &check->bind_address, check->bind_port);
+	dedup_key_add_text(key, check->bind_interface);
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
-		plan_key_add_number(key, numbers[i]);
+		dedup_key_add_number(key, numbers[i]);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		plan_key_add_text(key, texts[i]);
+		dedup_key_add_text(key, texts[i]);
 	if (check_type_of(check)->transport == TRANSPORT_PROGRAM)
-		plan_key_add_program(key, target);
+		dedup_key_add_program(key, target);
 }
 
 static int plan_add_check(struct probe_plan *plan, const struct planned_server *server,
@@ -140,7 +140,7 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 		.service_key = server->service->ipvs.key,
 		.real_server_address = s->ipvs.address,
 	};
-	plan_build_check_key(&key, &added->target);
+	dedup_key_build(&key, &added->target);
 	added->dedup_key = buf_error(&key) ? NULL : strdup(key.data);
 	return added->dedup_key ? 0 : -ENOMEM;
 }
@@ -185,12 +185,12 @@ static int plan_load_pattern_and_tls(struct probe_plan *plan, struct planned_che
 	const char *receive = target->url ? target->url->body_regex : target->check->reply_pattern;
 	int r = 0;
 
-	if (receive && *receive && !target->check->hex_payload)
+	if (receive && *receive && !target->check->payload_is_hex)
 		r = pattern_compile(receive, fault, &check->pattern);
 	if (!r && target->check->tls)
-		r = tls_new(target->check, &plan->certificate_fault, fault, &check->tls);
+		r = tls_context_new(target->check, &plan->certificate_fault, fault, &check->tls);
 	target->pattern = check->pattern;
-	target->tls = check->tls;
+	target->tls_context = check->tls;
 	check->runs_program = check_type_of(target->check)->transport == TRANSPORT_PROGRAM;
 	return r;
 }
@@ -221,7 +221,8 @@ static int plan_merge_equal_checks(struct probe_plan *plan)
 	return 0;
 }
 
-int plan_make(const struct lb_config *lb_config, struct fault *fault, struct probe_plan *ret_plan)
+int probe_plan_build(const struct lb_config *lb_config, struct fault *fault,
+		     struct probe_plan *ret_plan)
 {
 	int r;
 
@@ -235,25 +236,25 @@ int plan_make(const struct lb_config *lb_config, struct fault *fault, struct pro
 	for (size_t i = 0; !r && i < ret_plan->check_count; i++)
 		r = plan_load_pattern_and_tls(ret_plan, &ret_plan->checks[i], fault);
 	if (r)
-		plan_release(ret_plan);
+		probe_plan_release(ret_plan);
 	return r;
 }
 
-void plan_release(struct probe_plan *plan)
+void probe_plan_release(struct probe_plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {
 		free(plan->checks[i].dedup_key);
 		pattern_release(&plan->checks[i].pattern);
-		tls_free(&plan->checks[i].tls);
+		tls_context_free(&plan->checks[i].tls);
 	}
 	for (size_t i = 0; plan->servers && i < plan->server_count; i++)
 		free(plan->servers[i].check_indices);
 	free(plan->checks);
 	free(plan->servers);
-	*plan = PLAN_INIT;
+	*plan = PROBE_PLAN_INIT;
 }
 
-static int plan_compare_key(const void *key, const void *check)
+static int compare_dedup_key_to_check(const void *key, const void *check)
 {
 	return strcmp(key, ((const struct planned_check *)check)->dedup_key);
 }
@@ -263,7 +264,7 @@ const struct planned_check *plan_find_check(const struct probe_plan *plan, const
 	if (!plan->check_count)
 		return NULL;
 	return bsearch(key, plan->checks, plan->check_count, sizeof(*plan->checks),
-		       plan_compare_key);
+		       compare_dedup_key_to_check);
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)

@@ -41,11 +41,12 @@ struct probe_plan {
 	struct fault certificate_fault; /* set if a file of the client certificate is unusable */
 };
 
-#define PLAN_INIT ((struct probe_plan){.checks = NULL})
+#define PROBE_PLAN_INIT ((struct probe_plan){.checks = NULL})
 
 /* The plan borrows `lb_config`. Returns 0, or -errno with the fault set. */
-int plan_make(const struct lb_config *lb_config, struct fault *fault, struct probe_plan *ret_plan);
-void plan_release(struct probe_plan *plan);
+int probe_plan_build(const struct lb_config *lb_config, struct fault *fault,
+		     struct probe_plan *ret_plan);
+void probe_plan_release(struct probe_plan *plan);
 
 /* Returns the check with that key, or NULL. */
 const struct planned_check *plan_find_check(const struct probe_plan *plan, const char *key);
@@ -57,4 +58,4 @@ const struct lb_server *service_server_at(const struct lb_service *service, size
 const struct ipvs_server *planned_server_find_in_table(const struct ipvs_table *table,
 						       const struct planned_server *server);
 
-#define AUTO_PLAN CLEANUP(plan_release)
+#define AUTO_PROBE_PLAN CLEANUP(probe_plan_release)

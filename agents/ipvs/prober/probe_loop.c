@@ -16,8 +16,8 @@
 #include "ipvs/prober/check_state.h"
 #include "ipvs/prober/tls.h"
 
-#define PROBE_READ_SIZE 16384  /* bytes read at a time */
-#define PROBE_READS_PER_TURN 4 /* maximum reads before other probes get a turn */
+#define PROBE_READ_SIZE 16384	   /* bytes read at a time */
+#define PROBE_READS_BEFORE_YIELD 4 /* maximum reads before other probes get a turn */
 #define PROBE_LOOP_EVENTS_MAX 128
 #define PROBE_LOOP_STALL_THRESHOLD_NS 500000000LL /* a timer this late indicates a stall */
 
@@ -141,9 +141,9 @@ static struct socket_pool *probe_socket_pool(const struct probe *probe)
 	const struct check_target *target = probe->target;
 	const struct lb_check *check = target->check;
 
-	if (probe->transport != TRANSPORT_TCP || target->tls || check->tls || check->fwmark ||
-	    check->bind_interface || check->bind_address.family || check->bind_port ||
-	    must_pick_source_address(target))
+	if (probe->transport != TRANSPORT_TCP || target->tls_context || check->tls ||
+	    check->fwmark || check->bind_interface || check->bind_address.family ||
+	    check->bind_port || must_pick_source_address(target))
 		return NULL;
 	return &probe->loop->socket_pools[target->address.family == AF_INET6];
 }
@@ -188,7 +188,7 @@ static void probe_socket_close(struct probe *probe, bool graceful)
 	struct socket_pool *pool = probe_socket_pool(probe);
 	AUTO_CLOSE int fd = TAKE_FD(probe->fd);
 
-	tls_end(&probe->tls);
+	tls_session_close(&probe->tls);
 	if (fd < 0 || graceful)
 		return;
 	if (pool && pool->count < ARRAY_SIZE(pool->fds) &&
@@ -210,7 +210,7 @@ static enum exchange_progress probe_fail(struct probe *probe, int error, bool co
 	if (error == EMFILE || error == ENFILE || error == ENOMEM || error == ENOBUFS)
 		code = OUTCOME_NONE;
 	else if (error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
-		code = connected ? OUTCOME_CLOSED : OUTCOME_REFUSED;
+		code = connected ? OUTCOME_CLOSED_EARLY : OUTCOME_REFUSED;
 	else if (error == ETIMEDOUT)
 		code = connected ? OUTCOME_TIMEOUT : OUTCOME_CONNECT_TIMEOUT;
 	return exchange_finish(&probe->exchange, code, "%s", strerror(error));
@@ -220,14 +220,14 @@ static enum exchange_progress probe_start_tls(struct probe *probe)
 {
 	probe->exchange.wants_tls = false;
 	probe->stage = PROBE_HANDSHAKE;
-	if (!probe->target->tls || !tls_begin(&probe->tls, probe->target, probe->fd))
+	if (!probe->target->tls_context || !tls_session_open(&probe->tls, probe->target, probe->fd))
 		return probe_fail(probe, ENOMEM, true);
 	return EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress probe_on_connected(struct probe *probe)
 {
-	if (probe->target->tls && !probe->check_type->starttls)
+	if (probe->target->tls_context && !probe->check_type->starttls)
 		return probe_start_tls(probe);
 	probe->stage = PROBE_EXCHANGING_DATA;
 	return exchange_begin(&probe->exchange, probe->check_type, probe->target);
@@ -337,7 +337,7 @@ static enum exchange_progress probe_send_and_receive(struct probe *probe, uint32
 {
 	bool more = true;
 
-	for (int reads = 0; more && reads < PROBE_READS_PER_TURN; reads++) {
+	for (int reads = 0; more && reads < PROBE_READS_BEFORE_YIELD; reads++) {
 		if (probe_send(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		if (probe->stage == PROBE_HANDSHAKE || !(events & ~(uint32_t)EPOLLOUT))
@@ -353,7 +353,7 @@ static enum exchange_progress probe_receive_data_conn(struct probe *probe, bool 
 {
 	char bytes[PROBE_READ_SIZE];
 
-	for (int reads = 0; reads < PROBE_READS_PER_TURN; reads++) {
+	for (int reads = 0; reads < PROBE_READS_BEFORE_YIELD; reads++) {
 		const ssize_t n = recv(probe->data_conn_fd, bytes, sizeof(bytes), 0);
 
 		if (n < 0 && errno == EAGAIN)
@@ -373,7 +373,7 @@ static enum exchange_progress probe_receive_data_conn(struct probe *probe, bool 
 }
 
 /* Reads from the second connection, or opens it if the check type has requested it. */
-static enum exchange_progress probe_continue_data_conn(struct probe *probe, bool *ret_more)
+static enum exchange_progress probe_advance_data_conn(struct probe *probe, bool *ret_more)
 {
 	const uint16_t port = probe->exchange.data_conn_port;
 	int r = 0;
@@ -389,7 +389,7 @@ static enum exchange_progress probe_continue_data_conn(struct probe *probe, bool
 }
 
 /* Handles epoll events. Sets *ret_more if it should be called again without waiting. */
-static enum exchange_progress probe_continue(struct probe *probe, uint32_t events, bool *ret_more)
+static enum exchange_progress probe_advance_io(struct probe *probe, uint32_t events, bool *ret_more)
 {
 	if (probe->stage == PROBE_CONNECTING) {
 		socklen_t size = sizeof(int);
@@ -416,7 +416,7 @@ static enum exchange_progress probe_continue(struct probe *probe, uint32_t event
 	if (probe->stage == PROBE_HANDSHAKE)
 		/* the client starts the TLS handshake, so do not wait for input */
 		*ret_more = true;
-	return probe->check_type->receive_data_conn ? probe_continue_data_conn(probe, ret_more) :
+	return probe->check_type->receive_data_conn ? probe_advance_data_conn(probe, ret_more) :
 						      EXCHANGE_IN_PROGRESS;
 }
 
@@ -447,7 +447,7 @@ void probe_cancel(struct probe *probe)
 	const enum outcome_code code = probe->exchange.outcome.code;
 	const bool graceful = probe->stage == PROBE_EXCHANGING_DATA &&
 			      (probe->exchange.out.length || probe->check_type->graceful_close) &&
-			      code != OUTCOME_TIMEOUT && code != OUTCOME_CLOSED;
+			      code != OUTCOME_TIMEOUT && code != OUTCOME_CLOSED_EARLY;
 
 	if (probe->in_removed_list)
 		return;
@@ -465,7 +465,7 @@ void probe_cancel(struct probe *probe)
 
 static void probe_finish(struct probe *probe)
 {
-	const struct outcome outcome = probe->exchange.outcome;
+	const struct probe_outcome outcome = probe->exchange.outcome;
 
 	probe_cancel(probe);
 	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->callback_data);
@@ -474,7 +474,7 @@ static void probe_finish(struct probe *probe)
 static void probe_on_timeout(struct timer_heap_entry *timer)
 {
 	struct probe *probe = (struct probe *)timer;
-	struct outcome *outcome = &probe->exchange.outcome;
+	struct probe_outcome *outcome = &probe->exchange.outcome;
 	const long long timeout = probe->target->check->timeout_ms;
 
 	if (probe->finished_immediately)
@@ -489,13 +489,13 @@ static void probe_on_timeout(struct timer_heap_entry *timer)
 	probe_finish(probe);
 }
 
-static void probe_take_turn(struct probe *probe, uint32_t events)
+static void probe_handle_events(struct probe *probe, uint32_t events)
 {
 	bool more = false;
 
 	if (probe->in_removed_list)
 		return;
-	if (probe->finished_immediately || probe_continue(probe, events, &more) == EXCHANGE_DONE)
+	if (probe->finished_immediately || probe_advance_io(probe, events, &more) == EXCHANGE_DONE)
 		probe_finish(probe);
 	else if (more)
 		probe_enqueue(probe->loop, probe);
@@ -537,13 +537,13 @@ int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *tar
 /* Runs the probes that were queued before this turn. */
 static void probe_loop_run_queue(struct probe_loop *loop)
 {
-	struct probe *next = TAKE(loop->ready_queue), *probe;
+	struct probe *next = TAKE_PTR(loop->ready_queue), *probe;
 
 	loop->queue_tail = &loop->ready_queue;
 	while ((probe = next)) {
 		next = probe->next_queued;
 		probe->in_ready_queue = false;
-		probe_take_turn(probe, EPOLLIN | EPOLLOUT);
+		probe_handle_events(probe, EPOLLIN | EPOLLOUT);
 	}
 }
 
@@ -563,7 +563,7 @@ static void probe_loop_free_removed(struct probe_loop *loop)
 	}
 }
 
-static int probe_loop_wait_ms(const struct probe_loop *loop, int milliseconds)
+static int probe_loop_epoll_timeout_ms(const struct probe_loop *loop, int milliseconds)
 {
 	const struct timer_heap_entry *first = timer_heap_first(&loop->timers);
 	long long left;
@@ -579,7 +579,7 @@ static int probe_loop_wait_ms(const struct probe_loop *loop, int milliseconds)
 int probe_loop_step(struct probe_loop *loop, int milliseconds)
 {
 	struct epoll_event events[PROBE_LOOP_EVENTS_MAX];
-	const int wait = probe_loop_wait_ms(loop, milliseconds);
+	const int wait = probe_loop_epoll_timeout_ms(loop, milliseconds);
 	struct timer_heap_entry *first;
 	int count = epoll_wait(loop->epoll, events, PROBE_LOOP_EVENTS_MAX, wait);
 	const long long now = loop->now = clock_ns(CLOCK_MONOTONIC);
@@ -596,7 +596,7 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 					     MIN(probe->deadline_timer.due_at + stall,
 						 probe->max_deadline));
 	for (int i = 0; i < count; i++)
-		probe_take_turn(events[i].data.ptr, events[i].events);
+		probe_handle_events(events[i].data.ptr, events[i].events);
 	probe_loop_run_queue(loop);
 	while ((first = timer_heap_first(&loop->timers)) && first->due_at <= now) {
 		timer_heap_remove(&loop->timers, first);

@@ -39,8 +39,8 @@ struct probe_loop {
 	struct source_address_cache source_addresses;
 };
 
-typedef void probe_done_fn(struct probe *probe, const struct outcome *outcome, long long duration,
-			   void *data);
+typedef void probe_done_fn(struct probe *probe, const struct probe_outcome *outcome,
+			   long long duration, void *data);
 
 /* Opens the loop, which lasts as long as the process. Returns 0 or -errno. */
 int probe_loop_open(struct probe_loop *loop);

@@ -82,7 +82,7 @@ bool shared_result_read(const struct shared_result *cell, struct check_result *r
 #define PROBER_EVENTFD STDIN_FILENO
 #define PROBER_HEARTBEAT_INTERVAL_MS 500
 #define PROBE_START_SLOTS_PER_INTERVAL 16
-#define LATE_START_TOLERANCE_NS 20000000LL
+#define PROBE_LATE_START_TOLERANCE_NS 20000000LL
 
 struct scheduled_check {
 	struct timer_heap_entry timer; /* must be the first member */
@@ -93,10 +93,10 @@ struct scheduled_check {
 	unsigned int check_index;
 	bool first_probe_scheduled;
 	struct probe **running_probes; /* owned; NULL in free slots */
-	size_t max_probes;
+	size_t max_parallel_probes;
 };
 
-static void prober_schedule(struct scheduled_check *c);
+static void prober_schedule_next_probe(struct scheduled_check *c);
 
 /*
  * Sets the check's start offset within its interval. The offset is rounded to a time slot, so that
@@ -112,7 +112,7 @@ static void prober_stagger_next_probe(struct scheduled_check *c, long long now)
 	c->state.probe_started_at = at - check->interval_ms * NS_PER_MS;
 }
 
-static void prober_on_probe_done(struct probe *probe, const struct outcome *outcome,
+static void prober_on_probe_done(struct probe *probe, const struct probe_outcome *outcome,
 				 long long duration, void *data)
 {
 	struct scheduled_check *c = data;
@@ -120,11 +120,11 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 	const long long now = c->loop->now;
 	enum check_state_change changes = check_state_update(&c->state, now, duration, outcome);
 
-	for (size_t i = 0; i < c->max_probes; i++) {
+	for (size_t i = 0; i < c->max_parallel_probes; i++) {
 		if (c->running_probes[i] == probe)
 			c->running_probes[i] = NULL;
 		else if (c->running_probes[i] && outcome->code == OUTCOME_OK)
-			probe_cancel(TAKE(c->running_probes[i]));
+			probe_cancel(TAKE_PTR(c->running_probes[i]));
 	}
 	/* The first probes start almost together; later ones are spread over the interval. */
 	if (first && c->state.result.state_known)
@@ -134,12 +134,12 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 		__atomic_add_fetch(&c->shared_result->change_count, 1, __ATOMIC_SEQ_CST);
 		(void)eventfd_write(PROBER_EVENTFD, 1);
 	}
-	prober_schedule(c);
+	prober_schedule_next_probe(c);
 }
 
 static bool prober_start_probe(struct scheduled_check *c)
 {
-	for (size_t i = 0; i < c->max_probes; i++)
+	for (size_t i = 0; i < c->max_parallel_probes; i++)
 		if (!c->running_probes[i])
 			return !probe_loop_add_probe(c->loop, c->target, prober_on_probe_done, c,
 						     &c->running_probes[i]);
@@ -147,7 +147,7 @@ static bool prober_start_probe(struct scheduled_check *c)
 }
 
 /* Starts a probe if one is due, and sets the timer for the next. */
-static void prober_schedule(struct scheduled_check *c)
+static void prober_schedule_next_probe(struct scheduled_check *c)
 {
 	const long long now = c->loop->now;
 	long long next = check_state_next_probe_time(&c->state);
@@ -163,7 +163,7 @@ static void prober_schedule(struct scheduled_check *c)
 		 * drift apart.
 		 */
 		check_state_probe_started(&c->state,
-					  now - next < LATE_START_TOLERANCE_NS ? next : now);
+					  now - next < PROBE_LATE_START_TOLERANCE_NS ? next : now);
 		if (!prober_start_probe(c))
 			c->state.running_probe_count--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
@@ -176,7 +176,7 @@ static void prober_schedule(struct scheduled_check *c)
 
 static void prober_on_timer(struct timer_heap_entry *timer)
 {
-	prober_schedule((struct scheduled_check *)timer);
+	prober_schedule_next_probe((struct scheduled_check *)timer);
 }
 
 /* Runs the checks, continuing from their current results. Returns only on an error. */
@@ -196,8 +196,9 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 					      .target = &plan->checks[i].target,
 					      .shared_result = &results->items[i],
 					      .check_index = (unsigned int)i,
-					      .max_probes = (size_t)max_parallel_probes(check)};
-		c->running_probes = calloc(c->max_probes, sizeof(struct probe *));
+					      .max_parallel_probes =
+						      (size_t)max_parallel_probes(check)};
+		c->running_probes = calloc(c->max_parallel_probes, sizeof(struct probe *));
 		if (!c->running_probes)
 			return;
 		c->state = (struct check_state){.check = check, .result = c->shared_result->result};
@@ -206,7 +207,7 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 	}
 	for (size_t i = 0; i < plan->check_count; i++)
 		if (!plan->checks[i].runs_program)
-			prober_schedule(&checks[i]);
+			prober_schedule_next_probe(&checks[i]);
 	do
 		__atomic_store_n(&results->heartbeat_at, loop.now, __ATOMIC_SEQ_CST);
 	while (!probe_loop_step(&loop, PROBER_HEARTBEAT_INTERVAL_MS));
@@ -228,7 +229,7 @@ static void prober_main(const struct prober *prober, const struct probe_plan *pl
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2};
 	const struct privileges privileges = {
 		.capabilities = prober_needs_raw_socket(plan) ? CAP_BIT(CAP_NET_RAW) : 0,
-		.seccomp = true};
+		.use_seccomp_filter = true};
 	sigset_t none;
 
 	(void)prctl(PR_SET_NAME, "ipvs-prober");

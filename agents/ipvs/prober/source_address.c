@@ -12,8 +12,8 @@
 #include "base/deadline.h"
 #include "net/netlink.h"
 
-#define SOURCE_CACHE_TTL_NS NS_PER_SEC
-#define SOURCE_NETLINK_TIMEOUT_MS 1000
+#define SOURCE_ADDRESS_CACHE_TTL_NS NS_PER_SEC
+#define SOURCE_ADDRESS_QUERY_TIMEOUT_MS 1000
 #define UNUSABLE_ADDRESS_FLAGS                                                                     \
 	(IFA_F_TENTATIVE | IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TEMPORARY)
 
@@ -57,13 +57,13 @@ static bool kernel_source_address(const struct inet *destination, struct inet *r
 const struct inet *source_address_find(struct source_address_cache *addresses,
 				       const struct inet *destination, const struct inet *virtual)
 {
-	const struct deadline deadline = deadline_in(SOURCE_NETLINK_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(SOURCE_ADDRESS_QUERY_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct inet chosen;
 
 	if (!kernel_source_address(destination, &chosen) || inet_same_address(&chosen, destination))
 		return NULL;
-	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_CACHE_TTL_NS ||
+	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_ADDRESS_CACHE_TTL_NS ||
 	    !addr_list_find_next(&addresses->host_addresses, &chosen, 0, NULL)) {
 		addr_list_release(&addresses->host_addresses);
 		addresses->read_at = clock_ns(CLOCK_MONOTONIC);

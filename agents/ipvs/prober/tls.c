@@ -16,12 +16,12 @@ struct tls_context {
 	struct libssl_api libssl;
 	struct libcrypto_api libcrypto;
 	SSL_CTX *ssl_ctx;
-	const struct lb_check *check;
+	const struct lb_check *health_check;
 };
 
 static int tls_load_ca(const struct tls_context *tls, struct fault *fault)
 {
-	const struct lb_check *check = tls->check;
+	const struct lb_check *check = tls->health_check;
 	const int loaded = check->ca_file ?
 				   tls->libssl.SSL_CTX_load_verify_locations(tls->ssl_ctx,
 									     check->ca_file, NULL) :
@@ -36,7 +36,7 @@ static int tls_load_ca(const struct tls_context *tls, struct fault *fault)
 /* OpenSSL sends no certificate unless both the certificate and its key were loaded. */
 static int tls_load_client_cert(const struct tls_context *tls, struct fault *fault)
 {
-	const struct client_certificate *client = &tls->check->client_cert;
+	const struct client_certificate *client = &tls->health_check->client_cert;
 	const char *key_file = client->key_file ? client->key_file : client->file;
 
 	/* Without a password, OpenSSL would prompt for one on the terminal. */
@@ -55,17 +55,17 @@ static int tls_load_client_cert(const struct tls_context *tls, struct fault *fau
 	return 0;
 }
 
-int tls_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
-	    struct tls_context **ret_tls)
+int tls_context_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
+		    struct tls_context **ret_tls)
 {
-	AUTO_TLS struct tls_context *tls = calloc(1, sizeof(*tls));
+	AUTO_TLS_CONTEXT struct tls_context *tls = calloc(1, sizeof(*tls));
 	int r = tls ? openssl_load_crypto(fault, &tls->libcrypto) : -ENOMEM;
 
 	if (!r)
 		r = openssl_load_tls(fault, &tls->libssl);
 	if (r)
 		return r;
-	tls->check = check;
+	tls->health_check = check;
 	tls->ssl_ctx = tls->libssl.SSL_CTX_new(tls->libssl.TLS_client_method());
 	if (!tls->ssl_ctx)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot create an OpenSSL context");
@@ -86,21 +86,21 @@ int tls_new(const struct lb_check *check, struct fault *warning, struct fault *f
 	}
 	if (check->client_cert.file)
 		(void)tls_load_client_cert(tls, warning);
-	*ret_tls = TAKE(tls);
+	*ret_tls = TAKE_PTR(tls);
 	return 0;
 }
 
-void tls_free(struct tls_context **tls)
+void tls_context_free(struct tls_context **tls)
 {
 	if (*tls && (*tls)->ssl_ctx)
 		(*tls)->libssl.SSL_CTX_free((*tls)->ssl_ctx);
-	free(TAKE(*tls));
+	free(TAKE_PTR(*tls));
 }
 
 static bool tls_set_server_name(const struct tls_context *tls, SSL *ssl,
 				const struct check_target *target)
 {
-	const struct lb_check *check = tls->check;
+	const struct lb_check *check = tls->health_check;
 	const char *url_host = target->url ? target->url->host_header : NULL;
 	const char *name = check->tls_server_name ?: url_host ?: check->vhost_or_helo;
 
@@ -117,9 +117,9 @@ static bool tls_set_server_name(const struct tls_context *tls, SSL *ssl,
 		       inet_address_size(target->address.family)) == 1;
 }
 
-bool tls_begin(struct tls_session *session, const struct check_target *target, int fd)
+bool tls_session_open(struct tls_session *session, const struct check_target *target, int fd)
 {
-	const struct tls_context *tls = target->tls;
+	const struct tls_context *tls = target->tls_context;
 
 	session->context = tls;
 	session->ssl = tls->libssl.SSL_new(tls->ssl_ctx);
@@ -127,10 +127,10 @@ bool tls_begin(struct tls_session *session, const struct check_target *target, i
 	       tls_set_server_name(tls, session->ssl, target);
 }
 
-void tls_end(struct tls_session *session)
+void tls_session_close(struct tls_session *session)
 {
 	if (session->ssl)
-		session->context->libssl.SSL_free(TAKE(session->ssl));
+		session->context->libssl.SSL_free(TAKE_PTR(session->ssl));
 }
 
 /* Translates the result of an SSL call. Returns 0 if the connection has closed, or -errno. */
@@ -167,7 +167,7 @@ int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX])
 	if (r == -EAGAIN)
 		return r;
 	verified = tls->libssl.SSL_get_verify_result(session->ssl);
-	if (tls->check->verify_tls && verified != X509_V_OK)
+	if (tls->health_check->verify_tls && verified != X509_V_OK)
 		cause = tls->libcrypto.X509_verify_cert_error_string(verified);
 	else if (r == -EPROTO)
 		cause = tls->libcrypto.ERR_reason_error_string(tls->libcrypto.ERR_get_error());

@@ -18,7 +18,7 @@ struct lb_check;
 struct check_target;
 struct tls_context; /* context shared by a check's connections */
 
-/* One connection. `ssl` is NULL until tls_begin(). */
+/* One connection. `ssl` is NULL until tls_session_open(). */
 struct tls_session {
 	const struct tls_context *context;
 	struct ssl_st *ssl;
@@ -31,13 +31,13 @@ struct tls_session {
  * unusable file of the client certificate only sets `warning`, and the context works without that
  * file. Returns 0, or -errno with the fault set.
  */
-int tls_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
-	    struct tls_context **ret_tls);
-void tls_free(struct tls_context **tls);
+int tls_context_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
+		    struct tls_context **ret_tls);
+void tls_context_free(struct tls_context **tls);
 
 /* Creates a session with the target's context on fd, which the caller still owns. */
-bool tls_begin(struct tls_session *session, const struct check_target *target, int fd);
-void tls_end(struct tls_session *session);
+bool tls_session_open(struct tls_session *session, const struct check_target *target, int fd);
+void tls_session_close(struct tls_session *session);
 
 /*
  * Advances the handshake. Returns 0 when it is complete, -EAGAIN to be called again once the
@@ -49,4 +49,4 @@ int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX]);
 ssize_t tls_send(struct tls_session *session, const void *bytes, size_t length);
 ssize_t tls_receive(struct tls_session *session, void *bytes, size_t size);
 
-#define AUTO_TLS CLEANUP(tls_free)
+#define AUTO_TLS_CONTEXT CLEANUP(tls_context_free)

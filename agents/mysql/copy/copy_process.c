@@ -176,11 +176,11 @@ static bool repair_needs_restart(struct context *ctx)
 	if (!process_find(ctx->config))
 		return true;
 	if (staging_open(&staging, ctx->call, ctx->config) ||
-	    (staging_is_complete(ctx->config) && staging_check_installable(&staging))) {
+	    (staging_has_complete_copy(ctx->config) && staging_check_installable(&staging))) {
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 		return false;
 	}
-	return staging_is_complete(ctx->config) ||
+	return staging_has_complete_copy(ctx->config) ||
 	       !faccessat(staging.datadir_fd, STAGING_COPY_INFO_FILE, F_OK, 0);
 }
 
@@ -202,8 +202,8 @@ int repair_replica(struct copy_process *process)
 	restart = repair_needs_restart(ctx);
 	stop = deadline_in(REPAIR_STOP_TIMEOUT_MS);
 	if (restart)
-		context_record_flag(ctx, RECORD_RESYNC_REASON, false);
-	context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
+		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
+	run_record_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	cleanup_close(&call->lock_fd);
 	call->lock_fd = -1;
 	r = restart ? process_stop(ctx->config, false, &stop, ctx->fault) : 0;
@@ -221,7 +221,7 @@ int repair_replica(struct copy_process *process)
 int worker_start(struct worker *worker, const char *const argv[], enum worker_pipe_mode stream,
 		 const struct passwd *user, struct fault *fault)
 {
-	struct launch launch = LAUNCH_INIT;
+	struct launch_options launch = LAUNCH_INIT;
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
 	worker->program = argv[0];
@@ -237,7 +237,7 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_pi
 	launch.group = user ? user->pw_gid : 0;
 	worker->pipe_fd = stream == WORKER_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
 	if (!r)
-		r = launch_start(&launch, &worker->pid, &pidfd);
+		r = launch_process(&launch, &worker->pid, &pidfd);
 	cleanup_close(&pidfd);
 	cleanup_close(&launch.stdin_fd);
 	cleanup_close(&launch.stdout_fd);

@@ -64,7 +64,7 @@ int copy_connect_local_server(struct copy_process *process);
 /* Writes a progress line to stdout: at most one per second, unless `force` is set. */
 void copy_process_report_progress(struct copy_process *process, bool force, const char *phase);
 
-int donor_listen(struct copy_process *process);
+int donor_listen_and_serve(struct copy_process *process);
 int joiner_receive_copy(struct copy_process *process);
 int joiner_request_reinit(struct copy_process *process);
 int copy_check_datadir_layout(struct copy_process *process);

@@ -58,12 +58,12 @@ static int donor_send_stream(struct copy_process *p, struct tls_psk *tls, struct
 
 	while (!r && n > 0) {
 		if (poll(&polled, 1, COPY_KEEPALIVE_INTERVAL_MS) == 0) {
-			r = tls_psk_send(tls, TLS_PSK_KEEPALIVE, NULL, 0, fault);
+			r = tls_psk_send(tls, COPY_MESSAGE_KEEPALIVE, NULL, 0, fault);
 			continue;
 		}
 		n = read(backup->pipe_fd, bytes, sizeof(bytes));
 		if (n > 0)
-			r = tls_psk_send(tls, TLS_PSK_STREAM_DATA, bytes, (size_t)n, fault);
+			r = tls_psk_send(tls, COPY_MESSAGE_STREAM_DATA, bytes, (size_t)n, fault);
 		p->bytes_done += n > 0 ? n : 0;
 		copy_process_report_progress(p, false, "give");
 	}
@@ -89,8 +89,8 @@ static int donor_make_target_dir(struct copy_process *p, const struct passwd *us
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
  */
-static int donor_backup_as_user(struct copy_process *p, struct tls_psk *tls,
-				const struct passwd *user)
+static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk *tls,
+				       const struct passwd *user)
 {
 	const struct mysql_config *c = p->ctx.config;
 	char target[PATH_MAX], options[BACKUP_OPTION_LENGTH_MAX], socket[BACKUP_OPTION_LENGTH_MAX];
@@ -109,12 +109,12 @@ static int donor_backup_as_user(struct copy_process *p, struct tls_psk *tls,
 	AUTO_WORKER struct worker backup = WORKER_INIT;
 	int r = donor_make_target_dir(p, user, target);
 
-	LINE_JOIN(options,
-		  "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->option_file);
-	LINE_JOIN(socket, "--socket=", c->socket);
-	LINE_JOIN(data, "--datadir=", c->datadir);
-	LINE_JOIN(directory, "--target-dir=", target);
-	LINE_JOIN(login, "--user=", user ? user->pw_name : c->sql_user);
+	STR_CONCAT(options,
+		   "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->option_file);
+	STR_CONCAT(socket, "--socket=", c->socket);
+	STR_CONCAT(data, "--datadir=", c->datadir);
+	STR_CONCAT(directory, "--target-dir=", target);
+	STR_CONCAT(login, "--user=", user ? user->pw_name : c->sql_user);
 	if (!r)
 		r = worker_start(&backup, argv, WORKER_PIPE_STDOUT, user, p->ctx.fault);
 	if (!r)
@@ -127,7 +127,7 @@ static int donor_backup_as_user(struct copy_process *p, struct tls_psk *tls,
  * files that the server cannot read. MariaDB's installation creates a passwordless account for that
  * user. If this fails before any data was sent, the backup is retried as root.
  */
-static int donor_backup(struct copy_process *p, struct tls_psk *tls)
+static int donor_stream_backup(struct copy_process *p, struct tls_psk *tls)
 {
 	const struct mysql_config *c = p->ctx.config;
 	const struct passwd *user = c->sql_option_file ? NULL : getpwnam(c->user);
@@ -138,15 +138,15 @@ static int donor_backup(struct copy_process *p, struct tls_psk *tls)
 	r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
 	(void)num_format((uint64_t)p->bytes_total, size);
 	if (!r)
-		r = tls_psk_send(tls, TLS_PSK_STREAM_SIZE, size, strlen(size), p->ctx.fault);
+		r = tls_psk_send(tls, COPY_MESSAGE_STREAM_SIZE, size, strlen(size), p->ctx.fault);
 	if (r)
 		return r;
-	r = user && user->pw_uid ? donor_backup_as_user(p, tls, user) : -EACCES;
+	r = user && user->pw_uid ? donor_stream_backup_as_user(p, tls, user) : -EACCES;
 	if (r && !p->bytes_done) {
 		p->call.fault = FAULT_INIT;
-		r = donor_backup_as_user(p, tls, NULL);
+		r = donor_stream_backup_as_user(p, tls, NULL);
 	}
-	return r ? r : tls_psk_send(tls, TLS_PSK_END, NULL, 0, p->ctx.fault);
+	return r ? r : tls_psk_send(tls, COPY_MESSAGE_END, NULL, 0, p->ctx.fault);
 }
 
 /* Reads the request, and checks that it comes from a listed node and names this resource. */
@@ -154,13 +154,13 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 			      struct copy_request *request)
 {
 	char message[TLS_PSK_MESSAGE_MAX + 1];
-	enum tls_psk_message_type kind;
+	enum copy_message_type kind;
 	size_t length;
 	int r = tls_psk_receive(tls, &kind, message, &length, p->ctx.fault);
 
 	if (r)
 		return r;
-	if (kind != TLS_PSK_REQUEST || copy_process_parse_request(message, request) ||
+	if (kind != COPY_MESSAGE_REQUEST || copy_process_parse_request(message, request) ||
 	    !config_find_node(&p->ctx.nodes, request->node))
 		return context_fail(
 			&p->ctx, -EPROTO,
@@ -181,11 +181,12 @@ static void donor_serve(struct copy_process *p, struct tls_psk *tls)
 
 	p->peer = request.node;
 	if (!r)
-		r = donor_backup(p, tls);
+		r = donor_stream_backup(p, tls);
 	p->peer = NULL;
 	sql_close(&p->ctx.sql);
 	if (r && r != -ECONNRESET)
-		(void)tls_psk_send(tls, TLS_PSK_FAILED, fault->reason, strlen(fault->reason), NULL);
+		(void)tls_psk_send(tls, COPY_MESSAGE_FAILED, fault->reason, strlen(fault->reason),
+				   NULL);
 	if (r)
 		log_line(&p->call.log, LOG_WARNING, "sending a full copy failed: %s",
 			 fault->reason);
@@ -194,9 +195,9 @@ static void donor_serve(struct copy_process *p, struct tls_psk *tls)
 }
 
 /* Listens on this node's address in node_list, or on all addresses if it cannot bind to that one. */
-int donor_listen(struct copy_process *p)
+int donor_listen_and_serve(struct copy_process *p)
 {
-	const struct config_node *self = config_find_node(&p->ctx.nodes, p->ctx.self);
+	const struct config_node *self = config_find_node(&p->ctx.nodes, p->ctx.local_node);
 	const int port = p->ctx.config->resync_port;
 	AUTO_TLS_LISTENER struct tls_listener listener = {
 		.fd = self ? copy_process_open_socket(self->address, port, true) : -1,

@@ -24,7 +24,7 @@
 #define INSTANCE_LOCK_TIMEOUT_MS 60000
 #define BACKUP_INFO_BYTES_MAX 65536
 #define CLONE_TIMEOUT_MS (7LL * 24 * 3600 * 1000)
-#define PROGRESS_QUERY_TIMEOUT_MS 5000
+#define CLONE_PROGRESS_QUERY_TIMEOUT_MS 5000
 
 struct joiner {
 	struct copy_process *process;
@@ -66,7 +66,7 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 	if (!r)
 		r = copy_connect_local_server(j->process);
 	if (!r && !check_only &&
-	    (!ctx->status.read_only || ctx->status.receiving || ctx->status.connecting))
+	    (!ctx->status.read_only || ctx->status.receiving || ctx->status.receiver_connecting))
 		r = context_fail(ctx, -ECANCELED,
 				 "full copy canceled: the local server is replicating or writable");
 	if (!r)
@@ -87,7 +87,7 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 }
 
 /* Waits for a candidate donor to reach the primary's position, and records its state. */
-static int joiner_check_donor(struct joiner *j, const struct config_node *node)
+static int joiner_await_and_check_donor(struct joiner *j, const struct config_node *node)
 {
 	struct context *ctx = j->ctx;
 	struct server_status *status = &j->donor_status;
@@ -96,7 +96,7 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 	if (r || node == context_remote_primary(ctx))
 		return r;
 	if (status->receiving && status->applying) {
-		r = context_await_position(ctx, node, &j->primary_status.executed,
+		r = context_await_position(ctx, node, &j->primary_status.executed_gtids,
 					   DONOR_CATCH_UP_TIMEOUT_MS);
 		if (!r)
 			r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
@@ -118,11 +118,11 @@ static int joiner_find_donor(struct joiner *j)
 			const struct config_node *node = &ctx->nodes.nodes[i];
 			int fd;
 
-			if (!strcmp(node->name, ctx->self) ||
+			if (!strcmp(node->name, ctx->local_node) ||
 			    (node == context_remote_primary(ctx)) != primary)
 				continue;
 			ctx->deadline = deadline_in(DONOR_CATCH_UP_TIMEOUT_MS);
-			fd = joiner_check_donor(j, node);
+			fd = joiner_await_and_check_donor(j, node);
 			if (!fd && ctx->config->resync == RESYNC_MARIABACKUP)
 				fd = j->donor_fd = copy_process_open_socket(
 					node->address, ctx->config->resync_port, false);
@@ -165,30 +165,30 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 {
 	struct fault *fault = j->ctx->fault;
 	char message[TLS_PSK_MESSAGE_MAX + 1];
-	enum tls_psk_message_type kind;
+	enum copy_message_type kind;
 	size_t length;
 	int r = tls_psk_receive(tls, &kind, message, &length, fault);
 
 	if (r)
 		return r;
 	switch (kind) {
-	case TLS_PSK_STREAM_SIZE:
+	case COPY_MESSAGE_STREAM_SIZE:
 		return num_parse(message, 0, LLONG_MAX / 2, &j->process->bytes_total) ?
 			       -EPROTO :
 			       staging_check_space(&j->staging, j->process->bytes_total);
-	case TLS_PSK_STREAM_DATA:
+	case COPY_MESSAGE_STREAM_DATA:
 		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
 		r = file_write_fd(unpack->pipe_fd, message, length);
 		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
 		return fault_set_errno(j->ctx->fault, r, "%s", unpack->program);
-	case TLS_PSK_END:
+	case COPY_MESSAGE_END:
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
-	case TLS_PSK_FAILED:
+	case COPY_MESSAGE_FAILED:
 		return context_fail(j->ctx, -EREMOTEIO, "%s: %s", j->donor->name, message);
-	case TLS_PSK_KEEPALIVE:
+	case COPY_MESSAGE_KEEPALIVE:
 		copy_process_report_progress(j->process, false, "receive");
 		return 0;
 	default:
@@ -225,13 +225,13 @@ static int joiner_fetch_backup(struct joiner *j)
 
 	(void)snprintf(request, sizeof(request), "backup %.*s %s",
 		       resource_name_length(j->process->call.instance), j->process->call.instance,
-		       j->ctx->self);
+		       j->ctx->local_node);
 	if (!r)
 		r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
 		r = worker_start(&unpack, argv, WORKER_PIPE_STDIN, NULL, fault);
 	if (!r)
-		r = tls_psk_send(tls, TLS_PSK_REQUEST, request, strlen(request), fault);
+		r = tls_psk_send(tls, COPY_MESSAGE_REQUEST, request, strlen(request), fault);
 	while (!r)
 		r = joiner_receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
@@ -260,8 +260,8 @@ static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 				    "cannot read the GTID position of the copy from %s", path);
 	gtid++;
 	gtid[strcspn(gtid, "\n")] = '\0';
-	if (gtid_parse(&set, gtid) || gtid_merge(&set, &j->donor_status.executed) ||
-	    !gtid_contains(&set, &j->primary_status.executed))
+	if (gtid_parse(&set, gtid) || gtid_merge(&set, &j->donor_status.executed_gtids) ||
+	    !gtid_contains(&set, &j->primary_status.executed_gtids))
 		return context_fail(
 			j->ctx, -EINVAL,
 			"the copy is outdated: its position %.80s lacks transactions of the primary",
@@ -274,7 +274,7 @@ static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 static int joiner_mark_copy_complete(struct joiner *j)
 {
 	struct context *ctx = j->ctx;
-	const struct node_state state = {.repl = ctx->repl, .server_state = STATE_FOLLOWING};
+	const struct node_state state = {.repl = ctx->repl, .server_state = STATE_REPLICATING};
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	AUTO_BUF struct buf position = BUF_INIT, binlog_state = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
@@ -328,7 +328,7 @@ static int clone_with_progress(struct copy_process *process, const char *stateme
 	do {
 		AUTO_ROWS struct rows rows = ROWS_INIT;
 
-		observer.deadline = deadline_in(PROGRESS_QUERY_TIMEOUT_MS);
+		observer.deadline = deadline_in(CLONE_PROGRESS_QUERY_TIMEOUT_MS);
 		if (observer.sql || !context_connect(&observer, process_find(observer.config))) {
 			(void)context_query(&observer, &rows,
 					    "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
@@ -368,7 +368,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 	(void)snprintf(list, sizeof(list), "%s:%d", donor->address, donor->port);
 	ctx->deadline = deadline_in(CLONE_TIMEOUT_MS);
 	if (!r)
-		r = context_execute_quoted(ctx, "SET GLOBAL clone_valid_donor_list=", list);
+		r = context_execute_with_string(ctx, "SET GLOBAL clone_valid_donor_list=", list);
 	if (r && sql_error_number(ctx->sql) == SQL_UNKNOWN_VARIABLE)
 		r = fault_set(
 			ctx->fault, FAULT_ARGS, r,
@@ -380,14 +380,14 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 }
 
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
-static int joiner_clone(struct joiner *j)
+static int joiner_clone_from_donor(struct joiner *j)
 {
 	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(j->copy_path)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
 
-	if (!r && j->staging.is_mount_point)
+	if (!r && j->staging.datadir_is_mount_point)
 		r = staging_create_dirs(&sibling);
 	if (r)
 		return r;
@@ -395,7 +395,7 @@ static int joiner_clone(struct joiner *j)
 	if (!staging_open_copy_dirs(&sibling, &root, &data))
 		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
 	r = clone_into_directory(j->process, j->donor, path);
-	if (!j->staging.is_mount_point)
+	if (!j->staging.datadir_is_mount_point)
 		return r;
 	if (!r)
 		r = staging_move_from_sibling_dir(&j->staging, &sibling);
@@ -408,7 +408,7 @@ int joiner_receive_copy(struct copy_process *process)
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	int r = joiner_check_preconditions(&j, false);
 
-	if (!r && staging_is_complete(process->ctx.config))
+	if (!r && staging_has_complete_copy(process->ctx.config))
 		return 0;
 	if (!r)
 		r = joiner_find_donor(&j);
@@ -416,7 +416,7 @@ int joiner_receive_copy(struct copy_process *process)
 		r = staging_create_dirs(&j.staging);
 	if (!r)
 		r = process->ctx.config->resync == RESYNC_MARIABACKUP ? joiner_fetch_backup(&j) :
-									joiner_clone(&j);
+									joiner_clone_from_donor(&j);
 	if (!r)
 		r = joiner_mark_copy_complete(&j);
 	if (r)

@@ -40,28 +40,29 @@ static const char *const kept_datadir_patterns[] = {STAGING_HIDDEN_DIR, "quorate
 static const struct server_path_option {
 	const char *name;
 	bool value_is_file; /* the value is not a directory, and its stem precedes the patterns */
-	const char *patterns[3];
+	const char *file_patterns[3];
 } server_path_options[] = {
-	{"log_bin", .value_is_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
-	{"relay_log", .value_is_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", .value_is_file = true, .patterns = {".index", ".idx"}},
-	{"relay_log_index", .value_is_file = true, .patterns = {".index", ".idx"}},
-	{"master_info_file", .value_is_file = true, .patterns = {".info"}},
-	{"relay_log_info_file", .value_is_file = true, .patterns = {".info"}},
-	{"innodb_doublewrite_dir", .patterns = {"#ib_*"}},
-	{"innodb_data_home_dir", .patterns = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
-	{"innodb_log_group_home_dir", .patterns = {"ib_logfile*", "#innodb_redo"}},
-	{"innodb_undo_directory", .patterns = {"undo[0-9_]*", "*.ibu"}},
-	{"aria_log_dir_path", .patterns = {"aria_log*"}},
+	{"log_bin", .value_is_file = true,
+	 .file_patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
+	{"relay_log", .value_is_file = true, .file_patterns = {".[0-9][0-9][0-9]*", ".index"}},
+	{"log_bin_index", .value_is_file = true, .file_patterns = {".index", ".idx"}},
+	{"relay_log_index", .value_is_file = true, .file_patterns = {".index", ".idx"}},
+	{"master_info_file", .value_is_file = true, .file_patterns = {".info"}},
+	{"relay_log_info_file", .value_is_file = true, .file_patterns = {".info"}},
+	{"innodb_doublewrite_dir", .file_patterns = {"#ib_*"}},
+	{"innodb_data_home_dir", .file_patterns = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
+	{"innodb_log_group_home_dir", .file_patterns = {"ib_logfile*", "#innodb_redo"}},
+	{"innodb_undo_directory", .file_patterns = {"undo[0-9_]*", "*.ibu"}},
+	{"aria_log_dir_path", .file_patterns = {"aria_log*"}},
 };
 
 /* Where the server keeps its files. It is read from the options, which only root controls. */
 struct server_file_layout {
 	const struct staging *staging;
-	struct option_location {
+	struct relocated_file_dir {
 		int dir_fd; /* -1 if the files of this option are in the data directory */
 		char file_prefix[NAME_MAX + 1];
-	} option_dirs[ARRAY_SIZE(server_path_options)];
+	} relocated_file_dirs[ARRAY_SIZE(server_path_options)];
 	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
 	long long install_started_at;
 	char backup_suffix[32]; /* ".before-TIME" */
@@ -138,13 +139,13 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 	s->parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (s->parent_fd < 0)
 		return -errno;
-	s->is_mount_point = !s->force_sibling_dir &&
-			    entry_is_mount_point(s->parent_fd, basename(s->datadir));
+	s->datadir_is_mount_point = !s->force_sibling_dir &&
+				    entry_is_mount_point(s->parent_fd, basename(s->datadir));
 	(void)snprintf(s->dir_name_prefix, sizeof(s->dir_name_prefix), "%s",
-		       s->is_mount_point ? "data" : basename(s->datadir));
+		       s->datadir_is_mount_point ? "data" : basename(s->datadir));
 	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.copy", s->datadir,
-		       s->is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
-	if (s->is_mount_point) {
+		       s->datadir_is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
+	if (s->datadir_is_mount_point) {
 		cleanup_close(&s->parent_fd);
 		(void)untrusted_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
 	}
@@ -187,7 +188,7 @@ static bool staging_install_is_pending(const struct staging *s)
 		 staging_dirs_were_swapped(root, data)));
 }
 
-bool staging_is_complete(const struct mysql_config *config)
+bool staging_has_complete_copy(const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
 
@@ -197,7 +198,7 @@ bool staging_is_complete(const struct mysql_config *config)
 void staging_discard(const struct staging *s)
 {
 	if (s->parent_fd >= 0 && !staging_install_is_pending(s))
-		(void)untrusted_dir_remove(s->parent_fd, basename(s->copy_dir));
+		(void)untrusted_dir_remove_entry(s->parent_fd, basename(s->copy_dir));
 }
 
 void staging_invalidate(const struct mysql_config *config)
@@ -219,7 +220,7 @@ int staging_check_space(const struct staging *s, long long size)
 	const long long needed = size + STAGING_SPARE_BYTES(size);
 	long long available = 0;
 
-	if (!fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent_fd, &disk))
+	if (!fstatvfs(s->datadir_is_mount_point ? s->datadir_fd : s->parent_fd, &disk))
 		available = (long long)disk.f_bavail * (long long)disk.f_frsize;
 	if (available >= needed)
 		return 0;
@@ -244,7 +245,7 @@ int staging_create_dirs(struct staging *s)
 		r = untrusted_dir_open_subdir(s->parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
-		r = untrusted_dir_create(root, "wanted", &wanted);
+		r = untrusted_dir_create_file(root, "wanted", &wanted);
 	}
 	if (!r)
 		r = copy_owner_and_mode(wanted, &s->datadir_stat);
@@ -292,15 +293,15 @@ int staging_mark_complete(const struct staging *s, const struct record *copied)
 
 static void staging_layout_release(struct server_file_layout *layout)
 {
-	for (size_t i = 0; layout->staging && i < ARRAY_SIZE(layout->option_dirs); i++)
-		cleanup_close(&layout->option_dirs[i].dir_fd);
+	for (size_t i = 0; layout->staging && i < ARRAY_SIZE(layout->relocated_file_dirs); i++)
+		cleanup_close(&layout->relocated_file_dirs[i].dir_fd);
 	buf_release(&layout->kept_entries);
 }
 
 #define AUTO_STAGING_LAYOUT CLEANUP(staging_layout_release)
 
 /* Keeps the entry of the data directory through which the path leads, if there is one. */
-static void staging_keep_in_place(struct server_file_layout *layout, const char *path)
+static void staging_keep_path_in_place(struct server_file_layout *layout, const char *path)
 {
 	const char *const datadirs[] = {layout->staging->datadir, layout->staging->config->datadir};
 
@@ -328,26 +329,27 @@ static bool entry_stays_in_place(const struct server_file_layout *layout, const 
 }
 
 /* Returns whether the file is one of those that option number `i` places outside the data directory. */
-static bool entry_belongs_in_option_dir(const struct server_file_layout *layout, size_t i,
-					const char *name)
+static bool entry_belongs_in_relocated_dir(const struct server_file_layout *layout, size_t i,
+					   const char *name)
 {
-	const char *const *files = server_path_options[i].patterns;
-	const size_t length = strlen(layout->option_dirs[i].file_prefix);
+	const char *const *files = server_path_options[i].file_patterns;
+	const size_t length = strlen(layout->relocated_file_dirs[i].file_prefix);
 
-	if (layout->option_dirs[i].dir_fd < 0 ||
-	    strncmp(name, layout->option_dirs[i].file_prefix, length) != 0)
+	if (layout->relocated_file_dirs[i].dir_fd < 0 ||
+	    strncmp(name, layout->relocated_file_dirs[i].file_prefix, length) != 0)
 		return false;
-	for (size_t k = 0; k < ARRAY_SIZE(server_path_options[i].patterns) && files[k]; k++)
+	for (size_t k = 0; k < ARRAY_SIZE(server_path_options[i].file_patterns) && files[k]; k++)
 		if (!fnmatch(files[k], name + length, 0))
 			return true;
 	return false;
 }
 
 /* Root moves files there, and the server's user may control the path, so that user must own it. */
-static int staging_open_option_dir(struct server_file_layout *layout, size_t i, const char *value)
+static int staging_open_relocated_dir(struct server_file_layout *layout, size_t i,
+				      const char *value)
 {
 	const struct staging *s = layout->staging;
-	struct option_location *location = &layout->option_dirs[i];
+	struct relocated_file_dir *location = &layout->relocated_file_dirs[i];
 	const char *stem = server_path_options[i].value_is_file ? basename(value) :
 								  value + strlen(value);
 	const char *extension = strchrnul(stem, '.');
@@ -367,7 +369,7 @@ static int staging_open_option_dir(struct server_file_layout *layout, size_t i, 
 	if (st.st_dev == s->datadir_stat.st_dev && st.st_ino == s->datadir_stat.st_ino)
 		return 0;
 	location->dir_fd = TAKE_FD(dir);
-	staging_keep_in_place(layout, path);
+	staging_keep_path_in_place(layout, path);
 	return 0;
 }
 
@@ -382,7 +384,7 @@ static void staging_keep_configured_paths(struct server_file_layout *layout, str
 
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
 		if (own[i])
-			staging_keep_in_place(layout, own[i]);
+			staging_keep_path_in_place(layout, own[i]);
 	for (size_t i = 0; i < rows_count(options); i++) {
 		const char *name = rows_get(options, i, "Variable_name");
 		const char *value = rows_get(options, i, "Value");
@@ -392,8 +394,8 @@ static void staging_keep_configured_paths(struct server_file_layout *layout, str
 		for (size_t k = 0; k < ARRAY_SIZE(server_path_options); k++)
 			path &= !settings_name_matches(name, server_path_options[k].name);
 		if (path)
-			staging_keep_in_place(layout,
-					      strncmp(value, "FILE:", 5) ? value : value + 5);
+			staging_keep_path_in_place(layout,
+						   strncmp(value, "FILE:", 5) ? value : value + 5);
 	}
 }
 
@@ -432,9 +434,9 @@ static int staging_read_layout(struct server_file_layout *layout, const struct s
 	for (size_t i = 0; i < ARRAY_SIZE(server_path_options); i++) {
 		const char *value = settings_get(&options, server_path_options[i].name);
 
-		layout->option_dirs[i].dir_fd = -1;
+		layout->relocated_file_dirs[i].dir_fd = -1;
 		if (!r && value)
-			r = staging_open_option_dir(layout, i, value);
+			r = staging_open_relocated_dir(layout, i, value);
 	}
 	if (r || buf_error(&layout->kept_entries))
 		return staging_set_fault(s, s->datadir, r ? r : -ENOMEM);
@@ -461,7 +463,7 @@ static int staging_copy_file(int from, const char *name, int to)
 	if (in < 0 || fstat(in, &st) < 0)
 		return -errno;
 	(void)unlinkat(to, CROSS_FS_TEMP_FILE, 0);
-	r = S_ISREG(st.st_mode) ? untrusted_dir_create(to, CROSS_FS_TEMP_FILE, &out) : -EINVAL;
+	r = S_ISREG(st.st_mode) ? untrusted_dir_create_file(to, CROSS_FS_TEMP_FILE, &out) : -EINVAL;
 	while (!r && n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
 	if (!r)
@@ -473,7 +475,7 @@ static int staging_copy_file(int from, const char *name, int to)
 }
 
 /* Moves an entry into the directory *data, also across file systems. Repeating it is safe. */
-static int staging_move(int from, const char *name, void *data)
+static int staging_move_entry(int from, const char *name, void *data)
 {
 	const int to = *(int *)data;
 	AUTO_CLOSE int source = -1, target = -1;
@@ -490,7 +492,7 @@ static int staging_move(int from, const char *name, void *data)
 		r = fstat(source, &st) < 0 ? -errno :
 					     staging_make_directory(to, name, &st, &target);
 		if (!r)
-			r = staging_for_each_entry(source, staging_move, &target);
+			r = staging_for_each_entry(source, staging_move_entry, &target);
 	}
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
@@ -503,15 +505,15 @@ int staging_move_from_sibling_dir(const struct staging *s, const struct staging 
 	if (!r)
 		r = staging_open_copy_dirs(sibling, &other_root, &other_data);
 	if (!r)
-		r = staging_for_each_entry(other_data, staging_move, &data);
+		r = staging_for_each_entry(other_data, staging_move_entry, &data);
 	return staging_set_fault(s, s->copy_dir, r);
 }
 
 /* One directory whose previous files are moved aside. */
 struct old_data_backup {
 	const struct server_file_layout *layout;
-	size_t option_index; /* the number of an option, or SIZE_MAX for the data directory */
-	int backup_dir_fd;   /* receives the files */
+	size_t path_option_index; /* the number of an option, or SIZE_MAX for the data directory */
+	int backup_dir_fd;	  /* receives the files */
 	char backup_name[STAGING_NAME_MAX]; /* of `backup_dir_fd` */
 };
 
@@ -520,13 +522,14 @@ static int back_up_old_entry(int dir, const char *name, void *data)
 	struct old_data_backup *save = data;
 	int r;
 
-	if (save->option_index == SIZE_MAX ?
+	if (save->path_option_index == SIZE_MAX ?
 		    entry_stays_in_place(save->layout, name) :
-		    !entry_belongs_in_option_dir(save->layout, save->option_index, name))
+		    !entry_belongs_in_relocated_dir(save->layout, save->path_option_index, name))
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
-	r = entry_exists(save->backup_dir_fd, name) ? -EEXIST :
-						      staging_move(dir, name, &save->backup_dir_fd);
+	r = entry_exists(save->backup_dir_fd, name) ?
+		    -EEXIST :
+		    staging_move_entry(dir, name, &save->backup_dir_fd);
 	return staging_set_fault(save->layout->staging, name, r);
 }
 
@@ -540,7 +543,7 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 		return 0;
 	log_line(&save->layout->staging->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
-	(void)untrusted_dir_remove(dir, name);
+	(void)untrusted_dir_remove_entry(dir, name);
 	return 0;
 }
 
@@ -550,10 +553,10 @@ static int staging_save_or_prune_dir(const struct server_file_layout *layout, si
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
-	const int dir = is_datadir ? s->datadir_fd : layout->option_dirs[location].dir_fd;
+	const int dir = is_datadir ? s->datadir_fd : layout->relocated_file_dirs[location].dir_fd;
 	const char *owner = is_datadir ? s->dir_name_prefix : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
-	struct old_data_backup save = {.layout = layout, .option_index = location};
+	struct old_data_backup save = {.layout = layout, .path_option_index = location};
 	int r = is_datadir ?
 			0 :
 			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
@@ -577,17 +580,17 @@ static int staging_save_or_prune_old_data(const struct server_file_layout *layou
 {
 	int r = staging_save_or_prune_dir(layout, SIZE_MAX, prune);
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->option_dirs); i++)
-		if (layout->option_dirs[i].dir_fd >= 0)
+	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->relocated_file_dirs); i++)
+		if (layout->relocated_file_dirs[i].dir_fd >= 0)
 			r = staging_save_or_prune_dir(layout, i, prune);
 	return r;
 }
 
 static int staging_destination_dir(const struct server_file_layout *layout, const char *name)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(layout->option_dirs); i++)
-		if (entry_belongs_in_option_dir(layout, i, name))
-			return layout->option_dirs[i].dir_fd;
+	for (size_t i = 0; i < ARRAY_SIZE(layout->relocated_file_dirs); i++)
+		if (entry_belongs_in_relocated_dir(layout, i, name))
+			return layout->relocated_file_dirs[i].dir_fd;
 	return layout->staging->datadir_fd;
 }
 
@@ -628,7 +631,7 @@ static int staging_install_entry(int dir, const char *name, void *data)
 
 	if (!strcmp(name, STAGING_COPY_INFO_FILE) || entry_stays_in_place(layout, name))
 		return 0;
-	r = staging_move(dir, name, &to);
+	r = staging_move_entry(dir, name, &to);
 	if (!r && to != layout->staging->datadir_fd && fsync(to) < 0)
 		r = -errno;
 	return staging_set_fault(layout->staging, name, r);
@@ -641,8 +644,8 @@ static int staging_write_install_phase(const struct server_file_layout *layout, 
 
 	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n",
 		       layout->install_started_at, phase);
-	return untrusted_dir_replace(layout->staging->datadir_fd, INSTALL_PHASE_FILE, text,
-				     strlen(text));
+	return untrusted_dir_replace_file(layout->staging->datadir_fd, INSTALL_PHASE_FILE, text,
+					  strlen(text));
 }
 
 /* Reads or starts the installation's record. Returns 1 if the previous files are saved, 0 or -errno. */
@@ -650,8 +653,8 @@ static int staging_read_install_phase(struct server_file_layout *layout)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = untrusted_dir_read(layout->staging->datadir_fd, INSTALL_PHASE_FILE,
-				   RECORD_FILE_SIZE_MAX, &text);
+	int r = untrusted_dir_read_file(layout->staging->datadir_fd, INSTALL_PHASE_FILE,
+					RECORD_FILE_SIZE_MAX, &text);
 	const char *phase;
 	struct tm tm;
 
@@ -731,7 +734,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	r = staging_replace_data(&layout, root, data);
 	if (r) {
 		(void)staging_set_fault(&s, s.datadir, r);
-		fault_prefix(&call->fault, "cannot install the full copy: ");
+		fault_prepend(&call->fault, "cannot install the full copy: ");
 		return r;
 	}
 	log_line(&call->log, LOG_WARNING,

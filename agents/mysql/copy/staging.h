@@ -40,7 +40,7 @@ struct staging {
 	int datadir_fd;
 	int parent_fd; /* the directory of BASE; -1 if missing */
 	struct stat datadir_stat;
-	bool is_mount_point;	/* the data directory is a mount point */
+	bool datadir_is_mount_point; /* the data directory is a mount point */
 	bool force_sibling_dir; /* use DATADIR.copy even then, as a temporary place for a copy */
 	char datadir[PATH_MAX]; /* without symbolic links */
 	char dir_name_prefix[NAME_MAX + 1]; /* the last component of BASE */
@@ -76,7 +76,7 @@ int staging_mark_complete(const struct staging *staging, const struct record *co
 void staging_discard(const struct staging *staging);
 
 /* Returns whether a complete copy waits for its installation, or that was interrupted. */
-bool staging_is_complete(const struct mysql_config *config);
+bool staging_has_complete_copy(const struct mysql_config *config);
 
 /* Invalidates a running or completed copy; the next one starts from scratch. */
 void staging_invalidate(const struct mysql_config *config);

@@ -20,7 +20,7 @@
 struct tls_psk {
 	struct libssl_api libssl;
 	struct libcrypto_api libcrypto;
-	SSL_CTX *context;
+	SSL_CTX *ssl_ctx;
 	SSL *ssl;
 	int fd;
 	struct tls_psk_options options;
@@ -91,8 +91,8 @@ void tls_psk_close(struct tls_psk **tls)
 
 	if (t && t->ssl)
 		t->libssl.SSL_free(t->ssl);
-	if (t && t->context)
-		t->libssl.SSL_CTX_free(t->context);
+	if (t && t->ssl_ctx)
+		t->libssl.SSL_CTX_free(t->ssl_ctx);
 	if (t)
 		cleanup_close(&t->fd);
 	free(t);
@@ -102,17 +102,17 @@ void tls_psk_close(struct tls_psk **tls)
 /* Configures TLS without certificates: only the secret authenticates the peers. */
 static int tls_psk_configure(struct tls_psk *t)
 {
-	t->context = t->libssl.SSL_CTX_new(t->libssl.TLS_method());
-	if (!t->context || t->libssl.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_MIN_PROTO_VERSION,
+	t->ssl_ctx = t->libssl.SSL_CTX_new(t->libssl.TLS_method());
+	if (!t->ssl_ctx || t->libssl.SSL_CTX_ctrl(t->ssl_ctx, SSL_CTRL_SET_MIN_PROTO_VERSION,
 						  TLS1_3_VERSION, NULL) != 1)
 		return -ENOMEM;
-	(void)t->libssl.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
+	(void)t->libssl.SSL_CTX_ctrl(t->ssl_ctx, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				     NULL);
 	if (!t->options.is_server) /* reject a server that offers a certificate instead */
-		t->libssl.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
-	t->libssl.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_callback);
-	t->libssl.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_callback);
-	t->ssl = t->libssl.SSL_new(t->context);
+		t->libssl.SSL_CTX_set_verify(t->ssl_ctx, SSL_VERIFY_PEER, NULL);
+	t->libssl.SSL_CTX_set_psk_client_callback(t->ssl_ctx, tls_psk_client_callback);
+	t->libssl.SSL_CTX_set_psk_server_callback(t->ssl_ctx, tls_psk_server_callback);
+	t->ssl = t->libssl.SSL_new(t->ssl_ctx);
 	if (!t->ssl ||
 	    t->libssl.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)t->options.secret) != 1 ||
 	    t->libssl.SSL_set_fd(t->ssl, t->fd) != 1)
@@ -146,7 +146,7 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 		r = tls_psk_configure(t);
 	if (r)
 		return fault_set_errno(fault, r, "cannot initialize TLS");
-	*ret_tls = TAKE(t);
+	*ret_tls = TAKE_PTR(t);
 	return 0;
 }
 
@@ -189,7 +189,7 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 	while (t && (r = tls_psk_handshake(t, fault)) > 0)
 		(void)deadline_poll_fd(&t->handshake_deadline, fd, t->poll_events);
 	if (!r)
-		*ret_tls = TAKE(t);
+		*ret_tls = TAKE_PTR(t);
 	return r;
 }
 
@@ -202,8 +202,8 @@ static int tls_psk_write(struct tls_psk *t, const void *bytes, size_t length, st
 	return n > 0 ? 0 : tls_psk_set_fault(t, n, "TLS write", fault);
 }
 
-int tls_psk_send(struct tls_psk *tls, enum tls_psk_message_type kind, const void *bytes,
-		 size_t length, struct fault *fault)
+int tls_psk_send(struct tls_psk *tls, enum copy_message_type kind, const void *bytes, size_t length,
+		 struct fault *fault)
 {
 	const uint8_t header[TLS_PSK_HEADER_SIZE] = {(uint8_t)kind, (uint8_t)(length >> 24),
 						     (uint8_t)(length >> 16),
@@ -214,14 +214,14 @@ int tls_psk_send(struct tls_psk *tls, enum tls_psk_message_type kind, const void
 }
 
 int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
-			 enum tls_psk_message_type *ret_kind, size_t *ret_length)
+			 enum copy_message_type *ret_kind, size_t *ret_length)
 {
 	const size_t length = (size_t)header[1] << 24 | (size_t)header[2] << 16 |
 			      (size_t)header[3] << 8 | header[4];
 
 	if (!header[0] || !strchr("ASBWEF", header[0]) || length > TLS_PSK_MESSAGE_MAX)
 		return -EPROTO;
-	*ret_kind = (enum tls_psk_message_type)header[0];
+	*ret_kind = (enum copy_message_type)header[0];
 	*ret_length = length;
 	return 0;
 }
@@ -240,7 +240,7 @@ static int tls_psk_read(struct tls_psk *t, void *bytes, size_t length, struct fa
 	return 0;
 }
 
-int tls_psk_receive(struct tls_psk *tls, enum tls_psk_message_type *ret_kind,
+int tls_psk_receive(struct tls_psk *tls, enum copy_message_type *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault)
 {
 	uint8_t header[TLS_PSK_HEADER_SIZE];

@@ -3,7 +3,7 @@
  * A TLS 1.3 connection between two nodes, authenticated by a pre-shared key (PSK) instead of
  * certificates. The secret is never sent, and an ephemeral key exchange protects recorded traffic.
  *
- * The connection carries typed messages. A stream that ends without TLS_PSK_END is incomplete.
+ * The connection carries typed messages. A stream that ends without COPY_MESSAGE_END is incomplete.
  *
  * Sources: RFC 8446, 2.2 and 4.2.11; SSL_CTX_set_psk_client_callback(3).
  */
@@ -19,13 +19,13 @@ struct fault;
 struct log;
 struct tls_psk;
 
-enum tls_psk_message_type {
-	TLS_PSK_REQUEST = 'A',	   /* the request, as text */
-	TLS_PSK_STREAM_SIZE = 'S', /* estimated size of the stream in bytes, as text */
-	TLS_PSK_STREAM_DATA = 'B', /* a part of the stream */
-	TLS_PSK_KEEPALIVE = 'W',   /* no data yet; the sender is alive */
-	TLS_PSK_END = 'E',	   /* the stream is complete */
-	TLS_PSK_FAILED = 'F',	   /* the stream is incomplete, for the reason in the text */
+enum copy_message_type {
+	COPY_MESSAGE_REQUEST = 'A',	/* the request, as text */
+	COPY_MESSAGE_STREAM_SIZE = 'S', /* estimated size of the stream in bytes, as text */
+	COPY_MESSAGE_STREAM_DATA = 'B', /* a part of the stream */
+	COPY_MESSAGE_KEEPALIVE = 'W',	/* no data yet; the sender is alive */
+	COPY_MESSAGE_END = 'E',		/* the stream is complete */
+	COPY_MESSAGE_FAILED = 'F',	/* the stream is incomplete, for the reason in the text */
 };
 
 #define TLS_PSK_MESSAGE_MAX 65536
@@ -33,7 +33,7 @@ enum tls_psk_message_type {
 
 /* Returns 0 or -EPROTO. */
 int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
-			 enum tls_psk_message_type *ret_kind, size_t *ret_length);
+			 enum copy_message_type *ret_kind, size_t *ret_length);
 
 struct tls_psk_options {
 	bool is_server;
@@ -50,11 +50,11 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 void tls_psk_close(struct tls_psk **tls);
 
 /* Sends one message. Returns 0, or -errno with the fault set. */
-int tls_psk_send(struct tls_psk *tls, enum tls_psk_message_type kind, const void *bytes,
-		 size_t length, struct fault *fault);
+int tls_psk_send(struct tls_psk *tls, enum copy_message_type kind, const void *bytes, size_t length,
+		 struct fault *fault);
 
 /* Receives one message and appends a NUL. Returns 0, or -errno with the fault set. */
-int tls_psk_receive(struct tls_psk *tls, enum tls_psk_message_type *ret_kind,
+int tls_psk_receive(struct tls_psk *tls, enum copy_message_type *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault);
 
 #define AUTO_TLS_PSK CLEANUP(tls_psk_close)

@@ -73,7 +73,8 @@ static int bootstrap_fingerprint_data(struct context *ctx, uint32_t *ret_fingerp
 static int bootstrap_set_gtid_purged(struct context *ctx)
 {
 	uint32_t fingerprint = 0;
-	int r = ctx->status.executed.count ? 0 : bootstrap_fingerprint_data(ctx, &fingerprint);
+	int r = ctx->status.executed_gtids.count ? 0 :
+						   bootstrap_fingerprint_data(ctx, &fingerprint);
 
 	if (r <= 0)
 		return r;
@@ -102,7 +103,7 @@ static void bootstrap_add_backup_position(const struct context *ctx, struct gtid
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
 		AUTO_BUF struct buf text = BUF_INIT;
-		char *found = untrusted_dir_read(dir, names[i], BACKUP_INFO_BYTES_MAX, &text) ?
+		char *found = untrusted_dir_read_file(dir, names[i], BACKUP_INFO_BYTES_MAX, &text) ?
 				      NULL :
 				      strstr(text.data, label);
 
@@ -143,7 +144,7 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	context_log(ctx, LOG_INFO,
 		    "existing databases predate the binary log; setting its initial position to %s",
 		    state.data);
-	r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
+	r = context_execute_with_string(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
 	return r ? r : context_read_server_status(ctx);
 }
 
@@ -154,7 +155,8 @@ static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
 	for (size_t i = 0; i < position->count; i++) {
 		const struct gtid_range *range = &position->ranges[i];
 
-		if (binlog_state_sequence(binlog_state, range->domain, range->server) < range->to)
+		if (binlog_state_last_sequence(binlog_state, range->domain, range->server_id) <
+		    range->to)
 			return false;
 	}
 	return true;
@@ -163,12 +165,14 @@ static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
 /* In dual-primary mode, each node may be ahead in its own domain. */
 static bool bootstrap_has_diverged(const struct context *ctx, const struct server_status *theirs)
 {
-	if (!ctx->status.executed.count || !theirs->executed.count || context_is_dual_primary(ctx))
+	if (!ctx->status.executed_gtids.count || !theirs->executed_gtids.count ||
+	    context_is_dual_primary(ctx))
 		return false;
 	if (ctx->dialect->flavour != GTID_MARIADB)
-		return gtid_compare(&ctx->status.executed, &theirs->executed) == GTID_DIVERGED;
-	return !bootstrap_history_contains(&theirs->binlog_state, &ctx->status.executed) &&
-	       !bootstrap_history_contains(&ctx->status.binlog_state, &theirs->executed);
+		return gtid_compare(&ctx->status.executed_gtids, &theirs->executed_gtids) ==
+		       GTID_DIVERGED;
+	return !bootstrap_history_contains(&theirs->binlog_state, &ctx->status.executed_gtids) &&
+	       !bootstrap_history_contains(&ctx->status.binlog_state, &theirs->executed_gtids);
 }
 
 static int bootstrap_report_divergence(struct context *ctx, const char *other)
@@ -204,7 +208,7 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 	bootstrap_add_backup_position(ctx, &backup);
 	/* Anything beyond the backup would be in a binary log that must not be reset. */
 	if (!backup.count || !primary->count ||
-	    gtid_compare(&backup, &ctx->status.executed) != GTID_EQUAL)
+	    gtid_compare(&backup, &ctx->status.executed_gtids) != GTID_EQUAL)
 		return 0;
 	for (size_t i = 0; i < primary->count; i++)
 		for (size_t k = 0; !r && k < backup.count; k++)
@@ -216,14 +220,14 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 				       replica_reset_gtid_history(ctx, text.data, NULL);
 }
 
-int bootstrap_verify_replica(struct context *ctx, const struct config_node *primary)
+int bootstrap_check_and_copy_history(struct context *ctx, const struct config_node *primary)
 {
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
-	if (!context_peer_answers(ctx, primary, &theirs))
+	if (!context_try_query_peer_status(ctx, primary, &theirs))
 		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB ?
-		    bootstrap_history_contains(&theirs.binlog_state, &ctx->status.executed) :
+		    bootstrap_history_contains(&theirs.binlog_state, &ctx->status.executed_gtids) :
 		    !status_has_errant(&ctx->status, &theirs))
 		return bootstrap_copy_gtid_history(ctx, &theirs.binlog_state);
 	return context_is_dual_primary(ctx) ? 0 : bootstrap_report_divergence(ctx, primary->name);
@@ -233,11 +237,11 @@ int bootstrap_verify_replica(struct context *ctx, const struct config_node *prim
  * An empty server may be the first primary only when all others have answered that they are empty,
  * too.
  */
-static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
-						       const struct config_node *node)
+static enum bootstrap_comparison bootstrap_compare_with_peer(struct context *ctx,
+							     const struct config_node *node)
 {
-	const bool empty = !ctx->status.executed.count;
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	const bool empty = !ctx->status.executed_gtids.count;
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &theirs);
 
 	if (r && empty) {
@@ -257,12 +261,13 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 		return BOOTSTRAP_DIVERGED;
 	}
 	if (context_is_dual_primary(ctx) && !dual_primary_is_second_node(ctx) && empty &&
-	    theirs.executed.count)
+	    theirs.executed_gtids.count)
 		return fault_set(
 			ctx->fault, FAULT_ARGS, BOOTSTRAP_DIVERGED,
 			"%s has data and this server is empty; with two primaries, list %s first in node_list",
 			node->name, node->name);
-	if (context_is_dual_primary(ctx) || gtid_contains(&ctx->status.executed, &theirs.executed))
+	if (context_is_dual_primary(ctx) ||
+	    gtid_contains(&ctx->status.executed_gtids, &theirs.executed_gtids))
 		return BOOTSTRAP_MOST_ADVANCED;
 	context_log(ctx, LOG_INFO,
 		    "%s is ahead of this server and takes precedence as the first primary",
@@ -270,16 +275,17 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 	return BOOTSTRAP_BEHIND;
 }
 
-enum bootstrap_rank bootstrap_rank(struct context *ctx)
+enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx)
 {
-	enum bootstrap_rank rank = BOOTSTRAP_MOST_ADVANCED;
+	enum bootstrap_comparison rank = BOOTSTRAP_MOST_ADVANCED;
 	struct fault reason = FAULT_INIT;
 
 	for (size_t i = 0; i < ctx->nodes.count && rank != BOOTSTRAP_DIVERGED; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
-		const enum bootstrap_rank node_rank =
-			strcmp(node->name, ctx->self) ? bootstrap_compare_with_peer(ctx, node) :
-							BOOTSTRAP_MOST_ADVANCED;
+		const enum bootstrap_comparison node_rank =
+			strcmp(node->name, ctx->local_node) ?
+				bootstrap_compare_with_peer(ctx, node) :
+				BOOTSTRAP_MOST_ADVANCED;
 
 		if (node_rank > rank) {
 			rank = node_rank;
@@ -295,11 +301,11 @@ enum bootstrap_rank bootstrap_rank(struct context *ctx)
 static bool bootstrap_peer_needs_binlogs(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		AUTO_STATUS struct server_status theirs = {.lag = 0};
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
-		if (context_peer_answers(ctx, &ctx->nodes.nodes[i], &theirs) &&
-		    theirs.executed.count &&
-		    !gtid_contains(&theirs.executed, &ctx->status.executed))
+		if (context_try_query_peer_status(ctx, &ctx->nodes.nodes[i], &theirs) &&
+		    theirs.executed_gtids.count &&
+		    !gtid_contains(&theirs.executed_gtids, &ctx->status.executed_gtids))
 			return true;
 	}
 	return false;
@@ -325,7 +331,7 @@ static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfil
 	search.database_count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
 	for (size_t i = 0; i < search.database_count; i++)
 		search.databases[i] = rows_get(&rows, i, "name");
-	r = db_creation_search(&search, logs, ctx->fault);
+	r = db_creation_search_binlogs(&search, logs, ctx->fault);
 	if (r || search.files_purged || !search.database_count)
 		return r ? r : 1;
 	return binlog_creates_all_databases(&search) &&
@@ -370,8 +376,8 @@ static int bootstrap_purge_logs(struct context *ctx)
 	for (int i = 0; !r && i < BINLOG_PURGE_TRIES && rows_count(&logs) != 1; i++) {
 		if (i)
 			(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
-		r = context_execute_quoted(ctx, "PURGE BINARY LOGS TO ",
-					   rows_text(&last, 0, "File"));
+		r = context_execute_with_string(ctx, "PURGE BINARY LOGS TO ",
+						rows_get_or_empty(&last, 0, "File"));
 		if (!r)
 			r = context_query(ctx, &logs, "SHOW BINARY LOGS");
 	}

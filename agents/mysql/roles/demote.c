@@ -20,7 +20,7 @@
 #define DEMOTE_POLL_INTERVAL_MS 5
 #define DEMOTE_PEER_TIMEOUT_MS 500
 /* Key in the run record: the primary's position when its demotion completed. */
-#define RECORD_FINAL_POSITION "final_position"
+#define RECORD_DEMOTION_POSITION "final_position"
 
 /*
  * Waits for a moment at which no commit waits for its acknowledgement. With two primaries, the
@@ -31,7 +31,8 @@ static int demote_await_commits(struct context *ctx)
 	long long waiting = 0; /* the deadline may cut the last query short */
 	int r = context_read_server_status(ctx);
 
-	while (!r && (waiting = ctx->status.waiting_commits) && !deadline_passed(&ctx->deadline)) {
+	while (!r && (waiting = ctx->status.commits_awaiting_ack) &&
+	       !deadline_passed(&ctx->deadline)) {
 		(void)poll(NULL, 0, DEMOTE_POLL_INTERVAL_MS);
 		r = context_read_server_status(ctx);
 	}
@@ -55,12 +56,12 @@ static bool any_replica_has_received_all(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
-		AUTO_STATUS struct server_status theirs = {.lag = 0};
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
-		if (strcmp(node->name, ctx->self) &&
+		if (strcmp(node->name, ctx->local_node) &&
 		    node_names_has(&ctx->repl.ack_nodes, node->name) &&
 		    !context_query_peer_status(ctx, node, DEMOTE_PEER_TIMEOUT_MS, &theirs) &&
-		    gtid_contains(&theirs.received, &ctx->status.executed))
+		    gtid_contains(&theirs.received_gtids, &ctx->status.executed_gtids))
 			return true;
 	}
 	return false;
@@ -69,7 +70,7 @@ static bool any_replica_has_received_all(struct context *ctx)
 /* Waits until any replica has received every transaction, unless none is in sync. */
 static int demote_await_replica(struct context *ctx)
 {
-	AUTO_FREE char *position = gtid_text(&ctx->status.executed);
+	AUTO_FREE char *position = gtid_text(&ctx->status.executed_gtids);
 
 	if (!context_is_primary(ctx))
 		return 0;
@@ -82,19 +83,19 @@ static int demote_await_replica(struct context *ctx)
 	}
 	*ctx->fault = FAULT_INIT;
 	if (position && !context_is_dual_primary(ctx))
-		call_store_in_record(ctx->call, RECORD_FINAL_POSITION, position);
+		call_store_in_record(ctx->call, RECORD_DEMOTION_POSITION, position);
 	return 0;
 }
 
 int demote_publish_final_position(struct context *ctx)
 {
-	const char *position = context_recorded_value(ctx, RECORD_FINAL_POSITION);
-	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->status.executed.flavour);
+	const char *position = run_record_value(ctx, RECORD_DEMOTION_POSITION);
+	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->status.executed_gtids.flavour);
 	struct repl_state next;
 	int r;
 
 	if (!position || !context_is_primary(ctx) || gtid_parse(&final, position) ||
-	    gtid_compare(&final, &ctx->status.executed) != GTID_EQUAL)
+	    gtid_compare(&final, &ctx->status.executed_gtids) != GTID_EQUAL)
 		return 0;
 	r = context_read_repl_state(ctx);
 	if (!r)
@@ -159,7 +160,7 @@ int demote_server(struct context *ctx)
 
 	ctx->deadline = deadline_capped(&action_deadline, ctx->config->retire_timeout);
 	if (unhealthy) {
-		context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+		run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 		ctx->deadline = deadline_capped(&ctx->deadline, DEMOTE_UNHEALTHY_TIMEOUT_MS);
 	}
 	r = ctx->sql ? demote_gracefully(ctx, server) : -ENOTCONN;
@@ -175,7 +176,7 @@ int demote_server(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	return r || recovery_defer_to_watcher(ctx, false) || recovery_needs_start_action(ctx) ?
+	return r || recovery_defer_to_watcher(ctx, false) || recovery_stays_down_until_start(ctx) ?
 		       r :
 		       recovery_start_former_primary(ctx);
 }

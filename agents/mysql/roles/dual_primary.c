@@ -17,18 +17,19 @@
 #include <string.h>
 
 #define DUAL_PRIMARY_POLL_INTERVAL_MS 20
-#define CLIENT_DISCONNECT_DELAY_MS 1000 /* for the relay log, before clients are disconnected */
+#define BLOCK_WRITES_DELAY_MS 1000	/* for the relay log, before clients are disconnected */
 #define RELAY_LOG_DRAIN_TIMEOUT_MS 5000 /* for the rest of it, in one action */
 #define RECORD_WRITES_BLOCKED "closed"	/* key of the run record: new sessions are read-only */
 
 bool dual_primary_is_second_node(const struct context *ctx)
 {
-	return context_is_dual_primary(ctx) && strcmp(ctx->nodes.nodes[0].name, ctx->self) != 0;
+	return context_is_dual_primary(ctx) &&
+	       strcmp(ctx->nodes.nodes[0].name, ctx->local_node) != 0;
 }
 
 const struct config_node *dual_primary_peer(const struct context *ctx)
 {
-	return &ctx->nodes.nodes[strcmp(ctx->nodes.nodes[0].name, ctx->self) ? 0 : 1];
+	return &ctx->nodes.nodes[strcmp(ctx->nodes.nodes[0].name, ctx->local_node) ? 0 : 1];
 }
 
 /*
@@ -36,14 +37,14 @@ const struct config_node *dual_primary_peer(const struct context *ctx)
  * does not wait for stalled commits, and the server keeps its role. A MariaDB applier that starts
  * meanwhile is a new session too, so init_slave exempts it.
  */
-static int dual_primary_block_writes(struct context *ctx, bool blocked)
+static int dual_primary_set_writes_blocked(struct context *ctx, bool blocked)
 {
 	static const char exempt[] = "SET SESSION TRANSACTION READ WRITE;";
 	int r;
 
 	if (blocked)
-		context_record_flag(ctx, RECORD_WRITES_BLOCKED, true);
-	else if (!context_recorded_value(ctx, RECORD_WRITES_BLOCKED))
+		run_record_set_flag(ctx, RECORD_WRITES_BLOCKED, true);
+	else if (!run_record_value(ctx, RECORD_WRITES_BLOCKED))
 		return 0;
 	r = context_execute(ctx, "SET GLOBAL TRANSACTION READ %s", blocked ? "ONLY" : "WRITE");
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
@@ -54,14 +55,14 @@ static int dual_primary_block_writes(struct context *ctx, bool blocked)
 	if (!r)
 		r = sessions_kill(ctx);
 	if (!r)
-		context_record_flag(ctx, RECORD_WRITES_BLOCKED, blocked);
+		run_record_set_flag(ctx, RECORD_WRITES_BLOCKED, blocked);
 	return r;
 }
 
 int dual_primary_set_variables(struct context *ctx)
 {
-	const int number = config_dual_primary_id(&ctx->nodes, ctx->self);
-	int r = dual_primary_block_writes(ctx, false);
+	const int number = config_dual_primary_id(&ctx->nodes, ctx->local_node);
+	int r = dual_primary_set_writes_blocked(ctx, false);
 
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_domain_id=%d", number);
@@ -73,26 +74,26 @@ int dual_primary_set_variables(struct context *ctx)
 }
 
 /* Queries the other server. Returns whether it accepts writes; no answer is not an error. */
-static bool dual_primary_query_peer(struct context *ctx, struct server_status *theirs)
+static bool dual_primary_query_peer_writable(struct context *ctx, struct server_status *theirs)
 {
-	return context_peer_answers(ctx, dual_primary_peer(ctx), theirs) && !theirs->read_only;
+	return context_try_query_peer_status(ctx, dual_primary_peer(ctx), theirs) &&
+	       !theirs->read_only;
 }
 
 bool dual_primary_peer_is_writable(struct context *ctx)
 {
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
 	/* A lost node is not queried, which would delay the takeover. */
 	return context_is_dual_primary(ctx) && ctx->status.receiving &&
 	       !context_require_quorum(ctx) &&
 	       node_names_has(&ctx->cluster_members, dual_primary_peer(ctx)->name) &&
-	       dual_primary_query_peer(ctx, &theirs);
+	       dual_primary_query_peer_writable(ctx, &theirs);
 }
 
 bool dual_primary_needs_peer_vote(const struct context *ctx)
 {
-	return context_is_dual_primary(ctx) &&
-	       context_recorded_value(ctx, RECORD_PRIMARY_CRASHED) &&
+	return context_is_dual_primary(ctx) && run_record_value(ctx, RECORD_PRIMARY_CRASHED) &&
 	       ctx->datadir_state.server_state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
 	       !ctx->repl.election_forced;
 }
@@ -101,8 +102,8 @@ int dual_primary_join(struct context *ctx)
 {
 	const char *other = dual_primary_peer(ctx)->name;
 	const struct server_status *status = &ctx->status;
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
-	const bool writes = dual_primary_query_peer(ctx, &theirs);
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+	const bool writes = dual_primary_query_peer_writable(ctx, &theirs);
 	int r;
 
 	if (theirs.read_only && dual_primary_is_second_node(ctx) &&
@@ -124,7 +125,7 @@ int dual_primary_join(struct context *ctx)
 		r = replica_publish_may_vote(ctx);
 	if (r)
 		return r;
-	r = context_await_position(ctx, NULL, &theirs.executed, ctx->apply_timeout_ms);
+	r = context_await_position(ctx, NULL, &theirs.executed_gtids, ctx->apply_timeout_ms);
 	if (r == -ETIMEDOUT)
 		return context_fail(ctx, -EINPROGRESS,
 				    "the transactions of %s are still being applied", other);
@@ -147,20 +148,20 @@ int dual_primary_join(struct context *ctx)
 static const struct gtid_set *dual_primary_resume_position(const struct context *ctx,
 							   struct server_status *theirs)
 {
-	const uint32_t own = (uint32_t)config_dual_primary_id(&ctx->nodes, ctx->self);
+	const uint32_t own = (uint32_t)config_dual_primary_id(&ctx->nodes, ctx->local_node);
 	const struct gtid_range applied = gtid_last_in_domain(&theirs->slave_pos, own);
 
-	for (size_t i = 0; applied.to && i < theirs->executed.count; i++)
-		if (theirs->executed.ranges[i].domain == own &&
-		    applied.to < theirs->executed.ranges[i].to)
-			theirs->executed.ranges[i] = applied;
-	return &theirs->executed;
+	for (size_t i = 0; applied.to && i < theirs->executed_gtids.count; i++)
+		if (theirs->executed_gtids.ranges[i].domain == own &&
+		    applied.to < theirs->executed_gtids.ranges[i].to)
+			theirs->executed_gtids.ranges[i] = applied;
+	return &theirs->executed_gtids;
 }
 
 int dual_primary_follow(struct context *ctx)
 {
 	const struct config_node *other = dual_primary_peer(ctx);
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r;
 
 	if (!context_is_dual_primary(ctx) || status_has_data_error(&ctx->status))
@@ -169,7 +170,7 @@ int dual_primary_follow(struct context *ctx)
 		return ctx->status.sql_errno ?
 			       context_execute(ctx, "%s", ctx->dialect->start_sql_thread) :
 			       0;
-	if (!dual_primary_query_peer(ctx, &theirs))
+	if (!dual_primary_query_peer_writable(ctx, &theirs))
 		return 0;
 	r = context_read_repl_state(ctx);
 	if (r || ctx->repl.sync_set.count < 2)
@@ -177,8 +178,8 @@ int dual_primary_follow(struct context *ctx)
 	r = replica_set_semisync(ctx, true);
 	if (!r && ctx->status.applying && !ctx->status.io_errno) /* this keeps the relay log */
 		return context_execute(ctx, "%s", ctx->dialect->start_io_thread);
-	if (!r && (ctx->status.applying || ctx->status.connecting)) {
-		if (!gtid_contains(&ctx->status.executed, &ctx->status.received))
+	if (!r && (ctx->status.applying || ctx->status.receiver_connecting)) {
+		if (!gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
 			return 0;
 		r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 	}
@@ -190,7 +191,7 @@ int dual_primary_follow(struct context *ctx)
 bool dual_primary_must_detach(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && ctx->repl.sync_set.count == 1 &&
-	       (ctx->status.has_source || context_recorded_value(ctx, RECORD_WRITES_BLOCKED));
+	       (ctx->status.has_source || run_record_value(ctx, RECORD_WRITES_BLOCKED));
 }
 
 /*
@@ -199,19 +200,19 @@ bool dual_primary_must_detach(const struct context *ctx)
  */
 static int dual_primary_stop_receiver(struct context *ctx)
 {
-	const struct deadline grace = deadline_capped(&ctx->deadline, CLIENT_DISCONNECT_DELAY_MS);
+	const struct deadline grace = deadline_capped(&ctx->deadline, BLOCK_WRITES_DELAY_MS);
 	const struct server_status *status = &ctx->status;
 	int r = replica_stop_receiver(ctx);
 
 	while (!r && !status_has_data_error(status) &&
-	       !gtid_contains(&status->executed, &status->received) &&
-	       (status->semisync_source || !context_recorded_value(ctx, RECORD_WRITES_BLOCKED))) {
+	       !gtid_contains(&status->executed_gtids, &status->received_gtids) &&
+	       (status->semisync_source || !run_record_value(ctx, RECORD_WRITES_BLOCKED))) {
 		if (deadline_passed(&grace)) {
 			context_log(
 				ctx, LOG_WARNING,
 				"disconnecting clients and refusing writes until the last transactions of %s are applied; if clients wrote the same rows on both nodes, verify the replica",
 				dual_primary_peer(ctx)->name);
-			return dual_primary_block_writes(ctx, true);
+			return dual_primary_set_writes_blocked(ctx, true);
 		}
 		(void)poll(NULL, 0, DUAL_PRIMARY_POLL_INTERVAL_MS);
 		r = context_read_server_status(ctx);
@@ -229,7 +230,7 @@ int dual_primary_detach(struct context *ctx)
 		r = source_set_semisync(ctx, false);
 	/* The relay log stays until the conflict is resolved. */
 	if (!r && status_has_data_error(&ctx->status))
-		return dual_primary_block_writes(ctx, false);
+		return dual_primary_set_writes_blocked(ctx, false);
 	context_set_apply_timeout(ctx, RELAY_LOG_DRAIN_TIMEOUT_MS);
 	if (!r)
 		r = replica_apply_relay_log(ctx);
@@ -238,7 +239,7 @@ int dual_primary_detach(struct context *ctx)
 			ctx, r, "writes are refused until the last transactions of %s are applied",
 			dual_primary_peer(ctx)->name);
 	if (!r)
-		r = dual_primary_block_writes(ctx, false);
+		r = dual_primary_set_writes_blocked(ctx, false);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	return r ? r : context_read_server_status(ctx);

@@ -17,21 +17,22 @@ long long eligibility_errant_count(const struct context *ctx)
 	const struct server_status *status = &ctx->status;
 
 	if (!ctx->watermark.position || !status->has_source ||
-	    ctx->datadir_state.server_state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
+	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
 	    status->own_gtid_count <= ctx->watermark.own_gtid_count)
 		return status->errant_count;
 	return status->own_gtid_count - ctx->watermark.own_gtid_count;
 }
 
-struct datadir_facts eligibility_facts(const struct context *ctx)
+struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 {
 	const struct gtid_watermark *mark = &ctx->watermark;
-	struct datadir_facts facts = {.node = ctx->self,
-				      .cluster_repl = &ctx->repl,
-				      .datadir_repl = &ctx->datadir_state.repl,
+	struct datadir_facts facts = {.node = ctx->local_node,
+				      .cluster_repl_state = &ctx->repl,
+				      .datadir_repl_state = &ctx->datadir_state.repl,
 				      .has_errant_gtids = eligibility_errant_count(ctx) > 0,
-				      .data_tainted = ctx->data_tainted || ctx->status.has_filter ||
-						      status_has_unlogged_statement(&ctx->status)};
+				      .data_tainted =
+					      ctx->data_tainted || ctx->status.has_repl_filter ||
+					      status_applier_failed_to_binlog(&ctx->status)};
 	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!mark->position)
@@ -39,21 +40,21 @@ struct datadir_facts eligibility_facts(const struct context *ctx)
 	datadir_identity(ctx->config->datadir, id);
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
-	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
+	facts.watermark_datadir_matches = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
 	facts.reaches_watermark = status_has_received_gtid_text(&ctx->status, mark->position);
 	return facts;
 }
 
-enum data_verdict eligibility_verdict(const struct context *ctx)
+enum data_verdict eligibility_data_verdict(const struct context *ctx)
 {
-	const struct datadir_facts facts = eligibility_facts(ctx);
+	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
 
-	return data_verdict(&facts);
+	return data_verdict_from_facts(&facts);
 }
 
 bool eligibility_may_vote(const struct context *ctx)
 {
-	const struct datadir_facts facts = eligibility_facts(ctx);
+	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
 
 	/* Crash recovery may have cut commits off that no election has collected yet. */
 	if (ctx->datadir_state.may_lack_commits && ctx->repl.epoch <= ctx->datadir_state.repl.epoch)
@@ -62,7 +63,7 @@ bool eligibility_may_vote(const struct context *ctx)
 	 * No election needs the vote of a returning second primary. Without one it keeps its relay
 	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
 	 */
-	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_FOLLOWING &&
+	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_REPLICATING &&
 	    !context_is_in_sync(ctx))
 		return false;
 	return data_may_vote(&facts);
@@ -70,14 +71,14 @@ bool eligibility_may_vote(const struct context *ctx)
 
 int eligibility_require_verified(struct context *ctx)
 {
-	const enum data_verdict verdict = eligibility_verdict(ctx);
+	const enum data_verdict verdict = eligibility_data_verdict(ctx);
 
 	if (verdict == DATA_VERIFIED)
 		return 0;
 	return context_fail(
 		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
-		ctx->self, data_verdict_message(verdict));
+		ctx->local_node, data_verdict_message(verdict));
 }
 
 /* If `durable` is NULL, the previous durable position is kept. */
@@ -112,7 +113,7 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 		.datadir_id = exact ? "" : NULL};
 
 	if (context_is_clustered(ctx) && mark.epoch && ctx->status.may_vote &&
-	    eligibility_verdict(ctx) == DATA_VERIFIED)
+	    eligibility_data_verdict(ctx) == DATA_VERIFIED)
 		(void)watermark_save_position(ctx, mark, position, durable,
 					      exact ? NULL : &ctx->watermark);
 }
@@ -128,13 +129,15 @@ void watermark_advance(const struct context *ctx)
 	if (status->read_only ? status->receiving :
 				context_is_primary(ctx) && !disk_is_full(ctx->config->datadir, 0))
 		watermark_save_if_verified(
-			ctx, false, status->read_only ? &status->received : &status->executed,
-			status->durable_commits ? &status->executed : NULL);
+			ctx, false,
+			status->read_only ? &status->received_gtids : &status->executed_gtids,
+			status->commits_are_durable ? &status->executed_gtids : NULL);
 }
 
-void watermark_save_exact(const struct context *ctx)
+void watermark_save_final_position(const struct context *ctx)
 {
-	watermark_save_if_verified(ctx, true, &ctx->status.received, &ctx->status.received);
+	watermark_save_if_verified(ctx, true, &ctx->status.received_gtids,
+				   &ctx->status.received_gtids);
 }
 
 static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
@@ -148,7 +151,7 @@ static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 			       "cannot store the GTID position of this node in /var/lib/quorate");
 }
 
-int watermark_mark_incomplete(struct context *ctx)
+int watermark_mark_relay_log_lost(struct context *ctx)
 {
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
@@ -156,15 +159,15 @@ int watermark_mark_incomplete(struct context *ctx)
 	if (ctx->watermark.position &&
 	    (!*ctx->watermark.datadir_id || !strcmp(ctx->watermark.datadir_id, mark.datadir_id)))
 		return 0;
-	return watermark_replace(ctx, mark, &ctx->status.executed);
+	return watermark_replace(ctx, mark, &ctx->status.executed_gtids);
 }
 
-int watermark_set_required(struct context *ctx, const struct server_status *required,
-			   const struct server_status *primary)
+int watermark_set_required_gtids(struct context *ctx, const struct server_status *required,
+				 const struct server_status *primary)
 {
 	const struct gtid_watermark mark = {.epoch = ctx->repl.epoch,
 					    .own_gtid_count = status_count_gtids_from_uuid(
 						    primary, ctx->status.server_id_or_uuid)};
 
-	return watermark_replace(ctx, mark, &required->executed);
+	return watermark_replace(ctx, mark, &required->executed_gtids);
 }

@@ -29,7 +29,8 @@
 #include "mysql/watcher_client.h"
 
 #define BINLOG_INDEX_PATH_FILE "quorate.binlog" /* holds the path of the binary log's index */
-#define FILE_NAME_COUNTER_MAX 99 /* limit of the counter in file names with the same timestamp */
+#define ERRANT_FILES_PER_SECOND_MAX                                                                \
+	99 /* limit of the counter in file names with the same timestamp */
 #define CRASH_BINLOG_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define CRASH_BINLOG_COPIES_MAX 3
 #define ERRANT_SQL_BYTES_MAX (256U << 20)
@@ -52,7 +53,7 @@ struct errant_job {
 	struct logfile_location binlog_location;
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan; /* MariaDB's errant transactions */
-	char output_name[64];	   /* the name from the last errant_create_file() */
+	char output_file_name[64]; /* the name from the last errant_create_file() */
 };
 
 static void errant_job_release(struct errant_job *e)
@@ -85,7 +86,7 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 			       r :
 			       logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	}
-	r = untrusted_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
+	r = untrusted_dir_read_file(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
@@ -107,10 +108,10 @@ int save_binlog_index_path(struct context *ctx)
 	if (r || !*logs.index_path)
 		return r;
 	r = untrusted_dir_open(ctx->config->datadir, &dir);
-	if (!r && (untrusted_dir_read(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
+	if (!r && (untrusted_dir_read_file(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
 		   strcmp(kept.data, logs.index_path) != 0))
-		r = untrusted_dir_replace(dir, BINLOG_INDEX_PATH_FILE, logs.index_path,
-					  strlen(logs.index_path));
+		r = untrusted_dir_replace_file(dir, BINLOG_INDEX_PATH_FILE, logs.index_path,
+					       strlen(logs.index_path));
 	return fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 }
 
@@ -124,12 +125,12 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 	int r = -EEXIST;
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
-	for (int n = 1; r == -EEXIST && n <= FILE_NAME_COUNTER_MAX; n++) {
-		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
-			       timestamp, n, suffix);
-		r = untrusted_dir_create(e->datadir_fd, e->output_name, ret_fd);
+	for (int n = 1; r == -EEXIST && n <= ERRANT_FILES_PER_SECOND_MAX; n++) {
+		(void)snprintf(e->output_file_name, sizeof(e->output_file_name),
+			       "quorate.errant-%s-%d.%s", timestamp, n, suffix);
+		r = untrusted_dir_create_file(e->datadir_fd, e->output_file_name, ret_fd);
 	}
-	return fault_set_errno(e->ctx->fault, r, "%s", e->output_name);
+	return fault_set_errno(e->ctx->fault, r, "%s", e->output_file_name);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -141,11 +142,12 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 		error = -errno;
 	if (!error) {
 		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
-			    e->output_name);
+			    e->output_file_name);
 		return 0;
 	}
-	(void)unlinkat(e->datadir_fd, e->output_name, 0);
-	return ctx->fault->kind ? error : fault_set_errno(ctx->fault, error, "%s", e->output_name);
+	(void)unlinkat(e->datadir_fd, e->output_file_name, 0);
+	return ctx->fault->kind ? error :
+				  fault_set_errno(ctx->fault, error, "%s", e->output_file_name);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -220,7 +222,7 @@ static int errant_run_program(struct context *ctx, const struct spawn_options *p
  */
 static int errant_write_option_file(const struct context *ctx, int *ret_fd)
 {
-	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
+	const struct config_node *self = config_find_node(&ctx->nodes, ctx->local_node);
 	char password[2 * sizeof(ctx->repl_password)], *end = password;
 	int n = -1;
 
@@ -247,7 +249,7 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  */
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
-	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.first_gtid_file);
+	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.first_missing_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
 	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG_TOOL, "--no-defaults",
 							 option, start, "--"};
@@ -259,10 +261,10 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
 	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
-		       e->tail_scan.first_gtid_offset);
+		       e->tail_scan.first_missing_offset);
 	if (e->tail_scan.encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(e->tail_scan.first_gtid_file);
+		argv[5] = basename(e->tail_scan.first_missing_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
 	for (size_t i = 0; !r && !e->tail_scan.encrypted && first + i < e->binlog_files.count;
@@ -291,13 +293,14 @@ static int errant_save_to_file(struct errant_job *e)
 
 	if (tail->has_unsafe_table_name || tail->encrypted)
 		return errant_copy_binlogs(
-			e, logfile_list_find(&e->binlog_files, tail->first_gtid_file), "binlog",
+			e, logfile_list_find(&e->binlog_files, tail->first_missing_file), "binlog",
 			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->missing_count, tail->first_missing_gtid,
+						  tail->missing_gtid_count,
+						  tail->first_missing_gtid,
 						  tail->last_missing_gtid);
 }
 
@@ -318,14 +321,14 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 
 	for (int i = 0; i < count; i++) {
 		if (i <= count - CRASH_BINLOG_COPIES_MAX)
-			(void)untrusted_dir_remove(e->datadir_fd, entries[i]->d_name);
+			(void)untrusted_dir_remove_entry(e->datadir_fd, entries[i]->d_name);
 		free(entries[i]);
 	}
 	free(entries);
 	return errant_copy_binlogs(e, e->binlog_files.count - 1, CRASH_BINLOG_SUFFIX, why);
 }
 
-int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
+int errant_save_from_stopped_server(struct context *ctx, const struct binlog_state *theirs)
 {
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	int r = errant_open_binlogs(&e, false);
@@ -336,9 +339,9 @@ int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_tail(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
+	r = log_scan_missing_tail(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail_scan.missing_count ? r : errant_save_to_file(&e);
+		return r || !e.tail_scan.missing_gtid_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
@@ -399,7 +402,7 @@ static int errant_refuse_fk_cascades(struct errant_job *e)
 		r = errant_refuse_rollback(ctx,
 					   "they are too large to be checked against foreign keys");
 	for (size_t i = 0; !r && i < rows_count(&keys); i++) {
-		const char *line = rows_text(&keys, i, "line");
+		const char *line = rows_get_or_empty(&keys, i, "line");
 
 		if (memmem(sql.data, sql.length, line, strlen(line)))
 			r = errant_refuse_rollback(
@@ -423,10 +426,10 @@ static int errant_run_flashback(struct errant_job *e)
 	if (!r && lseek(script, 0, SEEK_SET) < 0)
 		r = fault_set_errno(ctx->fault, -errno, "lseek");
 	if (!r)
-		r = context_set_tainted(ctx, true);
+		r = context_set_data_tainted(ctx, true);
 	if (!r && !errant_execute_script(ctx, script))
 		return 0;
-	fault_prefix(ctx->fault, "cannot roll back errant transactions: ");
+	fault_prepend(ctx->fault, "cannot roll back errant transactions: ");
 	return -ESTALE;
 }
 
@@ -450,9 +453,9 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
 		return "replicated transactions were applied after the errant ones";
 	if (tail->has_unsafe_table_name)
 		return UNSAFE_TABLE_NAME_MESSAGE;
-	if (tail->has_statements)
+	if (tail->has_statement_events)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_count < tail->missing_count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_count < tail->missing_gtid_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -479,9 +482,9 @@ static int errant_save_and_undo(struct errant_job *e)
 	const struct log_scan *tail = &e->tail_scan;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
-	const char *obstacle = errant_why_no_flashback(tail, rows_text(&rows, 0, "image"));
+	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_count == tail->missing_count))
+	if (r || (!obstacle && tail->maintenance_count == tail->missing_gtid_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -497,8 +500,8 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 
 	if (r || !*e->binlog_location.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_tail(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
-			     e->ctx->fault);
+	return log_scan_missing_tail(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
+				     e->ctx->fault);
 }
 
 int errant_scan_and_save(struct context *ctx, const struct server_status *primary)
@@ -506,7 +509,7 @@ int errant_scan_and_save(struct context *ctx, const struct server_status *primar
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	return r || e.tail_scan.maintenance_count == e.tail_scan.missing_count ?
+	return r || e.tail_scan.maintenance_count == e.tail_scan.missing_gtid_count ?
 		       r :
 		       errant_save_or_defer(&e);
 }
@@ -527,15 +530,15 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_scan_binlogs(e, primary);
-	if (!r && (!e->tail_scan.missing_count ||
-		   e->tail_scan.missing_count < (uint64_t)ctx->status.errant_count))
+	if (!r && (!e->tail_scan.missing_gtid_count ||
+		   e->tail_scan.missing_gtid_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
 	if (!r)
 		r = errant_reset_gtid_history(ctx, primary, &common);
 	if (!r)
-		r = context_set_tainted(ctx, false);
+		r = context_set_data_tainted(ctx, false);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
@@ -600,7 +603,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	r = errant_create_file(&e, "binlog", &file);
 	if (r)
 		return r;
-	r = errant_copy_bytes(file, log, 0, tail.header_size);
+	r = errant_copy_bytes(file, log, 0, tail.file_header_size);
 	if (!r)
 		r = errant_copy_bytes(file, log, tail.start_offset, tail.file_size);
 	r = errant_finish_transaction_file(&e, file, r, tail.transaction_count, tail.first_gtid,
@@ -641,7 +644,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 	int r;
 
 	if (status_find_errant(&ctx->status, primary, &errant) ||
-	    gtid_subtract(&ctx->status.executed, &errant, &kept))
+	    gtid_subtract(&ctx->status.executed_gtids, &errant, &kept))
 		return fault_no_memory(ctx->fault);
 	count = gtid_count_transactions(&errant);
 	r = errant_open_binlogs(e, true);
@@ -657,7 +660,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 		r = context_execute(ctx, "RESET MASTER");
 	}
 	if (!r)
-		r = context_execute_quoted(ctx, "SET GLOBAL gtid_purged=", text);
+		r = context_execute_with_string(ctx, "SET GLOBAL gtid_purged=", text);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "removed %" PRIu64
@@ -683,7 +686,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->datadir_state.may_lack_commits &&
-	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.missing_count))
+	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.missing_gtid_count))
 		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

@@ -19,22 +19,22 @@
 #include "base/hash.h"
 #include "mysql/server/process.h"
 
-#define EVENT_HASH_TEXT_SIZE 12
+#define EVENT_NAME_HASH_TEXT_SIZE 12
 
 static const char *event_name_hash(const struct rows *events, size_t i,
-				   char hash[EVENT_HASH_TEXT_SIZE])
+				   char hash[EVENT_NAME_HASH_TEXT_SIZE])
 {
-	const char *name = rows_text(events, i, "name");
+	const char *name = rows_get_or_empty(events, i, "name");
 
-	(void)snprintf(hash, EVENT_HASH_TEXT_SIZE, ",%08" PRIx32,
-		       (uint32_t)hash_update(hash_text(rows_text(events, i, "db")), name,
+	(void)snprintf(hash, EVENT_NAME_HASH_TEXT_SIZE, ",%08" PRIx32,
+		       (uint32_t)hash_update(hash_text(rows_get_or_empty(events, i, "db")), name,
 					     strlen(name)));
 	return hash;
 }
 
 static bool event_has_status(const struct rows *events, size_t i, const char *status)
 {
-	return !strcmp(rows_text(events, i, "status"), status);
+	return !strcmp(rows_get_or_empty(events, i, "status"), status);
 }
 
 static int scheduled_events_query(struct context *ctx, struct rows *events)
@@ -50,7 +50,7 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
 	AUTO_BUF struct buf list = BUF_INIT;
-	char hash[EVENT_HASH_TEXT_SIZE];
+	char hash[EVENT_NAME_HASH_TEXT_SIZE];
 	const int r = scheduled_events_query(ctx, &events);
 
 	if (r)
@@ -66,7 +66,7 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 }
 
 /* Appends a definer, given as "USER@HOST", in quoted form. A MariaDB role has an empty host. */
-static void events_add_definer(struct buf *text, const char *definer)
+static void events_append_definer(struct buf *text, const char *definer)
 {
 	const char *at = strrchr(definer, '@');
 	AUTO_BUF struct buf user = BUF_INIT;
@@ -83,36 +83,36 @@ static void events_add_definer(struct buf *text, const char *definer)
  * ALTER EVENT replaces the event's definer and character set with the session's, so both are
  * restated. The server converts the statement to that character set for us.
  */
-static int events_alter(struct context *ctx, const struct rows *events, size_t i,
-			const char *status)
+static int events_set_status(struct context *ctx, const struct rows *events, size_t i,
+			     const char *status)
 {
 	AUTO_BUF struct buf alter = BUF_INIT, set = BUF_INIT;
 	AUTO_ROWS struct rows converted = ROWS_INIT;
 	int r;
 
 	buf_adds(&alter, "ALTER DEFINER=");
-	events_add_definer(&alter, rows_text(events, i, "definer"));
+	events_append_definer(&alter, rows_get_or_empty(events, i, "definer"));
 	buf_adds(&alter, " EVENT ");
-	sql_quote_identifier(&alter, rows_text(events, i, "db"));
+	sql_quote_identifier(&alter, rows_get_or_empty(events, i, "db"));
 	buf_adds(&alter, ".");
-	sql_quote_identifier(&alter, rows_text(events, i, "name"));
+	sql_quote_identifier(&alter, rows_get_or_empty(events, i, "name"));
 	buf_addf(&alter, " %s", status);
 	buf_adds(&set, "SET sql_log_bin=0, @statement=");
 	sql_quote(&set, alter.data);
 	buf_adds(&set, ", NAMES ");
-	sql_quote(&set, rows_text(events, i, "charset"));
+	sql_quote(&set, rows_get_or_empty(events, i, "charset"));
 	buf_adds(&set, ", collation_connection=");
-	sql_quote(&set, rows_text(events, i, "collation_name"));
+	sql_quote(&set, rows_get_or_empty(events, i, "collation_name"));
 	if (buf_error(&alter) || buf_error(&set))
 		return fault_no_memory(ctx->fault);
 	r = context_execute(ctx, "%s", set.data);
 	if (!r)
 		r = context_query(ctx, &converted, "SELECT @statement AS text");
 	if (!r)
-		r = context_execute(ctx, "%s", rows_text(&converted, 0, "text"));
+		r = context_execute(ctx, "%s", rows_get_or_empty(&converted, 0, "text"));
 	if (r == -EREMOTEIO) { /* one broken event must not hold back the others */
-		fault_prefix(ctx->fault, "cannot change the status of event %.60s: ",
-			     rows_text(events, i, "name"));
+		fault_prepend(ctx->fault, "cannot change the status of event %.60s: ",
+			      rows_get_or_empty(events, i, "name"));
 		context_log_and_clear_fault(ctx, LOG_ERR);
 		r = 0;
 	}
@@ -122,7 +122,7 @@ static int events_alter(struct context *ctx, const struct rows *events, size_t i
 int events_enable(struct context *ctx)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
-	char hash[EVENT_HASH_TEXT_SIZE];
+	char hash[EVENT_NAME_HASH_TEXT_SIZE];
 	int r = scheduled_events_query(ctx, &events);
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++) {
@@ -133,9 +133,9 @@ int events_enable(struct context *ctx)
 			context_log(
 				ctx, LOG_WARNING,
 				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
-				rows_text(&events, i, "name"));
+				rows_get_or_empty(&events, i, "name"));
 		else if (!strstr(ctx->repl.disabled_events, event_name_hash(&events, i, hash)))
-			r = events_alter(ctx, &events, i, "ENABLE");
+			r = events_set_status(ctx, &events, i, "ENABLE");
 	}
 	if (!r && process_has_event_scheduler_off(sql_server_pid(ctx->sql)))
 		r = context_execute(ctx, "SET GLOBAL event_scheduler=ON");
@@ -150,6 +150,6 @@ int events_disable(struct context *ctx)
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++)
 		if (event_has_status(&events, i, "ENABLED"))
-			r = events_alter(ctx, &events, i, "DISABLE ON SLAVE");
+			r = events_set_status(ctx, &events, i, "DISABLE ON SLAVE");
 	return r;
 }

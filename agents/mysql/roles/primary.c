@@ -20,7 +20,7 @@
 
 /* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
 #define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* since when commits wait without progress */
-#define RECORD_ACKED_COMMITS                                                                       \
+#define RECORD_ACK_COUNT_AT_STALL                                                                  \
 	"waiting_acked" /* epoch and count of acknowledged commits at that time */
 #define RECORD_REPLICA_MISSING_SINCE "missing_since" /* an in-sync replica is disconnected */
 #define RECORD_COMMITS_RELEASED_AT "released_since"  /* when stalled commits were last released */
@@ -39,11 +39,11 @@
  * Extra wait on the second of two primaries, so that both do not react to a stall at the same time.
  */
 #define SECOND_PRIMARY_STALL_DELAY_MS 2000
-#define PRIMARY_CONNECT_TIMEOUT_MS 1000
+#define LOCAL_CONNECT_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
-#define MONITOR_CATCH_UP_TIMEOUT_MS 1000 /* how long a monitor waits for a replica to catch up */
-#define NOTIFY_CATCH_UP_TIMEOUT_MS 2000	 /* the same, after another replica has stopped */
-#define DOWN_REPLICA_TIMEOUT_MS 100	 /* for a server that its watcher reports as down */
+#define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
+#define NOTIFY_CATCH_UP_TIMEOUT_MS 2000	  /* the same, after another replica has stopped */
+#define DOWN_REPLICA_QUERY_TIMEOUT_MS 100 /* for a server that its watcher reports as down */
 /*
  * Size of the GTID gap that is logged after RESET MASTER; more transactions than can be committed
  * before the reset is detected.
@@ -53,7 +53,7 @@
 static bool peer_is_semisync_client(const struct context *ctx, const struct server_status *theirs)
 {
 	return theirs->receiving && theirs->semisync_replica &&
-	       replicates_from(theirs, config_find_node(&ctx->nodes, ctx->self));
+	       replicates_from(theirs, config_find_node(&ctx->nodes, ctx->local_node));
 }
 
 /*
@@ -68,8 +68,9 @@ static bool replica_is_broken(const struct context *ctx, const char *node,
 	/* As a second primary, it would take acknowledgements from a client outside the cluster. */
 	if (context_is_dual_primary(ctx) && theirs->semisync_clients > ctx->status.has_source)
 		return true;
-	return !theirs->read_only || theirs->has_filter ||
-	       (theirs->sql_errno && !theirs->applying) || theirs->io_errno == IO_ERROR_FATAL ||
+	return !theirs->read_only || theirs->has_repl_filter ||
+	       (theirs->sql_errno && !theirs->applying) ||
+	       theirs->io_errno == IO_THREAD_SOURCE_FATAL ||
 	       status_has_errant(theirs, &ctx->status);
 }
 
@@ -82,7 +83,8 @@ static bool replica_has_position(const struct context *ctx, const struct server_
 {
 	const bool joins_as_primary = context_is_dual_primary(ctx) && theirs->read_only;
 
-	return gtid_contains(joins_as_primary ? &theirs->executed : &theirs->received, position);
+	return gtid_contains(joins_as_primary ? &theirs->executed_gtids : &theirs->received_gtids,
+			     position);
 }
 
 /*
@@ -98,7 +100,7 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 
 	while (!r && peer_is_semisync_client(ctx, theirs) &&
 	       !replica_has_position(ctx, theirs, position)) {
-		struct server_status later = {.lag = 0};
+		struct server_status later = {.lag_s = 0};
 
 		(void)poll(NULL, 0, PRIMARY_POLL_INTERVAL_MS);
 		if (deadline_passed(&wait) ||
@@ -141,10 +143,10 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
 	const struct gtid_set *position = &snapshot->primary_position;
 	const bool member = node_names_has(&ctx->cluster_members, node->name);
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const bool down = node_names_has(&facts->server_down_nodes, node->name);
 	int r = primary_poll_replica(ctx, node, position,
-				     down ? DOWN_REPLICA_TIMEOUT_MS : timeout_ms, &theirs);
+				     down ? DOWN_REPLICA_QUERY_TIMEOUT_MS : timeout_ms, &theirs);
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->login_denied_by, node->name);
@@ -165,7 +167,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return 0;
 	(void)node_names_add(&facts->connected_nodes, node->name);
 	/* A promotion would have ended its replication from this node. */
-	(void)node_names_add(&ctx->state_confirmed_by, node->name);
+	(void)node_names_add(&ctx->nodes_without_newer_state, node->name);
 	if (!replica_has_position(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up_nodes, node->name);
@@ -192,10 +194,11 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	bool denied;
 
 	facts->requires_ack = ctx->status.semisync_source;
-	if (!r && gtid_copy(&snapshot->primary_position, &ctx->status.executed))
+	if (!r && gtid_copy(&snapshot->primary_position, &ctx->status.executed_gtids))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &snapshot->replica_rows, "%s", ctx->dialect->replicas_query);
+		r = context_query(ctx, &snapshot->replica_rows, "%s",
+				  ctx->dialect->connected_replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -205,7 +208,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
 
-		if (!strcmp(node->name, ctx->self))
+		if (!strcmp(node->name, ctx->local_node))
 			continue;
 		if (denied || replica_rows_contain(&snapshot->replica_rows, "Host", node->name))
 			(void)node_names_add(&snapshot->semisync_nodes, node->name);
@@ -240,7 +243,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 		if (!node_names_has(&ctx->cluster_members, node) &&
 		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
 		    !node_names_has(&facts->stopped_nodes, node) &&
-		    !store_node_is_down(node, &ctx->deadline))
+		    !node_is_down_in_cib(node, &ctx->deadline))
 			(void)node_names_add(&facts->unclean_nodes, node);
 	}
 	return r;
@@ -251,7 +254,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
  * node_list and has no watcher. Such a node cannot vote, and would block every election if it stayed
  * in `ack_nodes`.
  */
-static void primary_observe_watchers(struct context *ctx, struct sync_set_facts *facts)
+static void primary_read_watcher_reports(struct context *ctx, struct sync_set_facts *facts)
 {
 	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_full_copy = false}};
 	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
@@ -345,7 +348,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts
 	r = primary_observe_membership(ctx, facts);
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
-	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->repl.ack_nodes);
+	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->repl.ack_nodes);
 	return context_write_repl_state(ctx, &next);
 }
 
@@ -360,14 +363,14 @@ static int primary_update_sync_set(struct context *ctx, struct sync_set_facts fa
 
 	if (!r && context_is_primary(ctx) && context_remote_primary(ctx))
 		r = primary_take_over_sync_set(ctx, &facts);
-	if (r || !context_is_primary(ctx) || strcmp(ctx->repl.primary, ctx->self) != 0)
+	if (r || !context_is_primary(ctx) || strcmp(ctx->repl.primary, ctx->local_node) != 0)
 		return r;
 	if (ctx->cib_option_stale)
 		context_log(
 			ctx, LOG_WARNING,
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
 	if (!facts.commits_stalled)
-		primary_observe_watchers(ctx, &facts);
+		primary_read_watcher_reports(ctx, &facts);
 	r = primary_observe_membership(ctx, &facts);
 	if (!r)
 		r = primary_apply_sync_plan(ctx, facts, timeout_ms);
@@ -411,10 +414,10 @@ static const char *primary_format_ack_count(const struct context *ctx, char text
 
 long long primary_commit_stall_ms(const struct context *ctx)
 {
-	const char *before = context_recorded_value(ctx, RECORD_ACKED_COMMITS);
+	const char *before = run_record_value(ctx, RECORD_ACK_COUNT_AT_STALL);
 	char now[48];
 
-	if (ctx->status.waiting_commits <= 0 || !before ||
+	if (ctx->status.commits_awaiting_ack <= 0 || !before ||
 	    strcmp(before, primary_format_ack_count(ctx, now)))
 		return -1;
 	return timer_elapsed_ms(ctx->call, RECORD_COMMITS_WAITING_SINCE);
@@ -433,9 +436,9 @@ static bool primary_has_all_replicas(const struct context *ctx)
 
 bool primary_needs_repair(const struct context *ctx)
 {
-	return !primary_has_all_replicas(ctx) || ctx->status.waiting_commits > 0 ||
-	       context_recorded_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
-	       context_recorded_value(ctx, RECORD_REPLICA_MISSING_SINCE);
+	return !primary_has_all_replicas(ctx) || ctx->status.commits_awaiting_ack > 0 ||
+	       run_record_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
+	       run_record_value(ctx, RECORD_REPLICA_MISSING_SINCE);
 }
 
 static bool is_within_rejoin_delay(const struct context *ctx, const char *timer)
@@ -453,10 +456,10 @@ static bool primary_update_stall_timers(struct context *ctx, struct sync_set_fac
 	char acked[48];
 
 	if (stalled < 0) {
-		(void)record_set(&ctx->call->run_record, RECORD_ACKED_COMMITS,
+		(void)record_set(&ctx->call->run_record, RECORD_ACK_COUNT_AT_STALL,
 				 primary_format_ack_count(ctx, acked));
-		timer_restart(ctx->call, RECORD_COMMITS_WAITING_SINCE,
-			      ctx->status.waiting_commits > 0);
+		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE,
+				       ctx->status.commits_awaiting_ack > 0);
 	}
 	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
 	facts->reconnect_overdue = primary_ack_is_overdue(
@@ -504,10 +507,10 @@ static int primary_recover_from_gtid_reset(struct context *ctx)
 	if (!r)
 		r = context_read_server_status(ctx);
 	next = ctx->repl;
-	repl_state_set_min_position(&next, &ctx->status.executed);
+	repl_state_set_min_position(&next, &ctx->status.executed_gtids);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
-	return r ? r : watermark_set_required(ctx, &ctx->status, &ctx->status);
+	return r ? r : watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 }
 
 int primary_publish_disabled_events(struct context *ctx)
@@ -520,7 +523,7 @@ int primary_publish_disabled_events(struct context *ctx)
 	 * Use a short timeout: the query can block on a CREATE EVENT, which may itself be waiting
 	 * for a replica.
 	 */
-	ctx->deadline = deadline_capped(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, LOCAL_CONNECT_TIMEOUT_MS);
 	r = events_list_disabled(ctx, &listed);
 	ctx->deadline = action_deadline;
 	if (r || !strcmp(listed.disabled_events, ctx->repl.disabled_events))
@@ -548,7 +551,7 @@ static int primary_ensure_connected(struct context *ctx)
 
 	if (ctx->sql)
 		return 0;
-	ctx->deadline = deadline_capped(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, LOCAL_CONNECT_TIMEOUT_MS);
 	r = context_connect(ctx, process_find(ctx->config));
 	ctx->deadline = action_deadline;
 	if (r)
@@ -558,7 +561,7 @@ static int primary_ensure_connected(struct context *ctx)
 
 int primary_reconcile(struct context *ctx, bool thorough)
 {
-	const bool reset = eligibility_verdict(ctx) == DATA_BELOW_WATERMARK &&
+	const bool reset = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
 			   !context_is_dual_primary(ctx);
 	struct sync_set_facts facts = {.commits_stalled = false};
 	int r;
@@ -570,7 +573,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if ((primary_update_stall_timers(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.commits_stalled && primary_has_all_replicas(ctx) &&
-	    !context_recorded_value(ctx, RECORD_REPAIR_ERROR))
+	    !run_record_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
 	r = primary_ensure_connected(ctx);
 	if (facts.commits_stalled) {
@@ -578,10 +581,10 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = primary_update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
-		timer_restart(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
-			      is_within_rejoin_delay(ctx, RECORD_COMMITS_RELEASED_AT));
-		timer_restart(ctx->call, RECORD_COMMITS_RELEASED_AT, true);
-		timer_restart(ctx->call, RECORD_COMMITS_WAITING_SINCE, false);
+		timer_restart_or_clear(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
+				       is_within_rejoin_delay(ctx, RECORD_COMMITS_RELEASED_AT));
+		timer_restart_or_clear(ctx->call, RECORD_COMMITS_RELEASED_AT, true);
+		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE, false);
 		return 0;
 	}
 	if (!r && reset)

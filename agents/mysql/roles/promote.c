@@ -118,7 +118,7 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
 	    context_is_dual_primary(ctx) || !strcmp(node->name, ctx->repl.primary))
 		return r;
 	(void)gtid_parse(&known, ctx->repl.promotion_min_position);
-	if ((ctx->status.received.count && gtid_merge(&known, &ctx->status.received)) ||
+	if ((ctx->status.received_gtids.count && gtid_merge(&known, &ctx->status.received_gtids)) ||
 	    status_exclude_errant_mysql(ret_status, &known))
 		return fault_no_memory(ctx->fault);
 	return 0;
@@ -132,7 +132,7 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
 static void votes_query_server(struct context *ctx, const struct config_node *node,
 			       struct votes *votes)
 {
-	AUTO_STATUS struct server_status status = {.lag = 0};
+	AUTO_STATUS struct server_status status = {.lag_s = 0};
 	const struct peer_report *report = votes_find_report(votes, node->name);
 	int r = votes_query_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &status);
 	bool is_final;
@@ -167,7 +167,7 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 				    "",
 			    status.receiving ? "; it still replicates from " : "",
 			    status.receiving ? status.source_host : "");
-	(void)votes_add(ctx, votes, node->name, is_final, &status.received);
+	(void)votes_add(ctx, votes, node->name, is_final, &status.received_gtids);
 }
 
 /* Returns whether the votes elect the node. If not, the fault says why. */
@@ -195,11 +195,11 @@ static bool votes_should_query(const struct context *ctx, const struct config_no
 	const struct election_vote *vote = votes_find(votes, node->name);
 	const struct peer_report *report = votes_find_report(votes, node->name);
 
-	return strcmp(node->name, ctx->self) &&
+	return strcmp(node->name, ctx->local_node) &&
 	       (!available || name_list_contains(available, node->name)) &&
 	       (!vote || !vote->position_final) &&
 	       (!votes->watcher_report_count || (report && report->state != STATE_DOWN) ||
-		!votes_would_elect(ctx, votes, ctx->self, NULL));
+		!votes_would_elect(ctx, votes, ctx->local_node, NULL));
 }
 
 /*
@@ -212,7 +212,7 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 	const struct config_node *last = config_find_node(&ctx->nodes, ctx->repl.primary);
 
 	if (voter_is_quiesced(&ctx->status))
-		(void)node_names_add(&votes->quiesced_nodes, ctx->self);
+		(void)node_names_add(&votes->quiesced_nodes, ctx->local_node);
 	if (last && votes_should_query(ctx, last, votes))
 		votes_query_server(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -237,7 +237,8 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 	votes->watcher_report_count = watcher_client_query_votes(
 		ctx->call, &ctx->deadline, ctx->dialect->flavour, votes->watcher_reports);
 	votes->voter_timed_out = false;
-	votes_add(ctx, votes, ctx->self, !ctx->status.gtids_inconsistent, &ctx->status.received)
+	votes_add(ctx, votes, ctx->local_node, !ctx->status.gtids_inconsistent,
+		  &ctx->status.received_gtids)
 		->may_lack_commits = ctx->datadir_state.may_lack_commits &&
 				     ctx->datadir_state.repl.epoch >= ctx->repl.epoch;
 	/* A report of a final position without errant transactions saves a query to that server. */
@@ -246,11 +247,11 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		const struct peer_report *report = votes_find_report(votes, node);
 
 		if (!report || !report->vote.position_final || report->errant_count ||
-		    !strcmp(node, ctx->self))
+		    !strcmp(node, ctx->local_node))
 			continue;
 		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
 			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;
-		if (report->semisync != SEMISYNC_SOURCE)
+		if (report->semisync_role != SEMISYNC_SOURCE)
 			(void)node_names_add(&votes->quiesced_nodes, node);
 	}
 	votes_query_servers(ctx, votes);
@@ -264,7 +265,8 @@ bool peers_can_elect_primary(struct context *ctx)
 	for (size_t i = 0; i < ctx->repl.sync_set.count; i++) {
 		const char *node = ctx->repl.sync_set.names[i];
 
-		if (strcmp(node, ctx->self) != 0 && !node_names_has(&votes.errant_nodes, node) &&
+		if (strcmp(node, ctx->local_node) != 0 &&
+		    !node_names_has(&votes.errant_nodes, node) &&
 		    votes_would_elect(ctx, &votes, node, NULL))
 			return true;
 	}
@@ -280,8 +282,9 @@ static int promote_require_peer_vote(struct context *ctx, const struct votes *vo
 	const struct election_vote *theirs = &votes->list[1];
 
 	if (!dual_primary_needs_peer_vote(ctx) ||
-	    (votes->count > 1 && (theirs->position_final ||
-				  gtid_contains(&ctx->status.received, &theirs->received_gtids))))
+	    (votes->count > 1 &&
+	     (theirs->position_final ||
+	      gtid_contains(&ctx->status.received_gtids, &theirs->received_gtids))))
 		return 0;
 	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, dual_primary_peer(ctx)->name);
 }
@@ -306,7 +309,7 @@ bool promote_is_possible(struct context *ctx)
 			return false;
 		}
 	}
-	return votes_would_elect(ctx, &votes, ctx->self, ctx->fault);
+	return votes_would_elect(ctx, &votes, ctx->local_node, ctx->fault);
 }
 
 /* The promotion -------------------------------------------------------------------------------- */
@@ -332,9 +335,9 @@ static void promotion_timing_end_phase(struct promotion_timing *timing, const ch
  * Checks that the data is complete. If replication was stopped by hand or a replay is unfinished,
  * the missing transactions may be in the relay log, so that is applied first.
  */
-static int promote_verify_data(struct context *ctx)
+static int promote_replay_and_verify_data(struct context *ctx)
 {
-	const bool behind = eligibility_verdict(ctx) == DATA_BELOW_WATERMARK &&
+	const bool behind = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
 			    !ctx->status.applying && context_is_in_sync(ctx);
 	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
 
@@ -356,10 +359,10 @@ static int promote_fetch_from_other_primary(struct context *ctx, struct votes *v
 		return r;
 	if (!node_names_has(&ctx->repl.sync_set, theirs->node))
 		gtid_release(&theirs->received_gtids);
-	if (!gtid_contains(&ctx->status.executed, &theirs->received_gtids))
+	if (!gtid_contains(&ctx->status.executed_gtids, &theirs->received_gtids))
 		r = replica_fetch_from_voter(ctx, dual_primary_peer(ctx), &theirs->received_gtids);
 	if (!r)
-		r = gtid_merge(&own->received_gtids, &ctx->status.executed);
+		r = gtid_merge(&own->received_gtids, &ctx->status.executed_gtids);
 	return r == -ESTALE ?
 		       context_fail(ctx, r, "the histories of this node and %s have diverged",
 				    theirs->node) :
@@ -382,8 +385,8 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		r = context_is_dual_primary(ctx) ? promote_fetch_from_other_primary(ctx, votes) : 0;
 		if (r)
 			return r;
-		outcome = election_decide(&ctx->repl, ctx->self, votes->list, votes->count, &best,
-					  ctx->fault);
+		outcome = election_decide(&ctx->repl, ctx->local_node, votes->list, votes->count,
+					  &best, ctx->fault);
 		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
 		if (outcome != ELECTION_INCOMPLETE)
 			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
@@ -404,7 +407,7 @@ static int promote_await_voter_apply(struct context *ctx, const struct config_no
 	const struct deadline limit = deadline_capped(&ctx->deadline, ctx->apply_timeout_ms);
 
 	for (;;) {
-		AUTO_STATUS struct server_status theirs = {.lag = 0};
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 		int r = votes_query_status(ctx, voter, INT_MAX, &theirs);
 
 		if (!r && theirs.errant_count)
@@ -412,13 +415,13 @@ static int promote_await_voter_apply(struct context *ctx, const struct config_no
 				ctx, -EAGAIN,
 				"cannot fetch the last commits from %s: it has errant transactions",
 				voter->name);
-		if (r || gtid_contains(&theirs.executed, &ctx->status.executed))
+		if (r || gtid_contains(&theirs.executed_gtids, &ctx->status.executed_gtids))
 			return r;
 		if (!theirs.applying && (theirs.sql_errno || deadline_passed(&limit)))
 			return context_fail(
 				ctx, -EAGAIN,
 				"%s has received more transactions but cannot apply them: %s",
-				voter->name, theirs.error_message);
+				voter->name, theirs.last_repl_error);
 		if (deadline_passed(&limit))
 			return context_fail(ctx, -EINPROGRESS, "%s is still applying its relay log",
 					    voter->name);
@@ -442,12 +445,12 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (r || (!ctx->status.errant_count &&
-		  gtid_contains(&ctx->status.executed, &ctx->status.received)))
+		  gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids)))
 		return r;
 	return context_fail(
 		ctx, -EAGAIN,
 		"cannot promote %s: the server has not applied all transactions that it received",
-		ctx->self);
+		ctx->local_node);
 }
 
 /* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */
@@ -456,23 +459,23 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	struct repl_state next;
 	int r = save_binlog_index_path(ctx);
 
-	ctx->state_confirmed_by.count = 0;
+	ctx->nodes_without_newer_state.count = 0;
 	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(&ctx->state_confirmed_by, votes->list[i].node);
-	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->state_confirmed_by);
-	repl_state_set_min_position(&next, &ctx->status.executed);
+		(void)node_names_add(&ctx->nodes_without_newer_state, votes->list[i].node);
+	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->nodes_without_newer_state);
+	repl_state_set_min_position(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;
 	if (!r && ctx->status.has_source) {
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
-			watermark_save_exact(ctx);
+			watermark_save_final_position(ctx);
 		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	}
 	if (!r)
-		r = watermark_set_required(ctx, &ctx->status, &ctx->status);
+		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 	if (!r && ctx->data_tainted) /* after force-election, this node's data is authoritative */
-		r = context_set_tainted(ctx, false);
+		r = context_set_data_tainted(ctx, false);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
 				    ctx->dialect->semisync_replica_prefix);
@@ -489,7 +492,7 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	int r = replica_stop_receiver(ctx);
 
 	if (!r)
-		r = promote_verify_data(ctx);
+		r = promote_replay_and_verify_data(ctx);
 	promotion_timing_end_phase(timing, "freeze");
 	if (!r)
 		r = promote_hold_election(ctx, &votes, &ahead);
@@ -537,11 +540,11 @@ int promote_server(struct context *ctx)
 		r = promote_by_election(ctx, &timing);
 	if (r)
 		return r;
-	context_record_flag(ctx, RECORD_PENDING_PROMOTION, false);
-	context_record_flag(ctx, RECORD_PRIMARY_CRASHED, false);
-	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_record_flag(ctx, RECORD_UNPROMOTABLE, false);
-	context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
+	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION, false);
+	run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED, false);
+	run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, false);
+	run_record_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	return 0;
 }
 
@@ -562,12 +565,12 @@ int promote_or_defer(struct context *ctx)
 		context_log(ctx, LOG_WARNING, "a monitor will complete the promotion: %s",
 			    ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	context_record_number(ctx->call, RECORD_PENDING_PROMOTION, ctx->repl.epoch);
+	run_record_set_number(ctx->call, RECORD_PENDING_PROMOTION, ctx->repl.epoch);
 	return 0;
 }
 
 bool promote_is_pending(const struct context *ctx)
 {
-	return context_recorded_number(ctx->call, RECORD_PENDING_PROMOTION) == ctx->repl.epoch &&
+	return run_record_number(ctx->call, RECORD_PENDING_PROMOTION) == ctx->repl.epoch &&
 	       context_has_role(ctx, "active") && ctx->status.read_only;
 }

@@ -33,8 +33,9 @@ static bool recovery_was_primary(const struct context *ctx)
 {
 	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_PRIMARY)
 		return true;
-	return context_is_clustered(ctx) && !strcmp(ctx->datadir_state.repl.primary, ctx->self) &&
-	       ctx->datadir_state.server_state != STATE_FOLLOWING;
+	return context_is_clustered(ctx) &&
+	       !strcmp(ctx->datadir_state.repl.primary, ctx->local_node) &&
+	       ctx->datadir_state.server_state != STATE_REPLICATING;
 }
 
 /*
@@ -48,7 +49,7 @@ static bool recovery_primary_was_replaced(struct context *ctx)
 		ctx->repl.epoch > ctx->datadir_state.repl.epoch ||
 		(context_is_dual_primary(ctx) && ctx->repl.epoch == ctx->datadir_state.repl.epoch &&
 		 !context_is_in_sync(ctx));
-	const bool replaced = later && strcmp(ctx->repl.primary, ctx->self) != 0 &&
+	const bool replaced = later && strcmp(ctx->repl.primary, ctx->local_node) != 0 &&
 			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
 
 	*ctx->fault = FAULT_INIT;
@@ -62,9 +63,10 @@ static bool recovery_primary_was_replaced(struct context *ctx)
 static bool recovery_peer_is_writable(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		AUTO_STATUS struct server_status theirs = {.lag = 0};
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
-		if (context_peer_answers(ctx, &ctx->nodes.nodes[i], &theirs) && !theirs.read_only)
+		if (context_try_query_peer_status(ctx, &ctx->nodes.nodes[i], &theirs) &&
+		    !theirs.read_only)
 			return true;
 	}
 	return false;
@@ -97,14 +99,14 @@ static int recovery_query_primary_gtids(struct context *ctx, struct gtid_set *kn
 	int r = primary ? -EAGAIN : -ENOENT;
 
 	while (primary && r) {
-		AUTO_STATUS struct server_status status = {.lag = 0};
+		AUTO_STATUS struct server_status status = {.lag_s = 0};
 
 		*ctx->fault = FAULT_INIT;
 		r = context_query_peer_status(
 			ctx, primary, MIN(deadline_left_ms(&wait), PEER_QUERY_TIMEOUT_MS), &status);
 		if (!r)
-			return status.received.flavour == known->flavour ?
-				       gtid_merge(known, &status.received) :
+			return status.received_gtids.flavour == known->flavour ?
+				       gtid_merge(known, &status.received_gtids) :
 				       -EINVAL;
 		if (deadline_passed(&wait))
 			break;
@@ -114,7 +116,7 @@ static int recovery_query_primary_gtids(struct context *ctx, struct gtid_set *kn
 }
 
 /* Saves errant transactions and makes crash recovery discard them. */
-static int recovery_drop_errant(struct context *ctx)
+static int recovery_prepare_errant_discard(struct context *ctx)
 {
 	AUTO_BINLOG_STATE struct binlog_state theirs = BINLOG_STATE_INIT;
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
@@ -129,16 +131,16 @@ static int recovery_drop_errant(struct context *ctx)
 	/* Merge the GTID histories of all other nodes that respond. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		AUTO_BUF struct buf received = BUF_INIT;
-		AUTO_STATUS struct server_status status = {.lag = 0};
+		AUTO_STATUS struct server_status status = {.lag_s = 0};
 
-		if (!context_peer_answers(ctx, &ctx->nodes.nodes[i], &status))
+		if (!context_try_query_peer_status(ctx, &ctx->nodes.nodes[i], &status))
 			continue;
-		gtid_print(&status.received, &received);
+		gtid_print(&status.received_gtids, &received);
 		(void)binlog_state_add_text(&theirs, received.data);
 		for (size_t k = 0; k < status.binlog_state.count; k++)
 			(void)binlog_state_add_entry(&theirs, &status.binlog_state.entries[k]);
 	}
-	return errant_save_offline(ctx, &theirs);
+	return errant_save_from_stopped_server(ctx, &theirs);
 }
 
 /*
@@ -171,10 +173,10 @@ static int recovery_spawn_server(struct context *ctx, struct server_start_option
 		context_log(
 			ctx, LOG_WARNING,
 			"the server is not ready yet; its crash recovery continues in the background");
-		context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+		run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	}
 	if (plan->ready_timeout_ms)
-		context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, r == -EINPROGRESS);
+		run_record_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r == -EINPROGRESS);
 	return r;
 }
 
@@ -190,12 +192,12 @@ static int recovery_check_space(struct context *ctx)
 int recovery_start_server(struct context *ctx)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
-	struct server_start_options plan = {.configured_options = &options,
-					    .agent_log = &ctx->call->log,
-					    .node = ctx->self,
-					    .dual_primary_id =
-						    config_dual_primary_id(&ctx->nodes, ctx->self),
-					    .replicates = context_uses_replication(ctx)};
+	struct server_start_options plan = {
+		.configured_options = &options,
+		.agent_log = &ctx->call->log,
+		.node = ctx->local_node,
+		.dual_primary_id = config_dual_primary_id(&ctx->nodes, ctx->local_node),
+		.uses_replication = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 
 	while (!r && peer_replicates_from_us(ctx)) {
@@ -213,7 +215,7 @@ int recovery_start_server(struct context *ctx)
 	/* Until an election has collected every acknowledged commit, this may be the only copy. */
 	if (recovery_was_primary(ctx) && recovery_primary_was_replaced(ctx) &&
 	    ctx->config->rejoin != REJOIN_MANUAL) {
-		plan.recover_as_replica = !recovery_drop_errant(ctx);
+		plan.recover_as_replica = !recovery_prepare_errant_discard(ctx);
 		if (!plan.recover_as_replica) /* the data stays unchanged for the administrator */
 			context_log_and_clear_fault(ctx, LOG_WARNING);
 	}
@@ -228,7 +230,7 @@ int recovery_start_server(struct context *ctx)
 	if (r != -ECHILD || !plan.recover_as_replica || recovery_check_space(ctx))
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
-	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
+	fault_prepend(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_and_clear_fault(ctx, LOG_WARNING);
 	plan.recover_as_replica = false;
 	recovery_set_may_lack_commits(ctx, false);
@@ -255,11 +257,11 @@ int recovery_start_former_primary(struct context *ctx)
  */
 static bool recovery_peer_needs_vote(struct context *ctx)
 {
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
 	return context_is_dual_primary(ctx) &&
-	       context_peer_answers(ctx, dual_primary_peer(ctx), &theirs) && !theirs.receiving &&
-	       !theirs.connecting;
+	       context_try_query_peer_status(ctx, dual_primary_peer(ctx), &theirs) &&
+	       !theirs.receiving && !theirs.receiver_connecting;
 }
 
 bool recovery_defer_to_watcher(struct context *ctx, bool starts)
@@ -295,12 +297,12 @@ int recovery_kill_and_defer_start(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->call->deadline, ctx->fault);
 	if (r)
 		return r;
-	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
-	context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
+	run_record_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
 	return call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
 }
 
-bool recovery_needs_start_action(struct context *ctx)
+bool recovery_stays_down_until_start(struct context *ctx)
 {
 	const bool known = recovery_was_primary(ctx) && !recovery_choose_dialect(ctx);
 

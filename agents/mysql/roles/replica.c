@@ -19,7 +19,7 @@
 #include "mysql/server/log_tail.h"
 #include "mysql/server/process.h"
 
-#define SOURCE_RETRIES "86400" /* MySQL 8.4 gives up after 10 by default */
+#define SOURCE_CONNECT_RETRY_COUNT "86400" /* MySQL 8.4 gives up after 10 by default */
 #define REPLICA_FREE_BYTES_MIN (1U << 20)
 #define SQL_MASTER_INFO_ERROR 1201 /* ER_MASTER_INFO */
 
@@ -38,7 +38,7 @@
  * original values are saved first, so that a later action can restore them if this one is killed.
  */
 #define RECORD_SAVED_SYNC_BINLOG "drain.sync_binlog"
-#define RECORD_SAVED_FLUSH_LOG "drain.flush_log"
+#define RECORD_SAVED_FLUSH_LOG_AT_COMMIT "drain.flush_log"
 #define RECORD_SAVED_APPLIER_THREADS "drain.appliers"
 
 /* The replication source ----------------------------------------------------------------------- */
@@ -85,7 +85,7 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return context_execute(ctx, "RESET REPLICA" FOR_DEFAULT_CHANNEL);
-	if (gtid_copy(&position, &ctx->status.executed))
+	if (gtid_copy(&position, &ctx->status.executed_gtids))
 		return fault_no_memory(ctx->fault);
 	if (theirs) {
 		replica_limit_to_common_gtids(&position, theirs);
@@ -94,7 +94,7 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 	}
 	text = gtid_text(&position);
 	if (!r)
-		r = context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", text);
+		r = context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", text);
 	/* Enable strict mode even if the agent did not start the server. */
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 }
@@ -106,9 +106,10 @@ int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, co
 	if (!r)
 		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
-		r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
-	return r || !position ? r :
-				context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", position);
+		r = context_execute_with_string(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
+	return r || !position ?
+		       r :
+		       context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", position);
 }
 
 /* The statement contains the password, so it is sent only over the local socket. */
@@ -141,9 +142,10 @@ static int replica_configure_source(struct context *ctx, const struct config_nod
 	if (c->ssl_verify != PARAM_UNSET_CHOICE)
 		buf_addf(&text, ", %s_SSL_VERIFY_SERVER_CERT=%d", word,
 			 c->ssl_verify == CONFIG_TRUE);
-	buf_adds(&text, mariadb ? ", MASTER_USE_GTID=slave_pos" :
-				  ", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1, "
-				  "SOURCE_RETRY_COUNT=" SOURCE_RETRIES FOR_DEFAULT_CHANNEL);
+	buf_adds(&text,
+		 mariadb ? ", MASTER_USE_GTID=slave_pos" :
+			   ", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1, "
+			   "SOURCE_RETRY_COUNT=" SOURCE_CONNECT_RETRY_COUNT FOR_DEFAULT_CHANNEL);
 	r = buf_error(&text) ? fault_no_memory(ctx->fault) : context_execute(ctx, "%s", text.data);
 	explicit_bzero(text.data, text.length);
 	return r;
@@ -153,21 +155,21 @@ int replica_stop_other_channels(struct context *ctx)
 {
 	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = context_query(ctx, &rows, "%s", ctx->dialect->all_channels_query);
+	int r = context_query(ctx, &rows, "%s", ctx->dialect->all_channels_status_query);
 
 	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
 		const char *name =
-			rows_text(&rows, i, mariadb ? "Connection_name" : "Channel_Name");
+			rows_get_or_empty(&rows, i, mariadb ? "Connection_name" : "Channel_Name");
 
 		if (!*name ||
-		    (!strcmp(rows_text(&rows, i, ctx->dialect->io_running_column), "No") &&
+		    (!strcmp(rows_get_or_empty(&rows, i, ctx->dialect->io_running_column), "No") &&
 		     !rows_is_true(&rows, i, ctx->dialect->sql_running_column)))
 			continue;
 		context_log(
 			ctx, LOG_WARNING,
 			"stopping replication channel '%s', which would write to a replica; set it up on the primary",
 			name);
-		r = context_execute_quoted(
+		r = context_execute_with_string(
 			ctx, mariadb ? "STOP SLAVE " : "STOP REPLICA FOR CHANNEL ", name);
 	}
 	return r;
@@ -236,9 +238,9 @@ int replica_stop_receiver(struct context *ctx)
 	const struct server_status *status = &ctx->status;
 	int r = 0;
 
-	if (!status->has_source || (!status->receiving && !status->connecting))
+	if (!status->has_source || (!status->receiving && !status->receiver_connecting))
 		return 0;
-	if (!status->applying && !status_has_unlogged_statement(status))
+	if (!status->applying && !status_applier_failed_to_binlog(status))
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (!r)
 		r = replica_kill_receiver(ctx);
@@ -279,7 +281,7 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	const char *text;
 	int r;
 
-	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.received_from_source))
+	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.gtids_from_source))
 		return 0;
 	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");
@@ -295,9 +297,9 @@ static int may_have_restarted_since_errant(struct context *ctx)
 			       !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
-int replica_taint_if_unlogged(struct context *ctx)
+int replica_taint_if_change_unlogged(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.missing_count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.missing_gtid_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_location logs;
 	uint64_t appliers;
@@ -312,20 +314,20 @@ int replica_taint_if_unlogged(struct context *ctx)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
-	if (log_scan_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
+	if (log_scan_missing_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
-	else if (!pending.irreversible_ordinal ||
-		 pending.irreversible_ordinal > (appliers ? appliers : 1))
+	else if (!pending.first_irreversible_ordinal ||
+		 pending.first_irreversible_ordinal > (appliers ? appliers : 1))
 		return 0;
 	context_log(
 		ctx, LOG_WARNING,
 		"a full copy is needed: the server restarted with errant transactions, and may have applied a change from its relay log without logging it");
-	return context_set_tainted(ctx, true);
+	return context_set_data_tainted(ctx, true);
 }
 
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position)
 {
-	if (!ctx->status.domains_apply_unordered || position->count < 2)
+	if (!ctx->status.may_reorder_domains || position->count < 2)
 		return 0;
 	context_log(ctx, LOG_NOTICE,
 		    "setting slave_parallel_mode=minimal: the source has several GTID domains");
@@ -339,7 +341,7 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  */
 static int replica_replay_relay_log(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.missing_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.missing_gtid_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_location logs;
@@ -347,52 +349,54 @@ static int replica_replay_relay_log(struct context *ctx)
 
 	if (r || !*logs.index_path)
 		return r;
-	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed, &ctx->status.binlog_state,
-			       ctx->fault);
+	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed_gtids,
+			       &ctx->status.binlog_state, ctx->fault);
 	if (r == -ENOENT) { /* the remaining files may continue after a gap */
 		context_log_and_clear_fault(ctx, LOG_WARNING);
-		return watermark_mark_incomplete(ctx);
+		return watermark_mark_relay_log_lost(ctx);
 	}
-	if (r || !relay.missing_count)
+	if (r || !relay.missing_gtid_count)
 		return r;
-	sql_quote(&file, basename(relay.first_gtid_file));
-	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.first_gtid_file,
-		    relay.first_gtid_offset);
-	replica_record_target_position(ctx, &relay.received);
+	sql_quote(&file, basename(relay.first_missing_file));
+	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64,
+		    relay.first_missing_file, relay.first_missing_offset);
+	replica_record_target_position(ctx, &relay.received_gtids);
 	if (!replica_is_replaying(ctx))
-		context_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
+		run_record_set_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
 				      rows_number(&rows, 0, "appliers", 0));
 	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
 	if (!r)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
 				    "RELAY_LOG_FILE=%s, RELAY_LOG_POS=%" PRIu64,
-				    file.data, relay.first_gtid_offset);
+				    file.data, relay.first_missing_offset);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r)
 		return r;
 	ctx->status.applying = true;
-	return gtid_copy(&ctx->status.received, &relay.received) ? fault_no_memory(ctx->fault) : 0;
+	return gtid_copy(&ctx->status.received_gtids, &relay.received_gtids) ?
+		       fault_no_memory(ctx->fault) :
+		       0;
 }
 
 static int replica_relax_durability(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set backlog = GTID_SET_INIT(ctx->dialect->flavour);
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = gtid_subtract(&ctx->status.received, &ctx->status.executed, &backlog);
+	int r = gtid_subtract(&ctx->status.received_gtids, &ctx->status.executed_gtids, &backlog);
 
 	if (r || gtid_count_transactions(&backlog) < LONG_BACKLOG_TRANSACTIONS ||
-	    context_recorded_number(ctx->call, RECORD_SAVED_FLUSH_LOG) >= 0)
+	    run_record_number(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT) >= 0)
 		return r;
 	r = context_query(ctx, &rows,
 			  "SELECT @@global.sync_binlog AS sync_binlog, "
 			  "@@global.innodb_flush_log_at_trx_commit AS flush_log");
 	if (r)
 		return r;
-	context_record_number(ctx->call, RECORD_SAVED_SYNC_BINLOG,
+	run_record_set_number(ctx->call, RECORD_SAVED_SYNC_BINLOG,
 			      rows_number(&rows, 0, "sync_binlog", 1));
-	context_record_number(ctx->call, RECORD_SAVED_FLUSH_LOG,
+	run_record_set_number(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT,
 			      rows_number(&rows, 0, "flush_log", 1));
 	return context_execute(ctx,
 			       "SET GLOBAL sync_binlog=0, GLOBAL innodb_flush_log_at_trx_commit=2");
@@ -404,8 +408,8 @@ static int replica_relax_durability(struct context *ctx)
  */
 static int replica_restore_durability(struct context *ctx)
 {
-	const long long sync_binlog = context_recorded_number(ctx->call, RECORD_SAVED_SYNC_BINLOG);
-	const long long flush_log = context_recorded_number(ctx->call, RECORD_SAVED_FLUSH_LOG);
+	const long long sync_binlog = run_record_number(ctx->call, RECORD_SAVED_SYNC_BINLOG);
+	const long long flush_log = run_record_number(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT);
 	int r;
 
 	if (sync_binlog < 0 || flush_log < 0)
@@ -420,28 +424,28 @@ static int replica_restore_durability(struct context *ctx)
 	if (r)
 		return r;
 	call_store_in_record(ctx->call, RECORD_SAVED_SYNC_BINLOG, NULL);
-	call_store_in_record(ctx->call, RECORD_SAVED_FLUSH_LOG, NULL);
+	call_store_in_record(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT, NULL);
 	return 0;
 }
 
 bool replica_is_replaying(const struct context *ctx)
 {
-	return context_recorded_number(ctx->call, RECORD_SAVED_APPLIER_THREADS) >= 0;
+	return run_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS) >= 0;
 }
 
 bool replica_catch_up_pending(const struct context *ctx)
 {
-	return replica_is_replaying(ctx) || context_recorded_value(ctx, RECORD_CATCH_UP_POSITION);
+	return replica_is_replaying(ctx) || run_record_value(ctx, RECORD_CATCH_UP_POSITION);
 }
 
 long long replica_unapplied_count(const struct context *ctx)
 {
-	const char *target = context_recorded_value(ctx, RECORD_CATCH_UP_POSITION);
+	const char *target = run_record_value(ctx, RECORD_CATCH_UP_POSITION);
 	const struct server_status *status = &ctx->status;
-	AUTO_GTID struct gtid_set rest = GTID_SET_INIT(status->executed.flavour);
+	AUTO_GTID struct gtid_set rest = GTID_SET_INIT(status->executed_gtids.flavour);
 
-	if ((target && gtid_parse(&rest, target)) || gtid_merge(&rest, &status->received) ||
-	    gtid_subtract(&rest, &status->executed, &rest))
+	if ((target && gtid_parse(&rest, target)) || gtid_merge(&rest, &status->received_gtids) ||
+	    gtid_subtract(&rest, &status->executed_gtids, &rest))
 		return 1;
 	return (long long)(gtid_count_transactions(&rest) & GTID_NUMBER_MAX);
 }
@@ -454,7 +458,7 @@ bool replica_has_data_error(const struct server_status *status, enum data_verdic
 
 int replica_stop_replication(struct context *ctx)
 {
-	const long long appliers = context_recorded_number(ctx->call, RECORD_SAVED_APPLIER_THREADS);
+	const long long appliers = run_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS);
 	int r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 
 	if (!r)
@@ -463,8 +467,8 @@ int replica_stop_replication(struct context *ctx)
 		r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=%lld", appliers);
 	if (r)
 		return r;
-	context_record_flag(ctx, RECORD_SAVED_APPLIER_THREADS, false);
-	context_record_flag(ctx, RECORD_CATCH_UP_POSITION, false);
+	run_record_set_flag(ctx, RECORD_SAVED_APPLIER_THREADS, false);
+	run_record_set_flag(ctx, RECORD_CATCH_UP_POSITION, false);
 	return context_read_server_status(ctx);
 }
 
@@ -477,7 +481,7 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 {
 	const struct deadline limit = deadline_capped(&ctx->deadline, ctx->apply_timeout_ms);
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
-	int r = gtid_subtract(wanted, &ctx->status.executed, &position);
+	int r = gtid_subtract(wanted, &ctx->status.executed_gtids, &position);
 
 	while (!r) {
 		r = context_await_position(ctx, NULL, &position, GTID_WAIT_TIMEOUT_MS);
@@ -494,10 +498,11 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 			r = sessions_unblock_applier(ctx);
 		if (!r && !ctx->status.applying)
 			r = context_fail(ctx, -EIO, "the applier has stopped: %s",
-					 ctx->status.error_message);
-		else if (!r && receives && !ctx->status.receiving && !ctx->status.connecting)
+					 ctx->status.last_repl_error);
+		else if (!r && receives && !ctx->status.receiving &&
+			 !ctx->status.receiver_connecting)
 			r = context_fail(ctx, -EIO, "the receiver has stopped: %s",
-					 ctx->status.error_message);
+					 ctx->status.last_repl_error);
 		else if (!r && deadline_left_ms(&limit) < GTID_WAIT_TIMEOUT_MS / 2)
 			r = context_fail(ctx, -EINPROGRESS, "the relay log is still being applied");
 	}
@@ -533,7 +538,7 @@ static int replica_cancel_apply_delay(struct context *ctx)
 	int r;
 
 	if (!ctx->status.has_apply_delay ||
-	    gtid_contains(&ctx->status.executed, &ctx->status.received))
+	    gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
 		return 0;
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return context_fail(ctx, -ESTALE,
@@ -544,7 +549,7 @@ static int replica_cancel_apply_delay(struct context *ctx)
 
 int replica_catch_up(struct context *ctx)
 {
-	const char *target = context_recorded_value(ctx, RECORD_CATCH_UP_POSITION);
+	const char *target = run_record_value(ctx, RECORD_CATCH_UP_POSITION);
 	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(ctx->dialect->flavour);
 	struct fault fault;
 	int r = 0, restored;
@@ -552,10 +557,10 @@ int replica_catch_up(struct context *ctx)
 	/* During a replay or a fetch, the server does not show where its work ends. */
 	if (target && (replica_is_replaying(ctx) || ctx->status.receiving))
 		r = gtid_parse(&wanted, target);
-	if (r || gtid_merge(&wanted, &ctx->status.received))
+	if (r || gtid_merge(&wanted, &ctx->status.received_gtids))
 		return context_fail(ctx, -ESTALE,
 				    "the GTID positions of the server contradict each other");
-	if (gtid_contains(&ctx->status.executed, &wanted))
+	if (gtid_contains(&ctx->status.executed_gtids, &wanted))
 		return 0;
 	r = replica_relax_durability(ctx);
 	if (!r)
@@ -576,7 +581,7 @@ int replica_reset_former_primary(struct context *ctx)
 
 	if (!context_is_dual_primary(ctx) || ctx->datadir_state.server_state != STATE_PRIMARY ||
 	    context_is_in_sync(ctx) || !status->has_source || status->applying ||
-	    status->receiving || status->connecting || status->may_vote)
+	    status->receiving || status->receiver_connecting || status->may_vote)
 		return 0;
 	r = replica_require_space(ctx);
 	if (!r)
@@ -600,7 +605,7 @@ int replica_apply_relay_log(struct context *ctx)
 			ctx, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");
 	if (!ctx->status.applying) /* the relay log itself shows what is left */
-		context_record_flag(ctx, RECORD_CATCH_UP_POSITION, false);
+		run_record_set_flag(ctx, RECORD_CATCH_UP_POSITION, false);
 	if (!ctx->status.has_source)
 		return replica_restore_durability(ctx);
 	if (!ctx->status.applying)

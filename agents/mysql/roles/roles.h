@@ -156,11 +156,11 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 			  const struct gtid_set *theirs);
 
 /*
- * Taints the data if a restart may have erased the error that status_has_unlogged_statement() looks for: the
+ * Taints the data if a restart may have erased the error that status_applier_failed_to_binlog() looks for: the
  * server has errant transactions, and its relay log continues with a change that cannot be rolled
  * back, or is unreadable. Call it with replication stopped, before anything purges the relay log.
  */
-int replica_taint_if_unlogged(struct context *ctx);
+int replica_taint_if_change_unlogged(struct context *ctx);
 
 /*
  * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
@@ -279,7 +279,7 @@ int recovery_kill_and_defer_start(struct context *ctx);
  * Returns whether a primary that demote killed stays down until the next start. MySQL's crash
  * recovery would commit unacknowledged transactions, so they must be truncated first.
  */
-bool recovery_needs_start_action(struct context *ctx);
+bool recovery_stays_down_until_start(struct context *ctx);
 
 /* Runs in a watcher thread: waits until the recovery mode is known, then starts the server. */
 int recovery_await_election_and_start(struct context *ctx);
@@ -295,8 +295,8 @@ int recovery_start_former_primary(struct context *ctx);
 
 /* eligibility.c -------------------------------------------------------------------------------- */
 
-struct datadir_facts eligibility_facts(const struct context *ctx);
-enum data_verdict eligibility_verdict(const struct context *ctx);
+struct datadir_facts eligibility_datadir_facts(const struct context *ctx);
+enum data_verdict eligibility_data_verdict(const struct context *ctx);
 bool eligibility_may_vote(const struct context *ctx);
 
 /* Returns the number of transactions that were written on this replica. */
@@ -314,20 +314,20 @@ void watermark_advance(const struct context *ctx);
  * Stores the server's final position as an exact watermark, if the data is verified. Call it when
  * the server can receive no more transactions.
  */
-void watermark_save_exact(const struct context *ctx);
+void watermark_save_final_position(const struct context *ctx);
 
 /*
  * Records that a relay log is missing. It may have held acknowledged commits, so the data counts as
  * replaced, unless the watermark is exact and can show that.
  */
-int watermark_mark_incomplete(struct context *ctx);
+int watermark_mark_relay_log_lost(struct context *ctx);
 
 /*
  * Replaces the watermark: the current data files count as complete once they contain every
  * transaction in required->executed. `primary` is a snapshot of the primary's status.
  */
-int watermark_set_required(struct context *ctx, const struct server_status *required,
-			   const struct server_status *primary);
+int watermark_set_required_gtids(struct context *ctx, const struct server_status *required,
+				 const struct server_status *primary);
 
 /* errant.c ------------------------------------------------------------------------------------- */
 
@@ -338,7 +338,7 @@ int save_binlog_index_path(struct context *ctx);
  * Saves those transactions of a stopped MariaDB server that are missing from `theirs`, the history
  * of the other nodes. If `theirs` is empty or the log is encrypted, copies the last log file.
  */
-int errant_save_offline(struct context *ctx, const struct binlog_state *theirs);
+int errant_save_from_stopped_server(struct context *ctx, const struct binlog_state *theirs);
 
 /*
  * Saves the trailing transactions of a stopped MySQL server that are not in `known`, and then
@@ -364,7 +364,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary);
  */
 int bootstrap_set_initial_gtid(struct context *ctx);
 
-enum bootstrap_rank {
+enum bootstrap_comparison {
 	BOOTSTRAP_MOST_ADVANCED, /* no node is known to be ahead */
 	BOOTSTRAP_BEHIND,	 /* another node is or may be ahead, and takes precedence */
 	BOOTSTRAP_DIVERGED, /* another node has different data; the fault names it and the remedy */
@@ -374,14 +374,14 @@ enum bootstrap_rank {
  * Decides whether this node may be the first primary. BOOTSTRAP_BEHIND sets the fault if manual
  * intervention is required.
  */
-enum bootstrap_rank bootstrap_rank(struct context *ctx);
+enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx);
 
 /*
  * Checks whether this node may start replicating for the first time. Returns 0, also if the
  * primary does not answer, or with the fault set: -ESTALE for errant transactions, -EEXIST for
  * pre-existing databases, which are never replaced or rolled back.
  */
-int bootstrap_verify_replica(struct context *ctx, const struct config_node *primary);
+int bootstrap_check_and_copy_history(struct context *ctx, const struct config_node *primary);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another
@@ -418,7 +418,7 @@ int sessions_unblock_applier(struct context *ctx);
  * Returns the age in seconds of the oldest uncommitted write or schema change, which a demotion
  * would roll back; 0 if it is only a few seconds old or the query fails.
  */
-long long sessions_longest_write_s(struct context *ctx);
+long long sessions_oldest_write_age_s(struct context *ctx);
 
 /* Sets the variables so that no commit returns without an acknowledgement. */
 int source_configure_semisync(struct context *ctx);

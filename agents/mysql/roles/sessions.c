@@ -70,7 +70,7 @@ static bool is_schema_change(const char *statement)
 }
 
 /* Unlike information_schema.processlist, SHOW PROCESSLIST needs no temporary table on disk. */
-long long sessions_longest_write_s(struct context *ctx)
+long long sessions_oldest_write_age_s(struct context *ctx)
 {
 	AUTO_ROWS struct rows writes = ROWS_INIT, sessions = ROWS_INIT;
 	long long longest;

@@ -42,7 +42,7 @@ static int standby_read_repl_state(struct context *ctx)
 		ctx->datadir_state.repl.epoch, ctx->repl.epoch);
 }
 
-static int standby_check_and_bootstrap(struct context *ctx)
+static int standby_check_and_init_gtids(struct context *ctx)
 {
 	int r = check_settings_after_start(ctx);
 
@@ -51,8 +51,8 @@ static int standby_check_and_bootstrap(struct context *ctx)
 	if (r || ctx->repl.epoch)
 		return r;
 	/* With a watermark, this node can vote even if it never connects to the first primary. */
-	r = watermark_set_required(ctx, &ctx->status, &ctx->status);
-	return !r && bootstrap_rank(ctx) == BOOTSTRAP_DIVERGED ? -EEXIST : r;
+	r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
+	return !r && bootstrap_compare_with_peers(ctx) == BOOTSTRAP_DIVERGED ? -EEXIST : r;
 }
 
 /*
@@ -68,7 +68,8 @@ static int standby_load_copied_position(struct context *ctx)
 	int r = untrusted_dir_open(ctx->config->datadir, &home);
 
 	if (!r)
-		r = untrusted_dir_read(home, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX, &text);
+		r = untrusted_dir_read_file(home, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX,
+					    &text);
 	if (!r)
 		r = record_parse(&copied, text.data, text.length);
 	if (r)
@@ -89,7 +90,7 @@ int standby_adopt_running_server(struct context *ctx)
 {
 	const int r = standby_read_repl_state(ctx);
 
-	return r ? r : standby_check_and_bootstrap(ctx);
+	return r ? r : standby_check_and_init_gtids(ctx);
 }
 
 int standby_start(struct context *ctx)
@@ -102,7 +103,7 @@ int standby_start(struct context *ctx)
 	if (r >= 0 && clustered)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
-		context_record_flag(ctx, RECORD_PRIMARY_CRASHED,
+		run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED,
 				    ctx->watermark.position && *ctx->watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
@@ -123,13 +124,13 @@ int standby_finish_start(struct context *ctx)
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (!r && clustered)
-		r = replica_taint_if_unlogged(ctx);
-	return r || !clustered ? r : standby_check_and_bootstrap(ctx);
+		r = replica_taint_if_change_unlogged(ctx);
+	return r || !clustered ? r : standby_check_and_init_gtids(ctx);
 }
 
 bool standby_waits_for_copy(const struct context *ctx)
 {
-	return context_recorded_value(ctx, RECORD_RESYNC_REASON);
+	return run_record_value(ctx, RECORD_RESYNC_REASON);
 }
 
 void standby_start_or_cancel_copy(struct context *ctx)
@@ -154,7 +155,7 @@ bool replication_is_configured(const struct context *ctx)
 
 static bool may_acknowledge_commits(const struct context *ctx)
 {
-	return node_names_has(&ctx->repl.ack_nodes, ctx->self);
+	return node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
 }
 
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,
@@ -163,7 +164,7 @@ static int follow_query_primary(struct context *ctx, const struct config_node *p
 	const int r = context_query_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, ret_status);
 
 	if (r) {
-		fault_prefix(ctx->fault, "cannot connect to primary ");
+		fault_prepend(ctx->fault, "cannot connect to primary ");
 		return r == -EACCES || r == -EPERM ? r : -EAGAIN;
 	}
 	if (ret_status->read_only)
@@ -199,7 +200,7 @@ static bool follow_applier_is_idle(const struct context *ctx)
 
 static bool follow_connect_attempt_ended(const struct context *ctx)
 {
-	return !ctx->status.connecting;
+	return !ctx->status.receiver_connecting;
 }
 
 static bool follow_receiver_has_stopped(const struct context *ctx)
@@ -209,7 +210,7 @@ static bool follow_receiver_has_stopped(const struct context *ctx)
 
 static bool follow_catch_up_ended(const struct context *ctx)
 {
-	return !ctx->status.receiving || eligibility_verdict(ctx) == DATA_VERIFIED;
+	return !ctx->status.receiving || eligibility_data_verdict(ctx) == DATA_VERIFIED;
 }
 
 /*
@@ -219,14 +220,14 @@ static bool follow_catch_up_ended(const struct context *ctx)
  */
 static int follow_await_applier(struct context *ctx)
 {
-	const uint64_t before = gtid_count_transactions(&ctx->status.executed);
+	const uint64_t before = gtid_count_transactions(&ctx->status.executed_gtids);
 	int r = follow_wait_until(ctx, follow_applier_is_idle, REPLICATION_THREAD_TIMEOUT_MS);
 
 	if (r || follow_applier_is_idle(ctx))
 		return r;
 	r = sessions_are_blocking_applier(ctx);
 	if (r < 0 || (!r && (ctx->status.has_apply_delay ||
-			     gtid_count_transactions(&ctx->status.executed) != before)))
+			     gtid_count_transactions(&ctx->status.executed_gtids) != before)))
 		return r;
 	return context_fail(ctx, -EAGAIN, "cannot switch to primary %s yet: %s", ctx->repl.primary,
 			    r ? "a client lock blocks the applier" :
@@ -246,13 +247,13 @@ static int follow_stop_replication(struct context *ctx)
 	if (r)
 		return r;
 	if (ctx->status.has_apply_delay || ctx->status.errant_count ||
-	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl))
+	    !repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl))
 		return ctx->status.has_source ? replica_stop_replication(ctx) :
 						context_read_server_status(ctx);
 	r = replica_apply_relay_log(ctx);
 	if (r != -EINPROGRESS)
 		return r == -EIO && ctx->status.sql_errno ? -ESTALE : r;
-	fault_prefix(ctx->fault, "cannot switch to primary %s yet: ", ctx->repl.primary);
+	fault_prepend(ctx->fault, "cannot switch to primary %s yet: ", ctx->repl.primary);
 	return -EAGAIN;
 }
 
@@ -261,7 +262,7 @@ static int follow_refuse_tainted(struct context *ctx, const struct server_status
 {
 	int r = 0;
 
-	if (eligibility_verdict(ctx) != DATA_TAINTED)
+	if (eligibility_data_verdict(ctx) != DATA_TAINTED)
 		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
@@ -272,13 +273,13 @@ static int follow_refuse_tainted(struct context *ctx, const struct server_status
 /* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_reconcile_history(struct context *ctx, const struct server_status *theirs)
 {
-	const struct datadir_facts facts = eligibility_facts(ctx);
-	const bool verified = data_verdict(&facts) == DATA_VERIFIED;
+	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
+	const bool verified = data_verdict_from_facts(&facts) == DATA_VERIFIED;
 	const bool errant = status_has_errant(&ctx->status, theirs);
 	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.has_apply_delay);
 	int r = 0;
 
-	if (errant && verified && ctx->datadir_state.server_state == STATE_FOLLOWING &&
+	if (errant && verified && ctx->datadir_state.server_state == STATE_REPLICATING &&
 	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync(ctx))
 		return context_fail(
 			ctx, -EAGAIN,
@@ -293,7 +294,8 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
 	if (errant && !r)
 		r = errant_rollback(ctx, theirs);
-	return r ? r : watermark_set_required(ctx, catches_up ? theirs : &ctx->status, theirs);
+	return r ? r :
+		   watermark_set_required_gtids(ctx, catches_up ? theirs : &ctx->status, theirs);
 }
 
 /*
@@ -311,8 +313,8 @@ static int follow_await_ack_permission(struct context *ctx, const struct server_
 	int r = 0;
 
 	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
-	    !binlog_state_lags_for_server(&ctx->status.binlog_state, &theirs->binlog_state,
-					  (uint32_t)self))
+	    !binlog_state_lacks_server_gtids(&ctx->status.binlog_state, &theirs->binlog_state,
+					     (uint32_t)self))
 		return 0;
 	while (!r && !may_acknowledge_commits(ctx)) {
 		if (deadline_passed(&wait))
@@ -335,13 +337,13 @@ static int follow_await_ack_permission(struct context *ctx, const struct server_
  */
 static int follow_configure_source(struct context *ctx, const struct config_node *primary)
 {
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = replica_reset_former_primary(ctx);
 
 	if (!r)
 		r = follow_stop_replication(ctx);
 	if (!r) /* the server may have been restarted outside the cluster */
-		r = replica_taint_if_unlogged(ctx);
+		r = replica_taint_if_change_unlogged(ctx);
 	if (!r)
 		r = events_disable(ctx);
 	if (!r)
@@ -353,7 +355,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	if (!r)
 		r = follow_reconcile_history(ctx, &theirs);
 	if (!r)
-		r = replica_enforce_commit_order(ctx, &theirs.executed);
+		r = replica_enforce_commit_order(ctx, &theirs.executed_gtids);
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
 		r = source_set_semisync(ctx, false);
@@ -368,9 +370,9 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	 * known to belong to it.
 	 */
 	if (!r)
-		r = context_save_node_state(ctx, STATE_FOLLOWING);
+		r = context_save_node_state(ctx, STATE_REPLICATING);
 	/* The relay log is purged. */
-	if (gtid_copy(&ctx->status.received, &ctx->status.executed) && !r)
+	if (gtid_copy(&ctx->status.received_gtids, &ctx->status.executed_gtids) && !r)
 		r = fault_no_memory(ctx->fault);
 	ctx->status.errant_count = 0;
 	return r ? r : replica_publish_may_vote(ctx);
@@ -383,7 +385,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 static int follow_start_replication(struct context *ctx, const char *statement)
 {
 	const struct server_status *status = &ctx->status;
-	const bool was_refused = status->io_errno == IO_ERROR_FATAL;
+	const bool was_refused = status->io_errno == IO_THREAD_SOURCE_FATAL;
 	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
 	if (!r)
@@ -399,12 +401,13 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)
 		return r;
-	r = status->io_errno == IO_ERROR_FATAL &&
+	r = status->io_errno == IO_THREAD_SOURCE_FATAL &&
 			    (ctx->config->resync != RESYNC_NONE || watcher_is_installed()) ?
 		    -ESTALE :
 		    -EIO;
 	(void)context_fail(ctx, r, "cannot replicate from %s: %s", ctx->repl.primary,
-			   *status->error_message ? status->error_message : "not connected yet");
+			   *status->last_repl_error ? status->last_repl_error :
+						      "not connected yet");
 	if (!status_is_reconnecting(status))
 		return r;
 	context_log_and_clear_fault(ctx, LOG_WARNING);
@@ -417,7 +420,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
  */
 static bool replication_can_resume(const struct context *ctx, const struct server_status *theirs)
 {
-	const enum data_verdict verdict = eligibility_verdict(ctx);
+	const enum data_verdict verdict = eligibility_data_verdict(ctx);
 
 	return !status_has_errant(&ctx->status, theirs) &&
 	       (verdict == DATA_VERIFIED ||
@@ -427,7 +430,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
 {
-	AUTO_STATUS struct server_status theirs = {.lag = 0};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const struct server_status *status = &ctx->status;
 	int r = follow_query_primary(ctx, primary, &theirs);
 
@@ -457,7 +460,7 @@ static bool empty_replica_is_refused(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	return status->io_errno == IO_ERROR_FATAL && !status->executed.count &&
+	return status->io_errno == IO_THREAD_SOURCE_FATAL && !status->executed_gtids.count &&
 	       !status->receiving && ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
@@ -475,7 +478,7 @@ static int follow_await_first_event(struct context *ctx)
 		AUTO_ROWS struct rows rows = ROWS_INIT;
 		const char *log;
 
-		r = context_query(ctx, &rows, "%s", ctx->dialect->channel_query);
+		r = context_query(ctx, &rows, "%s", ctx->dialect->replica_status_query);
 		log = rows_get(&rows, 0, "Master_Log_File");
 		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
 		if (r || !log || *log)
@@ -488,11 +491,11 @@ static int follow_await_first_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->datadir_state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
+	int r = ctx->datadir_state.repl.epoch ? 0 : bootstrap_check_and_copy_history(ctx, primary);
 
 	if (!r && !empty_replica_is_refused(ctx)) {
 		r = follow_set_up_replication(ctx, primary);
-		if (!r && !ctx->status.executed.count)
+		if (!r && !ctx->status.executed_gtids.count)
 			r = follow_await_first_event(ctx);
 	}
 	if ((!r || r == -EIO || r == -ESTALE) && empty_replica_is_refused(ctx))

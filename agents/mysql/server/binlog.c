@@ -160,7 +160,7 @@ static int binlog_reader_check_magic(struct binlog_reader *reader)
 int binlog_reader_open(struct binlog_reader *reader, const struct logfile_location *logs,
 		       const char *name)
 {
-	*reader = (struct binlog_reader){.fd = -1, .logs = logs, .file_name = name};
+	*reader = (struct binlog_reader){.fd = -1, .log_location = logs, .file_name = name};
 	return logfile_open(logs, name, &reader->fd);
 }
 
@@ -191,7 +191,7 @@ static int64_t binlog_reader_event_size(struct binlog_reader *reader, uint64_t p
 /* Queries the next events. The limit excludes an incomplete one, at which the server would fail. */
 static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 {
-	const struct logfile_location *logs = reader->logs;
+	const struct logfile_location *logs = reader->log_location;
 	AUTO_BUF struct buf name = BUF_INIT;
 	uint64_t bytes = (uint64_t)size;
 	unsigned count = 1;
@@ -228,7 +228,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 	const size_t row = reader->show_events_index++;
 	const char *type = rows_get(rows, row, "Event_type");
 
-	event->info_column = "";
+	event->show_events_info = "";
 	if (r == -E2BIG) { /* only the text of a statement can be that long */
 		rows_release(&reader->show_events_rows);
 		event->type = BINLOG_QUERY;
@@ -239,7 +239,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (!strcmp(type, types[i].name))
 			event->type = types[i].type;
-	event->info_column = rows_text(rows, row, "Info");
+	event->show_events_info = rows_get_or_empty(rows, row, "Info");
 	return 0;
 }
 
@@ -261,14 +261,16 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 		return r;
 	if (header)
 		*ret_event = (struct binlog_event){.position = reader->position,
-						   .time = binlog_read_le32(header),
+						   .timestamp_s = binlog_read_le32(header),
 						   .type = header[4],
 						   .server_id = binlog_read_le32(header + 5),
 						   .body = header + BINLOG_EVENT_HEADER_SIZE,
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
-	return reader->encrypted && !(reader->logs && reader->logs->sql) ? -EOPNOTSUPP : 1;
+	return reader->encrypted && !(reader->log_location && reader->log_location->sql) ?
+		       -EOPNOTSUPP :
+		       1;
 }
 
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
@@ -281,7 +283,7 @@ void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 
 void binlog_reader_release(struct binlog_reader *reader)
 {
-	if (reader->logs)
+	if (reader->log_location)
 		cleanup_close(&reader->fd);
 	free(reader->buffer);
 	rows_release(&reader->show_events_rows);
@@ -291,21 +293,22 @@ void binlog_reader_release(struct binlog_reader *reader)
 /* A description is "GTID 0-1-5" if standalone; otherwise BEGIN or XA START precedes that. */
 bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid)
 {
-	const char *text = event->info_column ? strstr(event->info_column, "GTID ") : NULL;
+	const char *text = event->show_events_info ? strstr(event->show_events_info, "GTID ") :
+						     NULL;
 
 	if (event->type != BINLOG_MARIADB_GTID ||
 	    (!text && event->body_size < BINLOG_GTID_BODY_SIZE))
 		return false;
 	if (text) {
-		*ret_gtid = (struct binlog_gtid){.standalone = text == event->info_column,
-						 .ddl = text == event->info_column,
+		*ret_gtid = (struct binlog_gtid){.standalone = text == event->show_events_info,
+						 .ddl = text == event->show_events_info,
 						 .transactional = true};
 		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
-			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
+			      &ret_gtid->domain, &ret_gtid->server_id, &ret_gtid->sequence) == 3;
 	}
 	*ret_gtid = (struct binlog_gtid){
 		.domain = binlog_read_le32(event->body + 8),
-		.server = event->server_id,
+		.server_id = event->server_id,
 		.sequence = binlog_read_le64(event->body),
 		.standalone = event->body[12] & BINLOG_GTID_FLAG_STANDALONE,
 		.ddl = event->body[12] & BINLOG_GTID_FLAG_DDL,
@@ -320,7 +323,7 @@ bool binlog_table_name_is_unprintable(const struct binlog_event *event)
 
 	if (event->type != BINLOG_TABLE_MAP)
 		return false;
-	for (const char *c = event->info_column; c && *c; c++)
+	for (const char *c = event->show_events_info; c && *c; c++)
 		if (iscntrl((unsigned char)*c))
 			return true;
 	for (int name = 0; name < 2 && offset < event->body_size; name++, offset++)
@@ -348,9 +351,9 @@ bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *r
 	const uint8_t *body = event->body;
 	size_t database, text;
 
-	if (event->type == BINLOG_QUERY && event->info_column) {
+	if (event->type == BINLOG_QUERY && event->show_events_info) {
 		*ret_query = (struct binlog_query){
-			.text = binlog_skip_use_statement(event->info_column)};
+			.text = binlog_skip_use_statement(event->show_events_info)};
 		ret_query->text_length = strlen(ret_query->text);
 		return true;
 	}
@@ -434,7 +437,7 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 bool binlog_creates_all_databases(const struct db_creation_search *search)
 {
 	for (size_t i = 0; i < search->database_count; i++)
-		if (!search->has_create[i])
+		if (!search->create_found[i])
 			return false;
 	return true;
 }
@@ -455,7 +458,7 @@ static void binlog_mark_created_database(struct db_creation_search *search,
 	for (size_t i = 0; i < search->database_count; i++)
 		if (strlen(search->databases[i]) == size &&
 		    !memcmp(search->databases[i], query->database, size))
-			search->has_create[i] = true;
+			search->create_found[i] = true;
 }
 
 int db_creation_search_file(struct db_creation_search *search, int fd)
@@ -468,7 +471,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 		struct binlog_query query;
 
 		if (!search->first_file_time)
-			search->first_file_time = event.time;
+			search->first_file_time = event.timestamp_s;
 		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files_read &&
 		    event.body_size >= 4)
 			search->files_purged |=
@@ -482,8 +485,8 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 	return 0;
 }
 
-int db_creation_search(struct db_creation_search *search, const struct logfile_location *logs,
-		       struct fault *fault)
+int db_creation_search_binlogs(struct db_creation_search *search,
+			       const struct logfile_location *logs, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
@@ -501,7 +504,8 @@ int db_creation_search(struct db_creation_search *search, const struct logfile_l
 	return r;
 }
 
-static void binlog_gap_check_advance(struct binlog_gap_check *check, const struct binlog_gtid *gtid)
+static void binlog_gap_check_add_gtid(struct binlog_gap_check *check,
+				      const struct binlog_gtid *gtid)
 {
 	for (size_t i = 0; i < check->last_gtids->count; i++) {
 		struct gtid_range *last = &check->last_gtids->ranges[i];
@@ -523,7 +527,7 @@ int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_read
 
 	for (bool first = true; (r = binlog_reader_next(reader, &event)) > 0; first = false) {
 		if (event.position >= offset && binlog_gtid_parse(&event, &gtid))
-			binlog_gap_check_advance(sequence, &gtid);
+			binlog_gap_check_add_gtid(sequence, &gtid);
 		if (!first)
 			binlog_reader_skip_to(reader, offset);
 	}

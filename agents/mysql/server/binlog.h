@@ -96,14 +96,14 @@ enum binlog_event_type {
 };
 
 struct binlog_event {
-	uint64_t position;  /* offset of the event's header in the file */
-	uint32_t time;	    /* seconds since 1970 */
-	uint32_t server_id; /* server_id of its origin */
+	uint64_t position;    /* offset of the event's header in the file */
+	uint32_t timestamp_s; /* seconds since 1970 */
+	uint32_t server_id;   /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
 	size_t body_size;    /* at most BINLOG_EVENT_BODY_MAX */
 	/* From SHOW BINLOG EVENTS, for an encrypted event, which has no body or time; else NULL. */
-	const char *info_column;
+	const char *show_events_info;
 };
 
 struct binlog_reader {
@@ -112,7 +112,8 @@ struct binlog_reader {
 	uint64_t position;  /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
 	uint64_t buffer_file_start, buffer_file_end;
-	const struct logfile_location *logs; /* set by binlog_reader_open(), which owns `fd` */
+	const struct logfile_location
+		*log_location; /* set by binlog_reader_open(), which owns `fd` */
 	const char *file_name;
 	bool encrypted;
 	struct rows show_events_rows; /* for the next encrypted events */
@@ -144,7 +145,7 @@ void binlog_reader_release(struct binlog_reader *reader);
 #define AUTO_BINLOG_READER CLEANUP(binlog_reader_release)
 
 struct binlog_gtid {
-	uint32_t domain, server;
+	uint32_t domain, server_id;
 	uint64_t sequence;
 	bool standalone;    /* one event follows, and no commit */
 	bool ddl;	    /* for an encrypted event, known only if it is standalone */
@@ -191,7 +192,7 @@ uint64_t binlog_read_le64(const uint8_t *bytes);
 
 struct db_creation_search {
 	const char *databases[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
-	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
+	bool create_found[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
 	size_t database_count;
 	size_t files_read;
 	uint32_t first_file_time; /* seconds since 1970 */
@@ -205,8 +206,8 @@ int db_creation_search_file(struct db_creation_search *search, int fd);
  * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
  * or -errno with the fault set.
  */
-int db_creation_search(struct db_creation_search *search, const struct logfile_location *logs,
-		       struct fault *fault);
+int db_creation_search_binlogs(struct db_creation_search *search,
+			       const struct logfile_location *logs, struct fault *fault);
 
 bool binlog_creates_all_databases(const struct db_creation_search *search);
 

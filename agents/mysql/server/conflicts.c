@@ -10,81 +10,87 @@
 #include "base/hash.h"
 #include "mysql/server/binlog.h"
 
-#define EVENT_FORMAT_DESCRIPTION 15
-#define EVENT_UPDATE_ROWS_V1 24
-#define EVENT_DELETE_ROWS_V1 25
-#define EVENT_UPDATE_ROWS 31
-#define EVENT_DELETE_ROWS 32
-#define CHECKSUM_SIZE 4
+#define BINLOG_FORMAT_DESCRIPTION 15
+#define BINLOG_UPDATE_ROWS_V1 24
+#define BINLOG_DELETE_ROWS_V1 25
+#define BINLOG_UPDATE_ROWS 31
+#define BINLOG_DELETE_ROWS 32
+#define BINLOG_CHECKSUM_SIZE 4
 #define ROWS_EVENT_HEADER_SIZE 8	 /* table ID and flags */
 #define TWO_BYTE_COLUMN_COUNT_PREFIX 252 /* prefix of a column count above 250 */
 #define UUID_SIZE 16
 
-struct conflict_reader {
-	const struct logfile_location *logs;
-	struct conflict_cursor *cursor;
+struct row_conflict_reader {
+	const struct logfile_location *log_location;
+	struct row_conflict_cursor *cursor;
 	struct logfile_list files;
 	size_t file_index;
-	struct binlog_reader reader;
+	struct binlog_reader binlog_reader;
 	uint32_t own_server_id;
 };
 
-static void conflict_reader_close(struct conflict_reader *log)
+static void row_conflict_reader_close(struct row_conflict_reader *log)
 {
-	binlog_reader_release(&log->reader);
+	binlog_reader_release(&log->binlog_reader);
 	logfile_list_release(&log->files);
 }
 
 /* Opens the file at log->file_index, and returns to the cursor if that belongs to it. */
-static void conflict_reader_open_file(struct conflict_reader *log)
+static void row_conflict_reader_open_file(struct row_conflict_reader *log)
 {
-	struct conflict_cursor *cursor = log->cursor;
+	struct row_conflict_cursor *cursor = log->cursor;
 	struct binlog_event first;
 	struct stat st;
 	uint64_t identity;
 
-	binlog_reader_release(&log->reader);
-	if (binlog_reader_open(&log->reader, log->logs, log->files.names[log->file_index]) ||
-	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
+	binlog_reader_release(&log->binlog_reader);
+	if (binlog_reader_open(&log->binlog_reader, log->log_location,
+			       log->files.names[log->file_index]) ||
+	    binlog_reader_next(&log->binlog_reader, &first) <= 0 ||
+	    fstat(log->binlog_reader.fd, &st) < 0)
 		return;
 	log->own_server_id = first.server_id;
-	identity = hash_update(hash_text(log->reader.file_name) ^ st.st_ino, &first.time,
-			       sizeof(first.time));
+	identity = hash_update(hash_text(log->binlog_reader.file_name) ^ st.st_ino,
+			       &first.timestamp_s, sizeof(first.timestamp_s));
 	if (identity == cursor->file_identity && cursor->offset) {
-		binlog_reader_skip_to(&log->reader, cursor->offset);
+		binlog_reader_skip_to(&log->binlog_reader, cursor->offset);
 		return;
 	}
 	if (identity != cursor->file_identity &&
 	    (log->file_index == 0 ||
 	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
-		cursor->transaction.source_hash = 0; /* its remainder was in a file that is gone */
-	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.file_name));
+		cursor->transaction.gtid_source_hash =
+			0; /* its remainder was in a file that is gone */
+	(void)snprintf(cursor->file, sizeof(cursor->file), "%s",
+		       basename(log->binlog_reader.file_name));
 	cursor->file_identity = identity;
 	cursor->offset = 0;
-	log->reader.position = first.position;
+	log->binlog_reader.position = first.position;
 }
 
-static bool conflict_reader_open(struct conflict_reader *log)
+static bool row_conflict_reader_open(struct row_conflict_reader *log)
 {
-	if (logfile_list_read(&log->files, log->logs, NULL) || !log->files.count)
+	if (logfile_list_read(&log->files, log->log_location, NULL) || !log->files.count)
 		return false;
 	log->file_index = logfile_list_find(&log->files, log->cursor->file);
 	if (log->file_index == log->files.count)
-		log->file_index = log->logs->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
-	conflict_reader_open_file(log);
+		log->file_index = log->log_location->kind == LOGFILE_RELAY ? 0 :
+									     log->files.count - 1;
+	row_conflict_reader_open_file(log);
 	return true;
 }
 
 /* Hashes only the rows, because the servers may split them into events differently. */
-static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binlog_event *event)
+static void row_conflict_hash_rows(struct row_conflict_cursor *cursor,
+				   const struct binlog_event *event)
 {
 	const size_t images =
-		event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_UPDATE_ROWS ? 2 : 1;
-	const size_t trailer = cursor->has_checksums ? CHECKSUM_SIZE : 0;
+		event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_UPDATE_ROWS ? 2 : 1;
+	const size_t trailer = cursor->has_checksums ? BINLOG_CHECKSUM_SIZE : 0;
 	const uint8_t *body = event->body;
 	size_t layout = ROWS_EVENT_HEADER_SIZE, rows;
 
-	if (event->type >= EVENT_UPDATE_ROWS && event->body_size >= layout + 4)
+	if (event->type >= BINLOG_UPDATE_ROWS && event->body_size >= layout + 4)
 		layout += binlog_read_le32(body + layout) & UINT16_MAX; /* extra data */
 	if (event->body_size < layout + 4)
 		return;
@@ -93,53 +99,57 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	cursor->transaction.column_layout_bits |=
+	cursor->transaction.row_layout_hash_bits |=
 		1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
 						    event->body_size - rows - trailer);
 }
 
-static void conflict_digest_event(struct conflict_cursor *cursor, const struct binlog_event *event,
-				  bool is_local)
+static void row_conflict_digest_event(struct row_conflict_cursor *cursor,
+				      const struct binlog_event *event, bool is_local)
 {
 	struct transaction_digest *t = &cursor->transaction;
 	struct binlog_gtid gtid;
 
-	if (event->type == EVENT_FORMAT_DESCRIPTION && event->body_size > CHECKSUM_SIZE)
-		cursor->has_checksums = event->body[event->body_size - CHECKSUM_SIZE - 1] == 1;
+	if (event->type == BINLOG_FORMAT_DESCRIPTION && event->body_size > BINLOG_CHECKSUM_SIZE)
+		cursor->has_checksums = event->body[event->body_size - BINLOG_CHECKSUM_SIZE - 1] ==
+					1;
 	else if (binlog_gtid_parse(event, &gtid))
-		*t = (struct transaction_digest){.source_hash = is_local ? 0 : gtid.domain + 1ULL,
+		*t = (struct transaction_digest){.gtid_source_hash = is_local ? 0 :
+										gtid.domain + 1ULL,
 						 .sequence = gtid.sequence};
 	else if (event->type == BINLOG_MYSQL_GTID && event->body_size >= 1 + UUID_SIZE + 8)
 		*t = (struct transaction_digest){
-			.source_hash =
+			.gtid_source_hash =
 				is_local ? 0 : hash_update(HASH_SEED, event->body + 1, UUID_SIZE),
 			.sequence = binlog_read_le64(event->body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
 		t->complete = true;
-	else if (t->source_hash &&
-		 (event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_DELETE_ROWS_V1 ||
-		  event->type == EVENT_UPDATE_ROWS || event->type == EVENT_DELETE_ROWS))
-		conflict_hash_rows(cursor, event);
+	else if (t->gtid_source_hash &&
+		 (event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_DELETE_ROWS_V1 ||
+		  event->type == BINLOG_UPDATE_ROWS || event->type == BINLOG_DELETE_ROWS))
+		row_conflict_hash_rows(cursor, event);
 }
 
 /* Reads until the cursor holds a complete transaction. Returns false if there is none yet. */
-static bool conflict_read_transaction(struct conflict_reader *log, const struct deadline *deadline)
+static bool row_conflict_read_transaction(struct row_conflict_reader *log,
+					  const struct deadline *deadline)
 {
-	struct conflict_cursor *cursor = log->cursor;
+	struct row_conflict_cursor *cursor = log->cursor;
 	struct binlog_event event;
 
-	while (!cursor->transaction.source_hash || !cursor->transaction.complete) {
+	while (!cursor->transaction.gtid_source_hash || !cursor->transaction.complete) {
 		if (deadline_passed(deadline))
 			return false;
-		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
-		    !log->reader.encrypted) {
-			cursor->offset = log->reader.position;
-			conflict_digest_event(cursor, &event,
-					      event.server_id == log->own_server_id);
+		if (log->binlog_reader.position &&
+		    binlog_reader_next(&log->binlog_reader, &event) > 0 &&
+		    !log->binlog_reader.encrypted) {
+			cursor->offset = log->binlog_reader.position;
+			row_conflict_digest_event(cursor, &event,
+						  event.server_id == log->own_server_id);
 		} else if (++log->file_index < log->files.count) {
-			conflict_reader_open_file(log);
+			row_conflict_reader_open_file(log);
 		} else {
 			return false;
 		}
@@ -147,31 +157,33 @@ static bool conflict_read_transaction(struct conflict_reader *log, const struct 
 	return true;
 }
 
-uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_location *relay,
-			const struct logfile_location *binary, const struct deadline *deadline)
+uint64_t row_conflict_find(struct row_conflict_scan *search, const struct logfile_location *relay,
+			   const struct logfile_location *binary, const struct deadline *deadline)
 {
-	CLEANUP(conflict_reader_close)
-	struct conflict_reader received = {.logs = relay, .cursor = &search->relay_cursor},
-			       applied = {.logs = binary, .cursor = &search->binlog_cursor};
+	CLEANUP(row_conflict_reader_close)
+	struct row_conflict_reader received = {.log_location = relay,
+					       .cursor = &search->relay_cursor},
+				   applied = {.log_location = binary,
+					      .cursor = &search->binlog_cursor};
 	struct transaction_digest *theirs = &search->relay_cursor.transaction,
 				  *ours = &search->binlog_cursor.transaction;
 
-	if (!conflict_reader_open(&applied) || !conflict_reader_open(&received))
+	if (!row_conflict_reader_open(&applied) || !row_conflict_reader_open(&received))
 		return 0;
-	while (conflict_read_transaction(&applied, deadline) &&
-	       conflict_read_transaction(&received, deadline)) {
-		const bool same_source = ours->source_hash == theirs->source_hash;
+	while (row_conflict_read_transaction(&applied, deadline) &&
+	       row_conflict_read_transaction(&received, deadline)) {
+		const bool same_source = ours->gtid_source_hash == theirs->gtid_source_hash;
 
 		/* The applier does not log a transaction that changes nothing. */
 		if (same_source && theirs->sequence < ours->sequence) {
-			theirs->source_hash = 0;
+			theirs->gtid_source_hash = 0;
 			continue;
 		}
-		ours->source_hash = 0;
+		ours->gtid_source_hash = 0;
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
-		theirs->source_hash = 0;
-		if (ours->column_layout_bits == theirs->column_layout_bits &&
+		theirs->gtid_source_hash = 0;
+		if (ours->row_layout_hash_bits == theirs->row_layout_hash_bits &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

@@ -19,14 +19,15 @@ struct logfile_location;
 
 /* A transaction of another server. */
 struct transaction_digest {
-	uint64_t source_hash; /* of its GTID's source; 0 between transactions */
+	uint64_t gtid_source_hash; /* of its GTID's source; 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;	     /* hash of the updated and deleted rows */
-	uint64_t column_layout_bits; /* one bit per hash of a row layout; only equal sets compare */
+	uint64_t rows_hash; /* hash of the updated and deleted rows */
+	uint64_t
+		row_layout_hash_bits; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;
 };
 
-struct conflict_cursor {
+struct row_conflict_cursor {
 	char file[NAME_MAX + 1];
 	uint64_t file_identity; /* tells the file from a later one with the same name */
 	uint64_t offset;
@@ -35,13 +36,13 @@ struct conflict_cursor {
 };
 
 /* Where the previous search ended. Zero-initialize it. */
-struct conflict_scan {
-	struct conflict_cursor relay_cursor, binlog_cursor;
+struct row_conflict_scan {
+	struct row_conflict_cursor relay_cursor, binlog_cursor;
 };
 
 /*
  * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
-uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_location *relay,
-			const struct logfile_location *binary, const struct deadline *deadline);
+uint64_t row_conflict_find(struct row_conflict_scan *search, const struct logfile_location *relay,
+			   const struct logfile_location *binary, const struct deadline *deadline);

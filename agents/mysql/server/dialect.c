@@ -47,9 +47,9 @@ const struct dialect dialect_mariadb = {
 	.scheduler_events_query =
 		"SELECT db, name, definer, status, character_set_client AS charset, "
 		"collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
-	.channel_query = "SHOW SLAVE STATUS",
-	.all_channels_query = "SHOW ALL SLAVES STATUS",
-	.replicas_query = "SHOW SLAVE HOSTS",
+	.replica_status_query = "SHOW SLAVE STATUS",
+	.all_channels_status_query = "SHOW ALL SLAVES STATUS",
+	.connected_replicas_query = "SHOW SLAVE HOSTS",
 	.start_replica = "START SLAVE",
 	.start_sql_thread = "START SLAVE SQL_THREAD",
 	.start_io_thread = "START SLAVE IO_THREAD",
@@ -65,12 +65,12 @@ const struct dialect dialect_mariadb = {
 		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
 	.commit_probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
 	.max_semisync_timeout = "18446744073709551615",
-	.host_column = "Master_Host",
-	.port_column = "Master_Port",
+	.source_host_column = "Master_Host",
+	.source_port_column = "Master_Port",
 	.io_running_column = "Slave_IO_Running",
 	.sql_running_column = "Slave_SQL_Running",
 	.lag_column = "Seconds_Behind_Master",
-	.received_column = "Gtid_IO_Pos",
+	.received_gtids_column = "Gtid_IO_Pos",
 };
 
 #define DIALECT_MYSQL(source, replica)                                                                        \
@@ -83,8 +83,9 @@ const struct dialect dialect_mariadb = {
 		"SELECT event_schema AS db, event_name AS name, definer, status, "                            \
 		"character_set_client AS charset, collation_connection AS collation_name "                    \
 		"FROM information_schema.events ORDER BY 1, 2",                                               \
-	.channel_query = "SHOW REPLICA STATUS" FOR_DEFAULT_CHANNEL,                                           \
-	.all_channels_query = "SHOW REPLICA STATUS", .replicas_query = "SHOW REPLICAS",                       \
+	.replica_status_query = "SHOW REPLICA STATUS" FOR_DEFAULT_CHANNEL,                                    \
+	.all_channels_status_query = "SHOW REPLICA STATUS",                                                   \
+	.connected_replicas_query = "SHOW REPLICAS",                                                          \
 	.start_replica = "START REPLICA" FOR_DEFAULT_CHANNEL,                                                 \
 	.start_sql_thread = "START REPLICA SQL_THREAD" FOR_DEFAULT_CHANNEL,                                   \
 	.start_io_thread = "START REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                     \
@@ -97,10 +98,10 @@ const struct dialect dialect_mariadb = {
 	.commit_probe_insert =                                                                                \
 		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
 	.commit_probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                           \
-	.max_semisync_timeout = "4294967295", .host_column = "Source_Host",                                   \
-	.port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                              \
+	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
+	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
 	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
-	.received_column = "Retrieved_Gtid_Set"
+	.received_gtids_column = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
 					.server_options = dialect_mysql_options + 1};

@@ -28,9 +28,10 @@ struct dialect {
 	const char *position_query; /* columns: executed, applied, lineage, identity */
 	const char *
 		scheduler_events_query; /* columns: db, name, definer, status, charset, collation_name */
-	const char *channel_query;	/* status of the default channel; no row without a source */
-	const char *all_channels_query; /* the same, with one row per channel */
-	const char *replicas_query;	/* the connected replicas, with the column Host */
+	const char
+		*replica_status_query; /* status of the default channel; no row without a source */
+	const char *all_channels_status_query; /* the same, with one row per channel */
+	const char *connected_replicas_query;  /* the connected replicas, with the column Host */
 	const char *start_replica, *start_sql_thread, *start_io_thread, *stop_io_thread,
 		*stop_replica, *reset_replica;
 	const char *
@@ -43,9 +44,9 @@ struct dialect {
 	 */
 	const char *commit_probe_insert, *commit_probe_delete;
 	const char *max_semisync_timeout;
-	/* Names of columns in the result of the `channel_query` statement. */
-	const char *host_column, *port_column, *io_running_column, *sql_running_column, *lag_column,
-		*received_column;
+	/* Names of columns in the result of the `replica_status_query` statement. */
+	const char *source_host_column, *source_port_column, *io_running_column,
+		*sql_running_column, *lag_column, *received_gtids_column;
 };
 
 extern const struct dialect dialect_mariadb, dialect_mysql_9, dialect_mysql_8,

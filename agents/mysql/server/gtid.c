@@ -68,7 +68,7 @@ static void gtid_normalize(struct gtid_set *set)
 			set->ranges[++kept] = *next;
 		} else if (next->to > last->to) {
 			last->to = next->to;
-			last->server = next->server;
+			last->server_id = next->server_id;
 		}
 	}
 	set->count = kept + 1;
@@ -106,7 +106,7 @@ static const char *gtid_parse_triplet(const char *text, struct binlog_state_entr
 static int gtid_append_mariadb_id(struct gtid_set *set, const struct binlog_state_entry *id)
 {
 	return gtid_append(set, &(struct gtid_range){.domain = id->domain,
-						     .server = id->server,
+						     .server_id = id->server_id,
 						     .from = 1,
 						     .to = id->sequence});
 }
@@ -169,7 +169,7 @@ static const char *gtid_parse_range(struct gtid_range *range, const char *text)
 
 static const char *gtid_parse_mysql(struct gtid_set *set, const char *text, int *error)
 {
-	struct gtid_range range = {.server = 0};
+	struct gtid_range range = {.server_id = 0};
 	bool has_range = false;
 
 	text = gtid_parse_uuid(&range, text);
@@ -228,7 +228,7 @@ void gtid_print(const struct gtid_set *set, struct buf *text)
 
 		if (set->flavour == GTID_MARIADB) {
 			buf_addf(text, "%s%" PRIu32 "-%" PRIu32 "-%" PRIu64, i ? "," : "",
-				 r->domain, r->server, r->to);
+				 r->domain, r->server_id, r->to);
 			continue;
 		}
 		if (!i || !gtid_same_source(&set->ranges[i - 1], r))
@@ -271,7 +271,7 @@ static const struct gtid_range *gtid_find_range(const struct gtid_set *set, stru
 /* Returns whether both ranges end at the same sequence number, written by different servers. */
 static bool gtid_ranges_conflict(const struct gtid_range *a, const struct gtid_range *b)
 {
-	return a->to == b->to && a->server != b->server;
+	return a->to == b->to && a->server_id != b->server_id;
 }
 
 bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
@@ -397,14 +397,14 @@ static struct binlog_state_entry *binlog_state_find(const struct binlog_state *s
 						    uint32_t domain, uint32_t server)
 {
 	for (size_t i = 0; i < state->count; i++)
-		if (state->entries[i].domain == domain && state->entries[i].server == server)
+		if (state->entries[i].domain == domain && state->entries[i].server_id == server)
 			return &state->entries[i];
 	return NULL;
 }
 
 int binlog_state_add_entry(struct binlog_state *state, const struct binlog_state_entry *end)
 {
-	struct binlog_state_entry *known = binlog_state_find(state, end->domain, end->server);
+	struct binlog_state_entry *known = binlog_state_find(state, end->domain, end->server_id);
 
 	if (known) {
 		known->sequence = MAX(known->sequence, end->sequence);
@@ -436,7 +436,8 @@ int binlog_state_add_text(struct binlog_state *state, const char *text)
 	return r;
 }
 
-uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain, uint32_t server)
+uint64_t binlog_state_last_sequence(const struct binlog_state *state, uint32_t domain,
+				    uint32_t server)
 {
 	const struct binlog_state_entry *end = binlog_state_find(state, domain, server);
 
@@ -463,7 +464,8 @@ bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlo
 {
 	for (size_t i = 0; i < mine->count; i++) {
 		const struct binlog_state_entry *end = &mine->entries[i];
-		const uint64_t known = binlog_state_sequence(theirs, end->domain, end->server);
+		const uint64_t known =
+			binlog_state_last_sequence(theirs, end->domain, end->server_id);
 
 		if (known < end->sequence && !binlog_state_starts_after(theirs, end))
 			return true;
@@ -471,14 +473,14 @@ bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlo
 	return false;
 }
 
-bool binlog_state_lags_for_server(const struct binlog_state *mine,
-				  const struct binlog_state *theirs, uint32_t server)
+bool binlog_state_lacks_server_gtids(const struct binlog_state *mine,
+				     const struct binlog_state *theirs, uint32_t server)
 {
 	for (size_t i = 0; i < theirs->count; i++) {
 		const struct binlog_state_entry *end = &theirs->entries[i];
 
-		if (end->server == server &&
-		    end->sequence > binlog_state_sequence(mine, end->domain, server))
+		if (end->server_id == server &&
+		    end->sequence > binlog_state_last_sequence(mine, end->domain, server))
 			return true;
 	}
 	return false;
@@ -490,7 +492,8 @@ int binlog_state_common_position(const struct binlog_state *mine, const struct b
 	gtid_release(ret_common);
 	for (size_t i = 0; i < mine->count; i++) {
 		struct binlog_state_entry end = mine->entries[i];
-		const uint64_t known = binlog_state_sequence(theirs, end.domain, end.server);
+		const uint64_t known =
+			binlog_state_last_sequence(theirs, end.domain, end.server_id);
 
 		end.sequence = MIN(end.sequence, known);
 		if (!known)
@@ -519,7 +522,8 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 
 	for (size_t i = 0; i < mine->count; i++) {
 		struct binlog_state_entry end = mine->entries[i];
-		const uint64_t known = binlog_state_sequence(theirs, end.domain, end.server);
+		const uint64_t known =
+			binlog_state_last_sequence(theirs, end.domain, end.server_id);
 
 		end.sequence = MIN(end.sequence, known);
 		if (known && binlog_state_add_entry(&common, &end))
@@ -529,6 +533,6 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 		qsort(common.entries, common.count, sizeof(*common.entries), compare_state_entries);
 	for (size_t i = 0; i < common.count; i++)
 		buf_addf(text, "%s%" PRIu32 "-%" PRIu32 "-%" PRIu64, text->length ? "," : "",
-			 common.entries[i].domain, common.entries[i].server,
+			 common.entries[i].domain, common.entries[i].server_id,
 			 common.entries[i].sequence);
 }

@@ -30,8 +30,8 @@ enum gtid_flavour {
 
 struct gtid_range {
 	char source_uuid[GTID_SOURCE_TEXT_MAX];
-	uint32_t domain, server; /* MariaDB: the domain, and its last transaction's server ID */
-	uint64_t from, to;	 /* inclusive; MariaDB: from is 1 */
+	uint32_t domain, server_id; /* MariaDB: the domain, and its last transaction's server ID */
+	uint64_t from, to;	    /* inclusive; MariaDB: from is 1 */
 };
 
 struct gtid_set {
@@ -108,7 +108,7 @@ uint64_t gtid_count_transactions(const struct gtid_set *set);
 #define BINLOG_STATE_ENTRIES_MAX 4096 /* servers times domains */
 
 struct binlog_state_entry {
-	uint32_t domain, server;
+	uint32_t domain, server_id;
 	uint64_t sequence;
 };
 
@@ -128,7 +128,8 @@ int binlog_state_add_entry(struct binlog_state *state, const struct binlog_state
 void binlog_state_release(struct binlog_state *state);
 
 /* Returns the last sequence number that `server` wrote in `domain`, or 0 if it wrote none. */
-uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain, uint32_t server);
+uint64_t binlog_state_last_sequence(const struct binlog_state *state, uint32_t domain,
+				    uint32_t server);
 
 /*
  * Returns whether `mine` has transactions that `theirs` lacks. Transactions from before the start
@@ -137,8 +138,8 @@ uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs);
 
 /* Returns whether `theirs` has later transactions from the server ID `server` than `mine`. */
-bool binlog_state_lags_for_server(const struct binlog_state *mine,
-				  const struct binlog_state *theirs, uint32_t server);
+bool binlog_state_lacks_server_gtids(const struct binlog_state *mine,
+				     const struct binlog_state *theirs, uint32_t server);
 
 /*
  * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if `theirs` does not list a

@@ -15,11 +15,11 @@
 
 void log_scan_release(struct log_scan *scan)
 {
-	gtid_release(&scan->received);
+	gtid_release(&scan->received_gtids);
 }
 
 /* A checksum may follow the text of a statement. */
-static bool event_ends_transaction(const struct scan_transaction *transaction,
+static bool event_ends_transaction(const struct scanned_transaction *transaction,
 				   const struct binlog_event *event)
 {
 	static const char *const entries[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
@@ -36,46 +36,47 @@ static bool event_ends_transaction(const struct scan_transaction *transaction,
 	return false;
 }
 
-static void scan_record_missing(struct log_scan *scan, const char *text)
+static void scan_add_missing_transaction(struct log_scan *scan, const char *text)
 {
-	const struct scan_transaction *transaction = &scan->transaction;
+	const struct scanned_transaction *transaction = &scan->current_transaction;
 
-	scan->missing_count++;
+	scan->missing_gtid_count++;
 	scan->maintenance_count += transaction->changes_no_data;
-	scan->has_statements |= transaction->has_statement && !transaction->changes_no_data;
+	scan->has_statement_events |= transaction->has_statement_event &&
+				      !transaction->changes_no_data;
 	scan->has_unsafe_table_name |= transaction->has_unsafe_table_name;
 	if (transaction->irreversible && !transaction->changes_no_data &&
-	    !scan->irreversible_ordinal)
-		scan->irreversible_ordinal = scan->missing_count;
+	    !scan->first_irreversible_ordinal)
+		scan->first_irreversible_ordinal = scan->missing_gtid_count;
 	(void)snprintf(scan->last_missing_gtid, sizeof(scan->last_missing_gtid), "%s", text);
-	if (scan->missing_count > 1)
+	if (scan->missing_gtid_count > 1)
 		return;
 	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
-	(void)snprintf(scan->first_gtid_file, sizeof(scan->first_gtid_file), "%s",
+	(void)snprintf(scan->first_missing_file, sizeof(scan->first_missing_file), "%s",
 		       transaction->file);
-	scan->first_gtid_offset = transaction->position;
+	scan->first_missing_offset = transaction->position;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
 {
-	return binlog_state_sequence(history, gtid->domain, gtid->server) >= gtid->sequence;
+	return binlog_state_last_sequence(history, gtid->domain, gtid->server_id) >= gtid->sequence;
 }
 
 /* Counts a complete transaction, if it is errant or unapplied. */
 static int scan_finish_transaction(struct log_scan *scan)
 {
-	struct scan_transaction *transaction = &scan->transaction;
+	struct scanned_transaction *transaction = &scan->current_transaction;
 	AUTO_GTID struct gtid_set single = GTID_SET_INIT(GTID_MARIADB);
 	char text[64];
 	int r;
 
 	transaction->in_progress = false;
 	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, transaction->gtid.domain,
-		       transaction->gtid.server, transaction->gtid.sequence);
+		       transaction->gtid.server_id, transaction->gtid.sequence);
 	if (scan->known_history) {
 		if (!history_contains(scan->known_history, &transaction->gtid))
-			scan_record_missing(scan, text);
-		else if (scan->missing_count)
+			scan_add_missing_transaction(scan, text);
+		else if (scan->missing_gtid_count)
 			scan->known_gtid_after_errant = true;
 		else
 			scan->known_gtid_before_errant = true;
@@ -84,17 +85,18 @@ static int scan_finish_transaction(struct log_scan *scan)
 	r = gtid_parse(&single, text);
 	if (r)
 		return r == -EINVAL ? 0 : r;
-	r = gtid_contains(&scan->received, &single) ? -ESTALE :
-						      gtid_merge(&scan->received, &single);
+	r = gtid_contains(&scan->received_gtids, &single) ?
+		    -ESTALE :
+		    gtid_merge(&scan->received_gtids, &single);
 	if (!r)
-		scan_record_missing(scan, text);
+		scan_add_missing_transaction(scan, text);
 	if (r != -ESTALE)
 		return r;
 	/*
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed_history || scan->missing_count ||
+	if (!scan->executed_history || scan->missing_gtid_count ||
 	    history_contains(scan->executed_history, &transaction->gtid))
 		return 0;
 	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
@@ -103,13 +105,14 @@ static int scan_finish_transaction(struct log_scan *scan)
 
 static int scan_add_event(struct log_scan *scan, const struct binlog_event *event, const char *name)
 {
-	struct scan_transaction *transaction = &scan->transaction;
+	struct scanned_transaction *transaction = &scan->current_transaction;
 
 	if (event->type == BINLOG_MARIADB_GTID) {
-		*transaction = (struct scan_transaction){.position = event->position};
+		*transaction = (struct scanned_transaction){.position = event->position};
 		(void)snprintf(transaction->file, sizeof(transaction->file), "%s", name);
 		transaction->in_progress = binlog_gtid_parse(event, &transaction->gtid);
-		transaction->has_statement = transaction->gtid.standalone || transaction->gtid.ddl;
+		transaction->has_statement_event = transaction->gtid.standalone ||
+						   transaction->gtid.ddl;
 		transaction->irreversible = transaction->gtid.ddl ||
 					    !transaction->gtid.transactional;
 		return 0;
@@ -119,13 +122,13 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	transaction->changes_no_data = transaction->gtid.standalone &&
 				       binlog_query_is_maintenance(event);
 	/* In row format, only DDL and non-transactional changes include a query event. */
-	transaction->irreversible |= event->info_column && event->type == BINLOG_QUERY;
-	scan->encrypted |= event->info_column != NULL;
+	transaction->irreversible |= event->show_events_info && event->type == BINLOG_QUERY;
+	scan->encrypted |= event->show_events_info != NULL;
 	if (event_ends_transaction(transaction, event))
 		return scan_finish_transaction(scan);
 	transaction->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
-	transaction->has_statement |= event->type == BINLOG_QUERY ||
-				      event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
+	transaction->has_statement_event |= event->type == BINLOG_QUERY ||
+					    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
 }
 
@@ -162,12 +165,12 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 
-	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB),
+	*scan = (struct log_scan){.received_gtids = GTID_SET_INIT(GTID_MARIADB),
 				  .executed_history = history};
 	if (r == -ENOENT)
 		*fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
-		r = gtid_merge(&scan->received, executed);
+		r = gtid_merge(&scan->received_gtids, executed);
 	for (size_t i = 0; !r && i < files.count; i++) {
 		/* Each start creates a file with the next free name, even if that is still listed. */
 		if (logfile_list_find(&files, files.names[i]) < i)
@@ -182,14 +185,15 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Searches backward for the last file that starts with a transaction in `known`, then scans forward
  * from there: the errant transactions start in that file or a later one.
  */
-int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
-		  const struct binlog_state *known, struct fault *fault)
+int log_scan_missing_tail(struct log_scan *scan, const struct logfile_location *logs,
+			  const struct binlog_state *known, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 	size_t first = files.count;
 
-	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB), .known_history = known};
+	*scan = (struct log_scan){.received_gtids = GTID_SET_INIT(GTID_MARIADB),
+				  .known_history = known};
 	while (!r && first) {
 		struct log_scan single = {.known_history = known};
 
@@ -204,24 +208,25 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
 
 /* MySQL ---------------------------------------------------------------------------------------- */
 
-struct tail_transaction {
-	bool errant, committed, has_statement;
+struct errant_tail_transaction {
+	bool errant, committed, has_statement_event;
 };
 
 /*
  * Starts a transaction, and returns whether it is errant. If it is in `known`, the errant transactions
  * found so far are forgotten, because the log must not be truncated before it.
  */
-static bool tail_begin_transaction(struct mysql_errant_tail *tail, const struct binlog_event *event,
-				   const struct gtid_set *known)
+static bool errant_tail_begin_transaction(struct mysql_errant_tail *tail,
+					  const struct binlog_event *event,
+					  const struct gtid_set *known)
 {
 	const uint64_t high = bswap_64(binlog_read_le64(event->body + 1));
 	const uint64_t low = bswap_64(binlog_read_le64(event->body + 9));
 	const uint64_t number = binlog_read_le64(event->body + 1 + UUID_SIZE);
 	struct gtid_range id = {.from = number, .to = number};
 
-	if (!tail->header_size)
-		tail->header_size = event->position;
+	if (!tail->file_header_size)
+		tail->file_header_size = event->position;
 	(void)snprintf(id.source_uuid, sizeof(id.source_uuid), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
@@ -241,8 +246,9 @@ static bool tail_begin_transaction(struct mysql_errant_tail *tail, const struct 
 }
 
 /* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
-static int tail_add_event(struct mysql_errant_tail *tail, struct tail_transaction *current,
-			  const struct binlog_event *event, const struct gtid_set *known)
+static int errant_tail_add_event(struct mysql_errant_tail *tail,
+				 struct errant_tail_transaction *current,
+				 const struct binlog_event *event, const struct gtid_set *known)
 {
 	switch (event->type) {
 	case BINLOG_MYSQL_ANONYMOUS_GTID:
@@ -252,8 +258,8 @@ static int tail_add_event(struct mysql_errant_tail *tail, struct tail_transactio
 		if (event->body_size < MYSQL_GTID_BODY_SIZE)
 			return -EINVAL;
 		tail->irreversible |= current->errant && !current->committed;
-		current->errant = tail_begin_transaction(tail, event, known);
-		current->committed = current->has_statement = false;
+		current->errant = errant_tail_begin_transaction(tail, event, known);
+		current->committed = current->has_statement_event = false;
 		break;
 	case BINLOG_XID:
 	case BINLOG_MYSQL_PAYLOAD:
@@ -261,7 +267,7 @@ static int tail_add_event(struct mysql_errant_tail *tail, struct tail_transactio
 		break;
 	case BINLOG_QUERY:
 		tail->maintenance_count += current->errant && binlog_query_is_maintenance(event);
-		current->has_statement |= !binlog_query_starts_with(event, "BEGIN");
+		current->has_statement_event |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}
 	return 0;
@@ -270,16 +276,17 @@ static int tail_add_event(struct mysql_errant_tail *tail, struct tail_transactio
 int mysql_errant_tail_find(int fd, const struct gtid_set *known, bool include_known,
 			   struct mysql_errant_tail *ret_tail)
 {
-	struct tail_transaction current = {.errant = false};
+	struct errant_tail_transaction current = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r = 0;
 
 	*ret_tail = (struct mysql_errant_tail){.include_known_gtids = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
-		r = tail_add_event(ret_tail, &current, &event, known);
+		r = errant_tail_add_event(ret_tail, &current, &event, known);
 	ret_tail->file_size = reader.file_size;
 	/* The last transaction may be incomplete, in which case crash recovery truncates it. */
-	ret_tail->irreversible |= current.errant && !current.committed && current.has_statement;
+	ret_tail->irreversible |= current.errant && !current.committed &&
+				  current.has_statement_event;
 	return r;
 }

@@ -24,8 +24,8 @@
 #define LOG_SCAN_FILE_NAME_MAX 256
 
 /* A transaction that is being read; it may continue in the next file. */
-struct scan_transaction {
-	bool in_progress, has_statement, changes_no_data, has_unsafe_table_name, irreversible;
+struct scanned_transaction {
+	bool in_progress, has_statement_event, changes_no_data, has_unsafe_table_name, irreversible;
 	struct binlog_gtid gtid;
 	uint64_t position;
 	char file[LOG_SCAN_FILE_NAME_MAX];
@@ -33,12 +33,12 @@ struct scan_transaction {
 
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
-	struct gtid_set received;
-	uint64_t missing_count; /* unapplied (or errant) transactions */
+	struct gtid_set received_gtids;
+	uint64_t missing_gtid_count; /* unapplied (or errant) transactions */
 	/* Where the first of them starts; the file is named as in the index. */
-	char first_gtid_file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t first_gtid_offset;
-	struct scan_transaction transaction;
+	char first_missing_file[LOG_SCAN_FILE_NAME_MAX];
+	uint64_t first_missing_offset;
+	struct scanned_transaction current_transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
 	 * taken the sequence number of one in the relay log.
@@ -48,14 +48,14 @@ struct log_scan {
 	/*
 	 * Set to find the transactions that this history lacks instead: errant ones in a binary log,
 	 * unapplied ones in a relay log. They form the "tail" that the fields below describe.
-	 * `received` stays empty.
+	 * `received_gtids` stays empty.
 	 */
 	const struct binlog_state *known_history;
 	uint64_t maintenance_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
-	uint64_t irreversible_ordinal;
+	uint64_t first_irreversible_ordinal;
 	bool known_gtid_after_errant; /* a transaction in `known_history` follows an errant one */
-	bool has_statements;	    /* the tail contains statements, which flashback cannot undo */
+	bool has_statement_events;  /* the tail contains statements, which flashback cannot undo */
 	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
 	bool known_gtid_before_errant; /* a transaction in `known_history` precedes the first errant one */
 	bool encrypted;		       /* the server has described some of the events */
@@ -83,8 +83,8 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
  * with the fault set.
  */
-int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
-		  const struct binlog_state *known, struct fault *fault);
+int log_scan_missing_tail(struct log_scan *scan, const struct logfile_location *logs,
+			  const struct binlog_state *known, struct fault *fault);
 
 #define AUTO_LOG_SCAN CLEANUP(log_scan_release)
 
@@ -103,7 +103,7 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_errant_tail {
-	uint64_t header_size; /* length of the file header, up to the first transaction */
+	uint64_t file_header_size; /* length of the file header, up to the first transaction */
 	uint64_t start_offset;
 	uint64_t file_size;
 	uint64_t transaction_count;

@@ -46,15 +46,16 @@
 #define PROCESS_ARGUMENTS_MAX 128
 #define DEFAULT_APPLIER_THREADS 4
 /* The server may not vote yet; see `may_vote` in server/status.h. */
-#define NON_VOTER_MARKER_OPTION "--relay-log-purge=0"
+#define NO_RELAY_LOG_PURGE_OPTION "--relay-log-purge=0"
 #define EVENT_SCHEDULER_OFF_OPTION "--loose-event-scheduler=OFF"
-#define KILLED_EXIT_TIMEOUT_MS 2000 /* time for a killed server to finish its I/O */
+#define EXIT_AFTER_SIGKILL_TIMEOUT_MS 2000 /* time for a killed server to finish its I/O */
 #define PROCESS_POLL_INTERVAL_MS 500
 #define SERVER_GREETING_TIMEOUT_MS 100
-#define NOTIFY_SOCKET_ENV_MAX 128
+#define SD_NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define WRAPPER_DENIED_ERROR (-EBADE) /* distinct from the errors of the system calls in a start */
+#define WRAPPER_SCRIPT_DENIED_ERROR                                                                \
+	(-EBADE) /* distinct from the errors of the system calls in a start */
 #define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
@@ -100,8 +101,8 @@ static void set_selinux_label(int fd, const struct mysql_config *config, const c
  * Creates a directory owned by `user`, and its parents, with that SELinux type. On error, `path` is
  * truncated after the component that failed.
  */
-static int directory_make(char *path, const struct passwd *user, const struct mysql_config *config,
-			  const char *type)
+static int make_directory_for_server(char *path, const struct passwd *user,
+				     const struct mysql_config *config, const char *type)
 {
 	AUTO_CLOSE int dir = -1;
 	int r = 0;
@@ -136,11 +137,11 @@ static int directory_make(char *path, const struct passwd *user, const struct my
  * Creates the directories of the socket, pid file and log, which can be missing after a reboot or a
  * fresh installation. Returns 0, or -errno with a fault that names the parameter.
  */
-static int directories_make(const struct mysql_config *config, const struct passwd *user,
-			    struct fault *fault)
+static int make_socket_pid_log_dirs(const struct mysql_config *config, const struct passwd *user,
+				    struct fault *fault)
 {
 	const struct {
-		const char *parameter, *file, *type;
+		const char *parameter, *file, *selinux_type;
 	} files[] = {{"socket", config->socket, SELINUX_RUN_TYPE},
 		     {"pid", config->pid_file, SELINUX_RUN_TYPE},
 		     {"log", config->error_log, SELINUX_LOG_TYPE}};
@@ -154,7 +155,7 @@ static int directories_make(const struct mysql_config *config, const struct pass
 			continue;
 		(void)snprintf(path, sizeof(path), "%.*s", (int)(slash - files[i].file),
 			       files[i].file);
-		r = directory_make(path, user, config, files[i].type);
+		r = make_directory_for_server(path, user, config, files[i].selinux_type);
 		if (r)
 			return fault_set_errno(fault, r, "%s: cannot create directory %s",
 					       files[i].parameter, path);
@@ -248,8 +249,8 @@ static int error_log_open_existing(const char *path, const struct passwd *user, 
  * Creates missing directories, and opens the error log for appending; a new one belongs to the
  * server's user. The caller closes *ret_log, even after an error. Returns 0, or -errno with the fault set.
  */
-static int error_log_prepare(const struct mysql_config *config, struct fault *fault, int *ret_log,
-			     off_t *ret_size)
+static int error_log_create_or_open(const struct mysql_config *config, struct fault *fault,
+				    int *ret_log, off_t *ret_size)
 {
 	const struct passwd *user = getpwnam(config->user);
 	struct stat st = {.st_size = 0};
@@ -259,7 +260,7 @@ static int error_log_prepare(const struct mysql_config *config, struct fault *fa
 	if (!user)
 		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "user: '%.60s' does not exist",
 				 config->user);
-	r = directories_make(config, user, fault);
+	r = make_socket_pid_log_dirs(config, user, fault);
 	if (r)
 		return r;
 	error_log_resolve_path(config->error_log, path);
@@ -321,7 +322,7 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 }
 
 /*
- * Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD, or WRAPPER_DENIED_ERROR if
+ * Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD, or WRAPPER_SCRIPT_DENIED_ERROR if
  * a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
@@ -335,7 +336,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	read_file_tail(fd, begin, text, sizeof(text));
 	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
-	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_DENIED_ERROR : -ECHILD,
+	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_SCRIPT_DENIED_ERROR : -ECHILD,
 			 "the server exited during startup: %s",
 			 *reason ? reason : "no error was logged");
 }
@@ -344,7 +345,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 
 bool process_started_by_agent(pid_t server)
 {
-	return proc_file_has_entry(server, "cmdline", NON_VOTER_MARKER_OPTION);
+	return proc_file_has_entry(server, "cmdline", NO_RELAY_LOG_PURGE_OPTION);
 }
 
 bool process_has_event_scheduler_off(pid_t server)
@@ -407,7 +408,7 @@ static pid_t process_find_lock_holder(const struct mysql_config *config)
 }
 
 /* For proc_for_each_pid(): returns the PID if that process runs the binary on the data directory. */
-static int process_match_command(pid_t pid, void *data)
+static int process_match_cmdline(pid_t pid, void *data)
 {
 	const struct mysql_config *config = *(const struct mysql_config **)data;
 	char argument[PATH_MAX + 16];
@@ -427,13 +428,13 @@ static pid_t process_find_of_any_resource(const struct mysql_config *config)
 	pid_t pid = process_find_lock_holder(config);
 
 	if (!pid)
-		pid = proc_for_each_pid(process_match_command, &config);
+		pid = proc_for_each_pid(process_match_cmdline, &config);
 	return MAX(pid, 0);
 }
 
 /* Returns the text after `label` in a status file of proc(5), or "". */
-static const char *process_status_field(pid_t pid, const char *name, const char *label,
-					struct buf *text)
+static const char *proc_status_field_text(pid_t pid, const char *name, const char *label,
+					  struct buf *text)
 {
 	const char *found = proc_read(pid, name, text) ? NULL : strstr(text->data, label);
 
@@ -447,7 +448,7 @@ static bool pid_is_unkillable(const struct mysql_config *config, pid_t pid)
 	AUTO_DIR DIR *threads = NULL;
 
 	if (!pid || !config->node_list ||
-	    !(strtoull(process_status_field(pid, "status", "\nShdPnd:\t", &text), NULL, 16) &
+	    !(strtoull(proc_status_field_text(pid, "status", "\nShdPnd:\t", &text), NULL, 16) &
 	      1U << (SIGKILL - 1)))
 		return false;
 	(void)snprintf(path, sizeof(path), "/proc/%d/task", pid);
@@ -455,7 +456,7 @@ static bool pid_is_unkillable(const struct mysql_config *config, pid_t pid)
 	for (struct dirent *entry; threads && (entry = readdir(threads));) {
 		(void)snprintf(path, sizeof(path), "task/%s/status", entry->d_name);
 		buf_clear(&text);
-		if (*process_status_field(pid, path, "\nState:\t", &text) == 'D')
+		if (*proc_status_field_text(pid, path, "\nState:\t", &text) == 'D')
 			return true;
 	}
 	return false;
@@ -561,7 +562,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	process_add_argument(args, "--report-host=%s", plan->node);
 	process_add_argument(args, "--read-only=1");
 	process_add_argument(args, "--relay-log-recovery=0");
-	process_add_argument(args, NON_VOTER_MARKER_OPTION);
+	process_add_argument(args, NO_RELAY_LOG_PURGE_OPTION);
 	for (const char *const *required = dialect->server_options; *required; required++)
 		process_add_argument(args, "%s", *required);
 	if (is_mariadb) {
@@ -574,7 +575,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	 * An emptied former primary must apply the transactions that it once wrote. The GTIDs prevent
 	 * loops; MySQL refuses this option without them, and a standalone server may have none.
 	 */
-	if (!is_mariadb && plan->replicates)
+	if (!is_mariadb && plan->uses_replication)
 		process_add_argument(args, "--replicate-same-server-id");
 	if (plan->dual_primary_id && is_mariadb)
 		process_add_argument(args, "--gtid-domain-id=%d", plan->dual_primary_id);
@@ -600,7 +601,7 @@ struct process_launch {
  * socket, so that the address exists for as long as the server: MySQL logs an error for each
  * message that it cannot send. The kernel chooses an abstract address, which needs no file.
  */
-static int process_open_notify_socket(char variable[NOTIFY_SOCKET_ENV_MAX])
+static int process_open_notify_socket(char variable[SD_NOTIFY_SOCKET_ENV_MAX])
 {
 	/*
 	 * Passes only two messages, each of which a server sends once: "READY=1...", and MySQL's
@@ -623,7 +624,7 @@ static int process_open_notify_socket(char variable[NOTIFY_SOCKET_ENV_MAX])
 	    bind(fd, (struct sockaddr *)&address, sizeof(address.sun_family)) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&address, &length) < 0)
 		return -1;
-	(void)snprintf(variable, NOTIFY_SOCKET_ENV_MAX, "NOTIFY_SOCKET=@%.*s",
+	(void)snprintf(variable, SD_NOTIFY_SOCKET_ENV_MAX, "NOTIFY_SOCKET=@%.*s",
 		       (int)(length - offsetof(struct sockaddr_un, sun_path) - 1),
 		       address.sun_path + 1);
 	return TAKE_FD(fd);
@@ -641,21 +642,21 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 		RESOURCE_ENV_VARIABLE "=";
 	const char *const environment[] = {SERVER_ENV_PATH, notify_variable, resource_variable,
 					   NULL};
-	const struct launch plan = {.argv = (const char *const *)argv,
-				    .environment = environment,
-				    .stdin_fd = -1,
-				    .stdout_fd = launch->log_fd,
-				    .stderr_fd = launch->log_fd,
-				    .extra_fd = launch->notify_fd,
-				    .user = account->uid,
-				    .group = account->gid,
-				    .groups = account->groups,
-				    .group_count = account->group_count,
-				    .new_session = true};
+	const struct launch_options plan = {.argv = (const char *const *)argv,
+					    .environment = environment,
+					    .stdin_fd = -1,
+					    .stdout_fd = launch->log_fd,
+					    .stderr_fd = launch->log_fd,
+					    .extra_fd = launch->notify_fd,
+					    .user = account->uid,
+					    .group = account->gid,
+					    .groups = account->groups,
+					    .group_count = account->group_count,
+					    .new_session = true};
 
 	argz_extract(arguments->data, arguments->length, argv);
 	own_resource_name(resource_variable + strlen(resource_variable));
-	return launch_start(&plan, &launch->pid, &launch->pidfd);
+	return launch_process(&plan, &launch->pid, &launch->pidfd);
 }
 
 /*
@@ -688,12 +689,12 @@ static void process_enter_systemd_scope(pid_t server, const struct log *log,
 	own_resource_name(resource);
 	(void)snprintf(description, sizeof(description), "Database server of cluster resource %s",
 		       resource);
-	if (systemd_scope_enter(server, "quorate-mysql", description, deadline, &fault))
+	if (systemd_scope_create_for_pid(server, "quorate-mysql", description, deadline, &fault))
 		log_line(log, LOG_WARNING, "%s; the server remains in Pacemaker's control group",
 			 fault.reason);
 }
 
-static bool process_is_ready(struct process_launch *launch)
+static bool process_received_sd_ready(struct process_launch *launch)
 {
 	char text[512];
 	ssize_t n;
@@ -748,7 +749,7 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 			return fault_set_errno(fault, -errno,
 					       "cannot wait for the server to start");
 		if (ready == 0 ? !launch->uses_sd_notify && process_sends_greeting(c) :
-				 polled[0].revents && process_is_ready(launch))
+				 polled[0].revents && process_received_sd_ready(launch))
 			return 0;
 		if (polled[1].revents) {
 			(void)waitpid(launch->pid, NULL, 0);
@@ -774,9 +775,9 @@ static int process_start_as_user(const struct mysql_config *config,
 	CLEANUP(process_launch_release)
 	struct process_launch launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
 	const struct dialect *dialect = &dialect_mariadb;
-	char notify_variable[NOTIFY_SOCKET_ENV_MAX];
+	char notify_variable[SD_NOTIFY_SOCKET_ENV_MAX];
 	struct deadline wait;
-	int r = error_log_prepare(config, fault, &launch.log_fd, &launch.log_offset);
+	int r = error_log_create_or_open(config, fault, &launch.log_fd, &launch.log_offset);
 
 	if (!r)
 		r = process_query_version(config, deadline, fault, &dialect);
@@ -823,7 +824,7 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 				    NULL;
 	if (!root_reason)
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-	if (r == WRAPPER_DENIED_ERROR && account.uid)
+	if (r == WRAPPER_SCRIPT_DENIED_ERROR && account.uid)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
 		log_line(plan->agent_log, LOG_WARNING,
@@ -832,10 +833,10 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 		*fault = FAULT_INIT;
 		account.uid = 0;
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-		if (r == -ECHILD || r == WRAPPER_DENIED_ERROR)
-			fault_prefix(fault, "started as root: ");
+		if (r == -ECHILD || r == WRAPPER_SCRIPT_DENIED_ERROR)
+			fault_prepend(fault, "started as root: ");
 	}
-	return r == WRAPPER_DENIED_ERROR ? -ECHILD : r;
+	return r == WRAPPER_SCRIPT_DENIED_ERROR ? -ECHILD : r;
 }
 
 /* RHEL's socket is in the data directory, where unlink(2) would block a stop while the storage hangs. */
@@ -897,7 +898,8 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 	}
 	(void)syscall(SYS_pidfd_send_signal, fd, SIGKILL, NULL, 0);
 	do {
-		const struct deadline slice = deadline_capped(deadline, KILLED_EXIT_TIMEOUT_MS);
+		const struct deadline slice =
+			deadline_capped(deadline, EXIT_AFTER_SIGKILL_TIMEOUT_MS);
 
 		if (!deadline_poll_fd(&slice, fd, POLLIN))
 			return remove_socket_and_pid_file(config);

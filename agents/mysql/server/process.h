@@ -62,7 +62,7 @@ struct server_start_options {
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool recover_as_replica;
 	bool event_scheduler_off;
-	bool replicates; /* see context_uses_replication() */
+	bool uses_replication; /* see context_uses_replication() */
 	/* If not 0, a server that is not ready after this long keeps running: -EINPROGRESS. */
 	long long ready_timeout_ms;
 };

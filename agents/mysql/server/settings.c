@@ -290,11 +290,12 @@ bool settings_name_matches(const char *name, const char *wanted)
 }
 
 /* Returns the effective value or NULL. As in the server, the last occurrence wins. */
-static const char *settings_find(const struct setting_rule *rule, const struct rows *settings,
-				 const struct settings_check_scope *scope)
+static const char *settings_find_rule_value(const struct setting_rule *rule,
+					    const struct rows *settings,
+					    const struct settings_check_scope *scope)
 {
 	for (size_t i = rows_count(settings); i-- > 0;) {
-		const char *name = rows_text(settings, i, "Variable_name");
+		const char *name = rows_get_or_empty(settings, i, "Variable_name");
 
 		if (settings_name_matches(name, rule->name) ||
 		    (rule->alias && settings_name_matches(name, rule->alias)))
@@ -324,7 +325,7 @@ static bool setting_rule_applies(const struct setting_rule *rule,
 		return false;
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
 		return scope->uses_clone_plugin;
-	return scope->replicates &&
+	return scope->uses_replication &&
 	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->non_loopback_address);
 }
 
@@ -346,7 +347,7 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 	for (const struct setting_rule *rule = last ? last + 1 : setting_rules;
 	     rule < setting_rules + ARRAY_SIZE(setting_rules); rule++)
 		if (setting_rule_applies(rule, scope) &&
-		    !setting_is_valid(rule, settings_find(rule, settings, scope)))
+		    !setting_is_valid(rule, settings_find_rule_value(rule, settings, scope)))
 			return rule;
 	return NULL;
 }
@@ -354,15 +355,15 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 void settings_explain_violation(const struct setting_rule *rule, const struct rows *settings,
 				const struct settings_check_scope *scope, struct buf *text)
 {
-	const char *value = settings_find(rule, settings, scope);
+	const char *value = settings_find_rule_value(rule, settings, scope);
 
 	buf_addf(text, "%s is %.40s: %s", rule->name, value ? value : "missing", rule->explanation);
 }
 
 const char *settings_get(const struct rows *settings, const char *name)
 {
-	return settings_find(&(struct setting_rule){.name = name}, settings,
-			     &(struct settings_check_scope){.server_running = true});
+	return settings_find_rule_value(&(struct setting_rule){.name = name}, settings,
+					&(struct settings_check_scope){.server_running = true});
 }
 
 bool settings_event_scheduler_is_on(const struct rows *options)

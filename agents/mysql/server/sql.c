@@ -17,7 +17,7 @@
 #include "base/library.h"
 #include "base/num.h"
 
-#define SQL_SONAME "libmariadb.so.3"
+#define LIBMARIADB_SONAME "libmariadb.so.3"
 #define SQL_STATEMENT_MAX 65536
 #define SQL_ABORT_CALL_TRIES 8 /* attempts for the library to notice the socket shutdown */
 
@@ -44,13 +44,13 @@ int rows_add_cell(struct rows *rows, const char *text, size_t length)
 {
 	AUTO_FREE char *copy = NULL;
 
-	if (rows->cell_count >= ROWS_CELLS_MAX || rows->bytes + length > ROWS_BYTES_MAX)
+	if (rows->cell_count >= ROWS_CELLS_MAX || rows->total_bytes + length > ROWS_BYTES_MAX)
 		return -E2BIG;
 	copy = text ? strndup(text, length) : NULL;
 	if ((text && !copy) || !ARRAY_APPEND(rows->cells, rows->cell_count))
 		return -ENOMEM;
-	rows->bytes += text ? length : 0;
-	rows->cells[rows->cell_count - 1] = TAKE(copy);
+	rows->total_bytes += text ? length : 0;
+	rows->cells[rows->cell_count - 1] = TAKE_PTR(copy);
 	return 0;
 }
 
@@ -70,7 +70,7 @@ const char *rows_get(const struct rows *rows, size_t row, const char *column)
 	return NULL;
 }
 
-const char *rows_text(const struct rows *rows, size_t row, const char *column)
+const char *rows_get_or_empty(const struct rows *rows, size_t row, const char *column)
 {
 	const char *text = rows_get(rows, row, column);
 
@@ -81,7 +81,7 @@ long long rows_number(const struct rows *rows, size_t row, const char *column, l
 {
 	long long number = fallback;
 
-	(void)num_parse(rows_text(rows, row, column), LLONG_MIN, LLONG_MAX, &number);
+	(void)num_parse(rows_get_or_empty(rows, row, column), LLONG_MIN, LLONG_MAX, &number);
 	return number;
 }
 
@@ -94,7 +94,7 @@ bool rows_is_true(const struct rows *rows, size_t row, const char *column)
 
 /* Connections ---------------------------------------------------------------------------------- */
 
-#define SQL_FUNCTIONS(FUNCTION)                                                                    \
+#define LIBMARIADB_FUNCTIONS(FUNCTION)                                                             \
 	FUNCTION(mysql_init)                                                                       \
 	FUNCTION(mysql_optionsv)                                                                   \
 	FUNCTION(mysql_close)                                                                      \
@@ -115,14 +115,14 @@ bool rows_is_true(const struct rows *rows, size_t row, const char *column)
 	FUNCTION(mysql_fetch_row)                                                                  \
 	FUNCTION(mysql_fetch_lengths)
 #define SQL_FUNCTION_POINTER(name) __typeof__(name) *(name);
-#define SQL_SYMBOL(name) {#name, (void **)&sql->lib.name},
+#define SQL_DLSYM_ENTRY(name) {#name, (void **)&sql->libmariadb.name},
 
 struct sql {
 	struct {
-		SQL_FUNCTIONS(SQL_FUNCTION_POINTER)
-	} lib;
+		LIBMARIADB_FUNCTIONS(SQL_FUNCTION_POINTER)
+	} libmariadb;
 	MYSQL *mysql;
-	bool closed;
+	bool connection_lost;
 	unsigned error_number;
 };
 
@@ -130,17 +130,17 @@ struct sql {
  * Waits for the event that the library needs. After the deadline the socket is shut, and the
  * library is told of a timeout, so that its call ends and frees what it holds.
  */
-static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline)
+static int sql_wait_for_socket(struct sql *sql, int wanted, const struct deadline *deadline)
 {
-	struct pollfd polled = {.fd = sql->lib.mysql_get_socket(sql->mysql)};
+	struct pollfd polled = {.fd = sql->libmariadb.mysql_get_socket(sql->mysql)};
 	int ready = 0;
 
 	polled.events = (short)((wanted & MYSQL_WAIT_READ ? POLLIN : 0) |
 				(wanted & MYSQL_WAIT_WRITE ? POLLOUT : 0) |
 				(wanted & MYSQL_WAIT_EXCEPT ? POLLPRI : 0));
-	if (sql->closed || poll(&polled, 1, deadline_left_ms(deadline)) <= 0 ||
+	if (sql->connection_lost || poll(&polled, 1, deadline_left_ms(deadline)) <= 0 ||
 	    deadline_passed(deadline)) {
-		sql->closed = true;
+		sql->connection_lost = true;
 		(void)shutdown(polled.fd, SHUT_RDWR);
 		return MYSQL_WAIT_TIMEOUT;
 	}
@@ -153,8 +153,9 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 /* Completes a non-blocking library call. `status` is the result of its *_start() function. */
 #define SQL_AWAIT_ASYNC_CALL(sql, deadline, status, cont, ret_value)                               \
 	for (int sql_tries = 0; (status) && sql_tries < SQL_ABORT_CALL_TRIES;                      \
-	     sql_tries += (sql)->closed)                                                           \
-	(status) = (sql)->lib.cont((ret_value), (sql)->mysql, sql_wait((sql), (status), (deadline)))
+	     sql_tries += (sql)->connection_lost)                                                  \
+	(status) = (sql)->libmariadb.cont((ret_value), (sql)->mysql,                               \
+					  sql_wait_for_socket((sql), (status), (deadline)))
 
 static int sql_set_timeout_fault(struct fault *fault)
 {
@@ -163,10 +164,10 @@ static int sql_set_timeout_fault(struct fault *fault)
 
 static int sql_set_fault(struct sql *sql, struct fault *fault)
 {
-	const char *message = sql->lib.mysql_error(sql->mysql);
+	const char *message = sql->libmariadb.mysql_error(sql->mysql);
 
-	sql->error_number = sql->lib.mysql_errno(sql->mysql);
-	if (sql->closed)
+	sql->error_number = sql->libmariadb.mysql_errno(sql->mysql);
+	if (sql->connection_lost)
 		return sql_set_timeout_fault(fault);
 	switch (sql->error_number) {
 	case 2002: /* CR_CONNECTION_ERROR */
@@ -175,7 +176,7 @@ static int sql_set_fault(struct sql *sql, struct fault *fault)
 	case 2006: /* CR_SERVER_GONE_ERROR */
 	case 2013: /* CR_SERVER_LOST */
 	case 2055: /* CR_SERVER_LOST_EXTENDED */
-		sql->closed = true;
+		sql->connection_lost = true;
 		return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s", message);
 	case SQL_TOO_MANY_CONNECTIONS:
 		return fault_set(fault, FAULT_GENERIC, -EUSERS, "%s", message);
@@ -198,7 +199,7 @@ static int sql_set_fault(struct sql *sql, struct fault *fault)
 	}
 }
 
-#define sql_set_option(sql, ...) ((void)(sql)->lib.mysql_optionsv((sql)->mysql, __VA_ARGS__))
+#define sql_set_option(sql, ...) ((void)(sql)->libmariadb.mysql_optionsv((sql)->mysql, __VA_ARGS__))
 
 void sql_close(struct sql **sql)
 {
@@ -207,7 +208,7 @@ void sql_close(struct sql **sql)
 	if (s && s->mysql) {
 		/* Connector/C 3.3 does not free this option when it closes the connection. */
 		sql_set_option(s, MYSQL_SERVER_PUBLIC_KEY, NULL);
-		s->lib.mysql_close(s->mysql);
+		s->libmariadb.mysql_close(s->mysql);
 	}
 	free(s);
 	*sql = NULL;
@@ -216,14 +217,14 @@ void sql_close(struct sql **sql)
 /* Loads the library, and creates a handle with the target's options. */
 static int sql_init(struct sql *sql, const struct sql_target *target, struct fault *fault)
 {
-	const struct library_symbol symbols[] = {SQL_FUNCTIONS(SQL_SYMBOL)};
-	const int r = library_load(SQL_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	const struct library_symbol symbols[] = {LIBMARIADB_FUNCTIONS(SQL_DLSYM_ENTRY)};
+	const int r = library_load(LIBMARIADB_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 	char verify_host = target->verify_host, yes = 1;
 	unsigned off = 0;
 
 	if (r)
 		return r;
-	sql->mysql = sql->lib.mysql_init(NULL);
+	sql->mysql = sql->libmariadb.mysql_init(NULL);
 	if (!sql->mysql)
 		return fault_no_memory(fault);
 	sql_set_option(sql, MYSQL_OPT_NONBLOCK, NULL);
@@ -244,9 +245,9 @@ static int sql_init(struct sql *sql, const struct sql_target *target, struct fau
 	 * server offers. Configuring /dev/null as the key prevents the latter.
 	 */
 	sql_set_option(sql, MYSQL_OPT_SSL_ENFORCE, &yes);
-	sql_set_option(sql, MYSQL_OPT_SSL_CA, target->ca);
-	sql_set_option(sql, MYSQL_OPT_SSL_CERT, target->certificate);
-	sql_set_option(sql, MYSQL_OPT_SSL_KEY, target->key);
+	sql_set_option(sql, MYSQL_OPT_SSL_CA, target->tls_ca_file);
+	sql_set_option(sql, MYSQL_OPT_SSL_CERT, target->tls_cert_file);
+	sql_set_option(sql, MYSQL_OPT_SSL_KEY, target->tls_key_file);
 	sql_set_option(sql, MYSQL_SERVER_PUBLIC_KEY, "/dev/null");
 	return 0;
 }
@@ -264,23 +265,22 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	r = sql_init(sql, target, fault);
 	if (r)
 		return r;
-	status = sql->lib.mysql_real_connect_start(&connected, sql->mysql,
-						   target->socket ? NULL : target->host,
-						   target->user, target->password, NULL,
-						   (unsigned)target->port, target->socket, 0);
+	status = sql->libmariadb.mysql_real_connect_start(
+		&connected, sql->mysql, target->socket ? NULL : target->host, target->user,
+		target->password, NULL, (unsigned)target->port, target->socket, 0);
 	if (target->connect_timeout_ms && status & MYSQL_WAIT_WRITE) {
 		const struct deadline handshake =
 			deadline_capped(deadline, target->connect_timeout_ms);
 
-		(void)sql_wait(sql, status, &handshake);
-		unreachable = sql->closed;
+		(void)sql_wait_for_socket(sql, status, &handshake);
+		unreachable = sql->connection_lost;
 	}
 	SQL_AWAIT_ASYNC_CALL(sql, deadline, status, mysql_real_connect_cont, &connected);
 	if (unreachable)
 		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "the connection timed out");
 	if (!connected)
 		return sql_set_fault(sql, fault);
-	if (target->tls && target->ca && !sql->lib.mysql_get_ssl_cipher(sql->mysql))
+	if (target->tls && target->tls_ca_file && !sql->libmariadb.mysql_get_ssl_cipher(sql->mysql))
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
 			"the server does not offer TLS, so its certificate cannot be verified");
@@ -289,20 +289,20 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 		sql, deadline, fault, NULL,
 		"SET SESSION sql_mode='', autocommit=1, sql_big_selects=1, sql_select_limit=18446744073709551615");
 	if (!r)
-		*ret_sql = TAKE(sql);
+		*ret_sql = TAKE_PTR(sql);
 	return r;
 }
 
 static int sql_copy_result(struct sql *sql, MYSQL_RES *result, struct rows *rows)
 {
-	const size_t columns = sql->lib.mysql_num_fields(result);
-	const MYSQL_FIELD *fields = sql->lib.mysql_fetch_fields(result);
+	const size_t columns = sql->libmariadb.mysql_num_fields(result);
+	const MYSQL_FIELD *fields = sql->libmariadb.mysql_fetch_fields(result);
 	int r = rows_reset(rows, columns);
 
 	for (size_t i = 0; !r && i < columns; i++)
 		r = rows_add_cell(rows, fields[i].name, fields[i].name_length);
-	for (MYSQL_ROW row; !r && (row = sql->lib.mysql_fetch_row(result));) {
-		const unsigned long *lengths = sql->lib.mysql_fetch_lengths(result);
+	for (MYSQL_ROW row; !r && (row = sql->libmariadb.mysql_fetch_row(result));) {
+		const unsigned long *lengths = sql->libmariadb.mysql_fetch_lengths(result);
 
 		for (size_t i = 0; !r && i < columns; i++)
 			r = rows_add_cell(rows, row[i], lengths[i]);
@@ -320,7 +320,7 @@ int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fa
 
 	if (rows)
 		rows_release(rows);
-	if (sql->closed)
+	if (sql->connection_lost)
 		return sql_set_timeout_fault(fault);
 	va_start(arguments, format);
 	length = vasprintf(&statement, format, arguments);
@@ -329,19 +329,20 @@ int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fa
 		statement = length < 0 ? NULL : statement;
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "an SQL statement is too long");
 	}
-	status = sql->lib.mysql_real_query_start(&failed, sql->mysql, statement,
-						 (unsigned long)length);
+	status = sql->libmariadb.mysql_real_query_start(&failed, sql->mysql, statement,
+							(unsigned long)length);
 	SQL_AWAIT_ASYNC_CALL(sql, deadline, status, mysql_real_query_cont, &failed);
 	if (failed)
 		return sql_set_fault(sql, fault);
-	status = sql->lib.mysql_store_result_start(&result, sql->mysql);
+	status = sql->libmariadb.mysql_store_result_start(&result, sql->mysql);
 	SQL_AWAIT_ASYNC_CALL(sql, deadline, status, mysql_store_result_cont, &result);
 	if (!result)
-		return sql->lib.mysql_errno(sql->mysql) || sql->closed ? sql_set_fault(sql, fault) :
-									 0;
+		return sql->libmariadb.mysql_errno(sql->mysql) || sql->connection_lost ?
+			       sql_set_fault(sql, fault) :
+			       0;
 	if (rows)
 		r = sql_copy_result(sql, result, rows);
-	sql->lib.mysql_free_result(result);
+	sql->libmariadb.mysql_free_result(result);
 	return fault_set_errno(fault, r, "cannot read the query result");
 }
 
@@ -366,14 +367,14 @@ pid_t sql_server_pid(const struct sql *sql)
 	struct ucred owner = {.pid = 0};
 	socklen_t length = sizeof(owner);
 
-	(void)getsockopt(sql->lib.mysql_get_socket(sql->mysql), SOL_SOCKET, SO_PEERCRED, &owner,
-			 &length);
+	(void)getsockopt(sql->libmariadb.mysql_get_socket(sql->mysql), SOL_SOCKET, SO_PEERCRED,
+			 &owner, &length);
 	return owner.pid;
 }
 
 const char *sql_version(const struct sql *sql)
 {
-	const char *version = sql->lib.mysql_get_server_info(sql->mysql);
+	const char *version = sql->libmariadb.mysql_get_server_info(sql->mysql);
 
 	return version ? version : "";
 }

@@ -25,7 +25,7 @@ struct sql;
 
 struct rows {
 	char **cells; /* owned, including the strings; the first row holds the column names */
-	size_t column_count, cell_count, bytes;
+	size_t column_count, cell_count, total_bytes;
 };
 
 #define ROWS_INIT ((struct rows){.cells = NULL})
@@ -43,7 +43,7 @@ size_t rows_count(const struct rows *rows); /* excluding the column names */
 const char *rows_get(const struct rows *rows, size_t row, const char *column);
 
 /* Like rows_get(), but returns "" instead of NULL. */
-const char *rows_text(const struct rows *rows, size_t row, const char *column);
+const char *rows_get_or_empty(const struct rows *rows, size_t row, const char *column);
 
 /* Returns a cell as an integer, or `fallback` if it is missing or not an integer. */
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback);
@@ -74,7 +74,7 @@ struct sql_target {
 	const char *auth_plugins; /* allowed authentication plugins, comma-separated; NULL: any */
 	bool tls;		  /* use TLS; without a CA it is optional */
 	bool verify_host;	  /* the certificate must name the host */
-	const char *ca, *certificate, *key;
+	const char *tls_ca_file, *tls_cert_file, *tls_key_file;
 };
 
 /* Server errors that the agent handles. */

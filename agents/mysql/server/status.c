@@ -16,22 +16,22 @@
 
 #define SQL_GTID_OUT_OF_ORDER 1950   /* ER_GTID_STRICT_OUT_OF_ORDER */
 #define SQL_PRIOR_COMMIT_FAILED 1964 /* ER_PRIOR_COMMIT_FAILED, with parallel appliers */
-/* MySQL 8 reports IO_ERROR_FATAL under its own number. */
-#define IO_ERROR_FATAL_MYSQL 13114
+/* MySQL 8 reports IO_THREAD_SOURCE_FATAL under its own number. */
+#define IO_THREAD_SOURCE_FATAL_MYSQL 13114
 /* The status variables of the current and the old semi-synchronous plugins. */
 #define SEMISYNC_SOURCE_PREFIX "rpl_semi_sync_@(source|master)_"
 #define SEMISYNC_REPLICA_PREFIX "rpl_semi_sync_@(replica|slave)_"
 
-#define REQUIRED_FIELD_COUNT 33 /* a watcher of the previous release omits the later ones */
+#define STATUS_REQUIRED_FIELD_COUNT 33 /* a watcher of the previous release omits the later ones */
 
 /* Querying and comparing ----------------------------------------------------------------------- */
 
 void status_release(struct server_status *status)
 {
-	gtid_release(&status->executed);
-	gtid_release(&status->received);
+	gtid_release(&status->executed_gtids);
+	gtid_release(&status->received_gtids);
 	gtid_release(&status->slave_pos);
-	gtid_release(&status->received_from_source);
+	gtid_release(&status->gtids_from_source);
 	binlog_state_release(&status->binlog_state);
 }
 
@@ -60,7 +60,7 @@ static bool status_has_filter(const struct rows *channels)
 					      "Replicate_Ignore_Domain_Ids"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
-		if (*rows_text(channels, 0, columns[i]))
+		if (*rows_get_or_empty(channels, 0, columns[i]))
 			return true;
 	return rows_number(channels, 0, "Skip_Counter", 0) > 0;
 }
@@ -69,31 +69,31 @@ static void status_read_channel(struct server_status *status, const struct diale
 				const struct rows *rows)
 {
 	const char *io = rows_get(rows, 0, d->io_running_column);
-	const char *error = rows_text(rows, 0, "Last_SQL_Error");
+	const char *error = rows_get_or_empty(rows, 0, "Last_SQL_Error");
 
 	status->has_source = rows_count(rows) > 0;
 	status->receiving = rows_is_true(rows, 0, d->io_running_column);
-	status->connecting = io && !status->receiving && strcmp(io, "No") != 0;
+	status->receiver_connecting = io && !status->receiving && strcmp(io, "No") != 0;
 	status->applying = rows_is_true(rows, 0, d->sql_running_column);
-	status->has_filter = status_has_filter(rows);
+	status->has_repl_filter = status_has_filter(rows);
 	status->has_apply_delay = rows_number(rows, 0, "SQL_Delay", 0) > 0;
-	status->lag = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
+	status->lag_s = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
 	status->io_errno = rows_number(rows, 0, "Last_IO_Errno", 0);
-	if (status->io_errno == IO_ERROR_FATAL_MYSQL)
-		status->io_errno = IO_ERROR_FATAL;
+	if (status->io_errno == IO_THREAD_SOURCE_FATAL_MYSQL)
+		status->io_errno = IO_THREAD_SOURCE_FATAL;
 	status->sql_errno = rows_number(rows, 0, "Last_SQL_Errno", 0);
-	status->source_port = rows_number(rows, 0, d->port_column, 0);
+	status->source_port = rows_number(rows, 0, d->source_port_column, 0);
 	(void)snprintf(status->source_host, sizeof(status->source_host), "%s",
-		       rows_text(rows, 0, d->host_column));
-	(void)snprintf(status->error_message, sizeof(status->error_message), "%s",
-		       *error ? error : rows_text(rows, 0, "Last_IO_Error"));
+		       rows_get_or_empty(rows, 0, d->source_host_column));
+	(void)snprintf(status->last_repl_error, sizeof(status->last_repl_error), "%s",
+		       *error ? error : rows_get_or_empty(rows, 0, "Last_IO_Error"));
 }
 
 /* Returns the row of a status variable; one after the last if there is none. */
 static size_t status_find_variable(const struct rows *rows, const char *pattern)
 {
 	for (size_t i = rows_count(rows); i-- > 0;)
-		if (!fnmatch(pattern, rows_text(rows, i, "Variable_name"),
+		if (!fnmatch(pattern, rows_get_or_empty(rows, i, "Variable_name"),
 			     FNM_EXTMATCH | FNM_CASEFOLD))
 			return i;
 	return rows_count(rows);
@@ -110,52 +110,54 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 {
 	static const char *const histories[] = {"lineage", "executed", "applied"};
 	const char *executed = rows_get(positions, 0, "executed");
-	const char *applied = rows_text(positions, 0, "applied");
+	const char *applied = rows_get_or_empty(positions, 0, "applied");
 	const size_t source_row = status_find_variable(semisync, SEMISYNC_SOURCE_PREFIX "status");
 	int r;
 
-	*status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
-	status->executed = status->received = status->slave_pos = status->received_from_source =
-		GTID_SET_INIT(dialect->flavour);
+	*status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
+	status->executed_gtids = status->received_gtids = status->slave_pos =
+		status->gtids_from_source = GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
 	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%s",
-		       rows_text(positions, 0, "identity"));
+		       rows_get_or_empty(positions, 0, "identity"));
 	status->read_only = rows_is_true(positions, 0, "read_only");
 	status->may_vote = rows_is_true(positions, 0, "settled");
-	status->durable_commits = rows_is_true(positions, 0, "durable");
-	status->domains_apply_unordered = rows_is_true(positions, 0, "unordered");
+	status->commits_are_durable = rows_is_true(positions, 0, "durable");
+	status->may_reorder_domains = rows_is_true(positions, 0, "unordered");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
 	status_read_channel(status, dialect, channels);
 	status->semisync_source = rows_is_true(semisync, source_row, "Value");
 	status->legacy_semisync_plugins =
-		strcasestr(rows_text(semisync, source_row, "Variable_name"), "master_") != NULL;
+		strcasestr(rows_get_or_empty(semisync, source_row, "Variable_name"), "master_") !=
+		NULL;
 	status->semisync_replica = rows_is_true(
 		semisync, status_find_variable(semisync, SEMISYNC_REPLICA_PREFIX "status"),
 		"Value");
 	status->semisync_clients = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "clients");
-	status->waiting_commits =
+	status->commits_awaiting_ack =
 		status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "wait_sessions");
 	status->acked_commits = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "yes_tx");
 
-	r = status_merge_gtids(status, &status->executed, executed);
+	r = status_merge_gtids(status, &status->executed_gtids, executed);
 	if (!r)
-		r = status_merge_gtids(status, &status->executed, applied);
+		r = status_merge_gtids(status, &status->executed_gtids, applied);
 	if (!r)
 		r = status_merge_gtids(status, &status->slave_pos, applied);
 	if (!r)
-		r = gtid_merge(&status->received, &status->executed);
+		r = gtid_merge(&status->received_gtids, &status->executed_gtids);
 	if (!r)
-		r = gtid_merge(&status->received_from_source, &status->slave_pos);
+		r = gtid_merge(&status->gtids_from_source, &status->slave_pos);
 	for (size_t i = 0; !r && dialect->flavour == GTID_MARIADB && i < ARRAY_SIZE(histories); i++)
 		r = binlog_state_add_text(&status->binlog_state,
-					  rows_text(positions, 0, histories[i]));
+					  rows_get_or_empty(positions, 0, histories[i]));
 	for (size_t i = 0; !r && i < rows_count(channels); i++) {
-		const char *received = rows_text(channels, i, dialect->received_column);
+		const char *received =
+			rows_get_or_empty(channels, i, dialect->received_gtids_column);
 
-		r = status_merge_gtids(status, &status->received, received);
+		r = status_merge_gtids(status, &status->received_gtids, received);
 		if (!r)
-			r = status_merge_gtids(status, &status->received_from_source, received);
+			r = status_merge_gtids(status, &status->gtids_from_source, received);
 	}
 	status->own_gtid_count = status_count_gtids_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;
@@ -174,7 +176,7 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
 
 	status_release(status);
 	if (!r)
-		r = sql_query(sql, deadline, fault, &channels, "%s", dialect->channel_query);
+		r = sql_query(sql, deadline, fault, &channels, "%s", dialect->replica_status_query);
 	if (!r)
 		r = sql_query(sql, deadline, fault, &semisync, SHOW_STATUS_LIKE, "rpl_semi_sync%");
 	if (r)
@@ -191,17 +193,17 @@ int status_exclude_errant(struct server_status *status)
 
 	if (!status->has_source || num_parse(status->server_id_or_uuid, 0, UINT32_MAX, &self))
 		return 0;
-	for (size_t i = 0; i < status->executed.count; i++) {
-		const struct gtid_range *last = &status->executed.ranges[i];
+	for (size_t i = 0; i < status->executed_gtids.count; i++) {
+		const struct gtid_range *last = &status->executed_gtids.ranges[i];
 		const uint64_t applied = gtid_last_in_domain(&status->slave_pos, last->domain).to;
 
-		if (last->server == self && last->to > applied)
+		if (last->server_id == self && last->to > applied)
 			status->errant_count += (long long)((last->to - applied) & UINT32_MAX);
 	}
 	if (!status->errant_count)
 		return 0;
 	status->gtids_inconsistent = false;
-	return gtid_copy(&status->received, &status->received_from_source);
+	return gtid_copy(&status->received_gtids, &status->gtids_from_source);
 }
 
 /* Keeps only the MySQL transactions that originated on that server, or only the others. */
@@ -221,24 +223,25 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 	AUTO_GTID struct gtid_set local = GTID_SET_INIT(GTID_MYSQL);
 	int r;
 
-	if (status->executed.flavour != GTID_MYSQL || !status->has_source)
+	if (status->executed_gtids.flavour != GTID_MYSQL || !status->has_source)
 		return 0;
-	r = gtid_subtract(&status->executed, known, &local);
+	r = gtid_subtract(&status->executed_gtids, known, &local);
 	status_filter_by_uuid(&local, status->server_id_or_uuid, true);
 	status->errant_count = (long long)gtid_count_transactions(&local);
-	return r ? r : gtid_subtract(&status->received, &local, &status->received);
+	return r ? r : gtid_subtract(&status->received_gtids, &local, &status->received_gtids);
 }
 
 bool status_has_received(const struct server_status *status, const struct gtid_set *position)
 {
-	if (!gtid_contains(&status->received, position))
+	if (!gtid_contains(&status->received_gtids, position))
 		return false;
 	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
 		const struct gtid_range *last = &position->ranges[i];
 
-		if (gtid_last_in_domain(&status->received, last->domain).server != last->server &&
-		    binlog_state_sequence(&status->binlog_state, last->domain, last->server) <
-			    last->to)
+		if (gtid_last_in_domain(&status->received_gtids, last->domain).server_id !=
+			    last->server_id &&
+		    binlog_state_last_sequence(&status->binlog_state, last->domain,
+					       last->server_id) < last->to)
 			return false;
 	}
 	return true;
@@ -246,7 +249,7 @@ bool status_has_received(const struct server_status *status, const struct gtid_s
 
 bool status_has_received_gtid_text(const struct server_status *status, const char *position)
 {
-	AUTO_GTID struct gtid_set set = GTID_SET_INIT(status->received.flavour);
+	AUTO_GTID struct gtid_set set = GTID_SET_INIT(status->received_gtids.flavour);
 
 	return !gtid_parse(&set, position) && status_has_received(status, &set);
 }
@@ -254,7 +257,7 @@ bool status_has_received_gtid_text(const struct server_status *status, const cha
 int status_find_errant(const struct server_status *replica, const struct server_status *primary,
 		       struct gtid_set *errant)
 {
-	const int r = gtid_subtract(&replica->executed, &primary->executed, errant);
+	const int r = gtid_subtract(&replica->executed_gtids, &primary->executed_gtids, errant);
 
 	/* MySQL sends a transaction before it lists it as executed. */
 	status_filter_by_uuid(errant, primary->server_id_or_uuid, false);
@@ -265,14 +268,14 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 {
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL);
 
-	if (replica->executed.flavour == GTID_MYSQL)
+	if (replica->executed_gtids.flavour == GTID_MYSQL)
 		return status_find_errant(replica, primary, &errant) || errant.count;
 	/*
 	 * A restored former primary reuses GTIDs with its own server ID, so comparing the histories
 	 * can miss its local writes; replica->errant_count reveals them.
 	 */
 	return (replica->errant_count && !replica->applying) ||
-	       !status_has_received(primary, &replica->executed) ||
+	       !status_has_received(primary, &replica->executed_gtids) ||
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
 
@@ -280,9 +283,10 @@ long long status_count_gtids_from_uuid(const struct server_status *status, const
 {
 	uint64_t count = 0;
 
-	for (size_t i = 0; status->executed.flavour == GTID_MYSQL && i < status->executed.count;
+	for (size_t i = 0;
+	     status->executed_gtids.flavour == GTID_MYSQL && i < status->executed_gtids.count;
 	     i++) {
-		const struct gtid_range *range = &status->executed.ranges[i];
+		const struct gtid_range *range = &status->executed_gtids.ranges[i];
 
 		if (!strncasecmp(range->source_uuid, identity, strlen(identity)))
 			count += range->to - range->from + 1;
@@ -308,19 +312,19 @@ bool status_has_data_error(const struct server_status *status)
 	return status->sql_errno && !sql_is_storage_error(status->sql_errno);
 }
 
-bool status_has_unlogged_statement(const struct server_status *status)
+bool status_applier_failed_to_binlog(const struct server_status *status)
 {
 	/* The check before execution has the same number, but not this prefix of a failed query. */
 	static const char executed[] = "Error '";
 
 	return (status->sql_errno == SQL_GTID_OUT_OF_ORDER ||
 		(status->sql_errno == SQL_PRIOR_COMMIT_FAILED && status->errant_count)) &&
-	       !strncmp(status->error_message, executed, sizeof(executed) - 1);
+	       !strncmp(status->last_repl_error, executed, sizeof(executed) - 1);
 }
 
 bool status_may_reorder_commits(const struct server_status *status)
 {
-	return status->domains_apply_unordered && status->applying && status->received.count > 1;
+	return status->may_reorder_domains && status->applying && status->received_gtids.count > 1;
 }
 
 bool status_is_reconnecting(const struct server_status *status)
@@ -329,7 +333,7 @@ bool status_is_reconnecting(const struct server_status *status)
 	static const long long transient[] = {0,    1040, 1158, 1159, 1160, 1161,
 					      2002, 2003, 2005, 2006, 2013};
 
-	for (size_t i = 0; status->connecting && i < ARRAY_SIZE(transient); i++)
+	for (size_t i = 0; status->receiver_connecting && i < ARRAY_SIZE(transient); i++)
 		if (status->io_errno == transient[i])
 			return true;
 	return false;
@@ -345,13 +349,13 @@ enum status_field_type {
 	FIELD_TYPE_BINLOG_STATE
 };
 
-/* The keys are part of the protocol, so a member that is renamed needs STATUS_FIELD_AS. */
-#define STATUS_FIELD_AS(kind, member, key)                                                         \
+/* The keys are part of the protocol, so a member that is renamed needs STATUS_FIELD_WITH_KEY. */
+#define STATUS_FIELD_WITH_KEY(kind, member, key)                                                   \
 	{                                                                                          \
 		key, kind, offsetof(struct server_status, member),                                 \
 			sizeof(((struct server_status *)0)->member)                                \
 	}
-#define STATUS_FIELD(kind, member) STATUS_FIELD_AS(kind, member, #member)
+#define STATUS_FIELD(kind, member) STATUS_FIELD_WITH_KEY(kind, member, #member)
 
 static const struct status_field {
 	const char *name;
@@ -359,43 +363,43 @@ static const struct status_field {
 	size_t offset, size;
 } status_fields[] = {
 	STATUS_FIELD(FIELD_TYPE_BOOL, read_only),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, may_vote, "settled"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, may_vote, "settled"),
 	STATUS_FIELD(FIELD_TYPE_BOOL, has_source),
 	STATUS_FIELD(FIELD_TYPE_BOOL, receiving),
-	STATUS_FIELD(FIELD_TYPE_BOOL, connecting),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, receiver_connecting, "connecting"),
 	STATUS_FIELD(FIELD_TYPE_BOOL, applying),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_source, "semi_writer"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_replica, "semi_replica"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, legacy_semisync_plugins, "semi_old"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, gtids_inconsistent, "conflict"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, repl_state_stale, "outdated"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, semisync_clients, "semi_clients"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, waiting_commits, "semi_waiting"),
-	STATUS_FIELD(FIELD_TYPE_NUMBER, lag),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, io_errno, "io_error"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, sql_errno, "sql_error"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, semisync_source, "semi_writer"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, semisync_replica, "semi_replica"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, legacy_semisync_plugins, "semi_old"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, gtids_inconsistent, "conflict"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, repl_state_stale, "outdated"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, semisync_clients, "semi_clients"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, commits_awaiting_ack, "semi_waiting"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, lag_s, "lag"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, io_errno, "io_error"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, sql_errno, "sql_error"),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, source_port),
 	STATUS_FIELD(FIELD_TYPE_TEXT, source_host),
-	STATUS_FIELD_AS(FIELD_TYPE_TEXT, error_message, "error"),
-	STATUS_FIELD(FIELD_TYPE_GTID_SET, executed),
-	STATUS_FIELD(FIELD_TYPE_GTID_SET, received),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_TEXT, last_repl_error, "error"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_GTID_SET, executed_gtids, "executed"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_GTID_SET, received_gtids, "received"),
 	STATUS_FIELD(FIELD_TYPE_BINLOG_STATE, binlog_state),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, durable_commits, "durable"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, connections_full, "saturated"),
-	STATUS_FIELD(FIELD_TYPE_BOOL, no_primary),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, applier_blocked, "blocked"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, acked_commits, "semi_acked"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, errant_count, "errant"),
-	STATUS_FIELD_AS(FIELD_TYPE_TEXT, copy_error, "copy"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, config_hash, "peers_hash"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, has_filter, "filtered"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, has_apply_delay, "delayed"),
-	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, primary_problem, "problem"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, must_step_down, "step_down"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, domains_apply_unordered, "unordered"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, primary_is_live, "live_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, commits_are_durable, "durable"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, max_connections_reached, "saturated"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_not_writable, "no_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, applier_blocked, "blocked"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, acked_commits, "semi_acked"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, errant_count, "errant"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_TEXT, copy_error, "copy"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, watcher_config_hash, "peers_hash"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, has_repl_filter, "filtered"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, has_apply_delay, "delayed"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, primary_problem, "problem"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, must_step_down, "step_down"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, may_reorder_domains, "unordered"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_is_live, "live_primary"),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)
@@ -424,7 +428,8 @@ int status_print(const struct server_status *status, pid_t server, struct buf *t
 	AUTO_RECORD struct record record = RECORD_INIT;
 	int r = 0;
 
-	buf_addf(text, "server=%d\nmysql=%d\n", server, status->executed.flavour == GTID_MYSQL);
+	buf_addf(text, "server=%d\nmysql=%d\n", server,
+		 status->executed_gtids.flavour == GTID_MYSQL);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(status_fields); i++) {
 		AUTO_BUF struct buf value = BUF_INIT;
 
@@ -470,14 +475,15 @@ int status_parse(struct server_status *status, const char *text, pid_t *ret_serv
 	if (record_get_number(&record, "server", 0, INT_MAX, &server) ||
 	    record_get_number(&record, "mysql", 0, 1, &mysql))
 		return -EINVAL;
-	status->executed.flavour = status->received.flavour = mysql ? GTID_MYSQL : GTID_MARIADB;
+	status->executed_gtids.flavour = status->received_gtids.flavour = mysql ? GTID_MYSQL :
+										  GTID_MARIADB;
 	for (size_t i = 0; !r && i < ARRAY_SIZE(status_fields); i++) {
 		const struct status_field *field = &status_fields[i];
 		const char *value = record_get(&record, field->name);
 
 		if (value)
 			r = status_parse_field(field, (char *)status + field->offset, value);
-		else if (i < REQUIRED_FIELD_COUNT)
+		else if (i < STATUS_REQUIRED_FIELD_COUNT)
 			r = -EINVAL;
 	}
 	*ret_server = (pid_t)server;

@@ -18,7 +18,8 @@ struct sql;
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
 
 #define STATUS_LAG_UNKNOWN (-1)
-#define IO_ERROR_FATAL 1236 /* io_errno: the source cannot send the requested transactions */
+#define IO_THREAD_SOURCE_FATAL                                                                     \
+	1236 /* io_errno: the source cannot send the requested transactions */
 
 /*
  * `may_vote` says whether the server may vote in an election. It is the value of relay_log_purge:
@@ -31,21 +32,21 @@ struct server_status {
 		[GTID_SOURCE_TEXT_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
 	bool read_only;
 	bool may_vote;
-	bool connections_full; /* max_connections is reached */
-	bool durable_commits;  /* commits survive a power failure */
-	bool has_source;       /* replication is configured */
+	bool max_connections_reached; /* max_connections is reached */
+	bool commits_are_durable;     /* commits survive a power failure */
+	bool has_source;	      /* replication is configured */
 	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
-	bool receiving, connecting, applying;
-	bool has_filter;	      /* replication skips some transactions */
-	bool has_apply_delay;	      /* a replication delay (MASTER_DELAY) is configured */
-	bool domains_apply_unordered; /* MariaDB: the appliers keep the order only within a GTID domain */
+	bool receiving, receiver_connecting, applying;
+	bool has_repl_filter;	  /* replication skips some transactions */
+	bool has_apply_delay;	  /* a replication delay (MASTER_DELAY) is configured */
+	bool may_reorder_domains; /* MariaDB: the appliers keep the order only within a GTID domain */
 	bool legacy_semisync_plugins; /* MySQL: the plugins with the old names are loaded */
 	bool semisync_source;	      /* commits require an acknowledgement */
 	bool semisync_replica;	      /* the receiver acknowledges */
 	long long semisync_clients;   /* connected replicas that acknowledge */
-	long long waiting_commits;
+	long long commits_awaiting_ack;
 	long long acked_commits; /* commits acknowledged so far */
-	long long lag;		 /* seconds, or STATUS_LAG_UNKNOWN */
+	long long lag_s;	 /* seconds, or STATUS_LAG_UNKNOWN */
 	long long io_errno, sql_errno;
 	long long connections, max_connections;
 	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
@@ -54,21 +55,21 @@ struct server_status {
 	long long errant_count;
 	char source_host[256];
 	long long source_port;
-	char error_message[256];	      /* the last replication error */
-	struct gtid_set executed;	      /* applied, or written by clients */
-	struct gtid_set received;	      /* executed, or in the relay log */
-	struct gtid_set slave_pos;	      /* MariaDB: committed by the applier */
-	struct gtid_set received_from_source; /* applied, or in the relay log */
-	struct binlog_state binlog_state;     /* MariaDB: the last GTID of each server ID */
-	bool gtids_inconsistent;	      /* the server's positions contradict each other */
+	char last_repl_error[256];	   /* the last replication error */
+	struct gtid_set executed_gtids;	   /* applied, or written by clients */
+	struct gtid_set received_gtids;	   /* executed, or in the relay log */
+	struct gtid_set slave_pos;	   /* MariaDB: committed by the applier */
+	struct gtid_set gtids_from_source; /* applied, or in the relay log */
+	struct binlog_state binlog_state;  /* MariaDB: the last GTID of each server ID */
+	bool gtids_inconsistent;	   /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	long long config_hash; /* config_replication_hash() of the watcher's parameters */
-	bool repl_state_stale; /* another node reports a different replication state */
-	bool no_primary;       /* the primary in the replication state accepts no writes */
-	bool primary_is_live;  /* it reports that it does; both are false without its report */
-	bool applier_blocked;  /* the applier has a backlog and makes no progress */
-	/* The next three are from health_decide(). */
+	long long watcher_config_hash; /* config_replication_hash() of the watcher's parameters */
+	bool repl_state_stale;	       /* another node reports a different replication state */
+	bool primary_not_writable;     /* the primary in the replication state accepts no writes */
+	bool primary_is_live; /* it reports that it does; both are false without its report */
+	bool applier_blocked; /* the applier has a backlog and makes no progress */
+	/* The next three are from health_decide_role_state(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
 	bool must_step_down;	   /* this node must not be the primary */
@@ -134,7 +135,7 @@ bool status_is_reconnecting(const struct server_status *status);
  * transaction took its sequence number meanwhile. The position does not include that statement, and
  * an ALTER TABLE is not undone, so resuming replication could execute it twice.
  */
-bool status_has_unlogged_statement(const struct server_status *status);
+bool status_applier_failed_to_binlog(const struct server_status *status);
 
 /* Returns whether the applier has an error that another attempt would repeat, even on working storage. */
 bool status_has_data_error(const struct server_status *status);

@@ -98,19 +98,20 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 /* Eligibility ---------------------------------------------------------------------------------- */
 
-enum data_verdict data_verdict(const struct datadir_facts *f)
+enum data_verdict data_verdict_from_facts(const struct datadir_facts *f)
 {
 	const enum data_verdict complete = f->has_errant_gtids ? DATA_ERRANT : DATA_VERIFIED;
 
-	if (!f->cluster_repl->epoch || (f->cluster_repl->election_forced &&
-					node_names_has(&f->cluster_repl->ack_nodes, f->node)))
+	if (!f->cluster_repl_state->epoch ||
+	    (f->cluster_repl_state->election_forced &&
+	     node_names_has(&f->cluster_repl_state->ack_nodes, f->node)))
 		return complete;
 	if (f->data_tainted)
 		return DATA_TAINTED;
 	if (!f->has_watermark)
-		return f->datadir_repl->epoch ? complete : DATA_NEVER_REPLICATED;
-	if (!f->same_datadir)
-		return DATA_REPLACED;
+		return f->datadir_repl_state->epoch ? complete : DATA_NEVER_REPLICATED;
+	if (!f->watermark_datadir_matches)
+		return DATA_FILES_REPLACED;
 	return f->reaches_watermark ? complete : DATA_BELOW_WATERMARK;
 }
 
@@ -121,23 +122,24 @@ bool data_may_vote(const struct datadir_facts *f)
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
 	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
-	verdict = data_verdict(&voter);
+	verdict = data_verdict_from_facts(&voter);
 	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
 		return true;
 	/*
 	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
 	 * election that ended that epoch collected every commit that the node held.
 	 */
-	return verdict == DATA_BELOW_WATERMARK && f->datadir_repl->epoch == f->watermark_epoch &&
-	       strcmp(f->cluster_repl->primary, f->node) != 0 &&
-	       !repl_state_needs_relay_log(f->cluster_repl, f->node, f->datadir_repl);
+	return verdict == DATA_BELOW_WATERMARK &&
+	       f->datadir_repl_state->epoch == f->watermark_epoch &&
+	       strcmp(f->cluster_repl_state->primary, f->node) != 0 &&
+	       !repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state);
 }
 
 bool data_must_catch_up(const struct datadir_facts *f, bool rolls_back)
 {
 	return !data_may_vote(f) ||
 	       (rolls_back &&
-		repl_state_needs_relay_log(f->cluster_repl, f->node, f->datadir_repl));
+		repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state));
 }
 
 const char *data_verdict_message(enum data_verdict verdict)
@@ -145,7 +147,7 @@ const char *data_verdict_message(enum data_verdict verdict)
 	static const char *const messages[] = {
 		[DATA_VERIFIED] = "the data directory is complete",
 		[DATA_NEVER_REPLICATED] = "the data directory has never replicated in this cluster",
-		[DATA_REPLACED] =
+		[DATA_FILES_REPLACED] =
 			"the data directory was replaced or lost a relay log, and may lack acknowledged commits",
 		[DATA_BELOW_WATERMARK] =
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",

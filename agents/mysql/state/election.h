@@ -65,23 +65,24 @@ enum data_verdict {
 	DATA_VERIFIED,
 	DATA_NEVER_REPLICATED, /* has never replicated in this cluster */
 	/* Files were replaced or deleted, and the position that they had reached is unknown. */
-	DATA_REPLACED,
+	DATA_FILES_REPLACED,
 	DATA_BELOW_WATERMARK, /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,	      /* complete, but also contains transactions written on this replica */
-	DATA_TAINTED,	      /* the tables may differ from the position (context_set_tainted()) */
+	DATA_TAINTED, /* the tables may differ from the position (context_set_data_tainted()) */
 };
 
 struct datadir_facts {
 	const char *node;
-	const struct repl_state *cluster_repl; /* the cluster's replication state */
-	const struct repl_state *datadir_repl; /* from quorate.state; epoch 0 without that file */
+	const struct repl_state *cluster_repl_state; /* the cluster's replication state */
+	const struct repl_state
+		*datadir_repl_state; /* from quorate.state; epoch 0 without that file */
 	bool has_watermark; /* the node has a watermark; the three fields below are then valid */
 	long long watermark_epoch;
-	bool same_datadir, reaches_watermark;
+	bool watermark_datadir_matches, reaches_watermark;
 	bool has_errant_gtids, data_tainted;
 };
 
-enum data_verdict data_verdict(const struct datadir_facts *facts);
+enum data_verdict data_verdict_from_facts(const struct datadir_facts *facts);
 
 /*
  * Returns whether the node's position may count in an election: it includes every commit that the

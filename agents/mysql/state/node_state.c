@@ -21,10 +21,14 @@
 #define BOOT_ID_TEXT_MAX 64
 
 const char *const server_state_names[] = {
-	[STATE_DOWN] = "down",		 [STATE_NOT_REPLICATING] = "detached",
-	[STATE_FOLLOWING] = "following", [STATE_RECEIVER_STOPPED] = "frozen",
-	[STATE_PRIMARY] = "writer",	 [STATE_DEMOTING] = "retiring",
-	[STATE_DIVERGED] = "diverged",	 NULL,
+	[STATE_DOWN] = "down",
+	[STATE_NOT_REPLICATING] = "detached",
+	[STATE_REPLICATING] = "following",
+	[STATE_RECEIVER_STOPPED] = "frozen",
+	[STATE_PRIMARY] = "writer",
+	[STATE_DEMOTING] = "retiring",
+	[STATE_DIVERGED] = "diverged",
+	NULL,
 };
 
 bool server_state_may_vote(enum server_state state)
@@ -61,7 +65,7 @@ int node_state_parse(struct node_state *state, const char *text)
 int node_state_load(struct node_state *state, int dir)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = untrusted_dir_read(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
+	const int r = untrusted_dir_read_file(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
 
 	if (r)
 		return r == -EFBIG ? -EINVAL : r;
@@ -75,7 +79,7 @@ int node_state_save(const struct node_state *state, int dir)
 	node_state_print(state, &text);
 	return buf_error(&text) ?
 		       -ENOMEM :
-		       untrusted_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
+		       untrusted_dir_replace_file(dir, NODE_STATE_FILE, text.data, text.length);
 }
 
 /* The files in /var/lib/quorate ---------------------------------------------------------------- */
@@ -128,7 +132,9 @@ static int statedir_write_file(const char *instance, const char *suffix, const s
 	if (r || !durable)
 		return r ? r : file_replace(path, text->data, text->length);
 	r = untrusted_dir_open(statedir_path(), &dir);
-	return r ? r : untrusted_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
+	return r ? r :
+		   untrusted_dir_replace_file(dir, strrchr(path, '/') + 1, text->data,
+					      text->length);
 }
 
 int data_loss_alert_save(const char *instance, const char *message)

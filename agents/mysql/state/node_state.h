@@ -19,7 +19,7 @@
 enum server_state {
 	STATE_DOWN,		/* no server */
 	STATE_NOT_REPLICATING,	/* read-only; neither receives nor applies */
-	STATE_FOLLOWING,	/* replicates from the primary */
+	STATE_REPLICATING,	/* replicates from the primary */
 	STATE_RECEIVER_STOPPED, /* applies its relay log, but receives and acknowledges nothing */
 	STATE_PRIMARY,		/* the primary */
 	STATE_DEMOTING,		/* a primary that is stopping its writes */

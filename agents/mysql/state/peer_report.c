@@ -65,7 +65,7 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 vote->node, server_state_names[report->state], vote->epoch, vote->may_lack_commits,
 		 report->may_vote, report->ring_leader_id, report->ring_seq,
 		 report->in_reply_to.sender_id, report->in_reply_to.query_id, report->lag_s,
-		 semisync_role_names[report->semisync], report->waiting_commits);
+		 semisync_role_names[report->semisync_role], report->waiting_commits);
 	node_names_print(&report->sync_set, text);
 	buf_addf(text, " office=%s received=",
 		 *report->promotion_timing ? report->promotion_timing : "-");
@@ -157,7 +157,7 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	report->in_reply_to.query_id =
 		parse_node_and_number(&f, "asked=", &report->in_reply_to.sender_id);
 	report->lag_s = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
-	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
+	report->semisync_role = fields_next_choice(&f, "semi=", semisync_role_names);
 	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
 		return -EINVAL;
@@ -283,7 +283,7 @@ const struct peer_entry *peer_reports_primary(const struct peer_reports *reports
 		if (r->state == STATE_PRIMARY &&
 		    (!primary || r->vote.epoch > primary->report.vote.epoch ||
 		     (r->vote.epoch == primary->report.vote.epoch &&
-		      primary->report.semisync == SEMISYNC_REPLICA)))
+		      primary->report.semisync_role == SEMISYNC_REPLICA)))
 			primary = &reports->entries[i];
 	}
 	return primary;

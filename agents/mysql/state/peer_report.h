@@ -77,9 +77,9 @@ struct peer_report {
 	bool awaits_full_copy; /* waits for a full copy, and acknowledges nothing before its next start */
 	/* Unapplied transactions, if the receiver stops or the applier is slow. */
 	long long unapplied_transactions;
-	long long longest_write_s; /* the primary's sessions_longest_write_s() */
+	long long longest_write_s; /* the primary's sessions_oldest_write_age_s() */
 	struct peer_health health;
-	enum semisync_role semisync;
+	enum semisync_role semisync_role;
 	long long waiting_commits; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
 	struct node_names sync_set;

@@ -167,22 +167,22 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	return next;
 }
 
-static bool repl_state_may_edit_replica(const struct repl_state *repl, const char *primary,
-					const char *node)
+static bool repl_state_may_edit_node_sets(const struct repl_state *repl, const char *primary,
+					  const char *node)
 {
 	return repl->epoch && !strcmp(repl->primary, primary) && strcmp(primary, node) != 0;
 }
 
-int repl_state_add_to_acks(struct repl_state *repl, const char *primary, const char *node)
+int repl_state_add_ack_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_replica(repl, primary, node))
+	if (!repl_state_may_edit_node_sets(repl, primary, node))
 		return -EPERM;
 	return node_names_has(&repl->ack_nodes, node) ? 0 : node_names_add(&repl->ack_nodes, node);
 }
 
-int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const char *node)
+int repl_state_add_to_sync_set(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_replica(repl, primary, node) ||
+	if (!repl_state_may_edit_node_sets(repl, primary, node) ||
 	    !node_names_has(&repl->ack_nodes, node))
 		return -EPERM;
 	return node_names_has(&repl->sync_set, node) ? 0 : node_names_add(&repl->sync_set, node);
@@ -190,7 +190,7 @@ int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const c
 
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_replica(repl, primary, node))
+	if (!repl_state_may_edit_node_sets(repl, primary, node))
 		return -EPERM;
 	node_names_remove(&repl->sync_set, node);
 	node_names_remove(&repl->ack_nodes, node);
@@ -255,7 +255,7 @@ static struct repl_state repl_state_with_freshness(const struct repl_state *repl
 	return resolved;
 }
 
-static struct repl_state select_latest_without_revision(const struct repl_state_copies *copies)
+static struct repl_state latest_unversioned_repl_state(const struct repl_state_copies *copies)
 {
 	const struct repl_state *known = copies->datadir_copy.epoch > copies->disk_copy.epoch ?
 						 &copies->datadir_copy :
@@ -277,7 +277,7 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->disk_copy;
 
 	if (!latest->revision)
-		return select_latest_without_revision(copies);
+		return latest_unversioned_repl_state(copies);
 	if (option->epoch > latest->epoch) {
 		/*
 		 * An earlier release recorded its epoch only in the data directory. On a node with a

@@ -112,12 +112,12 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 					const struct node_names *voters);
 
 /*
- * repl_state_add_to_acks() adds the replica `node` to `ack_nodes`, repl_state_add_to_sync() adds it to `sync_set`, and
+ * repl_state_add_ack_node() adds the replica `node` to `ack_nodes`, repl_state_add_to_sync_set() adds it to `sync_set`, and
  * repl_state_remove_node() removes it from both; state/sync_plan.h decides when. Each returns 0, or -EPERM
  * if `primary` is not the primary, `node` is the primary, or a joining node is not in `ack_nodes`.
  */
-int repl_state_add_to_acks(struct repl_state *repl, const char *primary, const char *node);
-int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const char *node);
+int repl_state_add_ack_node(struct repl_state *repl, const char *primary, const char *node);
+int repl_state_add_to_sync_set(struct repl_state *repl, const char *primary, const char *node);
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node);
 
 /*

@@ -14,13 +14,13 @@
 #include "mysql/state/node_state.h"
 #include "ocf/call.h"
 
-#define STORE_ATTRIBUTE_NAME_MAX 300
-#define STORE_POLL_INTERVAL_MS 5
-#define STORE_POLL_MAX_INTERVAL_MS 320
+#define REPL_STORE_ATTRIBUTE_NAME_MAX 300
+#define ATTRD_POLL_INTERVAL_MS 5
+#define ATTRD_POLL_MAX_INTERVAL_MS 320
 
 /* Running Pacemaker's tools -------------------------------------------------------------------- */
 
-#define TOOL_ATTEMPT_TIMEOUT_MS 10000
+#define PCMK_TOOL_ATTEMPT_TIMEOUT_MS 10000
 
 /* Exit statuses for a missing object. attrd_updater of Pacemaker 2.1.5 uses CRM_EX_CONFIG. */
 #define CRM_EX_NOSUCH 105
@@ -31,7 +31,7 @@ struct pcmk_tool {
 	const char *name;   /* for messages; NULL: argv[0] */
 	bool missing_is_ok; /* treat "no such object" as success, with empty output */
 	struct buf output;
-	struct spawn spawn;
+	struct spawned_process spawn;
 	int spawn_error;
 };
 
@@ -40,15 +40,17 @@ struct pcmk_tools {
 	size_t count;
 };
 
-#define AUTO_TOOLS CLEANUP(tools_release)
+#define AUTO_PCMK_TOOLS CLEANUP(pcmk_tools_release)
 
-static int tool_finish(struct pcmk_tool *tool, const struct deadline *deadline, struct fault *fault)
+static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadline,
+			  struct fault *fault)
 {
 	const char *name = tool->name ? tool->name : tool->argv[0];
 	int status = 0, code, r = tool->spawn_error;
 
 	while (!r) {
-		const struct deadline attempt = deadline_capped(deadline, TOOL_ATTEMPT_TIMEOUT_MS);
+		const struct deadline attempt =
+			deadline_capped(deadline, PCMK_TOOL_ATTEMPT_TIMEOUT_MS);
 
 		buf_clear(&tool->output);
 		r = spawn_finish(&tool->spawn, &attempt, &tool->output, &status);
@@ -68,10 +70,11 @@ static int tool_finish(struct pcmk_tool *tool, const struct deadline *deadline, 
 }
 
 /*
- * Runs the tools concurrently. A tool that does not finish within TOOL_ATTEMPT_TIMEOUT_MS is run again until
+ * Runs the tools concurrently. A tool that does not finish within PCMK_TOOL_ATTEMPT_TIMEOUT_MS is run again until
  * the deadline, so each must be idempotent.
  */
-static int tools_run(struct pcmk_tools *tools, const struct deadline *deadline, struct fault *fault)
+static int pcmk_tools_run(struct pcmk_tools *tools, const struct deadline *deadline,
+			  struct fault *fault)
 {
 	int first = 0;
 
@@ -80,14 +83,14 @@ static int tools_run(struct pcmk_tools *tools, const struct deadline *deadline, 
 		tool->spawn_error = spawn_begin(tool->argv, &tool->spawn);
 	}
 	for (size_t i = 0; i < tools->count; i++) {
-		const int r = tool_finish(&tools->list[i], deadline, first ? NULL : fault);
+		const int r = pcmk_tool_wait(&tools->list[i], deadline, first ? NULL : fault);
 
 		first = first ? first : r;
 	}
 	return first;
 }
 
-static void tools_release(struct pcmk_tools *tools)
+static void pcmk_tools_release(struct pcmk_tools *tools)
 {
 	while (tools->count)
 		buf_release(&tools->list[--tools->count].output);
@@ -96,10 +99,10 @@ static void tools_release(struct pcmk_tools *tools)
 /* The copies ----------------------------------------------------------------------------------- */
 
 /* Builds the name RESOURCE-quorate-KIND. The instances of a clone ("db:0", "db:1") share it. */
-static const char *store_attribute_name(const struct repl_store *store, const char *kind,
-					char name[STORE_ATTRIBUTE_NAME_MAX])
+static const char *repl_store_attribute_name(const struct repl_store *store, const char *kind,
+					     char name[REPL_STORE_ATTRIBUTE_NAME_MAX])
 {
-	(void)snprintf(name, STORE_ATTRIBUTE_NAME_MAX, "%.*s-quorate-%s",
+	(void)snprintf(name, REPL_STORE_ATTRIBUTE_NAME_MAX, "%.*s-quorate-%s",
 		       resource_name_length(store->instance), store->instance, kind);
 	return name;
 }
@@ -111,7 +114,8 @@ static struct pcmk_tool attribute_query_tool(const char *name)
 				  .missing_is_ok = true};
 }
 
-void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy_fn *add)
+void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
+				 repl_state_copy_add_fn *add)
 {
 	const char *node, *value;
 	struct repl_state repl;
@@ -121,27 +125,27 @@ void store_parse_attributes(char *output, struct repl_state_copies *copies, stor
 			add(copies, node, &repl);
 }
 
-static int store_read_attribute(const struct repl_store *store, const char *kind,
-				struct repl_state_copies *copies, store_add_copy_fn *add)
+static int repl_store_read_attribute(const struct repl_store *store, const char *kind,
+				     struct repl_state_copies *copies, repl_state_copy_add_fn *add)
 {
-	char name[STORE_ATTRIBUTE_NAME_MAX];
-	AUTO_TOOLS struct pcmk_tools tools = {
-		{attribute_query_tool(store_attribute_name(store, kind, name))}, 1};
-	const int r = tools_run(&tools, store->deadline, store->fault);
+	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
+		{attribute_query_tool(repl_store_attribute_name(store, kind, name))}, 1};
+	const int r = pcmk_tools_run(&tools, store->deadline, store->fault);
 
 	if (!r)
-		store_parse_attributes(tools.list[0].output.data, copies, add);
+		repl_store_parse_attributes(tools.list[0].output.data, copies, add);
 	return r;
 }
 
-int store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
+int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
 {
-	char option[STORE_ATTRIBUTE_NAME_MAX], current[STORE_ATTRIBUTE_NAME_MAX];
-	AUTO_TOOLS struct pcmk_tools tools = {
+	char option[REPL_STORE_ATTRIBUTE_NAME_MAX], current[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
-			   store_attribute_name(store, "ledger", option), "-G", "-q"},
+			   repl_store_attribute_name(store, "ledger", option), "-G", "-q"},
 		  .missing_is_ok = true},
-		 attribute_query_tool(store_attribute_name(store, "current", current))},
+		 attribute_query_tool(repl_store_attribute_name(store, "current", current))},
 		2};
 	struct repl_state own;
 	int r;
@@ -154,29 +158,29 @@ int store_read_copies(const struct repl_store *store, struct repl_state_copies *
 	copies->no_local_copy = r == -ENOENT;
 	if (!r)
 		repl_state_copies_add_disk(copies, store->local_node, &own);
-	r = tools_run(&tools, store->deadline, store->fault);
+	r = pcmk_tools_run(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
-	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_attrd);
+	repl_store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_attrd);
 	if (copies->attrd_copy.epoch && copies->cib_option.epoch <= copies->attrd_copy.epoch &&
 	    !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy))
 		return 0;
-	return store_read_attribute(store, "stored", copies, repl_state_copies_add_disk);
+	return repl_store_read_attribute(store, "stored", copies, repl_state_copies_add_disk);
 }
 
 /*
  * Polls until the node attributes of all members show the new state. attrd_updater returns before
  * its update is delivered to the cluster, and pacemaker-attrd applies it only on delivery.
  */
-static int store_await_attrd(const struct repl_store *store, const struct node_names *members,
-			     const struct repl_state *repl)
+static int repl_store_await_attrd(const struct repl_store *store, const struct node_names *members,
+				  const struct repl_state *repl)
 {
-	for (int pause = STORE_POLL_INTERVAL_MS;;
-	     pause *= pause < STORE_POLL_MAX_INTERVAL_MS ? 2 : 1) {
+	for (int pause = ATTRD_POLL_INTERVAL_MS;;
+	     pause *= pause < ATTRD_POLL_MAX_INTERVAL_MS ? 2 : 1) {
 		struct repl_state_copies seen = {.writable_node = NULL};
-		const int r =
-			store_read_attribute(store, "current", &seen, repl_state_copies_add_attrd);
+		const int r = repl_store_read_attribute(store, "current", &seen,
+							repl_state_copies_add_attrd);
 
 		if (r)
 			return r;
@@ -187,7 +191,7 @@ static int store_await_attrd(const struct repl_store *store, const struct node_n
 					"cannot update the replication state: another node changed it concurrently");
 			if (node_names_has_all(&seen.attrd_copy_holders, members))
 				return 0;
-			if (pause == STORE_POLL_MAX_INTERVAL_MS)
+			if (pause == ATTRD_POLL_MAX_INTERVAL_MS)
 				return fault_set(
 					store->fault, FAULT_GENERIC, -EAGAIN,
 					"cannot update the replication state: the cluster membership is changing");
@@ -201,68 +205,68 @@ static int store_await_attrd(const struct repl_store *store, const struct node_n
 }
 
 /* Runs tools that have `text` among their arguments. */
-static int store_run_write_tools(const struct repl_store *store, struct pcmk_tools *tools,
-				 const struct buf *text)
+static int repl_store_run_write_tools(const struct repl_store *store, struct pcmk_tools *tools,
+				      const struct buf *text)
 {
 	return buf_error(text) ? fault_no_memory(store->fault) :
-				 tools_run(tools, store->deadline, store->fault);
+				 pcmk_tools_run(tools, store->deadline, store->fault);
 }
 
-int store_announce_repl_state(const struct repl_store *store, const struct node_names *members,
-			      struct repl_state *repl)
+int repl_store_announce(const struct repl_store *store, const struct node_names *members,
+			struct repl_state *repl)
 {
-	AUTO_TOOLS struct pcmk_tools tools = {.count = 0};
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
 	int r;
 
 	repl->revision++;
 	repl->freshness = FRESHNESS_CURRENT;
 	repl_state_print_full(repl, &text);
-	(void)store_attribute_name(store, "current", name);
+	(void)repl_store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
 		tools.list[tools.count] =
 			(struct pcmk_tool){.argv = {ATTRD_UPDATER_PATH, "-n", name, "-p", "-N",
 						    members->names[tools.count], "-U", text.data}};
-	r = store_run_write_tools(store, &tools, &text);
-	return r ? r : store_await_attrd(store, members, repl);
+	r = repl_store_run_write_tools(store, &tools, &text);
+	return r ? r : repl_store_await_attrd(store, members, repl);
 }
 
-int store_write_cib_option(const struct repl_store *store, const struct repl_state *repl)
+int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_TOOLS struct pcmk_tools tools = {.count = 1};
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
 
 	repl_state_print(repl, &text);
 	tools.list[0] = (struct pcmk_tool){
 		.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
-			 store_attribute_name(store, "ledger", name), "-v", text.data}};
-	return store_run_write_tools(store, &tools, &text);
+			 repl_store_attribute_name(store, "ledger", name), "-v", text.data}};
+	return repl_store_run_write_tools(store, &tools, &text);
 }
 
-int store_publish_local_copy(const struct repl_store *store, const struct repl_state *repl)
+int repl_store_publish_disk_copy(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_TOOLS struct pcmk_tools tools = {.count = 1};
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
 
 	if (repl)
 		repl_state_print_full(repl, &text);
 	tools.list[0] = (struct pcmk_tool){
-		.argv = {ATTRD_UPDATER_PATH, "-n", store_attribute_name(store, "stored", name),
+		.argv = {ATTRD_UPDATER_PATH, "-n", repl_store_attribute_name(store, "stored", name),
 			 "-p", repl ? "-U" : "-D", repl ? text.data : NULL}};
-	return store_run_write_tools(store, &tools, &text);
+	return repl_store_run_write_tools(store, &tools, &text);
 }
 
 /* The members ---------------------------------------------------------------------------------- */
 
-int store_read_partition_members(const struct repl_store *store, const struct node_names *preferred,
-				 struct node_names *ret_members)
+int query_partition_members(const struct repl_store *store, const struct node_names *preferred,
+			    struct node_names *ret_members)
 {
-	AUTO_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_NODE_PATH, "-q"}}, {.argv = {CRM_NODE_PATH, "-p"}}}, 2};
-	const int r = tools_run(&tools, store->deadline, store->fault);
+	const int r = pcmk_tools_run(&tools, store->deadline, store->fault);
 	char *members = tools.list[1].output.data;
 
 	/* Newer versions of crm_node also report a missing quorum by their exit status. */
@@ -279,12 +283,12 @@ int store_read_partition_members(const struct repl_store *store, const struct no
 	return r;
 }
 
-bool store_node_is_down(const char *node, const struct deadline *deadline)
+bool node_is_down_in_cib(const char *node, const struct deadline *deadline)
 {
 	char path[NODE_NAME_MAX + 64];
-	AUTO_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CIBADMIN_PATH, "--query", "--no-children", "--xpath", path}}}, 1};
 
 	(void)snprintf(path, sizeof(path), "//node_state[@uname='%s'][@expected='down']", node);
-	return !tools_run(&tools, deadline, NULL);
+	return !pcmk_tools_run(&tools, deadline, NULL);
 }

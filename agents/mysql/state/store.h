@@ -27,37 +27,39 @@ struct repl_store {
 };
 
 /* Reads all three kinds of copies of the replication state into *copies. Changes nothing. */
-int store_read_copies(const struct repl_store *store, struct repl_state_copies *copies);
+int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies);
 
 /*
  * Increments the revision and sets the state as a private node attribute of every node in
  * `members`. Returns after pacemaker-attrd has applied all of these updates.
  */
-int store_announce_repl_state(const struct repl_store *store, const struct node_names *members,
-			      struct repl_state *repl);
+int repl_store_announce(const struct repl_store *store, const struct node_names *members,
+			struct repl_state *repl);
 
-int store_write_cib_option(const struct repl_store *store, const struct repl_state *repl);
+int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl);
 
 /*
  * Publishes this node's stored copy in a private node attribute, for the other nodes to read.
  * Deletes the attribute if `repl` is NULL.
  */
-int store_publish_local_copy(const struct repl_store *store, const struct repl_state *repl);
+int repl_store_publish_disk_copy(const struct repl_store *store, const struct repl_state *repl);
 
-typedef void store_add_copy_fn(struct repl_state_copies *, const char *, const struct repl_state *);
+typedef void repl_state_copy_add_fn(struct repl_state_copies *, const char *,
+				    const struct repl_state *);
 
 /*
  * Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it
  * modifies.
  */
-void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy_fn *add);
+void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
+				 repl_state_copy_add_fn *add);
 
 /*
  * Lists the members of this node's partition; in a cluster too large for the list, the nodes in
  * `preferred` come first. Returns 0, -EPERM without quorum, or another -errno, with the fault set.
  */
-int store_read_partition_members(const struct repl_store *store, const struct node_names *preferred,
-				 struct node_names *ret_members);
+int query_partition_members(const struct repl_store *store, const struct node_names *preferred,
+			    struct node_names *ret_members);
 
 /* Returns whether Pacemaker has fenced the node or has seen it shut down. */
-bool store_node_is_down(const char *node, const struct deadline *deadline);
+bool node_is_down_in_cib(const char *node, const struct deadline *deadline);

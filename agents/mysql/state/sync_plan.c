@@ -21,11 +21,11 @@ static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_
 	const struct node_names before = next->ack_nodes;
 
 	for (size_t i = 0; i < facts->running_nodes.count; i++)
-		(void)repl_state_add_to_acks(next, next->primary, facts->running_nodes.names[i]);
+		(void)repl_state_add_ack_node(next, next->primary, facts->running_nodes.names[i]);
 	for (size_t i = 0; i < facts->stopped_nodes.count; i++)
 		(void)repl_state_remove_node(next, next->primary, facts->stopped_nodes.names[i]);
 	for (size_t i = 0; i < facts->starting_nodes.count; i++)
-		(void)repl_state_add_to_acks(next, next->primary, facts->starting_nodes.names[i]);
+		(void)repl_state_add_ack_node(next, next->primary, facts->starting_nodes.names[i]);
 	return !node_names_has_all(&next->ack_nodes, &before);
 }
 
@@ -58,7 +58,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		 * and a later call adds the replica if it has caught up since.
 		 */
 		if (caught_up && facts->requires_ack)
-			(void)repl_state_add_to_sync(next, next->primary, node);
+			(void)repl_state_add_to_sync_set(next, next->primary, node);
 		plan.requires_ack |= caught_up || (facts->requires_ack &&
 						   node_names_has(&facts->connected_nodes, node));
 	}

@@ -17,7 +17,7 @@
 
 #define COPY_RETRY_DELAY_MS 10000
 #define COPY_RETRY_MAX_DELAY_MS 640000
-#define COPY_JOBS_LINE_MAX 512
+#define COPY_JOB_OUTPUT_LINE_MAX 512
 #define COPY_PHASE_PREPARE "prepare" /* a phase without progress counters */
 
 /* Needed to read all of the server's files, and to switch to its user. */
@@ -74,7 +74,7 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 		if (bytes[i] == '\n') {
 			copy_job_read_line(job, job->partial_line.data);
 			buf_clear(&job->partial_line);
-		} else if (job->partial_line.length < COPY_JOBS_LINE_MAX) {
+		} else if (job->partial_line.length < COPY_JOB_OUTPUT_LINE_MAX) {
 			buf_add(&job->partial_line, &bytes[i], 1);
 		}
 	}
@@ -123,15 +123,15 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 /* The password goes over a pipe, since the watcher has removed it from its environment. */
 static int copy_job_start(struct copy_job *job)
 {
-	static const struct child_ops ops = {.output = copy_job_on_output,
-					     .done = copy_job_on_exit};
+	static const struct child_ops ops = {.on_output = copy_job_on_output,
+					     .on_exited = copy_job_on_exit};
 	struct watcher *w = job->watcher;
 	struct fault fault = FAULT_INIT;
 	AUTO_CONTEXT struct context ctx = {.config = w->config, .fault = &fault};
 	/* A repair starts the server, which needs the watcher's privileges. */
 	const struct child_options plan = {
 		.argv = (const char *const[]){job->subcommand, NULL},
-		.input = ctx.repl_password,
+		.stdin_data = ctx.repl_password,
 		.max_privileges = job == &w->copy_jobs.repair ? NULL : &copy_job_privileges,
 		.ops = &ops,
 		.data = job};
@@ -252,7 +252,7 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 		refusal = "the local server does not answer";
 	else if (server_is_writable(w))
 		refusal = "this node is the primary";
-	else if (!s->repl.epoch || s->status.no_primary)
+	else if (!s->repl.epoch || s->status.primary_not_writable)
 		refusal = "there is no primary to copy from";
 	else if (w->copy_jobs.repair.child)
 		refusal = "the replica is being repaired";
@@ -265,19 +265,19 @@ static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
 {
 	const struct local_server *s = &w->server;
 
-	call_load_record(&w->call);
+	call_load_record(&w->ocf_call);
 	if (w->copy_jobs.reinit_check.child)
 		return "checking that a copy is possible";
 	if (copy->length && copy_jobs_copy_is_pending(&w->copy_jobs))
 		return copy->data;
-	if (copy_jobs_copy_is_pending(&w->copy_jobs) || context_is_repairing(&w->call) ||
+	if (copy_jobs_copy_is_pending(&w->copy_jobs) || context_is_repairing(&w->ocf_call) ||
 	    !s->has_status)
 		return "installing the copy";
-	if (record_get(&w->call.run_record, RECORD_REINIT_REQUESTED) ||
-	    record_get(&w->call.run_record, RECORD_RESYNC_REASON))
+	if (record_get(&w->ocf_call.run_record, RECORD_REINIT_REQUESTED) ||
+	    record_get(&w->ocf_call.run_record, RECORD_RESYNC_REASON))
 		return "stopping replication";
 	if (s->poll_results.data_verdict == DATA_VERIFIED &&
-	    node_names_has(&s->repl.sync_set, w->self))
+	    node_names_has(&s->repl.sync_set, w->local_node))
 		return REINIT_IN_SYNC;
 	return REINIT_CATCHING_UP;
 }
@@ -300,10 +300,10 @@ void reinit_handle_request(struct watcher *w, struct server_request *request, bo
 			      "the full copy failed and will be retried: %s",
 			      copy_jobs_joiner_error(&w->copy_jobs));
 	if (r) {
-		server_answer_with_error(request, r, &fault);
+		control_answer_with_error(request, r, &fault);
 		return;
 	}
 	copy_jobs_print_progress(&w->copy_jobs, &copy);
 	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage_text(w, &copy));
-	server_answer(request, buf_error(&text), text.data);
+	control_answer(request, buf_error(&text), text.data);
 }

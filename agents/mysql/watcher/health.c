@@ -135,7 +135,8 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 	/* A commit that waits for its acknowledgement is already part of the position. */
 	const bool committed = next->semisync_source ?
 				       next->acked_commits != last->acked_commits :
-				       gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
+				       gtid_compare(&next->executed_gtids, &last->executed_gtids) !=
+					       GTID_EQUAL;
 
 	if (!w->server.has_status)
 		w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
@@ -150,7 +151,7 @@ static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 
 	if (outcome >= COMMIT_PROBE_STORAGE_ERROR && (int)outcome != h->commit_probe.result)
 		log_line(&w->log, LOG_WARNING, "the commit probe has failed: %s",
-			 job->call.fault.reason);
+			 job->ocf_call.fault.reason);
 	health_check_mark_ended(&h->commit_probe, (int)outcome);
 	if (!job->result)
 		health_record_commit(w);
@@ -215,7 +216,7 @@ static void health_start_login_tests(struct watcher *w, bool all)
 						.done = health_on_login_done,
 						.node_index = i};
 
-		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
+		if (peer && strcmp(node, w->local_node) != 0 && health_check_is_due(check) &&
 		    (all || peer->report.state == STATE_PRIMARY))
 			health_check_mark_started(
 				check, server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
@@ -233,7 +234,7 @@ static int health_write_test_file(const char *directory)
 	if (r)
 		return r;
 	(void)unlinkat(dir, WRITE_TEST_FILE, 0);
-	r = untrusted_dir_create(dir, WRITE_TEST_FILE, &file);
+	r = untrusted_dir_create_file(dir, WRITE_TEST_FILE, &file);
 	if (r) /* other users and servers share a temporary directory */
 		return r == -EEXIST ? 0 : r;
 	(void)unlinkat(dir, WRITE_TEST_FILE, 0);
@@ -317,7 +318,7 @@ static void health_on_storage_test_done(int status, bool timed_out, void *data)
  */
 static void health_start_storage_test(struct watcher *w)
 {
-	static const struct child_ops ops = {.done = health_on_storage_test_done};
+	static const struct child_ops ops = {.on_exited = health_on_storage_test_done};
 	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
 				    w->server.poll_results.log_path_prefixes, NULL};
 	const struct child_options plan = {
@@ -360,7 +361,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 	return false;
 }
 
-void health_start_failover_tests(struct watcher *w)
+void health_test_if_primary_suspect(struct watcher *w)
 {
 	if (!health_primary_is_suspect(w))
 		return;
@@ -398,17 +399,17 @@ static void health_evaluate(struct watcher *w)
 	const int probe = health_check_result(&h->commit_probe);
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const struct health_facts facts = {
-		.self = w->self,
+		.local_node = w->local_node,
 		.repl = &w->server.repl,
 		.reports = &w->reports,
 		.node_count = h->nodes.count,
-		.now = now,
+		.now_ms = now,
 		.health_timeout_ms = w->config->health_timeout,
 		.since_commit_ms = now - h->committed_at,
-		.ack_wait_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
-		.commit_probe = probe == CHECK_OVERDUE ? COMMIT_PROBE_OVERDUE :
-				probe == CHECK_UNKNOWN ? COMMIT_PROBE_NO_ERROR :
-							 (enum commit_probe_outcome)probe,
+		.ack_wait_ms = w->server.commits_stalled ? now - w->server.commit_acked_at : 0,
+		.commit_probe_outcome = probe == CHECK_OVERDUE ? COMMIT_PROBE_OVERDUE :
+					probe == CHECK_UNKNOWN ? COMMIT_PROBE_NO_ERROR :
+								 (enum commit_probe_outcome)probe,
 		.storage_failed = health_storage_is_failing(h),
 		.storage_test_pending = health_storage_test_is_pending(h),
 		.committed_since_promotion = !h->no_commit_since_promotion,
@@ -417,7 +418,7 @@ static void health_evaluate(struct watcher *w)
 					   h->max_session_id_at_outage,
 	};
 	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
-	const struct config_node *self = config_find_node(&h->nodes, w->self);
+	const struct config_node *self = config_find_node(&h->nodes, w->local_node);
 	char text[PROBLEM_TEXT_MAX];
 
 	if (next.problem != h->decision.problem)
@@ -434,10 +435,10 @@ static void health_evaluate(struct watcher *w)
 	else if (h->max_session_id_at_outage < 0)
 		h->max_session_id_at_outage = w->server.poll_results.max_session_id;
 	if (!next.problem_since || next.has_successor || h->primary_failed_at)
-		h->primary_failed_at = next.problem_since ? facts.now : 0;
+		h->primary_failed_at = next.problem_since ? facts.now_ms : 0;
 	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
-				  facts.commit_probe != COMMIT_PROBE_LOCK_TIMEOUT &&
-				  (h->commit_probe.running || facts.commit_probe)))
+				  facts.commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
+				  (h->commit_probe.running || facts.commit_probe_outcome)))
 		health_start_storage_test(w);
 }
 
@@ -451,7 +452,7 @@ bool health_local_primary_has_failed(const struct watcher *w)
 bool health_awaits_successor(const struct watcher *w)
 {
 	return health_local_primary_has_failed(w) &&
-	       peer_reports_max_epoch(&w->reports) <= w->health.primary_epoch;
+	       peer_reports_max_epoch(&w->reports) <= w->health.last_epoch_as_primary;
 }
 
 enum storage_state health_storage_state(const struct watcher *w)
@@ -470,8 +471,8 @@ void health_reply_storage_state(struct watcher *w, struct server_request *reques
 	char text[24];
 
 	health_start_storage_test(w);
-	server_answer(request, health_storage_test_is_pending(&w->health) ? -EINPROGRESS : 0,
-		      num_format(health_storage_state(w), text));
+	control_answer(request, health_storage_test_is_pending(&w->health) ? -EINPROGRESS : 0,
+		       num_format(health_storage_state(w), text));
 }
 
 void health_tick(struct watcher *w)
@@ -479,9 +480,9 @@ void health_tick(struct watcher *w)
 	struct health *h = &w->health;
 
 	health_start_login_tests(w, false);
-	health_start_failover_tests(w);
+	health_test_if_primary_suspect(w);
 	if (local_node_is_primary(w)) {
-		h->primary_epoch = w->server.node_state.repl.epoch;
+		h->last_epoch_as_primary = w->server.node_state.repl.epoch;
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};

@@ -13,7 +13,7 @@
 #include "mysql/server/process.h"
 #include "mysql/watcher/private.h"
 
-#define EXIT_POLL_INTERVAL_MS 500 /* between checks for the exit of a killed server */
+#define SERVER_EXIT_POLL_INTERVAL_MS 500 /* between checks for the exit of a killed server */
 #define SUBCOMMAND_ARGUMENTS_MAX 8
 
 bool server_is_writable(const struct watcher *w)
@@ -42,7 +42,7 @@ int watcher_spawn_subcommand(struct watcher *w, struct child_options plan, struc
 	for (size_t i = 0; plan.argv[i]; i++)
 		argv[i + 1] = plan.argv[i];
 	plan.argv = argv;
-	plan.input_length = plan.input ? strlen(plan.input) : 0;
+	plan.stdin_length = plan.stdin_data ? strlen(plan.stdin_data) : 0;
 	return r ? r : child_start(w->loop, &plan, ret_child, fault);
 }
 
@@ -51,7 +51,7 @@ static void server_job_free(void *data)
 	struct server_job *job = data;
 
 	context_close(&job->ctx);
-	record_release(&job->call.run_record);
+	record_release(&job->ocf_call.run_record);
 	cleanup_close(&job->pidfd);
 	job->watcher->server_job_count--;
 	free(job);
@@ -60,11 +60,11 @@ static void server_job_free(void *data)
 static void server_job_run(void *data)
 {
 	struct server_job *job = data;
-	struct sql *kept = TAKE(job->ctx.sql);
+	struct sql *kept = TAKE_PTR(job->ctx.sql);
 
-	(void)record_load(&job->call.run_record, job->call.record_path);
-	job->result = context_open(&job->ctx, &job->call, job->call.config);
-	job->ctx.deadline = job->call.deadline;
+	(void)record_load(&job->ocf_call.run_record, job->ocf_call.record_path);
+	job->result = context_open(&job->ctx, &job->ocf_call, job->ocf_call.config);
+	job->ctx.deadline = job->ocf_call.deadline;
 	job->ctx.sql = kept;
 	if (!job->result)
 		job->result = job->run(job);
@@ -81,8 +81,9 @@ static void server_job_on_done(void *data)
 int server_job_start(struct watcher *w, const struct server_job *plan, long long milliseconds,
 		     struct blocking_job **ret_job)
 {
-	static const struct blocking_job_ops ops = {
-		.run = server_job_run, .done = server_job_on_done, .abandon = server_job_free};
+	static const struct blocking_job_ops ops = {.run = server_job_run,
+						    .done = server_job_on_done,
+						    .free_if_abandoned = server_job_free};
 	struct server_job *job = malloc(sizeof(*job));
 	struct blocking_job *unused;
 	int r;
@@ -94,12 +95,12 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	*job = *plan;
 	job->watcher = w;
 	job->server_pid = w->server.pid;
-	job->call = w->call;
-	job->call.run_record = RECORD_INIT;
-	job->call.config_at_start = NULL;
-	job->call.fault = FAULT_INIT;
-	job->call.lock_fd = job->pidfd = -1;
-	job->call.deadline = deadline_in(milliseconds);
+	job->ocf_call = w->ocf_call;
+	job->ocf_call.run_record = RECORD_INIT;
+	job->ocf_call.config_at_start = NULL;
+	job->ocf_call.fault = FAULT_INIT;
+	job->ocf_call.lock_fd = job->pidfd = -1;
+	job->ocf_call.deadline = deadline_in(milliseconds);
 	w->server_job_count++;
 	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);
 	if (r)
@@ -131,14 +132,14 @@ int server_job_connect(struct server_job *job)
 static int server_job_start_server(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
-	int lock, r = lockfile_take(job->call.lock_path, &ctx->deadline, &lock);
+	int lock, r = lockfile_take(job->ocf_call.lock_path, &ctx->deadline, &lock);
 
 	if (r)
 		return context_fail(
 			ctx, r, "cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
 	while (process_is_unkillable(ctx->config) && !deadline_passed(&ctx->deadline))
-		(void)poll(NULL, 0, EXIT_POLL_INTERVAL_MS);
+		(void)poll(NULL, 0, SERVER_EXIT_POLL_INTERVAL_MS);
 	return process_find(ctx->config) ? 0 : recovery_await_election_and_start(ctx);
 }
 
@@ -147,7 +148,7 @@ void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 	w->write_fence_or_start_job = NULL;
 	if (job->result)
 		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
-			 job->call.fault.reason);
+			 job->ocf_call.fault.reason);
 	else
 		log_line(&w->log, LOG_INFO, "restarted the database server");
 	watcher_defer(w, TASK_POLL);

@@ -19,7 +19,7 @@
 static bool report_is_stale(const struct cluster_status *s, const struct peer_entry *entry)
 {
 	if (s->clustered && !s->last_peer_query_id) /* the other nodes could not be queried */
-		return strcmp(entry->report.vote.node, s->self) != 0;
+		return strcmp(entry->report.vote.node, s->local_node) != 0;
 	return entry->last_answered_query_id <
 	       (entry->report.may_vote ? s->first_peer_query_id : s->last_peer_query_id);
 }
@@ -43,8 +43,8 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 	/* Without a primary, the in-sync set is shown as the local node has stored it. */
-	const struct peer_entry *sync_source = primary ? primary :
-							 peer_reports_find(s->reports, s->self);
+	const struct peer_entry *sync_source =
+		primary ? primary : peer_reports_find(s->reports, s->local_node);
 	const struct peer_report *r = &entry->report;
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->gtids_snapshot.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
@@ -82,7 +82,8 @@ struct last_failover {
 	char phase_timings[PROMOTION_TIMING_TEXT_MAX];
 };
 
-static bool output_read_failover(const struct cluster_status *s, struct last_failover *failover)
+static bool output_parse_last_failover(const struct cluster_status *s,
+				       struct last_failover *failover)
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 
@@ -119,13 +120,13 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 	if (row.lag_s != PEER_REPORT_LAG_UNKNOWN)
 		(void)snprintf(lag, sizeof(lag), "%llds", row.lag_s);
 	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  %s",
-		 strcmp(r->vote.node, s->self) ? ' ' : '*', r->vote.node,
+		 strcmp(r->vote.node, s->local_node) ? ' ' : '*', r->vote.node,
 		 row.stale ? "unknown" : row.role, r->vote.epoch, row.in_sync ? "yes" : "no", lag,
-		 semisync_labels[r->semisync], row.errant_count,
+		 semisync_labels[r->semisync_role], row.errant_count,
 		 row.position.length ? row.position.data : "-");
 	if (row.stale)
 		buf_addf(text, NODE_NOT_RESPONDING_TEXT "%s)", row.role);
-	else if (r->state == STATE_FOLLOWING && r->lag_s == PEER_REPORT_LAG_UNKNOWN)
+	else if (r->state == STATE_REPLICATING && r->lag_s == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
 		buf_addf(text, ", %s", output_problem_text(s, r, problem));
@@ -161,7 +162,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 "IN SYNC", "LAG", "SEMI-SYNC", "ERRANT", "POSITION");
 	for (size_t i = 0; i < s->reports->count; i++)
 		output_print_node(s, &s->reports->entries[i], text);
-	if (output_read_failover(s, &failover)) {
+	if (output_parse_last_failover(s, &failover)) {
 		for (char *c = failover.phase_timings; *c; c++)
 			if (*c == ',' || *c == '=')
 				*c = *c == ',' ? ';' : ' ';
@@ -183,7 +184,7 @@ static json_t *output_json_failover(const struct cluster_status *s)
 	char *rest = failover.phase_timings;
 	json_t *phases;
 
-	if (!output_read_failover(s, &failover))
+	if (!output_parse_last_failover(s, &failover))
 		return json_null();
 	phases = json_object();
 	for (char *number; (number = strsep(&rest, ","));) {
@@ -209,7 +210,7 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I, s:s, s:b}",
 		"node", json_sanitized_string(r->vote.node), "role", row.role, "position",
 		row.position.data, "errant_position", row.errant_position.data, "semi_sync",
-		semisync_role_names[r->semisync], "lag",
+		semisync_role_names[r->semisync_role], "lag",
 		row.lag_s == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag_s),
 		"epoch", (json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
 		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant_count, "partial",
@@ -241,8 +242,9 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 	json_dump_and_free(
 		json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:I, s:b, s:b, s:f, s:o, s:o}",
 			  "resource", json_sanitized_string(s->resource), "node",
-			  json_sanitized_string(s->self), "writer", json_sanitized_string(name),
-			  "error", json_sanitized_string(s->poll_error), "copy",
+			  json_sanitized_string(s->local_node), "writer",
+			  json_sanitized_string(name), "error",
+			  json_sanitized_string(s->poll_error), "copy",
 			  json_sanitized_string(s->copy_progress_text), "copy_progress",
 			  output_json_full_copy(s->incoming_copy), "last_failover",
 			  output_json_failover(s), "epoch",

@@ -6,7 +6,7 @@
 #include "mysql/state/peer_report.h"
 
 struct cluster_status {
-	const char *resource, *self;
+	const char *resource, *local_node;
 	const struct config_nodes *nodes; /* may be NULL */
 	const struct peer_reports *reports;
 	/* The queries that were sent for the baseline and after it; 0 without a cluster. */

@@ -106,8 +106,8 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	context_log(ctx, LOG_ERR, "this replica has skipped transactions of the primary after %s",
 		    last->gtid_binlog_pos);
 	/* A running monitor may already have checked the taint marker. */
-	ctx->status.has_filter = true;
-	return context_set_tainted(ctx, true);
+	ctx->status.has_repl_filter = true;
+	return context_set_data_tainted(ctx, true);
 }
 
 /*
@@ -121,7 +121,7 @@ static int detect_skipped_gtids(struct gtid_skip_detector *skipped_gtids, struct
 	int r;
 
 	*skipped_gtids = (struct gtid_skip_detector){.server_pid = server};
-	if (ctx->status.executed.flavour != GTID_MARIADB || !ctx->status.read_only ||
+	if (ctx->status.executed_gtids.flavour != GTID_MARIADB || !ctx->status.read_only ||
 	    ctx->data_tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
 	    context_is_dual_primary(ctx))
 		return 0;
@@ -177,7 +177,7 @@ static void collect_log_directories(struct server_job *job)
  * Both nodes find a conflict. A returning node that finds it as a replica is rebuilt, so the primary
  * that has continued alone need not report it. Between two primaries, either may be right.
  */
-static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *search)
+static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan *search)
 {
 	const struct deadline limit = deadline_capped(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
 	struct logfile_location relay, binary;
@@ -191,17 +191,17 @@ static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *se
 		r = context_find_log_index(ctx, LOGFILE_BINARY, &binary);
 	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
-	sequence = conflicts_find(search, &relay, &binary, &limit);
+	sequence = row_conflict_find(search, &relay, &binary, &limit);
 	if (!sequence)
 		return 0;
 	context_log(ctx, LOG_WARNING,
 		    "transaction number %" PRIu64
 		    " of the other node has replaced a row that differed here",
 		    sequence);
-	if (ctx->datadir_state.server_state == STATE_FOLLOWING &&
+	if (ctx->datadir_state.server_state == STATE_REPLICATING &&
 	    ctx->config->resync != RESYNC_NONE)
-		return context_set_tainted(ctx, true);
-	if (ctx->datadir_state.server_state == STATE_FOLLOWING ||
+		return context_set_data_tainted(ctx, true);
+	if (ctx->datadir_state.server_state == STATE_REPLICATING ||
 	    (!ctx->status.read_only && ctx->repl.sync_set.count > 1))
 		context_alert_data_loss(
 			ctx,
@@ -217,19 +217,19 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
-	if (detect_skipped_gtids(&results->skip_detector, ctx, job->server_pid) ||
+	if (detect_skipped_gtids(&results->gtid_skip_detector, ctx, job->server_pid) ||
 	    (!job->poll_options.peer_query_count &&
-	     inspect_write_conflicts(ctx, &results->conflict_scan)))
+	     inspect_write_conflicts(ctx, &results->write_conflict_scan)))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
-	results->data_verdict = eligibility_verdict(ctx);
+	results->data_verdict = eligibility_data_verdict(ctx);
 	results->may_vote = eligibility_may_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
 	results->unapplied_transactions = replica_unapplied_count(ctx);
 	results->applier_caught_up = !results->unapplied_transactions &&
 				     replica_catch_up_pending(ctx);
 	results->longest_write_s = job->poll_options.peer_query_count && !ctx->status.read_only ?
-					   sessions_longest_write_s(ctx) :
+					   sessions_oldest_write_age_s(ctx) :
 					   0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!job->poll_options.peer_query_count)
@@ -265,12 +265,12 @@ static int inspect_server(struct server_job *job)
 	int r = server_job_connect(job);
 
 	if (r && job->server_pid && context_has_role(ctx, "standby") &&
-	    (r == -ECONNREFUSED || context_recorded_value(ctx, RECORD_IN_CRASH_RECOVERY))) {
+	    (r == -ECONNREFUSED || run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))) {
 		AUTO_BUF struct buf io = BUF_INIT;
 
 		/* No server reports its recovery over SQL, but the amount read shows progress. */
 		if (!proc_read(job->server_pid, "io", &io) && !strncmp(io.data, "rchar:", 6))
-			fault_prefix(
+			fault_prepend(
 				ctx->fault,
 				"the server is starting or in crash recovery, and has read %lld MB: ",
 				strtoll(io.data + 6, NULL, 10) / 1000000);
@@ -281,19 +281,19 @@ static int inspect_server(struct server_job *job)
 		r = sum_status_vars(ctx, "Threads_connected", &status->connections);
 	if (!r && !status->read_only)
 		r = sum_status_vars(ctx, "Com%event", &status->event_ddl_count);
-	status->connections_full = status->max_connections &&
-				   status->connections >= status->max_connections;
+	status->max_connections_reached = status->max_connections &&
+					  status->connections >= status->max_connections;
 	if (!r)
 		r = inspect_and_adjust_replication(job);
 	if (!*job->poll_results.log_path_prefixes &&
-	    (job->server_pid || context_recorded_value(ctx, RECORD_REPAIR_STATUS)))
+	    (job->server_pid || run_record_value(ctx, RECORD_REPAIR_STATUS)))
 		collect_log_directories(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
 	if (!r && job->poll_options.read_repl_state) {
 		(void)context_read_repl_state(ctx);
-		job->call.fault = FAULT_INIT;
+		job->ocf_call.fault = FAULT_INIT;
 	}
 	return r;
 }
@@ -312,13 +312,13 @@ static enum server_state classify_server_state(const struct watcher *w)
 		return STATE_PRIMARY;
 	if (status->gtids_inconsistent)
 		return STATE_DIVERGED;
-	if (status->has_source && (status->receiving || status->connecting))
-		return STATE_FOLLOWING;
+	if (status->has_source && (status->receiving || status->receiver_connecting))
+		return STATE_REPLICATING;
 	return status->has_source && status->applying ? STATE_RECEIVER_STOPPED :
 							STATE_NOT_REPLICATING;
 }
 
-int poll_build_report(struct watcher *w, struct peer_report *report)
+int build_local_report(struct watcher *w, struct peer_report *report)
 {
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
@@ -326,14 +326,14 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	*report = (struct peer_report){
 		.vote = {.epoch = s->node_state.repl.epoch,
 			 .may_lack_commits = s->node_state.may_lack_commits,
-			 .received_gtids.flavour = status->received.flavour},
+			 .received_gtids.flavour = status->received_gtids.flavour},
 		.state = classify_server_state(w),
 		.lag_s = PEER_REPORT_LAG_UNKNOWN,
 		.awaits_full_copy = copy_jobs_copy_is_pending(&w->copy_jobs) &&
 				    !status->semisync_replica,
 		.sync_set = s->repl.sync_set,
 	};
-	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
+	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->local_node);
 	(void)snprintf(report->promotion_timing, sizeof(report->promotion_timing), "%s",
 		       s->promotion_timing);
 	if (w->peers)
@@ -344,25 +344,25 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	/* A server that no longer answers must not vote with its last known position. */
 	report->may_vote = !s->poll_error && s->poll_results.may_vote && status->may_vote;
 	report->errant_count = s->poll_results.errant_count;
-	report->lag_s = !s->poll_error && status->has_source ? status->lag :
+	report->lag_s = !s->poll_error && status->has_source ? status->lag_s :
 							       PEER_REPORT_LAG_UNKNOWN;
-	report->semisync = status->semisync_source  ? SEMISYNC_SOURCE :
-			   status->semisync_replica ? SEMISYNC_REPLICA :
-						      SEMISYNC_OFF;
+	report->semisync_role = status->semisync_source	 ? SEMISYNC_SOURCE :
+				status->semisync_replica ? SEMISYNC_REPLICA :
+							   SEMISYNC_OFF;
 	report->unapplied_transactions = status->applier_blocked || !status->receiving ?
 						 s->poll_results.unapplied_transactions :
 						 0;
 	report->longest_write_s = s->poll_results.longest_write_s;
-	report->waiting_commits = status->waiting_commits;
-	return gtid_merge(&report->vote.received_gtids, &status->received);
+	report->waiting_commits = status->commits_awaiting_ack;
+	return gtid_merge(&report->vote.received_gtids, &status->received_gtids);
 }
 
-void poll_broadcast_report(struct watcher *w, const struct peer_query *query)
+void broadcast_local_report(struct watcher *w, const struct peer_query *query)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!w->peers || poll_build_report(w, &report))
+	if (!w->peers || build_local_report(w, &report))
 		return;
 	if (query)
 		report.in_reply_to = *query;
@@ -373,7 +373,7 @@ void poll_broadcast_report(struct watcher *w, const struct peer_query *query)
 
 /* The server's process ------------------------------------------------------------------------- */
 
-static void poll_forget_server(struct watcher *w)
+static void forget_server_process(struct watcher *w)
 {
 	if (w->server.pidfd >= 0)
 		loop_unwatch(w->loop, w->server.pidfd);
@@ -390,8 +390,8 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	w->server.exited_at = (double)clock_ns(CLOCK_REALTIME) / 1e9;
 	log_line(&w->log, LOG_INFO, "server process %d has exited", (int)w->server.pid);
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
-	poll_forget_server(w);
-	poll_broadcast_report(w, NULL);
+	forget_server_process(w);
+	broadcast_local_report(w, NULL);
 	if (w->write_fence.server_killed)
 		write_fence_restart_server(w);
 	else
@@ -406,13 +406,13 @@ static void poll_detect_stalls(struct local_server *s, struct server_status *nex
 	const struct server_status *last = &s->status;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	if (!s->has_status || last->waiting_commits <= 0 || next->waiting_commits <= 0 ||
+	if (!s->has_status || last->commits_awaiting_ack <= 0 || next->commits_awaiting_ack <= 0 ||
 	    next->acked_commits != last->acked_commits)
-		s->acked_at = now;
-	if (!s->has_status || gtid_contains(&last->executed, &last->received) ||
-	    gtid_compare(&next->executed, &last->executed) != GTID_EQUAL)
+		s->commit_acked_at = now;
+	if (!s->has_status || gtid_contains(&last->executed_gtids, &last->received_gtids) ||
+	    gtid_compare(&next->executed_gtids, &last->executed_gtids) != GTID_EQUAL)
 		s->applier_progress_at = now;
-	s->commits_stalled = now - s->acked_at >= ACK_STALL_THRESHOLD_MS;
+	s->commits_stalled = now - s->commit_acked_at >= ACK_STALL_THRESHOLD_MS;
 	next->applier_blocked = now - s->applier_progress_at >= APPLIER_BLOCKED_THRESHOLD_MS;
 }
 
@@ -420,24 +420,24 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 {
 	struct local_server *s = &w->server;
 	struct context *ctx = &job->ctx;
-	const char *promotion = record_get(&job->call.run_record, "office");
+	const char *promotion = record_get(&job->ocf_call.run_record, "office");
 
 	(void)snprintf(s->promotion_timing, sizeof(s->promotion_timing), "%s",
 		       promotion ? promotion : "");
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
-	s->poll_fault = job->call.fault;
+	s->poll_fault = job->ocf_call.fault;
 	s->node_state = ctx->datadir_state;
 	s->repl = ctx->repl;
 	s->poll_results.connection_headroom = job->poll_results.connection_headroom;
-	s->poll_results.skip_detector = job->poll_results.skip_detector;
-	s->poll_results.conflict_scan = job->poll_results.conflict_scan;
+	s->poll_results.gtid_skip_detector = job->poll_results.gtid_skip_detector;
+	s->poll_results.write_conflict_scan = job->poll_results.write_conflict_scan;
 	memcpy(s->poll_results.log_path_prefixes, job->poll_results.log_path_prefixes,
 	       sizeof(s->poll_results.log_path_prefixes));
 	if (ctx->sql) {
 		sql_close(&s->sql);
-		s->sql = TAKE(ctx->sql);
+		s->sql = TAKE_PTR(ctx->sql);
 	}
 	if (job->result == -ESRCH) /* it may be killed, but unable to exit */
 		s->has_status = false;
@@ -448,7 +448,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	s->poll_results = job->poll_results;
 	status_release(&s->status);
 	s->status = ctx->status;
-	ctx->status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
+	ctx->status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
 	s->has_status = true;
 }
 
@@ -465,20 +465,21 @@ static bool cluster_needs_connections(const struct watcher *w)
 		s->status.semisync_clients + 1 < (long long)w->reports.count);
 }
 
-static void poll_add_cluster_state(struct watcher *w)
+static void add_cluster_state_to_status(struct watcher *w)
 {
 	struct local_server *s = &w->server;
 	const struct peer_entry *stored_primary = peer_reports_find(&w->reports, s->repl.primary);
 
-	s->status.no_primary = stored_primary && stored_primary->report.state != STATE_PRIMARY;
-	s->status.primary_is_live = stored_primary && !s->status.no_primary;
+	s->status.primary_not_writable = stored_primary &&
+					 stored_primary->report.state != STATE_PRIMARY;
+	s->status.primary_is_live = stored_primary && !s->status.primary_not_writable;
 	s->status.repl_state_stale =
 		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
 		(stored_primary &&
 		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
-	s->status.config_hash = config_replication_hash(w->config);
-	s->poll_results.connection_headroom.wanted = cluster_needs_connections(w);
+	s->status.watcher_config_hash = config_replication_hash(w->config);
+	s->poll_results.connection_headroom.needed_by_cluster = cluster_needs_connections(w);
 	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
 		       copy_jobs_joiner_error(&w->copy_jobs));
 }
@@ -489,7 +490,7 @@ static void poll_add_cluster_state(struct watcher *w)
  */
 static void poll_answer_requests(struct watcher *w)
 {
-	struct poll_queue *q = &w->polls;
+	struct poll_queue *q = &w->poll_queue;
 	const struct local_server *s = &w->server;
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = s->poll_error || !q->request_count ? s->poll_error :
@@ -501,19 +502,19 @@ static void poll_answer_requests(struct watcher *w)
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
-			server_answer_with_error(q->requests[i].request, r, &s->poll_fault);
+			control_answer_with_error(q->requests[i].request, r, &s->poll_fault);
 		else
-			server_answer(q->requests[i].request, 0, text.data);
+			control_answer(q->requests[i].request, 0, text.data);
 	q->request_count = kept;
 }
 
 static void poll_on_done(struct watcher *w, struct server_job *job)
 {
-	struct poll_queue *q = &w->polls;
+	struct poll_queue *q = &w->poll_queue;
 
 	q->job = NULL;
 	if (job->pidfd >= 0) {
-		poll_forget_server(w);
+		forget_server_process(w);
 		w->server.pid = job->server_pid;
 		w->server.pidfd = TAKE_FD(job->pidfd);
 		if (loop_watch(w->loop, w->server.pidfd, POLLIN, poll_on_server_exit, w))
@@ -523,14 +524,14 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 				 (int)w->server.pid);
 	}
 	poll_store_results(w, job);
-	poll_add_cluster_state(w);
+	add_cluster_state_to_status(w);
 	(void)report_startup_status(NULL); /* a server exit is detected from now on */
 	poll_answer_requests(w);
 	write_fence_on_poll_done(w);
 	if (!job->poll_options.peer_query_count)
-		poll_broadcast_report(w, NULL);
+		broadcast_local_report(w, NULL);
 	for (size_t i = 0; i < job->poll_options.peer_query_count; i++)
-		poll_broadcast_report(w, &job->poll_options.peer_queries[i]);
+		broadcast_local_report(w, &job->poll_options.peer_queries[i]);
 	copy_jobs_update_password(&w->copy_jobs, job->ctx.repl_password);
 	if (q->may_start_background_monitor && (w->server.pid || health_storage_state(w)) &&
 	    !w->write_fence_or_start_job)
@@ -543,7 +544,7 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 
 void poll_start(struct watcher *w, long long milliseconds)
 {
-	struct poll_queue *q = &w->polls;
+	struct poll_queue *q = &w->poll_queue;
 	struct server_job plan = {.run = inspect_server,
 				  .done = poll_on_done,
 				  .poll_options = q->next_options,
@@ -553,7 +554,7 @@ void poll_start(struct watcher *w, long long milliseconds)
 	if (q->job)
 		return;
 	plan.poll_options.read_max_session_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
-	plan.ctx.sql = TAKE(w->server.sql);
+	plan.ctx.sql = TAKE_PTR(w->server.sql);
 	q->next_options = (struct poll_options){.peer_query_count = 0};
 	q->requests_before_poll = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
@@ -566,7 +567,7 @@ void poll_start(struct watcher *w, long long milliseconds)
  */
 void poll_tick(struct watcher *w)
 {
-	struct poll_queue *q = &w->polls;
+	struct poll_queue *q = &w->poll_queue;
 
 	q->may_start_background_monitor = true;
 	if (!q->job) {
@@ -580,16 +581,16 @@ void poll_tick(struct watcher *w)
 	if (health_storage_state(w) < STORAGE_FAILING)
 		return;
 	for (size_t i = 0; i < q->request_count; i++)
-		server_answer(q->requests[i].request, -ETIMEDOUT, "");
+		control_answer(q->requests[i].request, -ETIMEDOUT, "");
 	q->request_count = q->requests_before_poll = 0;
 }
 
-void poll_queue_request(struct watcher *w, struct server_request *request, long long milliseconds)
+void poll_enqueue_request(struct watcher *w, struct server_request *request, long long milliseconds)
 {
-	struct poll_queue *q = &w->polls;
+	struct poll_queue *q = &w->poll_queue;
 
 	if (q->request_count == WATCHER_QUEUE_MAX) {
-		server_answer(request, -EBUSY, "too many concurrent monitors");
+		control_answer(request, -EBUSY, "too many concurrent monitors");
 		return;
 	}
 	q->requests[q->request_count].request = request;

@@ -49,8 +49,8 @@ struct gtid_skip_detector {
 /* What a poll derives from the server's status, and passes on to the next poll. */
 struct poll_results {
 	struct connection_headroom connection_headroom;
-	struct gtid_skip_detector skip_detector;
-	struct conflict_scan conflict_scan;
+	struct gtid_skip_detector gtid_skip_detector;
+	struct row_conflict_scan write_conflict_scan;
 	enum data_verdict data_verdict; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
@@ -64,11 +64,11 @@ struct poll_results {
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
 struct server_job {
-	struct context ctx; /* ctx.fault points to call.fault */
-	struct call call;   /* shares only `config` with the watcher's call */
-	pid_t server_pid;   /* updated by server_job_connect(); 0: none */
-	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
-	size_t node_index;  /* index in node_list, for a job about another node */
+	struct context ctx;   /* ctx.fault points to call.fault */
+	struct call ocf_call; /* shares only `config` with the watcher's call */
+	pid_t server_pid;     /* updated by server_job_connect(); 0: none */
+	int pidfd;	      /* owned; set if a poll finds a new server, otherwise -1 */
+	size_t node_index;    /* index in node_list, for a job about another node */
 	struct poll_options poll_options;
 	struct poll_results poll_results;
 	int result;			    /* return value of run() */
@@ -95,7 +95,7 @@ struct local_server {
 	struct poll_results poll_results;
 	bool commits_stalled; /* commits are waiting, and none was acknowledged for a while */
 	/* When a commit was last acknowledged, and when the applier last advanced or was idle. */
-	long long acked_at, applier_progress_at;
+	long long commit_acked_at, applier_progress_at;
 };
 
 struct poll_queue {
@@ -120,8 +120,8 @@ struct write_fence {
 	bool run_record_outdated; /* the run record does not show the fence yet */
 	long long stopping_writes_since; /* when stopping writes started; -1: not in progress */
 	struct attribute promotion_score;
-	char low_score[24];	      /* its value after writes were stopped */
-	struct loop_timer kill_timer; /* expires after retire_timeout */
+	char lowered_promotion_score[24]; /* its value after writes were stopped */
+	struct loop_timer kill_timer;	  /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -140,7 +140,7 @@ struct health {
 	long long max_session_id_at_outage; /* max_session_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
-	long long primary_failed_at, primary_epoch;
+	long long primary_failed_at, last_epoch_as_primary;
 	long long storage_failed_at; /* 0: never */
 	bool crash_unreported;	     /* the server has died, and the storage test is pending */
 };
@@ -181,7 +181,7 @@ struct peer_query_round {
 		enum reply_format {
 			REPLY_WITH_VOTES,
 			REPLY_WITH_STATUS,
-			REPLY_WITH_JSON
+			REPLY_WITH_STATUS_JSON
 		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
 		long long first_query_id; /* the first query that was completed for it, or 0 */
@@ -195,9 +195,9 @@ struct peer_query_round {
 struct watcher {
 	struct loop *loop;
 	struct log log;
-	struct call call;
+	struct call ocf_call;
 	const struct mysql_config *config;
-	char resource[200], self[NODE_NAME_MAX];
+	char resource[200], local_node[NODE_NAME_MAX];
 	bool clustered; /* a promotable instance with a node_list */
 	struct daemon_ctl daemon_ctl;
 	int lock_fd;
@@ -213,12 +213,12 @@ struct watcher {
 	struct write_fence write_fence;
 	struct health health;
 	struct local_server server;
-	struct poll_queue polls;
+	struct poll_queue poll_queue;
 
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
-	struct peer_query_round report_round;
+	struct peer_query_round query_round;
 };
 
 /* jobs.c: work outside the event loop ---------------------------------------------------------- */
@@ -230,7 +230,7 @@ bool watcher_server_hangs(const struct watcher *w);
 
 enum watcher_task {
 	TASK_WRITE_FENCE = 1,	   /* write_fence_evaluate() */
-	TASK_BROADCAST_REPORT = 2, /* poll_broadcast_report() */
+	TASK_BROADCAST_REPORT = 2, /* broadcast_local_report() */
 	TASK_POLL = 4,		   /* poll_start() */
 };
 
@@ -345,7 +345,7 @@ void health_tick(struct watcher *w);
 void health_start_commit_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
-void health_start_failover_tests(struct watcher *w);
+void health_test_if_primary_suspect(struct watcher *w);
 
 /* Looks for commits between w->server.status and the next status of the same server. */
 void health_on_poll_done(struct watcher *w, const struct server_status *next);
@@ -376,17 +376,18 @@ void poll_start(struct watcher *w, long long milliseconds);
 void poll_tick(struct watcher *w);
 
 /* Answers the agent's monitor with a status of the server that is read after the request. */
-void poll_queue_request(struct watcher *w, struct server_request *request, long long milliseconds);
+void poll_enqueue_request(struct watcher *w, struct server_request *request,
+			  long long milliseconds);
 
 /* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
-int poll_build_report(struct watcher *w, struct peer_report *ret_report);
+int build_local_report(struct watcher *w, struct peer_report *ret_report);
 
 /* Sends this node's report to all watchers, as the answer to `query` unless that is NULL. */
-void poll_broadcast_report(struct watcher *w, const struct peer_query *query);
+void broadcast_local_report(struct watcher *w, const struct peer_query *query);
 
 /* requests.c: the control socket --------------------------------------------------------------- */
 
 /* Returns 0, or -errno with the fault set. */
 int control_socket_open(struct watcher *w, struct fault *fault);
 
-void end_report_round_if_complete(struct watcher *w);
+void end_peer_query_round_if_complete(struct watcher *w);

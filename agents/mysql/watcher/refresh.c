@@ -52,7 +52,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->receiving,
 				 status->applying,
 				 status->applier_blocked,
-				 status->connections_full,
+				 status->max_connections_reached,
 				 status->semisync_source,
 				 status->semisync_clients,
 				 status->event_ddl_count,
@@ -69,7 +69,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 		const long long peer[] = {w->reports.entries[i].node_id,
 					  r->state,
 					  r->vote.epoch,
-					  r->semisync,
+					  r->semisync_role,
 					  (long long)r->sync_set.count,
 					  r->may_vote,
 					  r->errant_count > 0,
@@ -105,17 +105,17 @@ static void on_monitor_exit(int status, bool timed_out, void *data)
 		background_monitor_schedule(w);
 	watcher_defer(w, TASK_WRITE_FENCE); /* the instance lock is free */
 	if (w->background_monitor.pending_failure)
-		report_resource_failure(w, TAKE(w->background_monitor.pending_failure));
+		report_resource_failure(w, TAKE_PTR(w->background_monitor.pending_failure));
 }
 
 /* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
 void background_monitor_tick(struct watcher *w)
 {
-	static const struct child_ops ops = {.done = on_monitor_exit};
+	static const struct child_ops ops = {.on_exited = on_monitor_exit};
 	/* A pipe keeps the password out of /proc/PID/environ. */
 	const struct child_options plan = {.argv = (const char *const[]){WATCHER_MONITOR_ACTION,
 									 NULL},
-					   .input = w->config->replication_passwd,
+					   .stdin_data = w->config->replication_passwd,
 					   .timeout_ms = BACKGROUND_MONITOR_TIMEOUT_MS,
 					   .ops = &ops,
 					   .data = w};
@@ -204,7 +204,7 @@ static void record_prior_fail_count(int status, bool timed_out, void *data)
 
 	w->background_monitor.fail_count_child = NULL;
 	if (!timed_out && w->background_monitor.prior_fail_count >= 0)
-		context_record_number(&w->call, RECORD_PRIOR_FAIL_COUNT,
+		run_record_set_number(&w->ocf_call, RECORD_FAIL_COUNT_BEFORE_REPORT,
 				      w->background_monitor.prior_fail_count);
 }
 
@@ -214,10 +214,11 @@ static void record_prior_fail_count(int status, bool timed_out, void *data)
  */
 static void query_prior_fail_count(struct watcher *w)
 {
-	static const struct child_ops ops = {.output = on_fail_count_output,
-					     .done = record_prior_fail_count};
+	static const struct child_ops ops = {.on_output = on_fail_count_output,
+					     .on_exited = record_prior_fail_count};
 	char name[sizeof(w->resource) + 32];
-	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", "-N", w->self, NULL};
+	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", "-N",
+				    w->local_node,	NULL};
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
 
@@ -230,9 +231,9 @@ static void query_prior_fail_count(struct watcher *w)
 
 void report_resource_failure(struct watcher *w, const char *why)
 {
-	static const struct child_ops ops = {.done = on_failure_reported};
-	const char *const argv[] = {CRM_RESOURCE_PATH, "--fail", "--resource", w->resource,
-				    "--node",	       w->self,	 NULL};
+	static const struct child_ops ops = {.on_exited = on_failure_reported};
+	const char *const argv[] = {CRM_RESOURCE_PATH, "--fail",      "--resource", w->resource,
+				    "--node",	       w->local_node, NULL};
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
 	const struct deadline now = {.at_ns = 0};
@@ -244,9 +245,10 @@ void report_resource_failure(struct watcher *w, const char *why)
 		w->background_monitor.pending_failure = why;
 		return;
 	}
-	call_load_record(&w->call);
-	if (w->background_monitor.crm_resource_child || !record_get(&w->call.run_record, "role") ||
-	    context_is_repairing(&w->call) || lockfile_take(w->call.lock_path, &now, &lock))
+	call_load_record(&w->ocf_call);
+	if (w->background_monitor.crm_resource_child ||
+	    !record_get(&w->ocf_call.run_record, "role") || context_is_repairing(&w->ocf_call) ||
+	    lockfile_take(w->ocf_call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
 	log_line(&w->log, LOG_WARNING,

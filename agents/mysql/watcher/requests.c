@@ -17,7 +17,7 @@
 
 static void requests_answer_text(struct server_request *request, const struct buf *text)
 {
-	server_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
+	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
 static bool local_node_is_quorate(const struct watcher *w)
@@ -30,11 +30,11 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 	AUTO_BUF struct buf copy = BUF_INIT, text = BUF_INIT;
 	struct cluster_status status = {
 		.resource = w->resource,
-		.self = w->self,
+		.local_node = w->local_node,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
 		.first_peer_query_id = waiting->first_query_id,
-		.last_peer_query_id = waiting->first_query_id ? w->report_round.query_id : 0,
+		.last_peer_query_id = waiting->first_query_id ? w->query_round.query_id : 0,
 		.clustered = w->clustered,
 		.quorate = local_node_is_quorate(w),
 		.write_fenced = w->write_fence.fenced,
@@ -64,7 +64,7 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (w->reports.entries[i].last_answered_query_id != w->report_round.query_id ||
+		if (w->reports.entries[i].last_answered_query_id != w->query_round.query_id ||
 		    report->ring_leader_id != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
@@ -74,10 +74,10 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 }
 
 /* Queries all nodes once on behalf of all pending requests. */
-static void start_report_round(struct watcher *w)
+static void start_peer_query_round(struct watcher *w)
 {
 	const struct peer_query query = {peers_self(w->peers).nodeid, clock_ms(CLOCK_MONOTONIC)};
-	struct peer_query_round *r = &w->report_round;
+	struct peer_query_round *r = &w->query_round;
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool sent;
 
@@ -93,10 +93,10 @@ static void start_report_round(struct watcher *w)
  * A status request waits for two rounds: positions from the first are compared with the primary's from
  * the second, to find errant transactions.
  */
-static void end_report_round(void *data)
+static void end_peer_query_round(void *data)
 {
 	struct watcher *w = data;
-	struct peer_query_round *r = &w->report_round;
+	struct peer_query_round *r = &w->query_round;
 	size_t kept = 0;
 
 	loop_timer_clear(&r->timer);
@@ -117,20 +117,20 @@ static void end_report_round(void *data)
 	r->query_id = 0;
 	peer_reports_snapshot_gtids(&w->reports);
 	if (r->request_count)
-		start_report_round(w);
+		start_peer_query_round(w);
 }
 
-void end_report_round_if_complete(struct watcher *w)
+void end_peer_query_round_if_complete(struct watcher *w)
 {
 	size_t members = 0, answers = 0;
 
-	if (!w->report_round.query_id)
+	if (!w->query_round.query_id)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += w->reports.entries[i].last_answered_query_id == w->report_round.query_id;
+		answers += w->reports.entries[i].last_answered_query_id == w->query_round.query_id;
 	if (answers >= members)
-		end_report_round(w);
+		end_peer_query_round(w);
 }
 
 static void requests_await_reports(struct watcher *w, struct server_request *request,
@@ -140,21 +140,21 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
 	if (!joined && answer == REPLY_WITH_VOTES) {
-		server_answer(request, -ENOTCONN, "not connected to the cluster");
+		control_answer(request, -ENOTCONN, "not connected to the cluster");
 	} else if (!joined) {
 		/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
 		AUTO_PEER_REPORT struct peer_report own;
 
-		if (!poll_build_report(w, &own))
+		if (!build_local_report(w, &own))
 			(void)peer_reports_update(&w->reports, 0, 0, &own);
 		requests_answer_status(w, &waiting);
 		peer_reports_remove(&w->reports, 0, 0);
-	} else if (w->report_round.request_count == WATCHER_QUEUE_MAX) {
-		server_answer(request, -EBUSY, "too many concurrent requests");
+	} else if (w->query_round.request_count == WATCHER_QUEUE_MAX) {
+		control_answer(request, -EBUSY, "too many concurrent requests");
 	} else {
-		w->report_round.requests[w->report_round.request_count++] = waiting;
-		if (!w->report_round.query_id)
-			start_report_round(w);
+		w->query_round.requests[w->query_round.request_count++] = waiting;
+		if (!w->query_round.query_id)
+			start_peer_query_round(w);
 	}
 }
 
@@ -165,32 +165,32 @@ static void requests_on_request(struct server_request *request, const char *line
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
-	w->polls.next_options.disable_semisync |= !strcmp(line, "release");
+	w->poll_queue.next_options.disable_semisync |= !strcmp(line, "release");
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
-		poll_queue_request(w, request, timeout_ms);
+		poll_enqueue_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
-		server_answer(request, -EINVAL, "look requires a timeout in milliseconds");
+		control_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else if (!strcmp(line, WATCHER_START_COPY) || !strcmp(line, WATCHER_CANCEL_COPY))
-		server_answer(request,
-			      copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
-			      "");
+		control_answer(request,
+			       copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
+			       "");
 	else if (!strcmp(line, "release"))
-		poll_queue_request(w, request, POLL_TIMEOUT_MS);
+		poll_enqueue_request(w, request, POLL_TIMEOUT_MS);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_handle_request(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, QUERY_NODE_QUORATE))
-		server_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
+		control_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
-		server_answer(request, copy_jobs_start_repair(w), "");
+		control_answer(request, copy_jobs_start_repair(w), "");
 	else if (!strcmp(line, WATCHER_RECOVER_SERVER))
-		server_answer(request,
-			      server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
-							server_job_on_recovery_done),
-			      "");
+		control_answer(request,
+			       server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
+							 server_job_on_recovery_done),
+			       "");
 	else if (!strcmp(line, QUERY_SERVER_RECOVERING))
-		server_answer(request, recovering ? 0 : -ENOENT, "");
+		control_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
-		server_answer(request, health_local_primary_has_failed(w) ? 0 : -ENOENT, "");
+		control_answer(request, health_local_primary_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
 	else if (!strcmp(line, "votes"))
@@ -198,14 +198,14 @@ static void requests_on_request(struct server_request *request, const char *line
 	else if (!strcmp(line, "status"))
 		requests_await_reports(w, request, REPLY_WITH_STATUS);
 	else if (!strcmp(line, "status --json"))
-		requests_await_reports(w, request, REPLY_WITH_JSON);
+		requests_await_reports(w, request, REPLY_WITH_STATUS_JSON);
 	else
-		server_answer(request, -EINVAL, "unknown request");
+		control_answer(request, -EINVAL, "unknown request");
 }
 
 int control_socket_open(struct watcher *w, struct fault *fault)
 {
-	loop_timer_init(&w->report_round.timer, w->loop, end_report_round, w);
-	return server_open(w->loop, w->daemon_ctl.socket_path, requests_on_request, w,
-			   &w->control_server, fault);
+	loop_timer_init(&w->query_round.timer, w->loop, end_peer_query_round, w);
+	return control_server_open(w->loop, w->daemon_ctl.socket_path, requests_on_request, w,
+				   &w->control_server, fault);
 }

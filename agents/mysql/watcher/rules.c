@@ -34,8 +34,8 @@ static const struct peer_report *find_recent_report(const struct health_facts *f
 {
 	const struct peer_entry *entry = peer_reports_find(f->reports, node);
 
-	return entry && f->now - entry->received_at < HEALTH_REPORT_MAX_AGE_MS ? &entry->report :
-										 NULL;
+	return entry && f->now_ms - entry->received_at < HEALTH_REPORT_MAX_AGE_MS ? &entry->report :
+										    NULL;
 }
 
 /* Returns whether other nodes report, and all of them have failed to connect to this one. */
@@ -47,9 +47,9 @@ static bool primary_is_unreachable(const struct health_facts *f)
 		const char *node = f->reports->entries[i].report.vote.node;
 		const struct peer_report *report = find_recent_report(f, node);
 
-		if (!report || !strcmp(node, f->self))
+		if (!report || !strcmp(node, f->local_node))
 			continue;
-		if (!node_names_has(&report->health.unreached_nodes, f->self))
+		if (!node_names_has(&report->health.unreached_nodes, f->local_node))
 			return false;
 		failed = true;
 	}
@@ -66,17 +66,17 @@ static bool node_can_take_over(const struct health_facts *f, const char *node)
 	const struct peer_report *candidate = find_recent_report(f, node);
 	const struct node_names *acks = &f->repl->ack_nodes;
 
-	if (!strcmp(node, f->self) || !candidate || !candidate->health.can_take_over ||
+	if (!strcmp(node, f->local_node) || !candidate || !candidate->health.can_take_over ||
 	    !candidate->may_vote)
 		return false;
 	for (size_t i = 0; i < acks->count; i++) {
 		const char *name = acks->names[i];
 		const struct peer_report *voter = find_recent_report(f, name);
 
-		if (!strcmp(name, node) || (!strcmp(name, f->self) && acks->count > 2))
+		if (!strcmp(name, node) || (!strcmp(name, f->local_node) && acks->count > 2))
 			continue;
 		if (!voter || !node_names_has(&voter->health.reached_nodes, node) ||
-		    (!voter->may_vote && strcmp(name, f->self) != 0))
+		    (!voter->may_vote && strcmp(name, f->local_node) != 0))
 			return false;
 	}
 	return true;
@@ -90,7 +90,7 @@ static bool primary_was_replaced(const struct health_facts *f)
 
 		if (other && other->state == STATE_PRIMARY && other->sync_set.count &&
 		    other->vote.epoch >= f->repl->epoch &&
-		    !node_names_has(&other->sync_set, f->self))
+		    !node_names_has(&other->sync_set, f->local_node))
 			return true;
 	}
 	return false;
@@ -105,17 +105,17 @@ static enum primary_problem diagnose_primary_problem(const struct health_facts *
 	const bool overdue = f->since_commit_ms >= NO_COMMIT_TIMEOUT_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
-	if (overdue && f->commit_probe != COMMIT_PROBE_LOCK_TIMEOUT &&
-	    (f->storage_failed || f->commit_probe == COMMIT_PROBE_STORAGE_ERROR))
+	if (overdue && f->commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
+	    (f->storage_failed || f->commit_probe_outcome == COMMIT_PROBE_STORAGE_ERROR))
 		return PROBLEM_STORAGE;
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
 	if (!overdue || f->ack_wait_ms ||
-	    f->commit_probe == COMMIT_PROBE_NO_ERROR) /* ack_timeout covers a stall */
+	    f->commit_probe_outcome == COMMIT_PROBE_NO_ERROR) /* ack_timeout covers a stall */
 		return PROBLEM_NONE;
-	return f->commit_probe == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
-	       f->commit_probe == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
-							      PROBLEM_SLOW_COMMITS;
+	return f->commit_probe_outcome == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
+	       f->commit_probe_outcome == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
+								      PROBLEM_SLOW_COMMITS;
 }
 
 struct health_decision health_decide(const struct health_facts *f, long long since)
@@ -129,7 +129,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 						f->storage_test_pending || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
-	d.problem_since = since ? since : f->now;
+	d.problem_since = since ? since : f->now_ms;
 	for (size_t i = 0; i < f->repl->sync_set.count; i++)
 		d.has_successor |= node_can_take_over(f, f->repl->sync_set.names[i]);
 	/*
@@ -147,9 +147,9 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 		keeps_role = false;
 	}
 	overdue = f->health_timeout_ms &&
-		  f->now - d.problem_since >= f->health_timeout_ms + DEMOTION_TIMEOUT_MS;
+		  f->now_ms - d.problem_since >= f->health_timeout_ms + DEMOTION_TIMEOUT_MS;
 	d.step_down = !keeps_role && f->health_timeout_ms &&
-		      f->now - d.problem_since >= f->health_timeout_ms;
+		      f->now_ms - d.problem_since >= f->health_timeout_ms;
 	d.freeze_sync_set |= !keeps_role && !overdue;
 	return d;
 }
@@ -161,7 +161,7 @@ long long plan_max_connections(struct connection_headroom *h, const struct serve
 		h->configured_limit = status->max_connections;
 		h->raised_limit = 0;
 	}
-	if (!h->wanted) {
+	if (!h->needed_by_cluster) {
 		/* A limit below the open connections would also lock out the administrator. */
 		const long long lowest = MAX(status->connections, h->configured_limit);
 
@@ -170,8 +170,8 @@ long long plan_max_connections(struct connection_headroom *h, const struct serve
 		h->raised_limit = lowest;
 		return lowest;
 	}
-	if (!status->connections_full || status->connections + EXTRA_CONNECTIONS_STEP >
-						 h->configured_limit + EXTRA_CONNECTIONS_MAX)
+	if (!status->max_connections_reached || status->connections + EXTRA_CONNECTIONS_STEP >
+							h->configured_limit + EXTRA_CONNECTIONS_MAX)
 		return 0;
 	h->raised_limit = status->connections + EXTRA_CONNECTIONS_STEP;
 	return h->raised_limit;
@@ -255,6 +255,7 @@ int force_election_plan(const struct repl_state *repl, const struct peer_report 
 	for (size_t i = 0; i < count; i++)
 		if (node_names_has(&survivors, reports[i].vote.node) &&
 		    gtid_contains(&reports[i].vote.received_gtids, &best->received_gtids))
-			(void)repl_state_add_to_sync(ret_next, best->node, reports[i].vote.node);
+			(void)repl_state_add_to_sync_set(ret_next, best->node,
+							 reports[i].vote.node);
 	return 0;
 }

@@ -35,15 +35,15 @@ enum commit_probe_outcome {
 
 /* The inputs of health_decide(), on a primary. Times are in milliseconds. */
 struct health_facts {
-	const char *self;
+	const char *local_node;
 	const struct repl_state *repl;
 	const struct peer_reports *reports;
 	size_t node_count;	     /* in node_list */
-	long long now;		     /* comparable with the times of the reports */
+	long long now_ms;	     /* comparable with the times of the reports */
 	long long health_timeout_ms; /* 0: only report */
 	long long since_commit_ms;
 	long long ack_wait_ms; /* how long commits have waited for an acknowledgement, or 0 */
-	enum commit_probe_outcome commit_probe;
+	enum commit_probe_outcome commit_probe_outcome;
 	bool storage_failed;		/* a test write fails or hangs */
 	bool storage_test_pending;	/* the first test write is in progress */
 	bool committed_since_promotion; /* since its promotion */
@@ -64,7 +64,7 @@ struct health_decision {
 struct health_decision health_decide(const struct health_facts *facts, long long since);
 
 struct connection_headroom {
-	bool wanted;		    /* a replica or an agent may need a new connection */
+	bool needed_by_cluster;	    /* a replica or an agent may need a new connection */
 	long long configured_limit; /* the administrator's limit, while it is raised */
 	long long raised_limit;	    /* the limit that was set; 0: none */
 };

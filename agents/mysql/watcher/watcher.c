@@ -44,7 +44,7 @@ static void watcher_run_deferred(void *data)
 	if (tasks & TASK_WRITE_FENCE)
 		write_fence_evaluate(w);
 	if (tasks & TASK_BROADCAST_REPORT)
-		poll_broadcast_report(w, NULL);
+		broadcast_local_report(w, NULL);
 	if (tasks & TASK_POLL)
 		poll_start(w, POLL_TIMEOUT_MS);
 }
@@ -52,7 +52,7 @@ static void watcher_run_deferred(void *data)
 static void watcher_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct watcher *w = data;
-	struct poll_options *next = &w->polls.next_options;
+	struct poll_options *next = &w->poll_queue.next_options;
 	struct peer_query query;
 	struct peer_report report = {.lag_s = 0};
 
@@ -62,7 +62,7 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
-	report.vote.received_gtids = GTID_SET_INIT(w->server.status.received.flavour);
+	report.vote.received_gtids = GTID_SET_INIT(w->server.status.received_gtids.flavour);
 	if (peer_report_parse(&report, bytes, length)) {
 		log_line(&w->log, LOG_WARNING,
 			 "ignoring an unrecognized message from the watcher on Corosync node %u",
@@ -73,12 +73,12 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	if (peer_reports_update(&w->reports, from.nodeid, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
-	if (server_is_writable(w) && !w->polls.job &&
+	if (server_is_writable(w) && !w->poll_queue.job &&
 	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
-	health_start_failover_tests(w);
-	end_report_round_if_complete(w);
+	health_test_if_primary_suspect(w);
+	end_peer_query_round_if_complete(w);
 }
 
 static void watcher_on_members_changed(const struct peers_change *changes, size_t count, void *data)
@@ -89,8 +89,8 @@ static void watcher_on_members_changed(const struct peers_change *changes, size_
 		if (changes[i].reason != PEER_REASON_JOIN)
 			peer_reports_remove(&w->reports, changes[i].peer.nodeid,
 					    changes[i].peer.pid);
-	poll_broadcast_report(w, NULL);
-	end_report_round_if_complete(w);
+	broadcast_local_report(w, NULL);
+	end_peer_query_round_if_complete(w);
 }
 
 static void watcher_on_cpg_state(enum peers_state state, void *data)
@@ -100,7 +100,7 @@ static void watcher_on_cpg_state(enum peers_state state, void *data)
 	if (state == PEERS_DISCONNECTED)
 		peer_reports_release(&w->reports);
 	else
-		poll_broadcast_report(w, NULL);
+		broadcast_local_report(w, NULL);
 }
 
 /* Rereads the replication state after any event that may have led to another promotion. */
@@ -113,7 +113,7 @@ static void watcher_on_quorum_changed(unsigned events, const struct quorum_statu
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	write_fence_on_quorum_changed(w, events);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && server_is_writable(w)) {
-		w->polls.next_options.read_repl_state = true;
+		w->poll_queue.next_options.read_repl_state = true;
 		poll_start(w, REPL_STATE_READ_TIMEOUT_MS);
 	}
 	write_fence_evaluate(w);
@@ -153,20 +153,20 @@ static const struct privileges watcher_privileges = {
 static int watcher_open(struct watcher *w, const char *base, struct fault *fault)
 {
 	const struct rlimit no_core = {0, 0};
-	int r = call_init(&w->call, &agent, "daemon");
+	int r = call_init(&w->ocf_call, &agent, "daemon");
 
 	(void)setrlimit(RLIMIT_CORE, &no_core); /* a core dump would expose the password */
 	(void)privileges_limit(&watcher_privileges);
 	if (!r)
-		r = call_load_config(&w->call);
+		r = call_load_config(&w->ocf_call);
 	if (r)
 		return r;
-	call_unsetenv_secrets(&w->call);
-	w->config = w->call.config;
-	w->clustered = w->call.promotable && w->config->node_list;
+	call_unsetenv_secrets(&w->ocf_call);
+	w->config = w->ocf_call.config;
+	w->clustered = w->ocf_call.promotable && w->config->node_list;
 	(void)snprintf(w->resource, sizeof(w->resource), "%.*s",
-		       resource_name_length(w->call.instance), w->call.instance);
-	config_local_node_name(w->self);
+		       resource_name_length(w->ocf_call.instance), w->ocf_call.instance);
+	config_local_node_name(w->local_node);
 	log_init(&w->log, "quorate-mysql", w->resource);
 	r = daemon_ctl_init(&w->daemon_ctl, base);
 	if (r)
@@ -200,7 +200,7 @@ int watcher_run(const struct command_line *line)
 {
 	struct watcher w = {
 		.lock_fd = -1, .server.pidfd = -1, .health.max_session_id_at_outage = -1};
-	struct fault *fault = &w.call.fault;
+	struct fault *fault = &w.ocf_call.fault;
 	const int r = watcher_open(&w, line->operands[0], fault);
 
 	if (!r) {
@@ -211,7 +211,7 @@ int watcher_run(const struct command_line *line)
 		if (!report_startup_status(fault))
 			(void)fprintf(stderr, "quorate-mysql: %s\n", fault->reason);
 	}
-	server_close(&w.control_server);
+	control_server_close(&w.control_server);
 	/* A running job uses libraries that exit() would clean up. */
 	if (w.server_job_count)
 		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);

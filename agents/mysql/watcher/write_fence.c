@@ -70,13 +70,13 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 		return;
 	}
 	if (job->result) {
-		write_fence_kill_server(w, job->call.fault.reason);
+		write_fence_kill_server(w, job->ocf_call.fault.reason);
 		return;
 	}
 	log_line(&w->log, LOG_WARNING, "the server is read-only and all clients are disconnected");
 	write_fence_mark_writes_stopped(w);
 	if (!w->server.sql)
-		w->server.sql = TAKE(job->ctx.sql);
+		w->server.sql = TAKE_PTR(job->ctx.sql);
 	w->server.status.read_only = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT | TASK_POLL);
 }
@@ -87,7 +87,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	attribute_set(&w->write_fence.promotion_score, w->write_fence.low_score);
+	attribute_set(&w->write_fence.promotion_score, w->write_fence.lowered_promotion_score);
 	attribute_resend(
 		&w->write_fence.promotion_score); /* the agent may have changed it meanwhile */
 }
@@ -100,12 +100,13 @@ static void write_fence_save_state(struct watcher *w)
 {
 	const char *role;
 
-	if (call_store_in_record(&w->call, "score", w->write_fence.low_score) == -ETIMEDOUT)
+	if (call_store_in_record(&w->ocf_call, "score", w->write_fence.lowered_promotion_score) ==
+	    -ETIMEDOUT)
 		return;
-	call_load_record(&w->call);
-	role = record_get(&w->call.run_record, "role");
+	call_load_record(&w->ocf_call);
+	role = record_get(&w->ocf_call.run_record, "role");
 	if (role && !strcmp(role, "active") &&
-	    call_store_in_record(&w->call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
+	    call_store_in_record(&w->ocf_call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
 		return;
 	w->write_fence.run_record_outdated = false;
 	if (role)
@@ -124,10 +125,11 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	w->write_fence.stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_set(&w->write_fence.kill_timer, facts->kill_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
-	(void)snprintf(w->write_fence.low_score, sizeof(w->write_fence.low_score), "%d",
+	(void)snprintf(w->write_fence.lowered_promotion_score,
+		       sizeof(w->write_fence.lowered_promotion_score), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
-	plan.ctx.sql = TAKE(w->server.sql);
+	plan.ctx.sql = TAKE_PTR(w->server.sql);
 	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->write_fence_or_start_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
@@ -191,7 +193,7 @@ void write_fence_on_poll_done(struct watcher *w)
 	w->write_fence.primary_replaced =
 		server_is_writable(w) &&
 		(peer_reports_max_epoch(&w->reports) > epoch ||
-		 (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
+		 (repl->epoch > epoch && strcmp(repl->primary, w->local_node) != 0));
 	write_fence_evaluate(w);
 }
 
@@ -218,9 +220,9 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 /* The run record holds a role only while the resource is started on this node. */
 void write_fence_restart_server(struct watcher *w)
 {
-	call_load_record(&w->call);
+	call_load_record(&w->ocf_call);
 	blocking_job_abandon(&w->write_fence_or_start_job);
-	if (!record_get(&w->call.run_record, "role") ||
+	if (!record_get(&w->ocf_call.run_record, "role") ||
 	    server_job_start_recovery(w, SERVER_RESTART_TIMEOUT_MS,
 				      write_fence_on_server_restarted))
 		write_fence_mark_writes_stopped(w);

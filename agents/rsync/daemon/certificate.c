@@ -33,9 +33,9 @@ uint32_t certificate_identity_flags(const char *path, const char *name, const st
 	if (!certificate)
 		return 0;
 	if (is_shell_safe_name(name) && crypto.X509_check_host(certificate, name, 0, 0, NULL) == 1)
-		flags |= MESSAGE_CERT_HAS_NAME;
+		flags |= NODE_FLAG_CERT_HAS_NAME;
 	if (crypto.X509_check_ip_asc(certificate, inet_text_no_prefix(address, text), 0) == 1)
-		flags |= MESSAGE_CERT_HAS_ADDRESS;
+		flags |= NODE_FLAG_CERT_HAS_ADDRESS;
 	crypto.X509_free(certificate);
 	return flags;
 }
@@ -46,9 +46,9 @@ void certificate_format_verify_option(uint32_t flags, const char *name, const st
 	char text[INET_TEXT_MAX];
 
 	option[0] = '\0';
-	if (flags & MESSAGE_CERT_HAS_ADDRESS)
+	if (flags & NODE_FLAG_CERT_HAS_ADDRESS)
 		(void)snprintf(option, TLS_VERIFY_OPTION_MAX, "-verify_ip %s",
 			       inet_text_no_prefix(address, text));
-	else if (flags & MESSAGE_CERT_HAS_NAME && is_shell_safe_name(name))
+	else if (flags & NODE_FLAG_CERT_HAS_NAME && is_shell_safe_name(name))
 		(void)snprintf(option, TLS_VERIFY_OPTION_MAX, "-verify_hostname %s", name);
 }

@@ -15,7 +15,7 @@
 
 #define TLS_VERIFY_OPTION_MAX 300
 
-/* Returns MESSAGE_CERT_HAS_NAME, MESSAGE_CERT_HAS_ADDRESS, or 0 if neither applies or the file cannot be read. */
+/* Returns NODE_FLAG_CERT_HAS_NAME, NODE_FLAG_CERT_HAS_ADDRESS, or 0 if neither applies or the file cannot be read. */
 uint32_t certificate_identity_flags(const char *path, const char *name, const struct inet *address);
 
 /* Builds the `openssl s_client` option that verifies the identity in these flags; "" if there is none. */

@@ -42,7 +42,7 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 {
 	struct cluster *c = data;
 	const struct node_table_entry *entry;
-	struct message message;
+	struct sync_message message;
 
 	if (message_decode(bytes, length, &message)) {
 		log_line(&c->instance->log, LOG_WARNING,
@@ -58,7 +58,7 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 	}
 	/* This node's state was recorded when it was sent. */
 	if (from.nodeid != c->instance->nodes.local_id &&
-	    !(message.state.flags & MESSAGE_DUPLICATE_FOR_OLD_PEERS)) {
+	    !(message.sender_state.flags & NODE_FLAG_RESENT_FOR_OLD_PEERS)) {
 		node_table_store_state(&c->node_table, from.nodeid, from.pid, &message);
 		if ((entry = node_table_find(&c->node_table, from.nodeid)))
 			c->ops->on_node_state(entry, c->callback_data);
@@ -122,20 +122,21 @@ int cluster_open(struct cluster *c, struct instance *instance, const struct clus
 }
 
 int cluster_send_state(struct cluster *c, const struct lineage *lineage,
-		       const struct message_state *state)
+		       const struct reported_state *state)
 {
-	const struct message own = {.kind = MESSAGE_LINEAGE, .state = *state, .lineage = *lineage};
+	const struct sync_message own = {
+		.kind = MESSAGE_LINEAGE, .sender_state = *state, .lineage = *lineage};
 	AUTO_BUF struct buf history = BUF_INIT, plain = BUF_INIT;
-	struct message_state repeated = *state;
+	struct reported_state repeated = *state;
 	int r = message_encode_lineage(lineage, state, &history);
 
 	node_table_store_state(&c->node_table, c->instance->nodes.local_id,
 			       peers_self(c->peers).pid, &own);
-	repeated.flags |= MESSAGE_DUPLICATE_FOR_OLD_PEERS;
+	repeated.flags |= NODE_FLAG_RESENT_FOR_OLD_PEERS;
 	if (!r)
 		r = message_encode_state(lineage->position.generation, lineage->position.sequence,
 					 &repeated, &plain);
 	if (!r)
-		r = peers_send_ignorable(c->peers, history.data, history.length);
+		r = peers_send_to_new_releases(c->peers, history.data, history.length);
 	return r ? r : peers_send(c->peers, plain.data, plain.length);
 }

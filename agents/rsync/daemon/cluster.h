@@ -17,7 +17,7 @@ struct cluster_ops {
 	/* Called when another node's state has arrived and is in the node table. */
 	void (*on_node_state)(const struct node_table_entry *entry, void *data);
 
-	void (*on_file_changes)(const struct message *changes, void *data);
+	void (*on_file_changes)(const struct sync_message *changes, void *data);
 
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);
@@ -46,7 +46,7 @@ int cluster_open(struct cluster *cluster, struct instance *instance, const struc
 
 /* Puts this node's state into the node table, and sends it. Returns like peers_send(). */
 int cluster_send_state(struct cluster *cluster, const struct lineage *lineage,
-		       const struct message_state *state);
+		       const struct reported_state *state);
 
 /* Call it periodically: it also sets `all_states_received` after a timeout. */
 void cluster_update_states_received(struct cluster *cluster);

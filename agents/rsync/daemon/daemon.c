@@ -34,7 +34,7 @@
 #define REEXEC_RESUME_POLLS_MAX 500
 #define STATUS_QUERY_TIMEOUT_MS 2000 /* timeout for the other nodes' states */
 
-static void daemon_check_local_copy(struct daemon *d)
+static void daemon_update_promotable(struct daemon *d)
 {
 	if (local_copy_update_promotable(&d->local_copy))
 		publish_state_soon(d);
@@ -44,7 +44,7 @@ static void daemon_check_local_copy(struct daemon *d)
 
 static void requests_answer_text(struct server_request *request, const struct buf *text)
 {
-	server_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
+	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
 static void requests_handle_monitor(struct server_request *request, struct daemon *d)
@@ -69,7 +69,7 @@ static uint64_t displayed_sequence(const struct node_table_entry *e)
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
 }
 
-static void requests_print_unreplicated(const struct unreplicated_scan *scan, struct buf *text)
+static void print_unreplicated_warnings(const struct unreplicated_scan *scan, struct buf *text)
 {
 	if (scan->paths_warning.length)
 		buf_addf(text, "  %s\n", scan->paths_warning.data);
@@ -87,18 +87,18 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 		 status.quorate ? "" : ", no quorum");
 	if (status.message[0])
 		buf_addf(text, "  %s\n", status.message);
-	requests_print_unreplicated(&d->instance.unreplicated_scan, text);
+	print_unreplicated_warnings(&d->instance.unreplicated_scan, text);
 	if (d->local_source)
-		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.watcher.watches,
-			 source.watcher.memory_bytes / 1024,
-			 source.watcher.scanning ? ", scanning" : "");
+		buf_addf(text, "  watches %zu directories with %zu KiB%s\n",
+			 source.watcher_status.watches, source.watcher_status.memory_bytes / 1024,
+			 source.watcher_status.scanning ? ", scanning" : "");
 	buf_addf(text, "  %-16s %-7s %10s %10s %8s %8s\n", "NODE", "ROLE", "GENERATION", "SEQUENCE",
 		 "LAG", "PENDING");
 	for (size_t i = 0; i < d->cluster.node_table.count; i++) {
 		const struct node_table_entry *e = &d->cluster.node_table.entries[i];
 		const char *role = requests_role_name(e->state.role);
-		const bool stale = node_table_entry_owes_reply(e, updates);
-		const struct position *at = &e->lineage.position;
+		const bool stale = node_table_entry_reply_pending(e, updates);
+		const struct sync_position *at = &e->lineage.position;
 
 		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
 			 e->node == d->instance.nodes.local_id ? '*' : ' ',
@@ -110,9 +110,9 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 		if (!at->generation && at->sequence)
 			buf_addf(text, ", %" PRIu64 " pre-existing files",
 				 CONTENT_SIZE_FILE_COUNT(at->sequence));
-		if (e->state.flags & MESSAGE_DELETIONS_HELD)
+		if (e->state.flags & NODE_FLAG_DELETIONS_HELD)
 			buf_adds(text, ", deletions are held: run quorate-rsync allow");
-		if (e->state.flags & MESSAGE_DIR_REJECTED)
+		if (e->state.flags & NODE_FLAG_DIR_REJECTED)
 			buf_adds(text, ", directory rejected");
 		buf_addf(text, "%s%s\n", e->state.error[0] ? ": " : "", e->state.error);
 	}
@@ -123,27 +123,29 @@ static json_t *requests_build_node_json(const struct daemon *d, const struct nod
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const uint32_t flags = e->state.flags;
-	const bool failing = flags & MESSAGE_SYNC_STALLED && source &&
-			     !(source->state.flags & MESSAGE_DIR_REFILLING);
+	const bool failing = flags & NODE_FLAG_SYNC_STALLED && source &&
+			     !(source->state.flags & NODE_FLAG_DIR_REFILLING);
 
 	return json_pack(
 		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
 		"id", (json_int_t)e->node, "generation", (json_int_t)e->lineage.position.generation,
 		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag_s,
 		"pending", (json_int_t)e->state.pending_paths, "whole",
-		!!(flags & MESSAGE_COPY_COMPLETE), "dirty", !!(flags & MESSAGE_OUT_OF_SYNC), "held",
-		!!(flags & MESSAGE_DELETIONS_HELD), "sick", !!(flags & MESSAGE_DIR_REJECTED),
-		"node", json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
+		!!(flags & NODE_FLAG_COPY_COMPLETE), "dirty", !!(flags & NODE_FLAG_OUT_OF_SYNC),
+		"held", !!(flags & NODE_FLAG_DELETIONS_HELD), "sick",
+		!!(flags & NODE_FLAG_DIR_REJECTED), "node",
+		json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
-		"stale", node_table_entry_owes_reply(e, updates), "problem",
+		"stale", node_table_entry_reply_pending(e, updates), "problem",
 		json_sanitized_string(failing ? e->state.error : ""), "complete",
-		!!(flags & MESSAGE_COPY_COMPLETE), "rejected", !!(flags & MESSAGE_DIR_REJECTED));
+		!!(flags & NODE_FLAG_COPY_COMPLETE), "rejected",
+		!!(flags & NODE_FLAG_DIR_REJECTED));
 }
 
 static void requests_print_status_json(struct daemon *d, uint64_t updates, struct buf *text)
 {
 	const struct rsync_status s = daemon_status(d);
-	const struct dir_watcher_status watcher = source_get_status(d->local_source).watcher;
+	const struct dir_watcher_status watcher = source_get_status(d->local_source).watcher_status;
 	const struct target_status target = target_get_status(d->local_target);
 	const struct node_table *table = &d->cluster.node_table;
 	const struct instance *in = &d->instance;
@@ -174,14 +176,14 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
-		if (node_table_entry_owes_reply(&d->cluster.node_table.entries[i],
-						waiting->node_updates_at_start))
+		if (node_table_entry_reply_pending(&d->cluster.node_table.entries[i],
+						   waiting->node_table_updates_at_start))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
 
 /* Call it when the node table has changed. */
-static void requests_answer_due_status(void *data)
+static void requests_answer_status_if_due(void *data)
 {
 	struct daemon *d = data;
 
@@ -193,9 +195,9 @@ static void requests_answer_due_status(void *data)
 		memmove(d->status_requests, d->status_requests + 1,
 			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.node_updates_at_start, &text);
+			requests_print_status_json(d, oldest.node_table_updates_at_start, &text);
 		else
-			requests_print_status(d, oldest.node_updates_at_start, &text);
+			requests_print_status(d, oldest.node_table_updates_at_start, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
@@ -207,18 +209,18 @@ static void requests_handle_status(struct server_request *request, const char *l
 				   struct daemon *d)
 {
 	if (d->status_request_count == ARRAY_SIZE(d->status_requests)) {
-		server_answer(request, -EBUSY, "too many concurrent requests");
+		control_answer(request, -EBUSY, "too many concurrent requests");
 		return;
 	}
 	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.node_updates_at_start = d->cluster.node_table.update_count,
+		.node_table_updates_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
 	publish_state_and_query_peers(d); /* also refreshes this node's own row */
-	requests_answer_due_status(d);
+	requests_answer_status_if_due(d);
 }
 
 static void requests_on_sync_done(int result, const struct fault *fault, void *data)
@@ -229,11 +231,11 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 
 	buf_adds(&text, "in sync\n");
 	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
-	requests_print_unreplicated(&d->instance.unreplicated_scan, &text);
+	print_unreplicated_warnings(&d->instance.unreplicated_scan, &text);
 	if (source && !strncmp(source->state.error, UNREPLICATED_MESSAGE_PREFIX,
 			       strlen(UNREPLICATED_MESSAGE_PREFIX)))
 		buf_addf(&text, "  on the source, %s\n", source->state.error);
-	server_answer(TAKE(d->sync_request), result, result ? fault->reason : text.data);
+	control_answer(TAKE_PTR(d->sync_request), result, result ? fault->reason : text.data);
 }
 
 static void requests_handle_sync(struct server_request *request, const char *line, struct daemon *d)
@@ -242,12 +244,12 @@ static void requests_handle_sync(struct server_request *request, const char *lin
 	int r;
 
 	if (!d->local_target) {
-		server_answer(request, -EINVAL,
-			      "this node is the source; run the command on a target");
+		control_answer(request, -EINVAL,
+			       "this node is the source; run the command on a target");
 		return;
 	}
 	if (d->sync_request) {
-		server_answer(request, -EBUSY, "another sync request is already running");
+		control_answer(request, -EBUSY, "another sync request is already running");
 		return;
 	}
 	d->sync_request = request;
@@ -264,7 +266,7 @@ static void requests_handle_progress(struct server_request *request, struct daem
 	char text[64];
 
 	(void)snprintf(text, sizeof(text), "%zu %zu\n", status.paths_done, status.paths_total);
-	server_answer(request, 0, text);
+	control_answer(request, 0, text);
 }
 
 static void requests_handle_reload(struct server_request *request, struct daemon *d)
@@ -298,7 +300,7 @@ static void requests_handle_accept(struct server_request *request, struct daemon
 	const int r =
 		local_copy_accept(&d->local_copy, resumes || accept_makes_node_source(d), &fault);
 
-	daemon_check_local_copy(d);
+	daemon_update_promotable(d);
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
 	publish_state(d);
@@ -313,7 +315,7 @@ static void requests_handle_demote(struct server_request *request, const char *l
 	long long seconds = 0;
 
 	if (blank && num_parse(blank + 1, 0, INT32_MAX, &seconds))
-		server_answer(request, -EINVAL, "invalid demotion timeout");
+		control_answer(request, -EINVAL, "invalid demotion timeout");
 	else
 		role_change_demote(d, request, seconds);
 }
@@ -326,17 +328,18 @@ static void requests_handle_renew(struct server_request *request, const char *li
 	const long long number = strtoll(line + strlen("renew "), NULL, 10);
 
 	if (number == d->completed_renew_id) {
-		server_answer(request, 0, "done\n");
+		control_answer(request, 0, "done\n");
 	} else if (!program || access(program + 1, X_OK) < 0) {
-		server_answer(request, -ENOENT,
-			      "cannot renew: the new program is missing or not executable");
+		control_answer(request, -ENOENT,
+			       "cannot renew: the new program is missing or not executable");
 	} else if (d->sync_request) {
-		server_answer(request, -EBUSY, "cannot renew while a sync request is running");
+		control_answer(request, -EBUSY, "cannot renew while a sync request is running");
 	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
-		server_answer(request, -EBUSY, "cannot renew during a role change");
+		control_answer(request, -EBUSY, "cannot renew during a role change");
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
-		(void)snprintf(d->new_program, sizeof(d->new_program), "%s", program + 1);
+		(void)snprintf(d->reexec_program_path, sizeof(d->reexec_program_path), "%s",
+			       program + 1);
 		d->renew_request_id = number;
 		loop_timer_set(&d->reexec_timer, 0);
 	}
@@ -368,7 +371,7 @@ static void requests_dispatch(struct server_request *request, const char *line, 
 	else if (!strncmp(line, "renew ", 6))
 		requests_handle_renew(request, line, d);
 	else
-		server_answer(request, -EINVAL, "unknown request");
+		control_answer(request, -EINVAL, "unknown request");
 }
 
 /* Events --------------------------------------------------------------------------------------- */
@@ -381,7 +384,7 @@ static void daemon_on_tick(void *data)
 	if (d->local_source)
 		source_verify_directory(d->local_source);
 	else
-		daemon_check_local_copy(d);
+		daemon_update_promotable(d);
 	cluster_update_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
@@ -403,13 +406,13 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 		d->local_copy.up_to_date = false;
 	election_on_node_state(d, now);
 	d->local_copy.pass_history.source_refilled = source &&
-						     source->state.flags & MESSAGE_DIR_REFILLED;
+						     source->state.flags & NODE_FLAG_DIR_REFILLED;
 	publish_score_soon(d);
 	role_change_advance(d);
 	follower_update_source(d);
-	if (now->state.flags & MESSAGE_STATE_QUERY)
+	if (now->state.flags & NODE_FLAG_STATE_QUERY)
 		publish_state(d);
-	requests_answer_due_status(d);
+	requests_answer_status_if_due(d);
 }
 
 static void daemon_on_membership(bool source_left, void *data)
@@ -425,7 +428,7 @@ static void daemon_on_membership(bool source_left, void *data)
 	if (source_left || !node_table_find_source(&d->cluster.node_table))
 		publish_score(d);
 	follower_update_source(d);
-	requests_answer_due_status(d);
+	requests_answer_status_if_due(d);
 }
 
 static void daemon_on_corosync_connection(enum peers_state state, void *data)
@@ -482,8 +485,8 @@ static void daemon_on_quorum_resume(void *data)
 
 static int daemon_open_control_socket(struct daemon *d, struct fault *fault)
 {
-	return server_open(d->instance.loop, d->instance.daemon_ctl.socket_path, requests_dispatch,
-			   d, &d->control_server, fault);
+	return control_server_open(d->instance.loop, d->instance.daemon_ctl.socket_path,
+				   requests_dispatch, d, &d->control_server, fault);
 }
 
 /*
@@ -516,7 +519,7 @@ static void daemon_on_reexec_timer(void *data)
 {
 	struct daemon *d = data;
 
-	if (!*d->new_program) {
+	if (!*d->reexec_program_path) {
 		daemon_finish_reexec(d);
 		return;
 	}
@@ -525,9 +528,9 @@ static void daemon_on_reexec_timer(void *data)
 		loop_stop(d->instance.loop);
 		return;
 	}
-	d->handover = HANDOVER_INIT;
+	d->handover = REEXEC_STATE_INIT;
 	d->status_request_count = 0;
-	server_hand_over(&d->control_server, &d->handover);
+	control_server_pass_to_reexec(&d->control_server, &d->handover);
 	/*
 	 * The source first announces that there is no source, because the others would treat its
 	 * disappearance as a failure and save their files as conflicts.
@@ -537,7 +540,7 @@ static void daemon_on_reexec_timer(void *data)
 		d->role = ROLE_TARGET;
 		publish_state(d);
 	}
-	publish_close(d); /* keeps the score in Pacemaker unchanged */
+	publisher_close(d); /* keeps the score in Pacemaker unchanged */
 	loop_timer_set(&d->reexec_timer, d->reexec_as_source ? DAEMON_REEXEC_DELAY_MS : 0);
 }
 
@@ -561,15 +564,15 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	struct loop *loop = d->instance.loop;
 	int r;
 
-	d->completed_renew_id = handover_take_number("number");
-	publish_open(d);
+	d->completed_renew_id = reexec_take_number("number");
+	publisher_open(d);
 	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
-	loop_timer_init(&d->status_request_timer, loop, requests_answer_due_status, d);
+	loop_timer_init(&d->status_request_timer, loop, requests_answer_status_if_due, d);
 	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
 	loop_timer_init(&d->role_change_timer, loop, role_change_advance, d);
 	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_quorum_resume, d);
-	loop_timer_init(&d->ready_timer, loop, publish_ready, d);
+	loop_timer_init(&d->ready_timeout_timer, loop, publish_ready, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);
 	if (!r)
@@ -579,8 +582,8 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	r = loop_add_signal_handler(loop, SIGTERM, daemon_on_sigterm, loop);
 	if (r)
 		return fault_set_errno(fault, r, "cannot install the SIGTERM handler");
-	loop_timer_set(&d->ready_timer, DAEMON_READY_TIMEOUT_MS);
-	if (!handover_was_received())
+	loop_timer_set(&d->ready_timeout_timer, DAEMON_READY_TIMEOUT_MS);
+	if (!was_started_by_reexec())
 		return daemon_open_control_socket(d, fault);
 	loop_timer_set(&d->reexec_timer, 0);
 	return 0;
@@ -595,8 +598,8 @@ static void daemon_shut_down(struct daemon *d)
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->local_copy);
 	election_close(d);
-	publish_close(d);
-	server_close(&d->control_server);
+	publisher_close(d);
+	control_server_close(&d->control_server);
 	instance_close(&d->instance);
 }
 
@@ -604,25 +607,25 @@ static void daemon_shut_down(struct daemon *d)
 static void daemon_reexec(struct daemon *d)
 {
 	const struct log log = d->instance.log;
-	const char *record = d->instance.record_path;
+	const char *record = d->instance.run_record_path;
 	int r;
 
 	if (d->reexec_as_source) {
-		handover_add_number(&d->handover, "sequence",
-				    (long long)d->local_copy.state.lineage.position.sequence);
+		reexec_pass_number(&d->handover, "sequence",
+				   (long long)d->local_copy.state.lineage.position.sequence);
 		source_hand_over(&d->local_source, &d->handover);
 	}
-	handover_add_fd(&d->handover, "lock", d->instance.lock_fd);
-	handover_add_number(&d->handover, "number", d->renew_request_id);
+	reexec_pass_fd(&d->handover, "lock", d->instance.lock_fd);
+	reexec_pass_number(&d->handover, "number", d->renew_request_id);
 	daemon_shut_down(d);
-	r = handover_exec(&d->handover, d->new_program, record);
-	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->new_program,
+	r = reexec_daemon(&d->handover, d->reexec_program_path, record);
+	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->reexec_program_path,
 		 strerror(-r));
 }
 
 int daemon_run(const char *record)
 {
-	struct daemon daemon = {.attribute_query_output = BUF_INIT};
+	struct daemon daemon = {.last_change_query_output = BUF_INIT};
 	struct daemon *d = &daemon;
 	struct fault fault = FAULT_INIT;
 	int r = instance_open(&d->instance, record, &fault);
@@ -638,7 +641,7 @@ int daemon_run(const char *record)
 		if (!report_startup_status(&fault))
 			(void)fprintf(stderr, "%s\n", fault.reason);
 	} else {
-		daemon_check_local_copy(d);
+		daemon_update_promotable(d);
 		role_change_resume_after_reexec(d);
 		if (d->role == ROLE_SOURCE) /* its score needs its state in the node table */
 			publish_state(d);

@@ -39,7 +39,7 @@ enum daemon_attribute {
 struct status_request {
 	struct server_request *request;
 	bool json;
-	uint64_t node_updates_at_start; /* see node_table_entry_owes_reply() */
+	uint64_t node_table_updates_at_start; /* see node_table_entry_reply_pending() */
 	struct deadline deadline;
 };
 
@@ -47,20 +47,20 @@ struct daemon {
 	struct instance instance;
 	struct local_copy local_copy;
 	struct cluster cluster;
-	struct loop_timer tick_timer, ready_timer, quorum_resume_timer;
+	struct loop_timer tick_timer, ready_timeout_timer, quorum_resume_timer;
 	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
 	struct server *control_server;
-	struct server_request *sync_request;			   /* pending */
-	struct status_request status_requests[SERVER_CLIENTS_MAX]; /* oldest first */
+	struct server_request *sync_request;			    /* pending */
+	struct status_request status_requests[CONTROL_CLIENTS_MAX]; /* oldest first */
 	size_t status_request_count;
 	struct loop_timer status_request_timer;
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer reexec_timer;
-	struct handover handover;
-	char new_program[512]; /* the new executable, or "" if no renewal was requested */
+	struct reexec_state handover;
+	char reexec_program_path[512]; /* the new executable, or "" if no renewal was requested */
 	long long renew_request_id;
 	/* the number of the request that started this program, or -1 */
 	long long completed_renew_id;
@@ -96,8 +96,8 @@ struct daemon {
 	/* election.c */
 	struct blocking_job *content_size_job;
 	uint64_t content_size_plus_one; /* the directory's content size plus 1; 0: not known yet */
-	struct child *attribute_query;
-	struct buf attribute_query_output;
+	struct child *last_change_query;
+	struct buf last_change_query_output;
 	long long
 		membership_time_at_last_query; /* cluster.membership_changed_at when the last query ended */
 
@@ -105,7 +105,7 @@ struct daemon {
 	struct loop_timer state_send_timer, score_timer;
 	struct attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
-	bool peer_state_query_due;  /* the next state message carries MESSAGE_STATE_QUERY */
+	bool peer_state_query_due;  /* the next state message carries NODE_FLAG_STATE_QUERY */
 };
 
 /*
@@ -131,7 +131,7 @@ void follower_stop(struct daemon *d);
 void follower_update_source(struct daemon *d);
 bool follower_is_stalled(const struct daemon *d);
 void follower_on_source_lost(struct daemon *d);
-void follower_on_changes(const struct message *changes, void *data);
+void follower_on_changes(const struct sync_message *changes, void *data);
 
 /* election.c */
 void election_gather_inputs(struct daemon *d);
@@ -149,8 +149,8 @@ void publish_state_and_query_peers(struct daemon *d);
 void publish_ready(void *data);
 void publish_ready_if_score_known(struct daemon *d);
 void publish_state_and_score(struct daemon *d);
-void publish_open(struct daemon *d);
-void publish_close(struct daemon *d);
+void publisher_open(struct daemon *d);
+void publisher_close(struct daemon *d);
 
 /* score.c */
 int score_check_promotable(const struct daemon *d, struct fault *fault);

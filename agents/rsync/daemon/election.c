@@ -61,7 +61,7 @@ static void content_size_job_done(void *data)
 		publish_state_and_score(d);
 }
 
-static void election_measure_content(struct daemon *d)
+static void election_measure_content_size(struct daemon *d)
 {
 	static const struct blocking_job_ops ops = {content_size_job_run, content_size_job_done,
 						    content_size_job_free};
@@ -84,15 +84,15 @@ static bool election_may_have_missed_changes(const struct daemon *d)
 }
 
 static void election_record_missed_change(struct local_copy *copy, uint32_t node,
-					  const struct position *changed)
+					  const struct sync_position *changed)
 {
 	struct state_file *state = &copy->state;
 
 	/* The first one is enough, and the state file is not rewritten for each change of a busy source. */
-	if (state->missed_change.generation ||
+	if (state->missed_change_position.generation ||
 	    !position_is_after(changed, &state->lineage.position))
 		return;
-	state->missed_change = *changed;
+	state->missed_change_position = *changed;
 	state->node_with_missed_change = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
 	local_copy_save_state(copy);
@@ -103,18 +103,18 @@ static void election_on_query_output(bool errors, const char *bytes, size_t leng
 	struct daemon *d = data;
 
 	if (!errors)
-		buf_add(&d->attribute_query_output, bytes, length);
+		buf_add(&d->last_change_query_output, bytes, length);
 }
 
 static void election_on_query_done(int status, bool timed_out, void *data)
 {
 	struct daemon *d = data;
 	const struct node_list *nodes = &d->instance.nodes;
-	char *output = d->attribute_query_output.length ? d->attribute_query_output.data : NULL;
+	char *output = d->last_change_query_output.length ? d->last_change_query_output.data : NULL;
 	const char *name, *value;
-	struct position changed;
+	struct sync_position changed;
 
-	d->attribute_query = NULL;
+	d->last_change_query = NULL;
 	d->membership_time_at_last_query = d->cluster.membership_changed_at;
 	while (election_may_have_missed_changes(d) &&
 	       node_attribute_parse_next(&output, &name, &value))
@@ -128,47 +128,50 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 
 static void election_query_attributes(struct daemon *d)
 {
-	static const struct child_ops ops = {.output = election_on_query_output,
-					     .done = election_on_query_done};
+	static const struct child_ops ops = {.on_output = election_on_query_output,
+					     .on_exited = election_on_query_done};
 	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->local_copy.state_path));
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 
-	buf_clear(&d->attribute_query_output);
-	(void)child_start(d->instance.loop, &plan, &d->attribute_query, NULL);
+	buf_clear(&d->last_change_query_output);
+	(void)child_start(d->instance.loop, &plan, &d->last_change_query, NULL);
 }
 
 /* Starts measuring the directory or querying the attributes, if either is still of interest. */
 void election_gather_inputs(struct daemon *d)
 {
 	if (is_first_election(d) && !d->content_size_job)
-		election_measure_content(d);
-	if (election_may_have_missed_changes(d) && !d->local_copy.state.missed_change.generation &&
-	    !d->attribute_query && d->cluster.all_states_received &&
-	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
+		election_measure_content_size(d);
+	if (election_may_have_missed_changes(d) &&
+	    !d->local_copy.state.missed_change_position.generation && !d->last_change_query &&
+	    d->cluster.all_states_received && !node_table_find_source(&d->cluster.node_table) &&
+	    node_attribute_attrd_pid())
 		election_query_attributes(d);
 }
 
 /* Call for each state message of another node. */
 void election_on_node_state(struct daemon *d, const struct node_table_entry *entry)
 {
-	const bool rejected = entry->state.flags & MESSAGE_DIR_REJECTED;
+	const bool rejected = entry->state.flags & NODE_FLAG_DIR_REJECTED;
 	struct state_file *state = &d->local_copy.state;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (state->missed_change.generation && state->node_with_missed_change == entry->node &&
-	    (rejected || position_is_after(&state->missed_change, &entry->lineage.position))) {
-		state->missed_change.generation = 0;
+	if (state->missed_change_position.generation &&
+	    state->node_with_missed_change == entry->node &&
+	    (rejected ||
+	     position_is_after(&state->missed_change_position, &entry->lineage.position))) {
+		state->missed_change_position.generation = 0;
 		local_copy_save_state(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
 		election_record_missed_change(&d->local_copy, entry->node,
-					      &entry->lineage.last_file_change);
+					      &entry->lineage.last_change_position);
 }
 
 void election_close(struct daemon *d)
 {
 	blocking_job_abandon(&d->content_size_job);
-	child_kill(&d->attribute_query);
-	buf_release(&d->attribute_query_output);
+	child_kill(&d->last_change_query);
+	buf_release(&d->last_change_query_output);
 }

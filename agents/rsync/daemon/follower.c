@@ -42,7 +42,7 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 	struct lineage lineage = copy->receipt_validity.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
-	const bool urgent = changed || copy->state.missed_change.generation;
+	const bool urgent = changed || copy->state.missed_change_position.generation;
 	struct fault fault = FAULT_INIT;
 
 	if (guard_write_generation_token(d->instance.config->directory, lineage.position.generation,
@@ -69,7 +69,8 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 		d->sampled_sequence = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_file_change = d->local_copy.receipt_validity.source_lineage.last_file_change;
+	own->last_change_position =
+		d->local_copy.receipt_validity.source_lineage.last_change_position;
 	lineage_set_sequence(own, sequence);
 	if (position_is_after(&own->position, &d->local_copy.flushed_lineage.position))
 		local_copy_checkpoint_soon(&d->local_copy, false);
@@ -82,13 +83,14 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 static void follower_record_pass(struct daemon *d, const struct target_status *status)
 {
 	struct local_copy *copy = &d->local_copy;
-	struct position *own = &copy->state.lineage.position, *missed = &copy->state.missed_change;
+	struct sync_position *own = &copy->state.lineage.position,
+			     *missed = &copy->state.missed_change_position;
 	const bool same =
 		position_same_generation(own, &copy->receipt_validity.source_lineage.position);
 
 	if (same)
 		follower_set_sequence(d, status->applied_sequence);
-	if (!status->only_blocked_paths &&
+	if (!status->only_blocked_paths_left &&
 	    !(missed->generation && same && !position_is_after(missed, own)))
 		return;
 	if (missed->generation)
@@ -151,7 +153,8 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 						[LINEAGE_DESCENDANT] = "is newer",
 						[LINEAGE_DIVERGED] = "has diverged"};
 	const struct state_file *state = &d->local_copy.state;
-	const struct position *own = &state->lineage.position, *position = &entry->lineage.position;
+	const struct sync_position *own = &state->lineage.position,
+				   *position = &entry->lineage.position;
 	const enum lineage_relation relation =
 		lineage_compare(&state->lineage, &d->local_copy.receipt_validity.source_lineage);
 	const struct followed_source source = {.generation = position->generation,
@@ -259,7 +262,7 @@ void follower_on_source_lost(struct daemon *d)
 	local_copy_save_state(&d->local_copy);
 }
 
-void follower_on_changes(const struct message *changes, void *data)
+void follower_on_changes(const struct sync_message *changes, void *data)
 {
 	struct daemon *d = data;
 	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
@@ -269,6 +272,6 @@ void follower_on_changes(const struct message *changes, void *data)
 		return;
 	source->position.sequence = changes->sequence;
 	if (changes->path_count)
-		source->last_file_change = source->position;
+		source->last_change_position = source->position;
 	target_on_source_changes(d->local_target, changes);
 }

@@ -17,7 +17,7 @@
 #include "ocf/call.h"
 #include "rsync/config.h"
 
-static bool instance_same_hooks(const struct rsync_config *a, const struct rsync_config *b)
+static bool configs_have_same_hooks(const struct rsync_config *a, const struct rsync_config *b)
 {
 	return a && a->hook_timeout == b->hook_timeout &&
 	       !strcmp(a->hooks ? a->hooks : "", b->hooks ? b->hooks : "");
@@ -28,17 +28,18 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	AUTO_HOOK_LIST struct hook_list hooks = HOOK_LIST_INIT;
-	int r = record_load(&record, i->record_path);
+	int r = record_load(&record, i->run_record_path);
 
 	if (r)
-		return fault_set_errno(fault, r, "cannot read the run record %s", i->record_path);
+		return fault_set_errno(fault, r, "cannot read the run record %s",
+				       i->run_record_path);
 	r = config_read(&record, &config, fault);
 	if (!r)
 		r = hook_list_read(config->hooks, &hooks, fault);
 	if (r)
 		return r;
 	/* Unchanged hooks are kept, including those that are running or due. */
-	if (!instance_same_hooks(i->config, config)) {
+	if (!configs_have_same_hooks(i->config, config)) {
 		hooks_release(&i->hooks);
 		i->hooks.list = hooks;
 		hooks = HOOK_LIST_INIT;
@@ -47,7 +48,7 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 	record_release(&i->run_record);
 	i->run_record = record;
 	record = RECORD_INIT;
-	i->ctx.config = i->config = TAKE(config);
+	i->ctx.config = i->config = TAKE_PTR(config);
 	return 0;
 }
 
@@ -69,8 +70,8 @@ static bool address_from_sockaddr(const struct sockaddr *from, struct inet *ret_
  * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
  * or /128) is probably a floating IP.
  */
-static int instance_rate_address(const struct node *own, const struct ifaddrs *a,
-				 const struct inet *address)
+static int rate_address_permanence(const struct node *own, const struct ifaddrs *a,
+				   const struct inet *address)
 {
 	struct inet other;
 
@@ -100,7 +101,7 @@ static bool instance_pick_address_in_net(const struct node *own, const struct in
 		if (!address_from_sockaddr(a->ifa_addr, &address) ||
 		    !inet_in_net(&address, network, network->prefix))
 			continue;
-		rating = instance_rate_address(own, a, &address);
+		rating = rate_address_permanence(own, a, &address);
 		if (rating > best) {
 			best = rating;
 			*ret_address = address;
@@ -110,7 +111,7 @@ static bool instance_pick_address_in_net(const struct node *own, const struct in
 	return best != 0;
 }
 
-static int instance_find_address(struct instance *i, struct fault *fault)
+static int instance_find_listen_address(struct instance *i, struct fault *fault)
 {
 	const struct node *own = node_by_id(&i->nodes, i->nodes.local_id);
 	struct addrinfo *found;
@@ -154,7 +155,7 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 					 .tls_verify_option = i->tls_verify_option,
 					 .log = &i->log};
 	i->lock_fd = -1;
-	i->record_path = record;
+	i->run_record_path = record;
 	if (*record != '/')
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
@@ -181,7 +182,7 @@ int instance_init_loop_and_nodes(struct instance *i, struct fault *fault)
 	if (!r)
 		r = node_list_read(&i->nodes, fault);
 	if (!r)
-		r = instance_find_address(i, fault);
+		r = instance_find_listen_address(i, fault);
 	i->ctx.loop = i->loop;
 	if (!r)
 		unreplicated_scan_open(&i->unreplicated_scan, &i->ctx);

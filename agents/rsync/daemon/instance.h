@@ -23,7 +23,7 @@ struct fault;
 struct instance {
 	struct log log;
 	char resource[200];
-	const char *record_path;
+	const char *run_record_path;
 	struct record run_record; /* owns the strings of the configuration */
 	struct rsync_config *config;
 	struct filter filter;

@@ -24,7 +24,7 @@
 #define CHECKPOINT_RETRY_DELAY_MS 1000
 
 struct checkpoint_job { /* owned by the thread until it is done */
-	struct local_copy *copy;
+	struct local_copy *local_copy;
 	struct lineage lineage;
 	int directory_fd, error;
 };
@@ -32,7 +32,7 @@ struct checkpoint_job { /* owned by the thread until it is done */
 int local_copy_load_state(struct local_copy *copy, struct instance *instance, struct fault *fault)
 {
 	const char *directory = state_file_directory();
-	const char *name = strrchr(instance->record_path, '/') + 1;
+	const char *name = strrchr(instance->run_record_path, '/') + 1;
 	int r = 0;
 
 	copy->instance = instance;
@@ -82,7 +82,7 @@ void local_copy_save_state(struct local_copy *copy)
 static struct checkpoint_job checkpoint_job_init(struct local_copy *copy)
 {
 	struct checkpoint_job flush = {
-		.copy = copy, .lineage = copy->state.lineage, .directory_fd = -1};
+		.local_copy = copy, .lineage = copy->state.lineage, .directory_fd = -1};
 
 	flush.error =
 		trusted_path_open(copy->instance->config->directory, &flush.directory_fd, NULL);
@@ -102,9 +102,9 @@ static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct 
 {
 	if (flush->error)
 		return fault_set_errno(fault, flush->error, "cannot flush %s to disk",
-				       flush->copy->instance->config->directory);
-	flush->copy->flushed_lineage = flush->lineage;
-	return local_copy_write_state(flush->copy, fault);
+				       flush->local_copy->instance->config->directory);
+	flush->local_copy->flushed_lineage = flush->lineage;
+	return local_copy_write_state(flush->local_copy, fault);
 }
 
 static void checkpoint_job_done(void *data)
@@ -112,11 +112,11 @@ static void checkpoint_job_done(void *data)
 	AUTO_FREE struct checkpoint_job *flush = data;
 	struct fault fault = FAULT_INIT;
 
-	flush->copy->checkpoint_job = NULL;
+	flush->local_copy->checkpoint_job = NULL;
 	if (!checkpoint_job_save_state(flush, &fault))
 		return;
-	log_line(&flush->copy->instance->log, LOG_ERR, "%s", fault.reason);
-	local_copy_checkpoint_soon(flush->copy, false);
+	log_line(&flush->local_copy->instance->log, LOG_ERR, "%s", fault.reason);
+	local_copy_checkpoint_soon(flush->local_copy, false);
 }
 
 static void checkpoint_job_start(void *data)
@@ -181,7 +181,8 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	struct state_file *state = &copy->state;
 
 	state->lineage = *lineage;
-	state->last_confirmed_position = state->missed_change = (struct position){.generation = 0};
+	state->last_confirmed_position = state->missed_change_position =
+		(struct sync_position){.generation = 0};
 	state->was_source = state->may_have_conflicts = copy->receipt_validity.unclean_shutdown =
 		copy->accepted_by_admin = false;
 	copy->up_to_date = true;
@@ -226,7 +227,7 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 		receipts_set_current_position(receipts, &state->lineage.position);
 	}
 	state->highest_generation = MAX(state->highest_generation, generation);
-	state->missed_change.generation = 0;
+	state->missed_change_position.generation = 0;
 	copy->state_file_damaged = false;
 	copy->accepted_by_admin = true;
 	return local_copy_checkpoint(copy, fault);
@@ -242,7 +243,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 	const char *directory = copy->instance->config->directory;
 	const bool stamped = lineage->position.generation_id && lineage->position.sequence;
 	AUTO_CLOSE int receipts = stamped ? receipts_open(directory, true) : -1;
-	const struct position stamp = receipts_current_position(receipts);
+	const struct sync_position stamp = receipts_current_position(receipts);
 
 	if (receipts < 0 || !position_is_after(&lineage->position, &stamp))
 		return false;
@@ -263,7 +264,7 @@ bool local_copy_update_promotable(struct local_copy *copy)
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
 
-	dir.empty = guard_dir_is_empty(config->directory, &copy->instance->filter);
+	dir.empty = replicated_dir_is_empty(config->directory, &copy->instance->filter);
 	if (copy->state_file_damaged)
 		r = fault_set(
 			&fault, FAULT_GENERIC, -ESTALE,

@@ -19,9 +19,9 @@
 #define PUBLISH_LAG_EVERY_TICKS 6
 
 /* While there is a source, an outdated node simply catches up. */
-static bool daemon_awaits_newer_node(const struct daemon *d, struct fault *fault)
+static bool daemon_awaits_newer_copy(const struct daemon *d, struct fault *fault)
 {
-	return d->local_copy.state.missed_change.generation &&
+	return d->local_copy.state.missed_change_position.generation &&
 	       !node_table_find_source(&d->cluster.node_table) && score_check_promotable(d, fault);
 }
 
@@ -34,7 +34,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 	const struct local_copy *copy = &d->local_copy;
 	struct fault fault = FAULT_INIT;
 
-	if (daemon_awaits_newer_node(d, &fault))
+	if (daemon_awaits_newer_copy(d, &fault))
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", fault.reason);
 	else if (!s->is_source && source && !strncmp(error, prefix, strlen(prefix)))
 		(void)snprintf(s->message, sizeof(s->message), "%.40s %.110s",
@@ -58,7 +58,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 	const bool serves = d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
 	const bool refilling = d->follows_source && entry &&
-			       entry->state.flags & MESSAGE_DIR_REFILLING;
+			       entry->state.flags & NODE_FLAG_DIR_REFILLING;
 	const struct target_status target = target_get_status(d->local_target);
 	const struct source_status source = source_get_status(d->local_source);
 	struct rsync_status status = {
@@ -70,7 +70,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.failing = serves ? d->source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
 					    *copy->pass_history.newest_conflict_dir ||
-					    daemon_awaits_newer_node(d, NULL),
+					    daemon_awaits_newer_copy(d, NULL),
 		.has_conflicts = *copy->pass_history.newest_conflict_dir,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
@@ -126,19 +126,20 @@ void publish_attributes(struct daemon *d)
 	publish_score(d);
 }
 
-static uint32_t build_state_flags(const struct daemon *d, const struct rsync_status *status)
+static uint32_t build_state_message_flags(const struct daemon *d, const struct rsync_status *status)
 {
 	const struct source_status source = source_get_status(d->local_source);
 
-	return MESSAGE_SUPPORTS_STATE_QUERY | (d->peer_state_query_due ? MESSAGE_STATE_QUERY : 0) |
-	       (status->generation ? MESSAGE_COPY_COMPLETE : 0) |
-	       (status->pending_paths || status->lag_s ? MESSAGE_OUT_OF_SYNC : 0) |
-	       (status->deletions_held ? MESSAGE_DELETIONS_HELD : 0) |
-	       (status->dir_rejected ? MESSAGE_DIR_REJECTED : 0) |
-	       (target_get_status(d->local_target).failing ? MESSAGE_SYNC_STALLED : 0) |
-	       (d->local_copy.pass_history.paths_under_mounts ? MESSAGE_PATHS_UNDER_MOUNT : 0) |
-	       (source.dir_refilling ? MESSAGE_DIR_REFILLING : 0) |
-	       (source.dir_refilled ? MESSAGE_DIR_REFILLED : 0) |
+	return NODE_FLAG_SUPPORTS_STATE_QUERY |
+	       (d->peer_state_query_due ? NODE_FLAG_STATE_QUERY : 0) |
+	       (status->generation ? NODE_FLAG_COPY_COMPLETE : 0) |
+	       (status->pending_paths || status->lag_s ? NODE_FLAG_OUT_OF_SYNC : 0) |
+	       (status->deletions_held ? NODE_FLAG_DELETIONS_HELD : 0) |
+	       (status->dir_rejected ? NODE_FLAG_DIR_REJECTED : 0) |
+	       (target_get_status(d->local_target).failing ? NODE_FLAG_SYNC_STALLED : 0) |
+	       (d->local_copy.pass_history.paths_under_mounts ? NODE_FLAG_PATHS_UNDER_MOUNT : 0) |
+	       (source.dir_refilling ? NODE_FLAG_DIR_REFILLING : 0) |
+	       (source.dir_refilled ? NODE_FLAG_DIR_REFILLED : 0) |
 	       (status->is_source ? d->certificate_flags : 0);
 }
 
@@ -147,10 +148,10 @@ void publish_state(void *data)
 	struct daemon *d = data;
 	const struct rsync_status status = daemon_status(d);
 	const enum message_role role = status.is_source ? MESSAGE_ROLE_SOURCE : MESSAGE_ROLE_TARGET;
-	struct message_state state = {.role = role,
-				      .flags = build_state_flags(d, &status),
-				      .pending_paths = (uint32_t)status.pending_paths,
-				      .lag_s = (uint32_t)status.lag_s};
+	struct reported_state state = {.role = role,
+				       .flags = build_state_message_flags(d, &status),
+				       .pending_paths = (uint32_t)status.pending_paths,
+				       .lag_s = (uint32_t)status.lag_s};
 	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->local_copy.state.lineage;
 
@@ -189,7 +190,7 @@ void publish_ready(void *data)
 {
 	struct daemon *d = data;
 
-	loop_timer_clear(&d->ready_timer);
+	loop_timer_clear(&d->ready_timeout_timer);
 	if (d->control_server) /* after a re-exec, daemon_finish_reexec() reports readiness */
 		(void)report_startup_status(NULL);
 }
@@ -198,7 +199,7 @@ void publish_ready(void *data)
 void publish_ready_if_score_known(struct daemon *d)
 {
 	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received &&
-	    !d->attribute_query)
+	    !d->last_change_query)
 		publish_ready(d);
 }
 
@@ -207,11 +208,11 @@ void publish_state_and_score(struct daemon *d)
 {
 	publish_state(d);
 	publish_score(d);
-	if (d->ready_timer.is_armed)
+	if (d->ready_timeout_timer.is_armed)
 		publish_ready_if_score_known(d);
 }
 
-void publish_open(struct daemon *d)
+void publisher_open(struct daemon *d)
 {
 	static const char *const suffixes[] = {"", "-lag", "-pending", "-generation"};
 	char name[ATTRIBUTE_NAME_MAX];
@@ -225,7 +226,7 @@ void publish_open(struct daemon *d)
 	}
 }
 
-void publish_close(struct daemon *d)
+void publisher_close(struct daemon *d)
 {
 	loop_timer_clear(&d->state_send_timer);
 	loop_timer_clear(&d->score_timer);

@@ -35,7 +35,7 @@
 void answer_request(struct server_request **request, int result, const char *reason)
 {
 	if (*request)
-		server_answer(TAKE(*request), result, result ? reason : "done\n");
+		control_answer(TAKE_PTR(*request), result, result ? reason : "done\n");
 }
 
 static void role_change_start_target(struct daemon *d)
@@ -58,7 +58,7 @@ static bool broadcast_file_changes(const struct changes *changes, void *data)
 {
 	struct daemon *d = data;
 	struct state_file *state = &d->local_copy.state;
-	struct position *at = &state->lineage.position;
+	struct sync_position *at = &state->lineage.position;
 	size_t from = 0;
 
 	if (!quorum_is_confirmed(d->cluster.quorum))
@@ -74,7 +74,7 @@ static bool broadcast_file_changes(const struct changes *changes, void *data)
 		state->last_in_sync_at = time(NULL);
 	} while (from < changes->count && !changes->needs_full_sync);
 	if (!changes->needs_full_sync)
-		state->lineage.last_file_change = *at;
+		state->lineage.last_change_position = *at;
 	/* After a power failure, the state file must show that a node which had left is outdated. */
 	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_on_next_change);
 	d->checkpoint_on_next_change = d->checkpoint_on_next_change && changes->needs_full_sync;
@@ -87,7 +87,7 @@ static void on_source_found_changes(void *data)
 	struct daemon *d = data;
 	struct lineage *lineage = &d->local_copy.state.lineage;
 
-	lineage->last_file_change = lineage->position;
+	lineage->last_change_position = lineage->position;
 	local_copy_checkpoint_soon(&d->local_copy, true);
 	publish_state_soon(d);
 }
@@ -139,7 +139,7 @@ static void on_source_failing(const struct fault *fault, void *data)
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
-static void on_source_refill_change(void *data)
+static void on_source_refill_state_change(void *data)
 {
 	struct daemon *d = data;
 	const char *text = d->local_copy.error_text;
@@ -177,7 +177,8 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 					      .on_scan_found_changes = on_source_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
-					      .on_refill_change = on_source_refill_change,
+					      .on_refill_state_change =
+						      on_source_refill_state_change,
 					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -202,7 +203,7 @@ static int role_change_write_generation(struct daemon *d, uint64_t generation, s
 static int role_change_become_source(struct daemon *d, struct fault *fault)
 {
 	struct state_file *state = &d->local_copy.state;
-	const struct position before = state->lineage.position;
+	const struct sync_position before = state->lineage.position;
 	const uint64_t known = node_table_highest_generation(&d->cluster.node_table);
 	const uint64_t generation = MAX(known, state->highest_generation) + 1;
 	struct lineage lineage = state->lineage;
@@ -307,7 +308,7 @@ static void role_change_await_rsyncd(struct daemon *d)
 void role_change_promote(struct daemon *d, struct server_request *request)
 {
 	if (d->promote_request || d->demote_request) {
-		server_answer(request, -EBUSY, "another role change is in progress");
+		control_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	d->promote_request = request;
@@ -338,21 +339,21 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 	local_copy_checkpoint_soon(&d->local_copy, true);
 }
 
-struct demote_target_counts {
+struct target_catch_up_counts {
 	size_t total;
 	size_t have_pre_demote_writes;
 	size_t caught_up;   /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
 
-static struct demote_target_counts role_change_count_targets(const struct daemon *d)
+static struct target_catch_up_counts role_change_count_targets(const struct daemon *d)
 {
 	const struct node_table *node_table = &d->cluster.node_table;
-	struct demote_target_counts targets = {.total = 0};
+	struct target_catch_up_counts targets = {.total = 0};
 
 	for (size_t i = 0; i < node_table->count; i++) {
 		const struct node_table_entry *entry = &node_table->entries[i];
-		const struct position *at = &entry->lineage.position;
+		const struct sync_position *at = &entry->lineage.position;
 		const bool flushed =
 			position_same_generation(at, &d->local_copy.state.lineage.position) &&
 			d->pre_demote_sequence && at->sequence >= d->pre_demote_sequence;
@@ -365,7 +366,7 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 				     at->sequence >= d->local_copy.state.lineage.position.sequence;
 		targets.catching_up +=
 			at->generation && !flushed &&
-			!(entry->state.flags & (MESSAGE_DIR_REJECTED | MESSAGE_SYNC_STALLED));
+			!(entry->state.flags & (NODE_FLAG_DIR_REJECTED | NODE_FLAG_SYNC_STALLED));
 	}
 	return targets;
 }
@@ -373,7 +374,7 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 static void role_change_try_to_demote(struct daemon *d)
 {
 	const struct source_status status = source_get_status(d->local_source);
-	struct demote_target_counts targets;
+	struct target_catch_up_counts targets;
 	bool waits, shared;
 
 	if (status.pre_demote_writes_announced && !d->pre_demote_sequence)
@@ -411,7 +412,7 @@ void role_change_demote(struct daemon *d, struct server_request *request, long l
 	if (d->promote_request)
 		role_change_abort_promotion(d, -ECANCELED, "promotion cancelled by a demotion");
 	if (d->demote_request) {
-		server_answer(request, -EBUSY, "another role change is in progress");
+		control_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	d->demote_request = request;
@@ -470,7 +471,7 @@ void role_change_advance(void *data)
 void role_change_resume_after_reexec(struct daemon *d)
 {
 	struct state_file *state = &d->local_copy.state;
-	const long long sequence = handover_take_number("sequence");
+	const long long sequence = reexec_take_number("sequence");
 
 	if (sequence < 0 || !state->lineage.position.generation)
 		return;
@@ -511,10 +512,10 @@ void role_change_roll_back_snapshot(struct daemon *d, struct server_request *req
 	int r;
 
 	if (d->role != ROLE_SOURCE || config->mode != CONFIG_MODE_SNAPSHOT) {
-		server_answer(request, -EINVAL,
-			      config->mode == CONFIG_MODE_SNAPSHOT ?
-				      "only the source can roll back: the targets follow it" :
-				      "rollback requires mode=snapshot");
+		control_answer(request, -EINVAL,
+			       config->mode == CONFIG_MODE_SNAPSHOT ?
+				       "only the source can roll back: the targets follow it" :
+				       "rollback requires mode=snapshot");
 		return;
 	}
 	source_stop(&d->local_source);

@@ -33,7 +33,7 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
 			directory);
-	if (copy->state.missed_change.generation)
+	if (copy->state.missed_change_position.generation)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
@@ -53,7 +53,7 @@ static bool better_source_may_exist(const struct daemon *d)
 	const struct node_list *nodes = &d->instance.nodes;
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->attribute_query &&
+	if (d->last_change_query &&
 	    d->membership_time_at_last_query != d->cluster.membership_changed_at)
 		return true;
 	if (!is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)

@@ -28,9 +28,9 @@ static bool dir_watcher_open_root(struct dir_watcher *watcher)
 {
 	struct stat st;
 
-	return watcher->top_fd >= 0 ||
-	       (!trusted_path_open(watcher->directory, &watcher->top_fd, NULL) &&
-		!fstat(watcher->top_fd, &st) && st.st_dev == watcher->root_stat.st_dev &&
+	return watcher->top_dir_fd >= 0 ||
+	       (!trusted_path_open(watcher->directory, &watcher->top_dir_fd, NULL) &&
+		!fstat(watcher->top_dir_fd, &st) && st.st_dev == watcher->root_stat.st_dev &&
 		st.st_ino == watcher->root_stat.st_ino);
 }
 
@@ -46,9 +46,9 @@ static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes 
 /* Like lstat(2) for a relative path, but follows no symbolic link at all. All zero after an error. */
 static struct statx dir_watcher_stat(const struct dir_watcher *watcher, const char *path)
 {
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
-	(void)entry_open(watcher->top_fd, path, &e);
+	(void)entry_open(watcher->top_dir_fd, path, &e);
 	return e.st;
 }
 
@@ -82,7 +82,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 	e->count--;
 	if (appeared > e->baseline_number)
 		return;
-	e->baseline_remaining--;
+	e->baseline_entries_left--;
 	e->weighted_deletions += directory ? 2 : 1;
 }
 
@@ -98,7 +98,7 @@ struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
 	int wd, parent_wd, first_child_wd, next_sibling_wd, previous_sibling_wd;
 	bool needs_listing;
-	bool report_entries; /* when it is listed, its entries are reported as changes */
+	bool add_entries_to_changes; /* when it is listed, its entries are reported as changes */
 };
 
 /* Returns the index that the watch has, or would have. */
@@ -191,7 +191,7 @@ static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int p
 	w = &watcher->dirs[at];
 	if (at == watcher->dir_count || w->wd != wd)
 		memmove(w + 1, w, (watcher->dir_count++ - at) * sizeof(*w));
-	*w = (struct watched_dir){.name = TAKE(copy), .wd = wd, .parent_wd = parent};
+	*w = (struct watched_dir){.name = TAKE_PTR(copy), .wd = wd, .parent_wd = parent};
 	if ((above = inotify_find_dir(watcher, parent))) {
 		w->next_sibling_wd = above->first_child_wd;
 		above->first_child_wd = wd;
@@ -213,7 +213,8 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	AUTO_CLOSE int directory = -1;
-	int r = untrusted_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory), wd = -1;
+	int r = untrusted_dir_open_subdir(watcher->top_dir_fd, *path ? path : ".", &directory),
+	    wd = -1;
 	struct watched_dir *w;
 	char link[32];
 
@@ -242,7 +243,8 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		watcher->status.watch_error = ENOMEM;
 		return;
 	}
-	w->report_entries = report_entries || (w->needs_listing && w->report_entries);
+	w->add_entries_to_changes = report_entries ||
+				    (w->needs_listing && w->add_entries_to_changes);
 	w->needs_listing = true;
 	if (w < watcher->dirs + watcher->first_queued_index)
 		watcher->first_queued_index = (size_t)(w - watcher->dirs);
@@ -252,7 +254,7 @@ static void inotify_free_dirs(struct dir_watcher *watcher)
 {
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
-	free(TAKE(watcher->dirs));
+	free(TAKE_PTR(watcher->dirs));
 	watcher->dir_count = watcher->dir_capacity = watcher->first_queued_index = 0;
 	watcher->status.watches = watcher->status.memory_bytes = 0;
 }
@@ -382,7 +384,7 @@ static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes 
 		r = buf_error(&path) ?
 			    -ENOMEM :
 			    dir_watcher_list_directory(watcher, path.data, w->wd,
-						       w->report_entries ? changes : NULL);
+						       w->add_entries_to_changes ? changes : NULL);
 		if (r == -ENOMEM)
 			watcher->status.watch_error = ENOMEM;
 		if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
@@ -406,7 +408,7 @@ static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)
 					   O_RDONLY | O_CLOEXEC);
 	if (watcher->notify_fd >= 0 &&
 	    !fanotify_mark(watcher->notify_fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM, FANOTIFY_MASK,
-			   watcher->top_fd, NULL))
+			   watcher->top_dir_fd, NULL))
 		return 0;
 	if (errno == EPERM)
 		return fault_set(fault, FAULT_PERM, -EPERM, "fanotify needs CAP_SYS_ADMIN");
@@ -434,7 +436,7 @@ static bool fanotify_resolve_path(struct dir_watcher *watcher,
 	const struct file_handle *handle = (const struct file_handle *)info->handle;
 	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
 	AUTO_CLOSE int fd = open_by_handle_at(
-		watcher->top_fd, (struct file_handle *)(uintptr_t)handle, O_PATH | O_CLOEXEC);
+		watcher->top_dir_fd, (struct file_handle *)(uintptr_t)handle, O_PATH | O_CLOEXEC);
 	char link[64], path[PATH_MAX] = "";
 	const size_t length = strlen(watcher->directory);
 
@@ -533,14 +535,14 @@ static int fanotify_list_queued_dirs(struct dir_watcher *watcher, struct changes
 int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, int wd,
 			       struct changes *changes)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
-	const struct entry *e = &walk.entry;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+	const struct fs_entry *e = &walk.entry;
 	AUTO_CLOSE int directory = -1;
 	struct stat st;
 	int r = -ENOENT;
 
 	if (dir_watcher_open_root(watcher))
-		r = untrusted_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory);
+		r = untrusted_dir_open_subdir(watcher->top_dir_fd, *path ? path : ".", &directory);
 	if (r)
 		return r;
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
@@ -575,29 +577,29 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 					.filter = filter,
 					.directory = trusted_path_resolve(directory),
 					.status.scanning = true,
-					.top_fd = -1,
+					.top_dir_fd = -1,
 					.notify_fd = -1};
-	r = trusted_path_open(directory, &watcher->top_fd, fault);
+	r = trusted_path_open(directory, &watcher->top_dir_fd, fault);
 	if (r)
 		return r;
-	if (!watcher->directory || fstat(watcher->top_fd, &watcher->root_stat) < 0)
+	if (!watcher->directory || fstat(watcher->top_dir_fd, &watcher->root_stat) < 0)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s", directory);
 	r = fanotify ? fanotify_open(watcher, fault) : inotify_open(watcher, fault);
-	(void)close(TAKE_FD(watcher->top_fd));
+	(void)close(TAKE_FD(watcher->top_dir_fd));
 	if (!r)
-		*ret_watcher = TAKE(watcher);
+		*ret_watcher = TAKE_PTR(watcher);
 	return r;
 }
 
 void dir_watcher_close(struct dir_watcher **watcher)
 {
-	struct dir_watcher *w = TAKE(*watcher);
+	struct dir_watcher *w = TAKE_PTR(*watcher);
 
 	if (!w)
 		return;
 	inotify_free_dirs(w);
 	buf_release(&w->pending_dirs);
-	cleanup_close(&w->top_fd);
+	cleanup_close(&w->top_dir_fd);
 	cleanup_close(&w->notify_fd);
 	path_times_release(&w->top_level_entries.names);
 	free(w->directory);
@@ -620,8 +622,8 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 		dir_watcher_set_baseline(watcher);
 		watcher->status.scanning = false;
 	}
-	cleanup_close(&watcher->top_fd);
-	watcher->top_fd = -1;
+	cleanup_close(&watcher->top_dir_fd);
+	watcher->top_dir_fd = -1;
 	return r;
 }
 
@@ -631,7 +633,7 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	struct dir_watcher_status status = watcher->status;
 
 	/* A single file does not count, because editors replace files that way. */
-	status.content_replaced = !e->overflowed && !e->baseline_remaining &&
+	status.content_replaced = !e->overflowed && !e->baseline_entries_left &&
 				  e->weighted_deletions > 1;
 	return status;
 }
@@ -639,6 +641,6 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
 	watcher->top_level_entries.baseline_number++;
-	watcher->top_level_entries.baseline_remaining = watcher->top_level_entries.count;
+	watcher->top_level_entries.baseline_entries_left = watcher->top_level_entries.count;
 	watcher->top_level_entries.weighted_deletions = 0;
 }

@@ -38,7 +38,7 @@ struct top_level_entries {
 	/* maps each name to 1 + the number of baselines before it appeared */
 	struct path_times names;
 	int64_t baseline_number;
-	size_t count, baseline_remaining; /* of all names, and of the last baseline's */
+	size_t count, baseline_entries_left; /* of all names, and of the last baseline's */
 	size_t weighted_deletions; /* names of that baseline that were deleted; a directory counts twice */
 	bool overflowed;	   /* `names` has overflowed */
 };
@@ -48,7 +48,7 @@ struct dir_watcher {
 	const struct filter *filter;
 	char *directory; /* absolute, symbolic links resolved */
 	struct stat root_stat;
-	int top_fd; /* the watched directory; -1 outside dir_watcher_step(), so that it can be unmounted */
+	int top_dir_fd; /* the watched directory; -1 outside dir_watcher_step(), so that it can be unmounted */
 	int notify_fd; /* call dir_watcher_step() when it is readable */
 	struct dir_watcher_status status;
 	struct top_level_entries top_level_entries;

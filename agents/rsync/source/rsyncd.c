@@ -64,8 +64,8 @@ struct rsyncd {
 	struct loop_timer
 		startup_timer; /* the next readiness check, or the next start of the server */
 	struct loop_timer
-		housekeeping_timer;    /* set while it serves: checks for abandoned connections */
-	struct changes abandoned_pids; /* the process IDs that the last check has found */
+		housekeeping_timer; /* set while it serves: checks for abandoned connections */
+	struct changes clientless_child_pids; /* the process IDs that the last check has found */
 	unsigned failures;
 	struct deadline failure_reset_at; /* after RSYNCD_STABLE_UPTIME_MS */
 };
@@ -274,7 +274,7 @@ static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 	long long child;
 	char path[64];
 
-	changes_move(&before, &server->abandoned_pids);
+	changes_move(&before, &server->clientless_child_pids);
 	(void)snprintf(path, sizeof(path), "task/%d/children", pid);
 	if (proc_read(pid, path, &children) || !children.length)
 		return;
@@ -285,7 +285,7 @@ static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 		if (changes_find(&before, word))
 			(void)kill((pid_t)child, SIGKILL);
 		else
-			changes_add(&server->abandoned_pids, CHANGE_FILE, word);
+			changes_add(&server->clientless_child_pids, CHANGE_FILE, word);
 	}
 }
 
@@ -398,7 +398,8 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 /* With transport=ssh, a process only holds the directory, and sshd's rsync enters it through /proc. */
 static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 {
-	static const struct child_ops ops = {.output = rsyncd_on_output, .done = rsyncd_on_exit};
+	static const struct child_ops ops = {.on_output = rsyncd_on_output,
+					     .on_exited = rsyncd_on_exit};
 	const struct rsync_config *config = server->ctx->config;
 	const char *const commands[][6] = {
 		[CONFIG_TRANSPORT_RSYNC] = {RSYNC_PROGRAM, "--daemon", "--no-detach", "--config",
@@ -420,7 +421,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 	rsync_output_release(&server->output);
 	rsync_output_init(&server->output, NULL, NULL);
 	server->failure_reset_at = deadline_in(RSYNCD_STABLE_UPTIME_MS);
-	if (!child_adopt(server->ctx->loop, &ops, server, &server->child))
+	if (!child_adopt_after_reexec(server->ctx->loop, &ops, server, &server->child))
 		/* A server that an earlier release has started does not run in the directory. */
 		server->serves_cwd = !file_read(server->conf_path, RSYNCD_CONF_SIZE_MAX, &conf) &&
 				     strstr(conf.data, "\npath = " RSYNCD_PROC_CWD_PATH "\n");
@@ -462,7 +463,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		       ctx->run_file_prefix);
 	r = rsyncd_spawn_or_adopt(server, fault);
 	if (!r)
-		*ret_rsyncd = TAKE(server);
+		*ret_rsyncd = TAKE_PTR(server);
 	return r;
 }
 
@@ -476,7 +477,7 @@ void rsyncd_kill_inherited(struct loop *loop)
 	static const struct child_ops ops; /* none is called before the kill */
 	struct child *inherited = NULL;
 
-	if (!child_adopt(loop, &ops, NULL, &inherited))
+	if (!child_adopt_after_reexec(loop, &ops, NULL, &inherited))
 		child_kill(&inherited);
 }
 
@@ -485,13 +486,13 @@ static void rsyncd_free(struct rsyncd *server)
 	loop_timer_clear(&server->startup_timer);
 	loop_timer_clear(&server->housekeeping_timer);
 	rsync_output_release(&server->output);
-	changes_clear(&server->abandoned_pids);
+	changes_clear(&server->clientless_child_pids);
 	free(server);
 }
 
 void rsyncd_stop(struct rsyncd **rsyncd)
 {
-	struct rsyncd *server = TAKE(*rsyncd);
+	struct rsyncd *server = TAKE_PTR(*rsyncd);
 
 	if (!server)
 		return;
@@ -504,10 +505,10 @@ void rsyncd_stop(struct rsyncd **rsyncd)
 }
 
 /* The generated files stay, because rsync rereads its configuration for each connection. */
-void rsyncd_hand_over(struct rsyncd **rsyncd, struct handover *handover)
+void rsyncd_hand_over(struct rsyncd **rsyncd, struct reexec_state *handover)
 {
 	if (!*rsyncd)
 		return;
-	child_hand_over(&(*rsyncd)->child, handover);
-	rsyncd_free(TAKE(*rsyncd));
+	child_pass_to_reexec(&(*rsyncd)->child, handover);
+	rsyncd_free(TAKE_PTR(*rsyncd));
 }

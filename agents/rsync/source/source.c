@@ -31,19 +31,20 @@
 #define ANNOUNCE_RETRY_DELAY_MS 1000
 #define SOURCE_REFILL_TIMEOUT_S 60 /* how long the directory may be empty during a deployment */
 #define SOURCE_REFILL_SETTLE_DELAY_MS 3000 /* idle time that completes the new content */
-#define TARGET_COMPARE_TIMEOUT_MS 60000	   /* time for the targets to compare the whole directory */
-#define SOURCE_IMMEDIATE_DELETIONS_MAX 1   /* up to this many deletions are announced immediately */
+#define SOURCE_REFILL_GRACE_PERIOD_MS                                                              \
+	60000				 /* time for the targets to compare the whole directory */
+#define SOURCE_IMMEDIATE_DELETIONS_MAX 1 /* up to this many deletions are announced immediately */
 /* time to wait for more deletions, which may be the start of a deployment */
 #define SOURCE_DELETION_DELAY_MS 500
 #define SOURCE_DELETION_DELAY_MAX_S 5
-#define WATCHER_LISTING_TIMEOUT_S 2 /* longest wait for the listing of a renamed directory */
+#define DIR_LISTING_WAIT_MAX_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation token */
-#define TOKEN_RESTORE_DELAY_MAX_S 600
+#define GENERATION_TOKEN_DELAY_MAX_S 600
 
 #define OBSOLETE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
 #define INVENTORY_RETRY_DELAY_MS 1000
 /* a replacement may be dated this much too early; targets allow for it */
-#define REPLACED_TIME_TOLERANCE_S 10
+#define FILE_REPLACED_AT_TOLERANCE_S 10
 #define JUST_WRITTEN_AGE_MAX_S 2 /* a file whose modification time is this close was just written */
 /* how long a new directory stands for the files that arrive in it */
 #define NEW_DIRECTORY_AGE_MAX_S 600
@@ -65,7 +66,7 @@ struct file_inventory {
 	/* a scan has issued receipts, so some file has changed */
 	void (*on_changes_found)(void *data);
 	void *callback_data;
-	int top_fd; /* the watched directory; -1 if there is none */
+	int top_dir_fd; /* the watched directory; -1 if there is none */
 	/* Files that are open for writing get no receipt: a write through a mapping would not invalidate it. */
 	bool demoting;
 
@@ -74,14 +75,14 @@ struct file_inventory {
 	struct path_times new_directories; /* when directories have appeared */
 
 	struct loop_timer scan_timer; /* set during a scan */
-	struct walk walk;
+	struct dir_walk walk;
 	int receipts_fd;	      /* open during a scan */
 	int64_t full_announcement_at; /* FILE_TIME_CLOCK at the last full announcement */
 	bool rescan_due, scan_expires_receipts;
-	bool scans_for_replaced; /* the scan completes `replaced_files` */
+	bool scan_finds_replaced_files; /* the scan completes `replaced_files` */
 	bool scan_issued_receipt;
-	size_t entry_count;	/* counted by the last scan */
-	size_t receipts_issued; /* receipts since the last expiry */
+	size_t entry_count;	      /* counted by the last scan */
+	size_t receipts_since_expiry; /* receipts since the last expiry */
 };
 
 struct source {
@@ -94,26 +95,27 @@ struct source {
 	struct changes changes;
 	struct file_inventory inventory;
 	struct directory_state served_dir;
-	uint64_t generation;		  /* in the first directory's token */
-	struct loop_timer watcher_timer;  /* set while the directory watcher has more work */
-	struct loop_timer announce_timer; /* the end of the debounce */
+	uint64_t generation;		      /* in the first directory's token */
+	struct loop_timer watcher_step_timer; /* set while the directory watcher has more work */
+	struct loop_timer announce_timer;     /* the end of the debounce */
 	/*
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
 	 * had time to compare it.
 	 */
 	struct loop_timer refill_timer;
 	/* fires once deletions have stopped */
-	struct loop_timer token_restore_timer;
-	struct walk open_files_walk; /* the scan before a demotion */
-	struct changes open_files;   /* files open for writing, found by `open_files_walk` */
+	struct loop_timer generation_token_timer;
+	struct dir_walk open_files_walk; /* the scan before a demotion */
+	struct changes open_files;	 /* files open for writing, found by `open_files_walk` */
 	struct loop_timer open_files_timer;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
-	long long token_missing_since;
+	long long generation_token_missing_since;
 	long long emptied_at;		 /* since when the directory has been empty */
 	long long content_reappeared_at; /* when content reappeared */
 	long long deletions_delayed_since;
-	long long awaiting_listing_since; /* since when an announcement has waited for a listing */
+	long long
+		awaiting_dir_listing_since; /* since when an announcement has waited for a listing */
 	bool refilling;
 	bool refill_complete;
 	size_t pending_deletions; /* number of unannounced deletions at the last check */
@@ -124,25 +126,26 @@ struct source {
 
 static void inventory_save_replaced_files(struct file_inventory *i)
 {
-	i->replaced_files_unsaved = !replaced_list_save(&i->replaced_files, i->top_fd);
+	i->replaced_files_unsaved = !replaced_list_save(&i->replaced_files, i->top_dir_fd);
 }
 
 static void inventory_add_replaced_path(struct file_inventory *i, const char *path, long long time)
 {
-	if (replaced_list_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
+	if (replaced_list_latest_time(&i->replaced_files, path) >=
+	    time - FILE_REPLACED_AT_TOLERANCE_S)
 		return;
 	replaced_list_add(&i->replaced_files, path, time);
 	i->replaced_files_unsaved = true;
 }
 
-static bool file_is_backdated(const struct entry *e, long long arrived)
+static bool file_is_backdated(const struct fs_entry *e, long long arrived)
 {
 	return entry_is_file(e) && (e->st.stx_mtime.tv_sec < arrived - JUST_WRITTEN_AGE_MAX_S ||
 				    e->st.stx_mtime.tv_sec > arrived + JUST_WRITTEN_AGE_MAX_S);
 }
 
 /* Records a backdated file under the topmost of its parents that has just appeared, if any. */
-static void inventory_add_backdated(struct file_inventory *i, const char *path, long long now)
+static void inventory_add_backdated_file(struct file_inventory *i, const char *path, long long now)
 {
 	char part[PATH_MAX];
 	size_t length = 0;
@@ -158,7 +161,7 @@ static void inventory_add_backdated(struct file_inventory *i, const char *path, 
 static void inventory_record_events(struct file_inventory *i, const struct changes *changes)
 {
 	const long long now = time(NULL);
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	for (size_t n = 0; n < changes->count; n++) {
 		const struct change *c = &changes->items[n];
@@ -166,19 +169,19 @@ static void inventory_record_events(struct file_inventory *i, const struct chang
 		if (c->kind == CHANGE_DIRECTORY)
 			path_times_set(&i->new_directories, c->path, now,
 				       now - NEW_DIRECTORY_AGE_MAX_S);
-		else if (c->kind == CHANGE_FILE && !entry_open(i->top_fd, c->path, &e) &&
+		else if (c->kind == CHANGE_FILE && !entry_open(i->top_dir_fd, c->path, &e) &&
 			 file_is_backdated(&e, now))
-			inventory_add_backdated(i, c->path, now);
+			inventory_add_backdated_file(i, c->path, now);
 	}
 	if (changes->needs_full_sync) {
 		i->replaced_files_unsaved = i->replaced_files.scanning = true;
-		i->scans_for_replaced = false;
+		i->scan_finds_replaced_files = false;
 	}
 }
 
 static bool inventory_must_expire_receipts(const struct file_inventory *i)
 {
-	return i->receipts_issued > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
+	return i->receipts_since_expiry > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
 }
 
 static void inventory_end_scan(struct file_inventory *i)
@@ -209,21 +212,21 @@ static void inventory_start_scan(struct file_inventory *i)
 				   inventory_must_expire_receipts(i);
 	if (i->scan_expires_receipts) {
 		receipts_begin_expiry(i->receipts_fd);
-		i->receipts_issued = 0;
+		i->receipts_since_expiry = 0;
 	}
 	i->entry_count = 0;
-	i->scans_for_replaced = i->replaced_files.scanning;
-	walk_start(&i->walk, i->top_fd, "", i->ctx->filter);
+	i->scan_finds_replaced_files = i->replaced_files.scanning;
+	walk_start(&i->walk, i->top_dir_fd, "", i->ctx->filter);
 	loop_timer_set(&i->scan_timer, 0);
 }
 
-static void inventory_scan_entry(struct file_inventory *i, const struct entry *e)
+static void inventory_scan_entry(struct file_inventory *i, const struct fs_entry *e)
 {
-	struct position stamp;
+	struct sync_position stamp;
 
 	i->entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
-	if (i->scans_for_replaced &&
+	if (i->scan_finds_replaced_files &&
 	    (entry_is_directory(e) ?
 		     statx_time_ns(e->st.stx_ctime) != statx_time_ns(e->st.stx_mtime) :
 		     file_is_backdated(e, e->st.stx_ctime.tv_sec)))
@@ -256,7 +259,7 @@ static void inventory_scan_step(void *data)
 	}
 	if (i->scan_expires_receipts)
 		receipts_end_expiry(i->receipts_fd);
-	if (i->scans_for_replaced) {
+	if (i->scan_finds_replaced_files) {
 		i->replaced_files.scanning = false;
 		inventory_save_replaced_files(i);
 	}
@@ -270,20 +273,20 @@ static void inventory_issue_receipts(struct file_inventory *i, const struct chan
 {
 	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
 	const bool scan = changes->needs_full_sync || receipts < 0;
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	receipts_set_current_position(receipts, &i->ctx->lineage->position);
 	if (scan)
 		i->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
-		    entry_open(i->top_fd, changes->items[n].path, &e))
+		    entry_open(i->top_dir_fd, changes->items[n].path, &e))
 			continue;
 		if (i->demoting && entry_is_open_for_writing(&e))
 			receipts_remove(receipts, &e);
 		else
 			receipts_add(receipts, &e);
-		i->receipts_issued++;
+		i->receipts_since_expiry++;
 	}
 	if (i->scan_timer.is_armed)
 		i->rescan_due = i->rescan_due || scan;
@@ -297,7 +300,7 @@ static void inventory_init_replaced_files(struct file_inventory *i, bool first)
 	struct stat st;
 
 	if (first)
-		(void)replaced_list_load(&i->replaced_files, i->top_fd);
+		(void)replaced_list_load(&i->replaced_files, i->top_dir_fd);
 	else
 		i->replaced_files.all_replaced_at = time(NULL);
 	/* Switching a symbolic link to the directory, as a rollback does, replaces everything. */
@@ -314,15 +317,15 @@ static int source_switch_directory(struct source *s, struct fault *fault);
 
 static void source_close_watcher(struct source *s)
 {
-	loop_timer_clear(&s->watcher_timer);
+	loop_timer_clear(&s->watcher_step_timer);
 	if (s->watcher)
 		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
 	inventory_end_scan(&s->inventory);
 	walk_release(&s->open_files_walk);
 	s->open_files_walk.error = -ESTALE;
-	cleanup_close(&s->inventory.top_fd);
-	s->inventory.top_fd = -1;
+	cleanup_close(&s->inventory.top_dir_fd);
+	s->inventory.top_dir_fd = -1;
 }
 
 static void source_end_open_files_scan(struct source *s)
@@ -340,11 +343,11 @@ static void source_close(struct source *s)
 	source_end_open_files_scan(s);
 	loop_timer_clear(&s->announce_timer);
 	loop_timer_clear(&s->refill_timer);
-	loop_timer_clear(&s->token_restore_timer);
+	loop_timer_clear(&s->generation_token_timer);
 	s->refilling = false;
 }
 
-/* Returns an enum guard_dir_status, or -errno with the fault set. */
+/* Returns an enum served_dir_status, or -errno with the fault set. */
 static int source_get_dir_status(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->ctx->config;
@@ -354,7 +357,7 @@ static int source_get_dir_status(const struct source *s, struct fault *fault)
 	if (r)
 		return r;
 	private_dir_restore_mode(config->directory);
-	dir.empty = guard_dir_is_empty(config->directory, s->ctx->filter);
+	dir.empty = replicated_dir_is_empty(config->directory, s->ctx->filter);
 	return guard_check_served_dir(config, &dir, s->generation, fault);
 }
 
@@ -364,45 +367,46 @@ static void source_begin_refilling(struct source *s)
 	s->refill_complete = false;
 	s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-	s->ops->on_refill_change(s->callback_data);
+	s->ops->on_refill_state_change(s->callback_data);
 }
 
 /* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
-static void source_schedule_token_restore(struct source *s)
+static void schedule_generation_token_restore(struct source *s)
 {
-	if (!s->token_missing_since)
-		s->token_missing_since = clock_sec(CLOCK_MONOTONIC);
-	if (!s->token_restore_timer.is_armed ||
+	if (!s->generation_token_missing_since)
+		s->generation_token_missing_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->generation_token_timer.is_armed ||
 	    (changes_count_kind(&s->changes, CHANGE_DELETED) &&
-	     clock_sec(CLOCK_MONOTONIC) - s->token_missing_since < TOKEN_RESTORE_DELAY_MAX_S))
-		loop_timer_set(&s->token_restore_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	     clock_sec(CLOCK_MONOTONIC) - s->generation_token_missing_since <
+		     GENERATION_TOKEN_DELAY_MAX_S))
+		loop_timer_set(&s->generation_token_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
-static void source_restore_token(void *data)
+static void restore_generation_token(void *data)
 {
 	struct source *s = data;
 	struct fault fault = FAULT_INIT;
 
-	s->token_missing_since = 0;
-	if (source_get_dir_status(s, &fault) == GUARD_GENERATION_TOKEN_MISSING &&
+	s->generation_token_missing_since = 0;
+	if (source_get_dir_status(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
 	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->callback_data);
 	inventory_save_replaced_files(&s->inventory);
 }
 
 /* Returns false if the source is waiting for content or has lost the directory. */
-static bool source_prepare_to_announce(struct source *s)
+static bool source_revalidate_directory(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
 	int r = source_get_dir_status(s, &fault);
 
-	if (r == GUARD_GENERATION_TOKEN_MISSING) {
-		source_schedule_token_restore(s);
-		r = GUARD_DIR_UNCHANGED;
+	if (r == SERVED_DIR_TOKEN_MISSING) {
+		schedule_generation_token_restore(s);
+		r = SERVED_DIR_UNCHANGED;
 	}
-	if (r == GUARD_DIR_REPLACED || (r == GUARD_DIR_UNCHANGED && !s->watcher))
+	if (r == SERVED_DIR_REPLACED || (r == SERVED_DIR_UNCHANGED && !s->watcher))
 		r = source_switch_directory(s, &fault);
-	if (r == GUARD_DIR_EMPTIED && s->emptied_at &&
+	if (r == SERVED_DIR_EMPTIED && s->emptied_at &&
 	    clock_sec(CLOCK_MONOTONIC) - s->emptied_at > SOURCE_REFILL_TIMEOUT_S)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
@@ -411,7 +415,7 @@ static bool source_prepare_to_announce(struct source *s)
 		source_close(s);
 		s->ops->on_directory_lost(&fault, s->callback_data);
 	}
-	if (r == GUARD_DIR_EMPTIED) {
+	if (r == SERVED_DIR_EMPTIED) {
 		if (!s->emptied_at) {
 			s->emptied_at = clock_sec(CLOCK_MONOTONIC);
 			source_begin_refilling(s);
@@ -419,16 +423,16 @@ static bool source_prepare_to_announce(struct source *s)
 		}
 		loop_timer_set(&s->announce_timer, ANNOUNCE_RETRY_DELAY_MS);
 	}
-	if (r != GUARD_DIR_UNCHANGED)
+	if (r != SERVED_DIR_UNCHANGED)
 		return false;
-	if (!s->token_missing_since && s->inventory.replaced_files_unsaved)
+	if (!s->generation_token_missing_since && s->inventory.replaced_files_unsaved)
 		inventory_save_replaced_files(&s->inventory);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
 		s->emptied_at = 0;
 		s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-		s->ops->on_refill_change(s->callback_data);
+		s->ops->on_refill_state_change(s->callback_data);
 	}
 	return true;
 }
@@ -436,7 +440,7 @@ static bool source_prepare_to_announce(struct source *s)
 void source_verify_directory(struct source *s)
 {
 	if (s && s->rsyncd)
-		(void)source_prepare_to_announce(s);
+		(void)source_revalidate_directory(s);
 }
 
 /* Announcing changes --------------------------------------------------------------------------- */
@@ -469,12 +473,12 @@ static bool source_send_changes(struct source *s, const struct changes *changes)
 	return true;
 }
 
-static bool source_has_hard_link(const struct source *s, const struct changes *changes)
+static bool changes_include_hard_link(const struct source *s, const struct changes *changes)
 {
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	for (size_t i = 0; i < changes->count; i++)
-		if (!entry_open(s->inventory.top_fd, changes->items[i].path, &e) &&
+		if (!entry_open(s->inventory.top_dir_fd, changes->items[i].path, &e) &&
 		    entry_is_file(&e) && e.st.stx_nlink > 1)
 			return true;
 	return false;
@@ -487,14 +491,14 @@ static bool source_announce_changes(struct source *s, const struct changes *chan
 		unreplicated_scan_detect_database(s->ctx->unreplicated_scan,
 						  changes->items[i].path);
 	return source_send_changes(s, changes) &&
-	       (!s->ctx->config->hard_links || !source_has_hard_link(s, changes) ||
+	       (!s->ctx->config->hard_links || !changes_include_hard_link(s, changes) ||
 		source_send_changes(s, &full_sync_request));
 }
 
 static void source_announce_non_deletions(struct source *s)
 {
 	AUTO_CHANGES struct changes present = CHANGES_INIT(0);
-	AUTO_CHANGES struct changes gone = CHANGES_INIT(s->changes.limit);
+	AUTO_CHANGES struct changes gone = CHANGES_INIT(s->changes.max_paths);
 
 	for (size_t i = 0; i < s->changes.count; i++) {
 		const struct change *c = &s->changes.items[i];
@@ -516,17 +520,17 @@ static void source_on_announce_timer(void *data)
 {
 	struct source *s = data;
 
-	if (!source_prepare_to_announce(s) || !changes_has_any(&s->changes))
+	if (!source_revalidate_directory(s) || !changes_has_any(&s->changes))
 		return;
-	if (!s->awaiting_listing_since)
-		s->awaiting_listing_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->awaiting_dir_listing_since)
+		s->awaiting_dir_listing_since = clock_sec(CLOCK_MONOTONIC);
 	/* Wait for the watcher if it is still listing new directories. */
-	if (s->watcher_timer.is_armed &&
-	    clock_sec(CLOCK_MONOTONIC) - s->awaiting_listing_since < WATCHER_LISTING_TIMEOUT_S) {
+	if (s->watcher_step_timer.is_armed &&
+	    clock_sec(CLOCK_MONOTONIC) - s->awaiting_dir_listing_since < DIR_LISTING_WAIT_MAX_S) {
 		loop_timer_set(&s->announce_timer, 1);
 		return;
 	}
-	s->awaiting_listing_since = 0;
+	s->awaiting_dir_listing_since = 0;
 	if (source_awaits_more_deletions(s)) {
 		source_announce_non_deletions(s);
 		return;
@@ -547,24 +551,24 @@ static void source_on_announce_timer(void *data)
  * The new content is complete. A full comparison makes the targets delete the remaining old content and
  * release held deletions.
  */
-static void source_finish_refill(void *data)
+static void source_on_refill_timer(void *data)
 {
 	struct source *s = data;
 
 	if (s->refill_complete) {
 		s->refilling = false;
-		s->ops->on_refill_change(s->callback_data);
+		s->ops->on_refill_state_change(s->callback_data);
 		return;
 	}
 	s->refill_complete = true;
-	s->ops->on_refill_change(s->callback_data);
+	s->ops->on_refill_state_change(s->callback_data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
-	loop_timer_set(&s->refill_timer, TARGET_COMPARE_TIMEOUT_MS);
+	loop_timer_set(&s->refill_timer, SOURCE_REFILL_GRACE_PERIOD_MS);
 }
 
 /* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
-static void source_check_watcher(struct source *s)
+static void source_report_watcher_status(struct source *s)
 {
 	const char *directory = s->ctx->config->directory;
 	struct fault fault = FAULT_INIT;
@@ -581,7 +585,7 @@ static void source_check_watcher(struct source *s)
 	}
 	s->watch_error = status.watch_error;
 	if (status.content_replaced && !s->emptied_at &&
-	    !guard_dir_is_empty(directory, s->ctx->filter)) {
+	    !replicated_dir_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);
 		source_begin_refilling(s);
 	}
@@ -593,17 +597,18 @@ static void source_read_watcher(void *data)
 	AUTO_CHANGES struct changes seen = CHANGES_INIT(0);
 	int r = dir_watcher_step(s->watcher, &seen);
 
-	s->changes.limit = (size_t)s->ctx->config->max_queued_paths; /* a reload can change it */
+	s->changes.max_paths =
+		(size_t)s->ctx->config->max_queued_paths; /* a reload can change it */
 	changes_add_all(&s->changes, &seen);
 	if (r == DIR_WATCHER_ROOT_LOST) { /* unmounted, moved or removed */
 		source_close_watcher(s);
-		(void)source_prepare_to_announce(s);
+		(void)source_revalidate_directory(s);
 		return;
 	}
 	inventory_record_events(&s->inventory, &seen);
-	source_check_watcher(s);
+	source_report_watcher_status(s);
 	if (r == DIR_WATCHER_MORE_WORK)
-		loop_timer_set(&s->watcher_timer, 0);
+		loop_timer_set(&s->watcher_step_timer, 0);
 	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->emptied_at))
 		return;
 	if (s->ctx->config->debounce || r == DIR_WATCHER_MORE_WORK)
@@ -631,7 +636,7 @@ static void source_open_files_scan_step(void *data)
 	}
 	if (s->watcher)
 		source_read_watcher(s);
-	if (!s->scanning_open_files || !source_prepare_to_announce(s)) {
+	if (!s->scanning_open_files || !source_revalidate_directory(s)) {
 		source_end_open_files_scan(s);
 		return;
 	}
@@ -655,7 +660,7 @@ void source_prepare_demotion(struct source *s)
 	s->scanning_open_files = s->rsyncd && s->watcher;
 	if (!s->scanning_open_files)
 		return;
-	walk_start(&s->open_files_walk, s->inventory.top_fd, "", s->ctx->filter);
+	walk_start(&s->open_files_walk, s->inventory.top_dir_fd, "", s->ctx->filter);
 	loop_timer_set(&s->open_files_timer, 0);
 }
 
@@ -677,7 +682,7 @@ static int source_open(struct source *s, struct fault *fault)
 	int r = guard_create_private_dirs(config->directory, fault);
 
 	if (!r)
-		r = trusted_path_open(config->directory, &s->inventory.top_fd, fault);
+		r = trusted_path_open(config->directory, &s->inventory.top_dir_fd, fault);
 	if (!r)
 		r = guard_inspect_directory(config, NULL, &s->served_dir, fault);
 	if (r)
@@ -692,7 +697,7 @@ static int source_open(struct source *s, struct fault *fault)
 			       source_on_watcher_readable, s);
 	if (r)
 		return r;
-	loop_timer_set(&s->watcher_timer, 0);
+	loop_timer_set(&s->watcher_step_timer, 0);
 	return rsyncd_start(s->ctx, &s->address, &ops, s->callback_data, &s->rsyncd, fault);
 }
 
@@ -729,25 +734,25 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .inventory = {.ctx = ctx,
 					   .on_changes_found = ops->on_scan_found_changes,
 					   .callback_data = data,
-					   .top_fd = -1,
+					   .top_dir_fd = -1,
 					   .receipts_fd = -1},
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
-	loop_timer_init(&s->watcher_timer, ctx->loop, source_read_watcher, s);
+	loop_timer_init(&s->watcher_step_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->open_files_timer, ctx->loop, source_open_files_scan_step, s);
-	loop_timer_init(&s->token_restore_timer, ctx->loop, source_restore_token, s);
-	loop_timer_init(&s->refill_timer, ctx->loop, source_finish_refill, s);
+	loop_timer_init(&s->generation_token_timer, ctx->loop, restore_generation_token, s);
+	loop_timer_init(&s->refill_timer, ctx->loop, source_on_refill_timer, s);
 	loop_timer_init(&s->inventory.scan_timer, ctx->loop, inventory_scan_step, &s->inventory);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
 	r = source_open(s, fault);
 	if (!r)
-		*ret_source = TAKE(s);
+		*ret_source = TAKE_PTR(s);
 	return r;
 }
 
 void source_stop(struct source **source)
 {
-	struct source *s = TAKE(*source);
+	struct source *s = TAKE_PTR(*source);
 
 	if (!s)
 		return;
@@ -759,7 +764,7 @@ void source_stop(struct source **source)
 	free(s);
 }
 
-void source_hand_over(struct source **source, struct handover *handover)
+void source_hand_over(struct source **source, struct reexec_state *handover)
 {
 	if (!*source)
 		return;
@@ -781,5 +786,5 @@ struct source_status source_get_status(const struct source *s)
 		.scanning_open_files = s->scanning_open_files,
 		.pre_demote_writes_announced = s->pre_demote_writes_announced,
 		.pending_paths = s->changes.count + s->changes.needs_full_sync,
-		.watcher = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
+		.watcher_status = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
 }

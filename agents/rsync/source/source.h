@@ -20,7 +20,7 @@
 struct changes;
 struct daemon_context;
 struct fault;
-struct handover;
+struct reexec_state;
 struct inet;
 struct source;
 
@@ -44,7 +44,7 @@ struct source_ops {
 	 * Called when source_status.dir_emptied, .dir_refilling or .dir_refilled has changed, while a
 	 * deployment empties the directory and fills it again.
 	 */
-	void (*on_refill_change)(void *data);
+	void (*on_refill_state_change)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
 	void (*on_directory_lost)(const struct fault *fault, void *data);
@@ -62,7 +62,7 @@ struct source_status {
 	bool scanning_open_files; /* source_prepare_demotion() is scanning */
 	bool pre_demote_writes_announced; /* all that was written before source_prepare_demotion() has been announced */
 	size_t pending_paths; /* paths that are not announced yet */
-	struct dir_watcher_status watcher;
+	struct dir_watcher_status watcher_status;
 };
 
 /*
@@ -89,5 +89,5 @@ void source_prepare_demotion(struct source *source);
 void source_stop(struct source **source);
 
 /* Like source_stop(), but leaves the server running for the daemon's successor (rsyncd_hand_over()). */
-void source_hand_over(struct source **source, struct handover *handover);
+void source_hand_over(struct source **source, struct reexec_state *handover);
 struct source_status source_get_status(const struct source *source); /* zero for NULL */

@@ -37,9 +37,9 @@ static bool changes_grow(struct changes *changes)
 		return false;
 	changes->items = items;
 	changes->capacity = capacity;
-	hash_index_allocate(&changes->index, capacity);
+	hash_index_allocate(&changes->path_index, capacity);
 	for (size_t i = 0; i < changes->count; i++)
-		hash_index_add(&changes->index, hash_text(items[i].path), i);
+		hash_index_add(&changes->path_index, hash_text(items[i].path), i);
 	return true;
 }
 
@@ -53,13 +53,13 @@ void changes_add(struct changes *changes, enum change_kind kind, const char *pat
 	if (found || changes->needs_full_sync || !changes_is_valid_path(path))
 		return;
 	copy = strdup(path);
-	if (!copy || (changes->limit && changes->count >= changes->limit) ||
+	if (!copy || (changes->max_paths && changes->count >= changes->max_paths) ||
 	    (changes->count == changes->capacity && !changes_grow(changes))) {
 		changes_require_full_sync(changes);
 		return;
 	}
-	hash_index_add(&changes->index, hash_text(path), changes->count);
-	changes->items[changes->count++] = (struct change){.path = TAKE(copy), .kind = kind};
+	hash_index_add(&changes->path_index, hash_text(path), changes->count);
+	changes->items[changes->count++] = (struct change){.path = TAKE_PTR(copy), .kind = kind};
 }
 
 void changes_add_all(struct changes *changes, const struct changes *more)
@@ -78,7 +78,7 @@ void changes_require_full_sync(struct changes *changes)
 
 const struct change *changes_find(const struct changes *changes, const char *path)
 {
-	const struct hash_index *lookup = &changes->index;
+	const struct hash_index *lookup = &changes->path_index;
 
 	for (size_t i = lookup->capacity ? hash_index_first(lookup, hash_text(path)) : 0;
 	     i < changes->count; i = hash_index_next(lookup, i))
@@ -94,8 +94,8 @@ bool changes_has(const struct changes *changes, enum change_kind kind, const cha
 	return change && change->kind == kind;
 }
 
-static const struct change *changes_find_parent(const struct changes *changes, const char *path,
-						bool directories)
+static const struct change *changes_find_changed_parent(const struct changes *changes,
+							const char *path, bool directories)
 {
 	char part[PATH_MAX];
 
@@ -113,14 +113,14 @@ static const struct change *changes_find_parent(const struct changes *changes, c
 
 const struct change *changes_find_topmost_ancestor(const struct changes *changes, const char *path)
 {
-	const struct change *parent = changes_find_parent(changes, path, true);
+	const struct change *parent = changes_find_changed_parent(changes, path, true);
 
 	return parent ? parent : changes_find(changes, path);
 }
 
 const struct change *changes_find_removed_parent(const struct changes *changes, const char *path)
 {
-	return changes_find_parent(changes, path, false);
+	return changes_find_changed_parent(changes, path, false);
 }
 
 bool changes_has_any(const struct changes *changes)
@@ -141,7 +141,7 @@ void changes_move(struct changes *to, struct changes *from)
 {
 	changes_clear(to);
 	*to = *from;
-	*from = CHANGES_INIT(to->limit);
+	*from = CHANGES_INIT(to->max_paths);
 }
 
 void changes_clear(struct changes *changes)
@@ -149,6 +149,6 @@ void changes_clear(struct changes *changes)
 	for (size_t i = 0; i < changes->count; i++)
 		free(changes->items[i].path);
 	free(changes->items);
-	hash_index_release(&changes->index);
-	*changes = CHANGES_INIT(changes->limit);
+	hash_index_release(&changes->path_index);
+	*changes = CHANGES_INIT(changes->max_paths);
 }

@@ -29,12 +29,12 @@ struct change {
 struct changes {
 	struct change *items; /* owned, with their paths; in order of insertion */
 	size_t count, capacity;
-	struct hash_index index;
-	size_t limit; /* maximum number of paths; 0: none, so a zeroed set is valid */
+	struct hash_index path_index;
+	size_t max_paths; /* maximum number of paths; 0: none, so a zeroed set is valid */
 	bool needs_full_sync;
 };
 
-#define CHANGES_INIT(maximum) ((struct changes){.items = NULL, .limit = (maximum)})
+#define CHANGES_INIT(maximum) ((struct changes){.items = NULL, .max_paths = (maximum)})
 
 /*
  * Returns whether a set may contain the path: relative, normalized, shorter than PATH_MAX, and not in

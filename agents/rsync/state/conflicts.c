@@ -29,10 +29,10 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
 			trusted_path_open(config->conflict_dir, ret_store, fault);
 }
 
-static int conflicts_save_in_set(int store, const char *set, int top_fd, const struct entry *e,
+static int conflicts_save_in_set(int store, const char *set, int top_fd, const struct fs_entry *e,
 				 bool copy)
 {
-	AUTO_ENTRY struct entry saved = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry saved = FS_ENTRY_INIT;
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
 	int r;
@@ -51,14 +51,14 @@ static int conflicts_save_in_set(int store, const char *set, int top_fd, const s
 	return r ? r : 1;
 }
 
-int conflicts_save(int store, const struct conflicts_set_id *set, int top_fd, const struct entry *e,
-		   bool copy)
+int conflicts_save(int store, const struct conflict_set_id *set, int top_fd,
+		   const struct fs_entry *e, bool copy)
 {
 	char date[32], name[96];
 	int r = -EEXIST;
 	struct tm day;
 
-	(void)strftime(date, sizeof(date), CONFLICTS_DATE_FORMAT, gmtime_r(&set->time, &day));
+	(void)strftime(date, sizeof(date), CONFLICTS_DATE_FORMAT, gmtime_r(&set->created_at, &day));
 	for (int i = 0; (r == -EEXIST || r == -ENOTDIR) && i < CONFLICTS_SAVE_ATTEMPTS_MAX; i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%.0d-%" PRIu64, date, i ? "." : "", i,
 			       set->generation);
@@ -67,7 +67,7 @@ int conflicts_save(int store, const struct conflicts_set_id *set, int top_fd, co
 	return r;
 }
 
-int conflicts_remove(int store, const struct entry *saved)
+int conflicts_remove(int store, const struct fs_entry *saved)
 {
 	const int flags = entry_is_directory(saved) ? AT_REMOVEDIR : 0;
 	AUTO_FREE char *part = strdup(saved->path);
@@ -75,7 +75,7 @@ int conflicts_remove(int store, const struct entry *saved)
 	if (unlinkat(saved->parent_fd, saved->name, flags) < 0 && errno != ENOENT)
 		return -errno;
 	for (char *slash; part && (slash = strrchr(part, '/'));) {
-		AUTO_ENTRY struct entry parent = ENTRY_INIT;
+		AUTO_FS_ENTRY struct fs_entry parent = FS_ENTRY_INIT;
 
 		*slash = '\0';
 		if (entry_open(store, part, &parent) ||
@@ -85,20 +85,19 @@ int conflicts_remove(int store, const struct entry *saved)
 	return 0;
 }
 
-bool conflicts_set_is_legacy(const char *name)
+bool conflict_set_is_legacy(const char *name)
 {
 	return !fnmatch(CONFLICTS_SET_NAME_GLOB CONFLICTS_LEGACY_SET_SUFFIX, name, 0);
 }
 
 static int is_conflict_set_dir(const struct dirent *e)
 {
-	return !fnmatch(CONFLICTS_SET_NAME_GLOB, e->d_name, 0) ||
-	       conflicts_set_is_legacy(e->d_name);
+	return !fnmatch(CONFLICTS_SET_NAME_GLOB, e->d_name, 0) || conflict_set_is_legacy(e->d_name);
 }
 
-struct conflicts_sets conflicts_list_sets(int store)
+struct conflict_set_list conflicts_list_sets(int store)
 {
-	struct conflicts_sets sets = {.items = NULL};
+	struct conflict_set_list sets = {.items = NULL};
 
 	sets.count = scandirat(store, ".", &sets.items, is_conflict_set_dir, versionsort);
 	if (sets.count < 0)
@@ -106,28 +105,28 @@ struct conflicts_sets conflicts_list_sets(int store)
 	return sets;
 }
 
-void conflicts_release_sets(struct conflicts_sets *sets)
+void conflicts_release_sets(struct conflict_set_list *sets)
 {
 	while (sets->count > 0)
 		free(sets->items[--sets->count]);
-	free(TAKE(sets->items));
+	free(TAKE_PTR(sets->items));
 }
 
-time_t conflicts_time_of_set(const char *name)
+time_t conflict_set_creation_time(const char *name)
 {
 	struct tm day = {.tm_isdst = 0};
 
 	return strptime(name, CONFLICTS_DATE_FORMAT, &day) ? timegm(&day) : 0;
 }
 
-uint64_t conflicts_entry_bytes(const struct entry *e)
+uint64_t conflicts_entry_bytes(const struct fs_entry *e)
 {
 	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_FILE_BYTES);
 }
 
-uint64_t conflicts_store_bytes(int store)
+uint64_t conflicts_total_bytes(int store)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	uint64_t bytes = 0;
 
 	for (walk_start(&walk, store, "", NULL); walk_next_replicated(&walk);)
@@ -140,7 +139,7 @@ uint64_t conflicts_store_bytes(int store)
 
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
 	const char *base = config->conflict_dir ? config->conflict_dir : config->directory;
 	const char *below = config->conflict_dir ? "" :
 						   CONFIG_PRIVATE_DIR "/" GUARD_CONFLICTS_DIR "/";
@@ -150,7 +149,7 @@ void conflicts_find_newest_set(const struct rsync_config *config, char path[CONF
 	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
 	for (int i = sets.count - 1; i >= 0 && !*path; i--)
-		if (!conflicts_set_is_legacy(sets.items[i]->d_name))
+		if (!conflict_set_is_legacy(sets.items[i]->d_name))
 			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s", base, below,
 				       sets.items[i]->d_name);
 }

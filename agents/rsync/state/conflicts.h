@@ -15,7 +15,7 @@
 #include "base/attr.h"
 
 struct dirent;
-struct entry;
+struct fs_entry;
 struct fault;
 struct rsync_config;
 
@@ -25,12 +25,12 @@ struct rsync_config;
 #define CONFLICTS_MIN_FILE_BYTES 4096
 #define CONFLICTS_PATH_MAX 512
 
-struct conflicts_set_id {
-	time_t time;
+struct conflict_set_id {
+	time_t created_at;
 	uint64_t generation;
 };
 
-struct conflicts_sets {
+struct conflict_set_list {
 	struct dirent **items; /* owned, oldest first */
 	int count;	       /* -errno if the store cannot be read */
 };
@@ -45,22 +45,22 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
  * open descriptor are saved too. Returns 1 if it was saved, 0 if the set contains this inode
  * already, or -errno.
  */
-int conflicts_save(int store, const struct conflicts_set_id *set, int top_fd,
-		   const struct entry *entry, bool copy);
+int conflicts_save(int store, const struct conflict_set_id *set, int top_fd,
+		   const struct fs_entry *entry, bool copy);
 
 /* Removes a saved file or an empty directory, and the parents that become empty. 0 or -errno. */
-int conflicts_remove(int store, const struct entry *saved);
+int conflicts_remove(int store, const struct fs_entry *saved);
 
-struct conflicts_sets conflicts_list_sets(int store); /* includes legacy sets */
-void conflicts_release_sets(struct conflicts_sets *sets);
-#define AUTO_CONFLICTS_SETS CLEANUP(conflicts_release_sets)
+struct conflict_set_list conflicts_list_sets(int store); /* includes legacy sets */
+void conflicts_release_sets(struct conflict_set_list *sets);
+#define AUTO_CONFLICT_SET_LIST CLEANUP(conflicts_release_sets)
 
-time_t conflicts_time_of_set(const char *name);
-bool conflicts_set_is_legacy(const char *name);
+time_t conflict_set_creation_time(const char *name);
+bool conflict_set_is_legacy(const char *name);
 
 /* Return the bytes that count against conflict_limit. The second reads the whole store. */
-uint64_t conflicts_entry_bytes(const struct entry *entry);
-uint64_t conflicts_store_bytes(int store);
+uint64_t conflicts_entry_bytes(const struct fs_entry *entry);
+uint64_t conflicts_total_bytes(int store);
 
 /* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

@@ -32,7 +32,7 @@ int entry_open_directory(int top_fd, const char *path, int *ret_dir)
 	return errno == ELOOP ? -ENOTDIR : -errno;
 }
 
-int entry_stat(struct entry *e)
+int entry_stat(struct fs_entry *e)
 {
 	struct stat parent;
 
@@ -56,25 +56,25 @@ char *entry_parent_path(const char *path)
 	return strndup(path, slash ? (size_t)(slash - path) : 0);
 }
 
-int entry_open(int top_fd, const char *path, struct entry *e)
+int entry_open(int top_fd, const char *path, struct fs_entry *e)
 {
 	const char *slash = strrchr(path, '/');
 	AUTO_FREE char *parent = entry_parent_path(path);
 	int r;
 
 	entry_close(e);
-	*e = (struct entry){.parent_fd = -1, .path = path, .name = slash ? slash + 1 : path};
+	*e = (struct fs_entry){.parent_fd = -1, .path = path, .name = slash ? slash + 1 : path};
 	r = parent ? entry_open_directory(top_fd, parent, &e->parent_fd) : -ENOMEM;
 	return r ? r : entry_stat(e);
 }
 
-void entry_close(struct entry *e)
+void entry_close(struct fs_entry *e)
 {
 	cleanup_close(&e->parent_fd);
 	e->parent_fd = -1;
 }
 
-static int entry_copy_owner_and_mode(int fd, const struct entry *model)
+static int entry_copy_owner_and_mode(int fd, const struct fs_entry *model)
 {
 	/*
 	 * If the owner cannot be set, as on some filesystems, keep only the owner's permissions: a
@@ -87,7 +87,7 @@ static int entry_copy_owner_and_mode(int fd, const struct entry *model)
 
 static int entry_make_directory(int top_fd, const char *path, int model)
 {
-	AUTO_ENTRY struct entry made = ENTRY_INIT, like = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry made = FS_ENTRY_INIT, like = FS_ENTRY_INIT;
 	AUTO_CLOSE int dir = -1;
 	int r = entry_open(top_fd, path, &made);
 
@@ -99,7 +99,7 @@ static int entry_make_directory(int top_fd, const char *path, int model)
 	return entry_copy_owner_and_mode(dir, &like);
 }
 
-int entry_open_creating_parents(int top_fd, const char *path, int model, struct entry *e)
+int entry_open_creating_parents(int top_fd, const char *path, int model, struct fs_entry *e)
 {
 	int r = entry_open(top_fd, path, e);
 
@@ -115,7 +115,7 @@ int entry_open_creating_parents(int top_fd, const char *path, int model, struct 
 	return entry_open(top_fd, path, e);
 }
 
-int entry_open_file(const struct entry *e, int *ret_fd)
+int entry_open_file(const struct fs_entry *e, int *ret_fd)
 {
 	if (!entry_is_file(e))
 		return -EINVAL;
@@ -124,28 +124,28 @@ int entry_open_file(const struct entry *e, int *ret_fd)
 	return *ret_fd < 0 ? -errno : 0;
 }
 
-bool entry_is_directory(const struct entry *e)
+bool entry_is_directory(const struct fs_entry *e)
 {
 	return S_ISDIR(e->st.stx_mode);
 }
 
-bool entry_is_file(const struct entry *e)
+bool entry_is_file(const struct fs_entry *e)
 {
 	return S_ISREG(e->st.stx_mode);
 }
 
-bool entry_is_symlink(const struct entry *e)
+bool entry_is_symlink(const struct fs_entry *e)
 {
 	return S_ISLNK(e->st.stx_mode);
 }
 
-bool entry_same_inode(const struct entry *a, const struct entry *b)
+bool entry_same_inode(const struct fs_entry *a, const struct fs_entry *b)
 {
 	return a->st.stx_ino == b->st.stx_ino && a->st.stx_dev_major == b->st.stx_dev_major &&
 	       a->st.stx_dev_minor == b->st.stx_dev_minor;
 }
 
-bool entry_is_open_for_writing(const struct entry *e)
+bool entry_is_open_for_writing(const struct fs_entry *e)
 {
 	AUTO_CLOSE int fd = -1;
 	const int r = entry_open_file(e, &fd);
@@ -157,7 +157,7 @@ bool entry_is_open_for_writing(const struct entry *e)
 	       errno == EAGAIN;
 }
 
-bool entry_same_content(const struct entry *a, const struct entry *b)
+bool entry_same_content(const struct fs_entry *a, const struct fs_entry *b)
 {
 	char one[4 * PATH_MAX], other[sizeof(one)];
 	AUTO_CLOSE int first = -1, second = -1;
@@ -178,7 +178,7 @@ bool entry_same_content(const struct entry *a, const struct entry *b)
 	return !n;
 }
 
-static int entry_copy_file(const struct entry *from, const struct entry *to, bool durable)
+static int entry_copy_file(const struct fs_entry *from, const struct fs_entry *to, bool durable)
 {
 	const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
 					 {.tv_sec = from->st.stx_mtime.tv_sec,
@@ -188,7 +188,7 @@ static int entry_copy_file(const struct entry *from, const struct entry *to, boo
 	ssize_t n = 1;
 
 	if (!r)
-		r = untrusted_dir_create(to->parent_fd, to->name, &out);
+		r = untrusted_dir_create_file(to->parent_fd, to->name, &out);
 	if (r)
 		return r;
 	while (n > 0)
@@ -202,7 +202,7 @@ static int entry_copy_file(const struct entry *from, const struct entry *to, boo
 	return r;
 }
 
-int entry_copy(const struct entry *from, const struct entry *to, bool durable)
+int entry_copy(const struct fs_entry *from, const struct fs_entry *to, bool durable)
 {
 	char text[PATH_MAX + 1] = "";
 
@@ -238,14 +238,14 @@ bool path_is_within(const char *path, const char *above)
 
 /* Walking a directory -------------------------------------------------------------------------- */
 
-static void walk_record_error(struct walk *w, int error)
+static void walk_record_error(struct dir_walk *w, int error)
 {
 	/* Entries that are removed or replaced during the walk are not errors. */
 	if (!w->error && error != -ENOENT && error != -ENOTDIR)
 		w->error = error;
 }
 
-static void walk_push(struct walk *w, const char *path)
+static void walk_queue_dir(struct dir_walk *w, const char *path)
 {
 	buf_add(&w->pending_dirs, "", 1);
 	buf_adds(&w->pending_dirs, path);
@@ -253,7 +253,7 @@ static void walk_push(struct walk *w, const char *path)
 }
 
 /* Takes ownership of the descriptor, which may be -1. */
-static void walk_enter(struct walk *w, int directory, const char *path)
+static void walk_enter_dir(struct dir_walk *w, int directory, const char *path)
 {
 	AUTO_CLOSE int fd = directory;
 
@@ -267,17 +267,17 @@ static void walk_enter(struct walk *w, int directory, const char *path)
 		walk_record_error(w, -ENOMEM);
 }
 
-static void walk_enter_next_dir(struct walk *w)
+static void walk_enter_next_dir(struct dir_walk *w)
 {
 	const char *last = memrchr(w->pending_dirs.data, '\0', w->pending_dirs.length);
 	int fd;
 
 	walk_record_error(w, entry_open_directory(w->top_fd, last + 1, &fd));
-	walk_enter(w, fd, last + 1);
+	walk_enter_dir(w, fd, last + 1);
 	w->pending_dirs.length = (size_t)(last - w->pending_dirs.data);
 }
 
-static bool walk_read(struct walk *w)
+static bool walk_read_entry(struct dir_walk *w)
 {
 	const struct dirent *found;
 	int r;
@@ -286,7 +286,7 @@ static bool walk_read(struct walk *w)
 	found = readdir(w->dir_stream);
 	if (!found) {
 		walk_record_error(w, -errno);
-		(void)closedir(TAKE(w->dir_stream));
+		(void)closedir(TAKE_PTR(w->dir_stream));
 		return false;
 	}
 	if (!strcmp(found->d_name, ".") || !strcmp(found->d_name, ".."))
@@ -312,39 +312,39 @@ static bool walk_read(struct walk *w)
 	return true;
 }
 
-void walk_start(struct walk *w, int top_fd, const char *path, const struct filter *filter)
+void walk_start(struct dir_walk *w, int top_fd, const char *path, const struct filter *filter)
 {
 	walk_release(w);
 	w->top_fd = top_fd;
 	w->filter = filter;
-	walk_push(w, path);
+	walk_queue_dir(w, path);
 }
 
-void walk_start_single_dir(struct walk *w, int directory, const char *path,
+void walk_start_single_dir(struct dir_walk *w, int directory, const char *path,
 			   const struct filter *filter)
 {
 	walk_release(w);
 	w->top_fd = -1;
 	w->filter = filter;
 	w->skip_file_stat = true;
-	walk_enter(w, directory, path);
+	walk_enter_dir(w, directory, path);
 }
 
-bool walk_next(struct walk *w)
+bool walk_next(struct dir_walk *w)
 {
 	if (w->descend)
-		walk_push(w, w->path.data);
+		walk_queue_dir(w, w->path.data);
 	w->descend = false;
 	while (w->error != -ENOMEM && (w->dir_stream || w->pending_dirs.length)) {
 		if (!w->dir_stream)
 			walk_enter_next_dir(w);
-		else if (walk_read(w))
+		else if (walk_read_entry(w))
 			return true;
 	}
 	return false;
 }
 
-bool walk_next_replicated(struct walk *w)
+bool walk_next_replicated(struct dir_walk *w)
 {
 	while (walk_next(w))
 		if (!w->is_mount && !w->excluded)
@@ -352,11 +352,11 @@ bool walk_next_replicated(struct walk *w)
 	return false;
 }
 
-void walk_release(struct walk *w)
+void walk_release(struct dir_walk *w)
 {
 	cleanup_closedir(&w->dir_stream);
 	buf_release(&w->parent_path);
 	buf_release(&w->path);
 	buf_release(&w->pending_dirs);
-	*w = WALK_INIT;
+	*w = DIR_WALK_INIT;
 }

@@ -16,47 +16,47 @@
 #include "base/attr.h"
 #include "base/buf.h"
 
-struct entry {
+struct fs_entry {
 	int parent_fd;	  /* -1 if the parent directory cannot be reached */
 	const char *path; /* borrowed; relative to the top directory */
 	const char *name; /* borrowed; the name in the parent */
 	struct statx st;  /* zero if the entry does not exist */
 };
 
-#define ENTRY_INIT ((struct entry){.parent_fd = -1})
+#define FS_ENTRY_INIT ((struct fs_entry){.parent_fd = -1})
 
 /*
  * Looks up a path. Returns 0, -ENOENT, -ENOTDIR if a parent is a file or a symbolic link, -EXDEV at
  * or below a mounted directory, -EBUSY for a mounted file, or another -errno.
  */
-int entry_open(int top_fd, const char *path, struct entry *entry);
-int entry_stat(struct entry *entry); /* refreshes st; results as for entry_open() */
-void entry_close(struct entry *entry);
+int entry_open(int top_fd, const char *path, struct fs_entry *entry);
+int entry_stat(struct fs_entry *entry); /* refreshes st; results as for entry_open() */
+void entry_close(struct fs_entry *entry);
 
 /* Like entry_open(), but creates missing parents with the owner and mode they have below `model`. */
-int entry_open_creating_parents(int top_fd, const char *path, int model, struct entry *entry);
+int entry_open_creating_parents(int top_fd, const char *path, int model, struct fs_entry *entry);
 
 /* Opens the directory at a path, "" for the top directory. Errors as for entry_open(). */
 int entry_open_directory(int top_fd, const char *path, int *ret_dir);
 
-int entry_open_file(const struct entry *entry, int *ret_fd); /* a regular one, for reading */
+int entry_open_file(const struct fs_entry *entry, int *ret_fd); /* a regular one, for reading */
 
-bool entry_is_directory(const struct entry *entry);
-bool entry_is_file(const struct entry *entry); /* true only for a regular file */
-bool entry_is_symlink(const struct entry *entry);
-bool entry_same_inode(const struct entry *a, const struct entry *b);
+bool entry_is_directory(const struct fs_entry *entry);
+bool entry_is_file(const struct fs_entry *entry); /* true only for a regular file */
+bool entry_is_symlink(const struct fs_entry *entry);
+bool entry_same_inode(const struct fs_entry *a, const struct fs_entry *b);
 
 /* A mapping for writing counts too. Returns false on a filesystem without leases. */
-bool entry_is_open_for_writing(const struct entry *entry);
+bool entry_is_open_for_writing(const struct fs_entry *entry);
 
 /* Returns whether two files or symbolic links are equal; false for files larger than 16 MiB. */
-bool entry_same_content(const struct entry *a, const struct entry *b);
+bool entry_same_content(const struct fs_entry *a, const struct fs_entry *b);
 
 /*
  * Copies an entry other than a directory to an unused name, with its owner, mode and modification
  * time. With `durable`, a file is flushed to disk.
  */
-int entry_copy(const struct entry *from, const struct entry *to, bool durable);
+int entry_copy(const struct fs_entry *from, const struct fs_entry *to, bool durable);
 
 int64_t statx_time_ns(struct statx_timestamp time); /* nanoseconds */
 /* The clock of file times: a file that changes later never gets an earlier time. */
@@ -67,7 +67,7 @@ char *entry_parent_path(const char *path); /* "" at the top; the caller frees it
 /* Returns whether `path` equals `above` or lies below it. */
 bool path_is_within(const char *path, const char *above);
 
-#define AUTO_ENTRY CLEANUP(entry_close)
+#define AUTO_FS_ENTRY CLEANUP(entry_close)
 
 /* Walking a directory -------------------------------------------------------------------------- */
 
@@ -79,8 +79,8 @@ bool path_is_within(const char *path, const char *above);
 
 #define WALK_TIME_SLICE_MS 20 /* time for file operations between two turns of the event loop */
 
-struct walk {
-	struct entry entry; /* the current entry; valid until the next walk_next() */
+struct dir_walk {
+	struct fs_entry entry; /* the current entry; valid until the next walk_next() */
 	bool is_mount, excluded;
 	bool descend;	     /* enter the current entry; the caller may clear it */
 	bool skip_file_stat; /* set after walk_start(): for a regular file, entry.st has only the type */
@@ -93,16 +93,16 @@ struct walk {
 	struct buf pending_dirs; /* paths of directories still to be read, each preceded by a NUL */
 };
 
-#define WALK_INIT                                                                                  \
-	((struct walk){.parent_path = BUF_INIT, .path = BUF_INIT, .pending_dirs = BUF_INIT})
+#define DIR_WALK_INIT                                                                              \
+	((struct dir_walk){.parent_path = BUF_INIT, .path = BUF_INIT, .pending_dirs = BUF_INIT})
 
 /* Starts below the path, "" for the top. Borrows the descriptor and the filter, which may be NULL. */
-void walk_start(struct walk *walk, int top_fd, const char *path, const struct filter *filter);
+void walk_start(struct dir_walk *walk, int top_fd, const char *path, const struct filter *filter);
 /* Lists the types in one directory, whose descriptor it takes. The caller must clear `descend`. */
-void walk_start_single_dir(struct walk *walk, int directory, const char *path,
+void walk_start_single_dir(struct dir_walk *walk, int directory, const char *path,
 			   const struct filter *filter);
-bool walk_next(struct walk *walk);	      /* false at the end */
-bool walk_next_replicated(struct walk *walk); /* skips mounts and excluded paths */
-void walk_release(struct walk *walk);
+bool walk_next(struct dir_walk *walk);		  /* false at the end */
+bool walk_next_replicated(struct dir_walk *walk); /* skips mounts and excluded paths */
+void walk_release(struct dir_walk *walk);
 
-#define AUTO_WALK CLEANUP(walk_release)
+#define AUTO_DIR_WALK CLEANUP(walk_release)

@@ -14,7 +14,7 @@
 #define FILTER_FILE_SIZE_MAX (1U << 20)
 
 /* Matches the character class, "[a-z]" or "[!a-z]", at the start of the pattern. *ret_next points after it. */
-static bool filter_match_class(const char *pattern, char c, const char **ret_next)
+static bool filter_match_char_class(const char *pattern, char c, const char **ret_next)
 {
 	const char *p = pattern + 1;
 	const bool negated = *p == '!' || *p == '^';
@@ -42,19 +42,19 @@ static bool filter_match_class(const char *pattern, char c, const char **ret_nex
 }
 
 /* Matches one pattern element other than a star. After a match, *pattern points to the next element. */
-static bool filter_match_element(const char **pattern, char c)
+static bool filter_match_one_char(const char **pattern, char c)
 {
 	const char *p = *pattern;
 	const bool escaped = *p == '\\' && p[1];
 
 	if (*p == '[')
-		return filter_match_class(p, c, pattern);
+		return filter_match_char_class(p, c, pattern);
 	*pattern = p + escaped + 1;
 	return *p == '?' ? c != '/' : p[escaped] == c;
 }
 
 /* Backtracks only to the last star of each kind, which bounds the time by the product of both lengths. */
-static bool filter_glob(const char *pattern, const char *text)
+static bool filter_glob_matches(const char *pattern, const char *text)
 {
 	const char *star = NULL, *star_text = NULL, *double_star = NULL, *double_star_text = NULL;
 
@@ -68,7 +68,7 @@ static bool filter_glob(const char *pattern, const char *text)
 			star_text = text;
 		} else if (!*pattern && !*text) {
 			return true;
-		} else if (*pattern && *text && filter_match_element(&pattern, *text)) {
+		} else if (*pattern && *text && filter_match_one_char(&pattern, *text)) {
 			text++;
 		} else if (star && *star_text && *star_text != '/') {
 			text = ++star_text;
@@ -84,9 +84,10 @@ static bool filter_glob(const char *pattern, const char *text)
 }
 
 /* As in rsync, a backslash is an escape only in a pattern with a wildcard. */
-static bool filter_text_matches(const char *pattern, const char *text)
+static bool glob_or_literal_matches(const char *pattern, const char *text)
 {
-	return strpbrk(pattern, "*?[") ? filter_glob(pattern, text) : !strcmp(pattern, text);
+	return strpbrk(pattern, "*?[") ? filter_glob_matches(pattern, text) :
+					 !strcmp(pattern, text);
 }
 
 static bool filter_pattern_matches(const char *pattern, const char *path)
@@ -94,11 +95,11 @@ static bool filter_pattern_matches(const char *pattern, const char *path)
 	const char *slash = strrchr(path, '/');
 
 	if (*pattern == '/')
-		return filter_text_matches(pattern + 1, path);
+		return glob_or_literal_matches(pattern + 1, path);
 	if (!strchr(pattern, '/') && !strstr(pattern, "**"))
-		return filter_text_matches(pattern, slash ? slash + 1 : path);
+		return glob_or_literal_matches(pattern, slash ? slash + 1 : path);
 	/* An unanchored pattern may match the whole path, or its end after any slash. */
-	for (; !filter_text_matches(pattern, path); path++)
+	for (; !glob_or_literal_matches(pattern, path); path++)
 		if (!(path = strchr(path, '/')))
 			return false;
 	return true;
@@ -154,7 +155,7 @@ static int filter_add_rule(struct filter *filter, bool include, const char *text
 	if (!rule)
 		return -ENOMEM;
 	*rule = (struct filter_rule){
-		.pattern = TAKE(pattern), .include = include, .directories_only = directory};
+		.pattern = TAKE_PTR(pattern), .include = include, .directories_only = directory};
 	return 0;
 }
 

@@ -23,11 +23,11 @@
 #include "rsync/state/trusted_path.h"
 
 #define GUARD_GENERATION_TOKEN_SIZE_MAX 64
-#define GUARD_DELETIONS_ALWAYS_ALLOWED 10 /* regardless of the percentage */
+#define DELETIONS_EXEMPT_FROM_PERCENT 10 /* regardless of the percentage */
 
-bool guard_dir_is_empty(const char *path, const struct filter *filter)
+bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	AUTO_CLOSE int top_fd = -1;
 
 	if (trusted_path_open(path, &top_fd, NULL))
@@ -52,8 +52,8 @@ static int guard_read_generation_token(const char *directory, int fd, struct dir
 		return 0;
 	if (r)
 		return private_dir_set_fault(directory, "", r, fault);
-	r = untrusted_dir_read(private_dir, GUARD_GENERATION_TOKEN_FILE,
-			       GUARD_GENERATION_TOKEN_SIZE_MAX, &text);
+	r = untrusted_dir_read_file(private_dir, GUARD_GENERATION_TOKEN_FILE,
+				    GUARD_GENERATION_TOKEN_SIZE_MAX, &text);
 	if (r && r != -ENOENT && r != -EFBIG)
 		return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
 	if (r || !text.length)
@@ -147,7 +147,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	int r;
 
 	if (!dir->exists && dir->was_replaced && !dir->remounted)
-		return GUARD_DIR_EMPTIED;
+		return SERVED_DIR_EMPTIED;
 	/*
 	 * A missing generation token is not an error on the same mount: a new directory has none
 	 * yet, and the administrator may have deleted it.
@@ -162,10 +162,10 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	if (r)
 		return r;
 	if (dir->empty)
-		return GUARD_DIR_EMPTIED;
+		return SERVED_DIR_EMPTIED;
 	if (dir->was_replaced)
-		return GUARD_DIR_REPLACED;
-	return dir->has_generation_token ? GUARD_DIR_UNCHANGED : GUARD_GENERATION_TOKEN_MISSING;
+		return SERVED_DIR_REPLACED;
+	return dir->has_generation_token ? SERVED_DIR_UNCHANGED : SERVED_DIR_TOKEN_MISSING;
 }
 
 int guard_check_deletion_limits(const struct rsync_config *config, size_t deletions, size_t paths,
@@ -180,7 +180,7 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 			"%zu paths would be deleted, max_delete is %zu: quorate-rsync allow confirms them",
 			deletions, limit);
 	if ((deletions >= paths && paths > 1) ||
-	    (paths && deletions > GUARD_DELETIONS_ALWAYS_ALLOWED &&
+	    (paths && deletions > DELETIONS_EXEMPT_FROM_PERCENT &&
 	     deletions * 100 > percent * paths))
 		return fault_set(
 			fault, FAULT_GENERIC, -EDQUOT,
@@ -191,7 +191,7 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 
 uint64_t guard_measure_content_size(const char *directory, const struct filter *filter)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	AUTO_CLOSE int top_fd = -1;
 	uint64_t files = 0, bytes = 0;
 
@@ -213,7 +213,8 @@ int guard_write_generation_token(const char *directory, uint64_t generation, str
 	if (r)
 		return r;
 	(void)snprintf(text, sizeof(text), "generation=%llu\n", (unsigned long long)generation);
-	r = untrusted_dir_replace(private_dir, GUARD_GENERATION_TOKEN_FILE, text, strlen(text));
+	r = untrusted_dir_replace_file(private_dir, GUARD_GENERATION_TOKEN_FILE, text,
+				       strlen(text));
 	return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
 }
 

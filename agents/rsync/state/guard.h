@@ -43,7 +43,7 @@ int guard_inspect_directory(const struct rsync_config *config,
 			    struct fault *fault);
 
 /* Returns whether the directory is missing or contains only excluded entries. */
-bool guard_dir_is_empty(const char *directory, const struct filter *filter);
+bool replicated_dir_is_empty(const char *directory, const struct filter *filter);
 
 /*
  * guard_check_source_dir() checks that the directory may be the source, and guard_check_target_dir() that
@@ -59,11 +59,11 @@ int guard_check_target_dir(const struct rsync_config *config, const struct direc
  * The states of a directory that is being served. A deployment may empty or remove it, and copy new content
  * there. An unmounted directory, or an older copy in its place, is an error instead.
  */
-enum guard_dir_status {
-	GUARD_DIR_UNCHANGED,
-	GUARD_GENERATION_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
-	GUARD_DIR_EMPTIED,		/* it is empty; a deployment may be running */
-	GUARD_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */
+enum served_dir_status {
+	SERVED_DIR_UNCHANGED,
+	SERVED_DIR_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
+	SERVED_DIR_EMPTIED,  /* it is empty; a deployment may be running */
+	SERVED_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */
 };
 int guard_check_served_dir(const struct rsync_config *config, const struct directory_state *dir,
 			   uint64_t generation, struct fault *fault);

@@ -21,27 +21,27 @@ void history_release(struct pass_history *history)
 	blocking_job_abandon(&history->trash.sweep_job);
 }
 
-void history_record_new_path(struct pass_history *history, const char *path)
+void history_record_path_arrival(struct pass_history *history, const char *path)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
 	path_times_set(&history->new_path_arrivals, path, now, now - DELETION_WINDOW_S);
 }
 
-bool history_is_new_path(const struct pass_history *history, const char *path)
+bool history_path_arrived_recently(const struct pass_history *history, const char *path)
 {
 	const int64_t arrived = path_times_get(&history->new_path_arrivals, path);
 
 	return arrived && arrived >= clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S;
 }
 
-size_t history_count_new_paths(const struct pass_history *history)
+size_t history_count_recent_arrivals(const struct pass_history *history)
 {
 	return path_times_count_since(&history->new_path_arrivals,
 				      clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S);
 }
 
-size_t history_track_net_shrinkage(struct pass_history *history, size_t before, size_t after)
+size_t history_track_path_count_drop(struct pass_history *history, size_t before, size_t after)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	size_t reference;

@@ -43,9 +43,9 @@ struct pass_history {
 void history_release(struct pass_history *history);
 
 /* Deleting a path within a minute of its arrival is not a loss: sessions, locks, temporary files. */
-void history_record_new_path(struct pass_history *history, const char *path);
-bool history_is_new_path(const struct pass_history *history, const char *path);
-size_t history_count_new_paths(const struct pass_history *history);
+void history_record_path_arrival(struct pass_history *history, const char *path);
+bool history_path_arrived_recently(const struct pass_history *history, const char *path);
+size_t history_count_recent_arrivals(const struct pass_history *history);
 
 /*
  * Called when a full pass would exceed the deletion limits. `before` is the number of local paths,
@@ -54,7 +54,7 @@ size_t history_count_new_paths(const struct pass_history *history);
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */
-size_t history_track_net_shrinkage(struct pass_history *history, size_t before, size_t after);
+size_t history_track_path_count_drop(struct pass_history *history, size_t before, size_t after);
 
 /* Counts the deletions of the last minute. max_delete limits their sum, across all passes. */
 struct recent_deletions {

@@ -11,21 +11,21 @@
 #include "base/deadline.h"
 #include "base/num.h"
 
-bool position_same_generation(const struct position *a, const struct position *b)
+bool position_same_generation(const struct sync_position *a, const struct sync_position *b)
 {
 	return a->generation == b->generation &&
 	       (a->generation_id == b->generation_id || !a->generation_id || !b->generation_id);
 }
 
-bool position_is_after(const struct position *a, const struct position *b)
+bool position_is_after(const struct sync_position *a, const struct sync_position *b)
 {
 	return position_same_generation(a, b) ? a->sequence > b->sequence :
 						a->generation > b->generation;
 }
 
-bool lineage_contains(const struct lineage *l, const struct position *position)
+bool lineage_contains(const struct lineage *l, const struct sync_position *position)
 {
-	const struct position *step = &l->position;
+	const struct sync_position *step = &l->position;
 
 	if (!position->generation)
 		return true;
@@ -61,7 +61,7 @@ void lineage_push_generation(struct lineage *l, uint64_t generation, uint32_t id
 		memmove(l->parents + 1, l->parents, (l->parent_count - 1) * sizeof(*l->parents));
 		l->parents[0] = l->position;
 	}
-	l->position = (struct position){.generation = generation, .generation_id = id};
+	l->position = (struct sync_position){.generation = generation, .generation_id = id};
 	l->ancestry_assumed = lineage_has_assumed_ancestry(l);
 }
 
@@ -76,17 +76,17 @@ void lineage_start_generation(struct lineage *l, uint64_t generation)
 void lineage_set_sequence(struct lineage *l, uint64_t sequence)
 {
 	l->position.sequence = sequence;
-	if (position_is_after(&l->last_file_change, &l->position))
-		l->last_file_change = l->position;
+	if (position_is_after(&l->last_change_position, &l->position))
+		l->last_change_position = l->position;
 }
 
-void position_print(const struct position *p, struct buf *text)
+void position_print(const struct sync_position *p, struct buf *text)
 {
 	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->generation_id,
 		 p->sequence);
 }
 
-int position_parse(const char *text, size_t length, struct position *ret_position)
+int position_parse(const char *text, size_t length, struct sync_position *ret_position)
 {
 	long long values[3];
 	char copy[64], *rest = copy;
@@ -101,14 +101,14 @@ int position_parse(const char *text, size_t length, struct position *ret_positio
 			return -EBADMSG;
 	if (rest)
 		return -EBADMSG;
-	*ret_position =
-		(struct position){(uint64_t)values[0], (uint32_t)values[1], (uint64_t)values[2]};
+	*ret_position = (struct sync_position){(uint64_t)values[0], (uint32_t)values[1],
+					       (uint64_t)values[2]};
 	return 0;
 }
 
 void lineage_print(const struct lineage *l, struct buf *text)
 {
-	position_print(&l->last_file_change, text);
+	position_print(&l->last_change_position, text);
 	for (size_t i = 0; i <= l->parent_count; i++) {
 		buf_adds(text, " ");
 		position_print(i ? &l->parents[i - 1] : &l->position, text);
@@ -117,7 +117,7 @@ void lineage_print(const struct lineage *l, struct buf *text)
 
 int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
 {
-	struct position words[LINEAGE_PARENTS_MAX + 2];
+	struct sync_position words[LINEAGE_PARENTS_MAX + 2];
 	size_t count = 0;
 
 	/* A later release may keep more generations. */
@@ -132,7 +132,7 @@ int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
 	if (count < 2)
 		return -EBADMSG;
 	*ret_lineage = (struct lineage){
-		.last_file_change = words[0], .position = words[1], .parent_count = count - 2};
+		.last_change_position = words[0], .position = words[1], .parent_count = count - 2};
 	memcpy(ret_lineage->parents, words + 2, (count - 2) * sizeof(*words));
 	ret_lineage->ancestry_assumed = lineage_has_assumed_ancestry(ret_lineage);
 	return 0;

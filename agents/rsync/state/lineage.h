@@ -16,7 +16,7 @@ struct buf;
 
 #define LINEAGE_PARENTS_MAX 31 /* older generations are forgotten */
 
-struct position {
+struct sync_position {
 	uint64_t generation; /* 0: no position */
 	/* 0 if an earlier Quorate release has reported the generation; its number then identifies it */
 	uint32_t generation_id;
@@ -24,11 +24,11 @@ struct position {
 };
 
 struct lineage {
-	struct position position;
+	struct sync_position position;
 	/* the last announcement that changed a file; later ones only requested comparisons */
-	struct position last_file_change;
+	struct sync_position last_change_position;
 	/* where earlier generations ended, newest first */
-	struct position parents[LINEAGE_PARENTS_MAX];
+	struct sync_position parents[LINEAGE_PARENTS_MAX];
 	size_t parent_count;
 	/* the oldest generation has no ID, and is assumed to descend from all lower numbers */
 	bool ancestry_assumed;
@@ -41,13 +41,13 @@ enum lineage_relation {
 	LINEAGE_DIVERGED, /* also if the common ancestor is forgotten */
 };
 
-bool position_same_generation(const struct position *a, const struct position *b);
+bool position_same_generation(const struct sync_position *a, const struct sync_position *b);
 
 /* Returns whether `a` is later in the same generation, or in one with a higher number. */
-bool position_is_after(const struct position *a, const struct position *b);
+bool position_is_after(const struct sync_position *a, const struct sync_position *b);
 
 /* Returns whether a copy with this history has passed through the position. */
-bool lineage_contains(const struct lineage *lineage, const struct position *position);
+bool lineage_contains(const struct lineage *lineage, const struct sync_position *position);
 
 /* Returns what `a` is to `b`. */
 enum lineage_relation lineage_compare(const struct lineage *a, const struct lineage *b);
@@ -64,9 +64,9 @@ void lineage_set_sequence(struct lineage *lineage, uint64_t sequence);
 
 /*
  * A position is written as GENERATION:ID:SEQUENCE. A history is a list of positions, separated by
- * spaces: `last_file_change`, `position`, and the parents. The parsers return 0 or -EBADMSG.
+ * spaces: `last_change_position`, `position`, and the parents. The parsers return 0 or -EBADMSG.
  */
-void position_print(const struct position *position, struct buf *text);
-int position_parse(const char *text, size_t length, struct position *ret_position);
+void position_print(const struct sync_position *position, struct buf *text);
+int position_parse(const char *text, size_t length, struct sync_position *ret_position);
 void lineage_print(const struct lineage *lineage, struct buf *text);
 int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage);

@@ -23,7 +23,7 @@ struct message_header {
 } __attribute__((packed));
 
 /* Follows the header of a state message, and is followed by the error text without a NUL. */
-struct wire_state {
+struct wire_node_state {
 	uint8_t role, family;
 	uint16_t port;
 	uint32_t flags, pending_paths, lag_s;
@@ -63,10 +63,10 @@ int message_encode_changes(uint64_t generation, uint64_t sequence, const struct 
 	return buf_error(bytes);
 }
 
-static int message_encode_wire_state(struct message_header head, const struct message_state *state,
+static int message_encode_wire_state(struct message_header head, const struct reported_state *state,
 				     struct buf *bytes)
 {
-	struct wire_state body = {
+	struct wire_node_state body = {
 		.role = (uint8_t)state->role,
 		.family = state->address.family == AF_INET6 ? 6 :
 			  state->address.family		    ? 4 :
@@ -84,14 +84,14 @@ static int message_encode_wire_state(struct message_header head, const struct me
 	return buf_error(bytes);
 }
 
-int message_encode_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
+int message_encode_state(uint64_t generation, uint64_t sequence, const struct reported_state *state,
 			 struct buf *bytes)
 {
 	return message_encode_wire_state(message_header(MESSAGE_STATE, generation, sequence), state,
 					 bytes);
 }
 
-int message_encode_lineage(const struct lineage *lineage, const struct message_state *state,
+int message_encode_lineage(const struct lineage *lineage, const struct reported_state *state,
 			   struct buf *bytes)
 {
 	(void)message_encode_wire_state(message_header(MESSAGE_LINEAGE,
@@ -103,9 +103,9 @@ int message_encode_lineage(const struct lineage *lineage, const struct message_s
 	return buf_error(bytes);
 }
 
-static int message_decode_state(const char *bytes, size_t length, struct message_state *state)
+static int message_decode_state(const char *bytes, size_t length, struct reported_state *state)
 {
-	struct wire_state body;
+	struct wire_node_state body;
 
 	if (length < sizeof(body) || length - sizeof(body) >= sizeof(state->error))
 		return -EBADMSG;
@@ -127,15 +127,15 @@ static int message_decode_state(const char *bytes, size_t length, struct message
 	return 0;
 }
 
-static int message_decode_lineage(const char *bytes, size_t length, struct message *m)
+static int message_decode_lineage(const char *bytes, size_t length, struct sync_message *m)
 {
-	const size_t body = sizeof(struct wire_state);
+	const size_t body = sizeof(struct wire_node_state);
 	const char *end = length > body ? memchr(bytes + body, '\0', length - body) : NULL;
 	const size_t size = end ? (size_t)(end - bytes) : 0;
 
 	if (!end || lineage_parse(end + 1, length - size - 1, &m->lineage))
 		return -EBADMSG;
-	return message_decode_state(bytes, size, &m->state);
+	return message_decode_state(bytes, size, &m->sender_state);
 }
 
 static int message_check_paths(const char *paths, size_t length, size_t count)
@@ -155,9 +155,9 @@ static int message_check_paths(const char *paths, size_t length, size_t count)
 	return seen == count ? 0 : -EBADMSG;
 }
 
-int message_decode(const void *bytes, size_t length, struct message *ret_message)
+int message_decode(const void *bytes, size_t length, struct sync_message *ret_message)
 {
-	struct message m = {.kind = 0};
+	struct sync_message m = {.kind = 0};
 	struct message_header head;
 	int r = -EBADMSG;
 
@@ -179,7 +179,7 @@ int message_decode(const void *bytes, size_t length, struct message *ret_message
 			    -EBADMSG :
 			    message_check_paths(m.paths, m.paths_length, m.path_count);
 	else if (m.kind == MESSAGE_STATE && !m.path_count && !m.needs_full_sync)
-		r = message_decode_state(m.paths, m.paths_length, &m.state);
+		r = message_decode_state(m.paths, m.paths_length, &m.sender_state);
 	else if (m.kind == MESSAGE_LINEAGE && !m.path_count && !m.needs_full_sync)
 		r = message_decode_lineage(m.paths, m.paths_length, &m);
 	if (!r)
@@ -187,7 +187,7 @@ int message_decode(const void *bytes, size_t length, struct message *ret_message
 	return r;
 }
 
-void message_get_changes(const struct message *message, struct changes *changes)
+void message_get_changes(const struct sync_message *message, struct changes *changes)
 {
 	if (message->needs_full_sync)
 		changes_require_full_sync(changes);

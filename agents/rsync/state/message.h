@@ -6,9 +6,9 @@
  *	changes	part of the source's changes, at most MESSAGE_SIZE_MAX bytes. Each has the next sequence
  *		number, so that a receiver detects a gap. A full one has no paths: anything may have
  *		changed.
- *	state	a node's state, sent when it changes and in response to MESSAGE_STATE_QUERY.
+ *	state	a node's state, sent when it changes and in response to NODE_FLAG_STATE_QUERY.
  *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
- *		with peers_send_ignorable(), and followed by a state for earlier releases.
+ *		with peers_send_to_new_releases(), and followed by a state for earlier releases.
  */
 #pragma once
 
@@ -34,23 +34,24 @@ enum message_role {
 	MESSAGE_ROLE_SOURCE
 };
 
-/* Bits of message_state.flags. */
-#define MESSAGE_OUT_OF_SYNC 1U	  /* not in sync: a pull has failed, is running or is due */
-#define MESSAGE_DELETIONS_HELD 2U /* deletions over the limit wait for the administrator */
-#define MESSAGE_DIR_REJECTED 4U	  /* the guard has rejected the directory */
+/* Bits of reported_state.flags. */
+#define NODE_FLAG_OUT_OF_SYNC 1U    /* not in sync: a pull has failed, is running or is due */
+#define NODE_FLAG_DELETIONS_HELD 2U /* deletions over the limit wait for the administrator */
+#define NODE_FLAG_DIR_REJECTED 4U   /* the guard has rejected the directory */
 /* the node has a complete copy of its generation, up to its sequence number */
-#define MESSAGE_COPY_COMPLETE 8U
-#define MESSAGE_DIR_REFILLING 16U /* the source's directory was emptied; new content is expected */
-#define MESSAGE_DIR_REFILLED 32U  /* the source's new content is complete */
-#define MESSAGE_CERT_HAS_NAME 64U /* the source's certificate was issued for its node name */
-#define MESSAGE_CERT_HAS_ADDRESS 128U	   /* the source's certificate was issued for its address */
-#define MESSAGE_SYNC_STALLED 256U	   /* transfers to this target are failing */
-#define MESSAGE_PATHS_UNDER_MOUNT 512U	   /* a mount on this target covers paths of the source */
-#define MESSAGE_STATE_QUERY 1024U	   /* requests a state message from every other node */
-#define MESSAGE_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */
-#define MESSAGE_DUPLICATE_FOR_OLD_PEERS 4096U /* the state repeats a history message */
+#define NODE_FLAG_COPY_COMPLETE 8U
+#define NODE_FLAG_DIR_REFILLING                                                                    \
+	16U			   /* the source's directory was emptied; new content is expected */
+#define NODE_FLAG_DIR_REFILLED 32U /* the source's new content is complete */
+#define NODE_FLAG_CERT_HAS_NAME 64U	 /* the source's certificate was issued for its node name */
+#define NODE_FLAG_CERT_HAS_ADDRESS 128U	 /* the source's certificate was issued for its address */
+#define NODE_FLAG_SYNC_STALLED 256U	 /* transfers to this target are failing */
+#define NODE_FLAG_PATHS_UNDER_MOUNT 512U /* a mount on this target covers paths of the source */
+#define NODE_FLAG_STATE_QUERY 1024U	 /* requests a state message from every other node */
+#define NODE_FLAG_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */
+#define NODE_FLAG_RESENT_FOR_OLD_PEERS 4096U /* the state repeats a history message */
 
-struct message_state {
+struct reported_state {
 	enum message_role role;
 	uint32_t flags;
 	uint32_t pending_paths;
@@ -60,7 +61,7 @@ struct message_state {
 	char error[128]; /* the last error, or "" */
 };
 
-struct message {
+struct sync_message {
 	enum message_kind kind;
 	uint64_t generation, sequence;
 	/* In a changes message: */
@@ -69,8 +70,8 @@ struct message {
 	const char *paths;		 /* borrowed from the input; see message_get_changes() */
 	size_t paths_length, path_count; /* size of `paths` in bytes, and their number */
 
-	struct message_state state; /* in a state or history message */
-	struct lineage lineage;	    /* in a history message */
+	struct reported_state sender_state; /* in a state or history message */
+	struct lineage lineage;		    /* in a history message */
 };
 
 /*
@@ -79,12 +80,12 @@ struct message {
  */
 int message_encode_changes(uint64_t generation, uint64_t sequence, const struct changes *changes,
 			   size_t *from, struct buf *bytes);
-int message_encode_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
+int message_encode_state(uint64_t generation, uint64_t sequence, const struct reported_state *state,
 			 struct buf *bytes);
-int message_encode_lineage(const struct lineage *lineage, const struct message_state *state,
+int message_encode_lineage(const struct lineage *lineage, const struct reported_state *state,
 			   struct buf *bytes);
 
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */
-int message_decode(const void *bytes, size_t length, struct message *ret_message);
+int message_decode(const void *bytes, size_t length, struct sync_message *ret_message);
 
-void message_get_changes(const struct message *message, struct changes *changes);
+void message_get_changes(const struct sync_message *message, struct changes *changes);

@@ -10,14 +10,14 @@
 
 /* An earlier release reports no history. A promotion that was seen here still gets its parent. */
 static struct lineage node_table_derive_lineage(const struct node_table_entry *before,
-						const struct message *now)
+						const struct sync_message *now)
 {
 	struct lineage lineage;
 
 	if (now->kind == MESSAGE_LINEAGE)
 		return now->lineage;
 	if (!before || (before->lineage.position.generation != now->generation &&
-			now->state.role != MESSAGE_ROLE_SOURCE))
+			now->sender_state.role != MESSAGE_ROLE_SOURCE))
 		return lineage_from_legacy(now->generation, now->sequence);
 	lineage = before->lineage;
 	if (lineage.position.generation != now->generation)
@@ -27,7 +27,7 @@ static struct lineage node_table_derive_lineage(const struct node_table_entry *b
 }
 
 void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pid,
-			    const struct message *message)
+			    const struct sync_message *message)
 {
 	const struct node_table_entry *before = node_table_find(table, node);
 	const struct lineage lineage = node_table_derive_lineage(before, message);
@@ -39,13 +39,14 @@ void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pi
 	table->entries[index] = (struct node_table_entry){.node = node,
 							  .pid = pid,
 							  .lineage = lineage,
-							  .state = message->state,
+							  .state = message->sender_state,
 							  .update_number = ++table->update_count};
 }
 
-bool node_table_entry_owes_reply(const struct node_table_entry *entry, uint64_t updates)
+bool node_table_entry_reply_pending(const struct node_table_entry *entry, uint64_t updates)
 {
-	return entry->state.flags & MESSAGE_SUPPORTS_STATE_QUERY && entry->update_number <= updates;
+	return entry->state.flags & NODE_FLAG_SUPPORTS_STATE_QUERY &&
+	       entry->update_number <= updates;
 }
 
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid)
@@ -104,11 +105,11 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 	for (size_t i = 0; i < 2; i++) {
 		const struct node_table_entry *e = i ? b : a;
 		const bool keeps_up = e->state.lag_s < LAG_TOLERANCE_S &&
-				      !(e->state.flags & MESSAGE_SYNC_STALLED);
+				      !(e->state.flags & NODE_FLAG_SYNC_STALLED);
 
-		ranks[i][0] = !(e->state.flags & MESSAGE_DIR_REJECTED);
+		ranks[i][0] = !(e->state.flags & NODE_FLAG_DIR_REJECTED);
 		ranks[i][1] = e->lineage.position.generation;
-		ranks[i][2] = e->state.flags & MESSAGE_COPY_COMPLETE;
+		ranks[i][2] = e->state.flags & NODE_FLAG_COPY_COMPLETE;
 		ranks[i][3] = by_lag ? keeps_up : e->lineage.position.sequence;
 	}
 	for (size_t i = 0; i < 4; i++)
@@ -167,7 +168,7 @@ int node_table_promotion_score(const struct node_table *table, uint32_t node)
 
 	if (!own)
 		return SCORE_TARGET_BASE;
-	if (own->state.flags & MESSAGE_DIR_REJECTED)
+	if (own->state.flags & NODE_FLAG_DIR_REJECTED)
 		return SCORE_REJECTED_COPY;
 	if (own->state.role == MESSAGE_ROLE_SOURCE)
 		return SCORE_CURRENT_SOURCE;

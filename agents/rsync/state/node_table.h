@@ -17,7 +17,7 @@
 struct node_table_entry {
 	uint32_t node, pid; /* identify the daemon */
 	struct lineage lineage;
-	struct message_state state;
+	struct reported_state state;
 	uint64_t update_number; /* node_table.update_count when this state was stored */
 };
 
@@ -29,7 +29,7 @@ struct node_table {
 
 /* Stores a node's latest state. Nodes beyond NODE_TABLE_ENTRIES_MAX are ignored. */
 void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pid,
-			    const struct message *message);
+			    const struct sync_message *message);
 
 /* Removes a daemon that has left. The entry of a newer daemon on that node stays. */
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid);
@@ -37,10 +37,10 @@ void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid);
 const struct node_table_entry *node_table_find(const struct node_table *table, uint32_t node);
 
 /*
- * `updates` is node_table.update_count when the MESSAGE_STATE_QUERY was sent.
+ * `updates` is node_table.update_count when the NODE_FLAG_STATE_QUERY was sent.
  * A hung daemon stays in the node table, so its last state proves nothing.
  */
-bool node_table_entry_owes_reply(const struct node_table_entry *entry, uint64_t updates);
+bool node_table_entry_reply_pending(const struct node_table_entry *entry, uint64_t updates);
 
 /*
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that

@@ -75,12 +75,12 @@ static char *path_as_seen_in_mount(const char *inner, const char *outer)
 	AUTO_FREE char *path = realpath(link, NULL);
 	return path && !stat(path, &found) && found.st_dev == wanted.st_dev &&
 			       found.st_ino == wanted.st_ino ?
-		       TAKE(path) :
+		       TAKE_PTR(path) :
 		       NULL;
 }
 
 /* Returns whether `path` is `top`, or lies below it and is not excluded. */
-static bool directory_covers_path(const struct filter *filter, const char *top, const char *path)
+static bool path_is_replicated_under(const struct filter *filter, const char *top, const char *path)
 {
 	if (!top || !path || !path_is_within(path, top))
 		return false;
@@ -97,9 +97,9 @@ static bool resource_replicates_directory(const struct rsync_config *outer, cons
 
 	(void)filter_load_from_config(outer, &filter, NULL);
 	if (!top || !real) /* mode=snapshot creates its directory later */
-		return directory_covers_path(&filter, outer->directory, directory);
-	return directory_covers_path(&filter, top, real) ||
-	       directory_covers_path(&filter, top, alias);
+		return path_is_replicated_under(&filter, outer->directory, directory);
+	return path_is_replicated_under(&filter, top, real) ||
+	       path_is_replicated_under(&filter, top, alias);
 }
 
 static int other_resource_check_overlap(const struct rsync_config *own,

@@ -18,7 +18,7 @@ static uint64_t path_times_hash(const char *path)
 }
 
 /* Returns the hash's slot, or the free slot where it would go. At least half of the slots are free. */
-static struct path_time *path_times_slot(const struct path_times *times, uint64_t hash)
+static struct path_time *path_times_find_slot(const struct path_times *times, uint64_t hash)
 {
 	size_t at = hash & (times->slot_count - 1);
 
@@ -42,7 +42,7 @@ static int path_times_rebuild(struct path_times *times, int64_t oldest)
 		return -ENOMEM;
 	for (size_t i = 0; i < times->slot_count; i++)
 		if (times->slots[i].time >= oldest && times->slots[i].time) {
-			*path_times_slot(&renewed, times->slots[i].hash) = times->slots[i];
+			*path_times_find_slot(&renewed, times->slots[i].hash) = times->slots[i];
 			renewed.used_slots++;
 		}
 	free(times->slots);
@@ -60,20 +60,20 @@ void path_times_set(struct path_times *times, const char *path, int64_t time, in
 	    (times->refused_inserts++ % PATH_TIMES_REFUSALS_PER_REBUILD ||
 	     path_times_rebuild(times, oldest)))
 		return;
-	slot = path_times_slot(times, hash);
+	slot = path_times_find_slot(times, hash);
 	times->used_slots += !slot->hash;
 	*slot = (struct path_time){.hash = hash, .time = time};
 }
 
 int64_t path_times_get(const struct path_times *times, const char *path)
 {
-	return times->slot_count ? path_times_slot(times, path_times_hash(path))->time : 0;
+	return times->slot_count ? path_times_find_slot(times, path_times_hash(path))->time : 0;
 }
 
 void path_times_drop(struct path_times *times, const char *path)
 {
 	if (times->slot_count)
-		path_times_slot(times, path_times_hash(path))->time = 0;
+		path_times_find_slot(times, path_times_hash(path))->time = 0;
 }
 
 size_t path_times_count_since(const struct path_times *times, int64_t oldest)

@@ -56,12 +56,13 @@ static bool receipts_write_header(int fd, const struct receipts_header *header)
 	return pwrite(fd, header, sizeof(*header), 0) == sizeof(*header);
 }
 
-static struct position receipts_slot_position(const struct receipts_slot *slot)
+static struct sync_position receipts_slot_position(const struct receipts_slot *slot)
 {
-	return (struct position){slot->generation, slot->generation_id, slot->sequence};
+	return (struct sync_position){slot->generation, slot->generation_id, slot->sequence};
 }
 
-static void receipts_set_slot_position(struct receipts_slot *slot, const struct position *stamp)
+static void receipts_set_slot_position(struct receipts_slot *slot,
+				       const struct sync_position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
 	slot->generation_id = stamp->generation_id;
@@ -129,7 +130,7 @@ static bool receipts_grow(int fd, uint64_t count)
 	return true;
 }
 
-static bool receipts_lookup_key(int fd, uint64_t key, struct position *ret_stamp)
+static bool receipts_lookup_key(int fd, uint64_t key, struct sync_position *ret_stamp)
 {
 	struct receipts_bucket b;
 
@@ -146,7 +147,7 @@ static bool receipts_lookup_key(int fd, uint64_t key, struct position *ret_stamp
 }
 
 /* Without a stamp, the receipt gets the file's current one. */
-static void receipts_insert_key(int fd, uint64_t key, const struct position *stamp)
+static void receipts_insert_key(int fd, uint64_t key, const struct sync_position *stamp)
 {
 	struct receipts_bucket b;
 
@@ -222,9 +223,11 @@ int receipts_open(const char *directory, bool create)
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
 		return TAKE_FD(fd);
 	if (unlinkat(private_dir, RECEIPTS_FILE, 0) < 0 ||
-	    (old.magic == RECEIPTS_MAGIC_V1 && old.verified_generation == RECEIPTS_NO_GENERATION))
-		header.verified_generation = RECEIPTS_NO_GENERATION;
-	if (untrusted_dir_create(private_dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
+	    (old.magic == RECEIPTS_MAGIC_V1 &&
+	     old.verified_generation == RECEIPTS_NEW_FILE_GENERATION))
+		header.verified_generation = RECEIPTS_NEW_FILE_GENERATION;
+	if (untrusted_dir_create_file(private_dir, RECEIPTS_FILE, &created) ||
+	    fstat(created, &st) < 0)
 		return -1;
 	header.own_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||
@@ -248,14 +251,14 @@ void receipts_set_verified_generation(int fd, uint64_t generation)
 	(void)receipts_write_header(fd, &header);
 }
 
-struct position receipts_current_position(int fd)
+struct sync_position receipts_current_position(int fd)
 {
 	const struct receipts_header header = receipts_header(fd);
 
 	return receipts_slot_position(&header.slot_template);
 }
 
-void receipts_set_current_position(int fd, const struct position *position)
+void receipts_set_current_position(int fd, const struct sync_position *position)
 {
 	struct receipts_header header = receipts_header(fd);
 
@@ -283,7 +286,7 @@ void receipts_end_expiry(int fd)
  * For a directory only the path and type count, since the rest changes with its entries and between
  * snapshots.
  */
-static uint64_t receipts_key(const struct entry *e)
+static uint64_t receipts_key(const struct fs_entry *e)
 {
 	const uint64_t facts[] = {e->st.stx_mode & S_IFMT, e->st.stx_ino, e->st.stx_size,
 				  (uint64_t)statx_time_ns(e->st.stx_mtime)};
@@ -292,22 +295,22 @@ static uint64_t receipts_key(const struct entry *e)
 			   entry_is_directory(e) ? sizeof(facts[0]) : sizeof(facts));
 }
 
-bool receipts_get_entry_position(int fd, const struct entry *e, struct position *ret_stamp)
+bool receipts_get_entry_position(int fd, const struct fs_entry *e, struct sync_position *ret_stamp)
 {
 	return receipts_lookup_key(fd, receipts_key(e), ret_stamp);
 }
 
-bool receipts_has(int fd, const struct entry *e)
+bool receipts_has(int fd, const struct fs_entry *e)
 {
 	return receipts_get_entry_position(fd, e, NULL);
 }
 
-void receipts_add(int fd, const struct entry *e)
+void receipts_add(int fd, const struct fs_entry *e)
 {
 	receipts_insert_key(fd, receipts_key(e), NULL);
 }
 
-void receipts_renew(int fd, const struct entry *e, const struct position *stamp,
+void receipts_renew(int fd, const struct fs_entry *e, const struct sync_position *stamp,
 		    const struct lineage *lineage)
 {
 	const size_t middle = LINEAGE_PARENTS_MAX / 2;
@@ -317,7 +320,7 @@ void receipts_renew(int fd, const struct entry *e, const struct position *stamp,
 	receipts_insert_key(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);
 }
 
-void receipts_remove(int fd, const struct entry *e)
+void receipts_remove(int fd, const struct fs_entry *e)
 {
 	receipts_erase_key(fd, receipts_key(e));
 	if (entry_is_directory(e))

@@ -19,7 +19,7 @@
 
 #include "rsync/state/lineage.h"
 
-struct entry;
+struct fs_entry;
 
 #define RECEIPTS_FILE "receipts"
 
@@ -27,9 +27,9 @@ struct entry;
 struct receipt_validity {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
-	struct position last_confirmed_position;
+	struct sync_position last_confirmed_position;
 	bool unclean_shutdown; /* files from this position on may have been lost from the page cache */
-	struct position flushed_position;
+	struct sync_position flushed_position;
 };
 
 /*
@@ -39,22 +39,22 @@ struct receipt_validity {
 int receipts_open(const char *directory, bool create);
 
 /* The stamp of receipts that are added from now on. It is kept in the file, and is zero in a new one. */
-struct position receipts_current_position(int receipts);
-void receipts_set_current_position(int receipts, const struct position *position);
+struct sync_position receipts_current_position(int receipts);
+void receipts_set_current_position(int receipts, const struct sync_position *position);
 
-bool receipts_has(int receipts, const struct entry *entry);
-void receipts_add(int receipts, const struct entry *entry); /* also renews the stamp */
-void receipts_remove(int receipts, const struct entry *entry);
+bool receipts_has(int receipts, const struct fs_entry *entry);
+void receipts_add(int receipts, const struct fs_entry *entry); /* also renews the stamp */
+void receipts_remove(int receipts, const struct fs_entry *entry);
 
 /* Like receipts_has(). The stamp is zero for a receipt of version 1. */
-bool receipts_get_entry_position(int receipts, const struct entry *entry,
-				 struct position *ret_stamp);
+bool receipts_get_entry_position(int receipts, const struct fs_entry *entry,
+				 struct sync_position *ret_stamp);
 
 /*
  * Keeps a receipt whose stamp is part of the history. A stamp that the history will soon forget is
  * moved up to its newest parent.
  */
-void receipts_renew(int receipts, const struct entry *entry, const struct position *stamp,
+void receipts_renew(int receipts, const struct fs_entry *entry, const struct sync_position *stamp,
 		    const struct lineage *lineage);
 
 /* Between these two calls, all receipts that are neither added nor kept expire. */
@@ -69,6 +69,6 @@ void receipts_mark_new_directory(int receipts, const char *path);
 bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
-#define RECEIPTS_NO_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
+#define RECEIPTS_NEW_FILE_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
 uint64_t receipts_verified_generation(int receipts);
 void receipts_set_verified_generation(int receipts, uint64_t generation);

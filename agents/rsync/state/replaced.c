@@ -14,8 +14,8 @@
 #include "base/untrusted_dir.h"
 #include "rsync/state/entry.h"
 
-#define REPLACED_HEADER_COMPLETE "replaced 1"
-#define REPLACED_HEADER_SCANNING "scanning 1"
+#define REPLACED_LIST_HEADER_COMPLETE "replaced 1"
+#define REPLACED_LIST_HEADER_SCANNING "scanning 1"
 
 long long replaced_list_latest_time(const struct replaced_files *r, const char *path)
 {
@@ -33,7 +33,7 @@ long long replaced_list_latest_time(const struct replaced_files *r, const char *
 	return latest;
 }
 
-static int replaced_compare_times(const void *a, const void *b)
+static int compare_timestamps(const void *a, const void *b)
 {
 	return (*(const long long *)a > *(const long long *)b) -
 	       (*(const long long *)a < *(const long long *)b);
@@ -46,7 +46,7 @@ static void replaced_list_merge_oldest(struct replaced_files *r)
 	long long sorted[REPLACED_PATHS_MAX];
 
 	memcpy(sorted, r->times, sizeof(sorted));
-	qsort(sorted, REPLACED_PATHS_MAX, sizeof(*sorted), replaced_compare_times);
+	qsort(sorted, REPLACED_PATHS_MAX, sizeof(*sorted), compare_timestamps);
 	if (sorted[REPLACED_PATHS_MAX / 2] > r->all_replaced_at)
 		r->all_replaced_at = sorted[REPLACED_PATHS_MAX / 2];
 	changes_move(&old, &r->paths);
@@ -71,13 +71,13 @@ void replaced_list_add(struct replaced_files *r, const char *path, long long tim
 
 int replaced_list_parse(struct replaced_files *r, const char *bytes, size_t length)
 {
-	const char *const end = bytes + length, *at = bytes + sizeof(REPLACED_HEADER_COMPLETE);
+	const char *const end = bytes + length, *at = bytes + sizeof(REPLACED_LIST_HEADER_COMPLETE);
 	long long time;
 
-	if (length <= sizeof(REPLACED_HEADER_COMPLETE) || end[-1])
+	if (length <= sizeof(REPLACED_LIST_HEADER_COMPLETE) || end[-1])
 		return -EBADMSG;
-	r->scanning = !strcmp(bytes, REPLACED_HEADER_SCANNING);
-	if ((!r->scanning && strcmp(bytes, REPLACED_HEADER_COMPLETE) != 0) ||
+	r->scanning = !strcmp(bytes, REPLACED_LIST_HEADER_SCANNING);
+	if ((!r->scanning && strcmp(bytes, REPLACED_LIST_HEADER_COMPLETE) != 0) ||
 	    num_parse(at, 0, LLONG_MAX, &r->all_replaced_at))
 		return -EBADMSG;
 	for (at += strlen(at) + 1; at < end; at += strlen(at) + 1) {
@@ -93,33 +93,33 @@ int replaced_list_parse(struct replaced_files *r, const char *bytes, size_t leng
 
 int replaced_list_load(struct replaced_files *r, int top_fd)
 {
-	AUTO_ENTRY struct entry file = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry file = FS_ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	int error = entry_open(top_fd, REPLACED_LIST_PATH, &file);
 
 	if (error == -ENOENT)
 		return 0;
 	if (!error)
-		error = untrusted_dir_read(file.parent_fd, file.name,
-					   (size_t)REPLACED_PATHS_MAX * 2 * PATH_MAX, &bytes);
+		error = untrusted_dir_read_file(file.parent_fd, file.name,
+						(size_t)REPLACED_PATHS_MAX * 2 * PATH_MAX, &bytes);
 	return error ? error : replaced_list_parse(r, bytes.data, bytes.length);
 }
 
 /* The file is not flushed, since the scan after a restart finds recent entries again. */
 bool replaced_list_save(const struct replaced_files *r, int top_fd)
 {
-	AUTO_ENTRY struct entry file = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry file = FS_ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	AUTO_CLOSE int fd = -1;
 
 	buf_addf(&bytes, "%s%c%lld%c",
-		 r->scanning ? REPLACED_HEADER_SCANNING : REPLACED_HEADER_COMPLETE, 0,
+		 r->scanning ? REPLACED_LIST_HEADER_SCANNING : REPLACED_LIST_HEADER_COMPLETE, 0,
 		 r->paths.needs_full_sync ? (long long)time(NULL) : r->all_replaced_at, 0);
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
 	(void)entry_open(top_fd, REPLACED_LIST_PATH FILE_TEMP_SUFFIX, &file);
 	(void)unlinkat(file.parent_fd, file.name, 0);
-	if (!buf_error(&bytes) && !untrusted_dir_create(file.parent_fd, file.name, &fd) &&
+	if (!buf_error(&bytes) && !untrusted_dir_create_file(file.parent_fd, file.name, &fd) &&
 	    !file_write_fd(fd, bytes.data, bytes.length) &&
 	    !renameat(file.parent_fd, file.name, file.parent_fd,
 		      strchr(REPLACED_LIST_PATH, '/') + 1))

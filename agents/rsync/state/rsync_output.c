@@ -15,7 +15,7 @@ void rsync_output_init(struct rsync_output *output,
 		       void (*on_item)(const struct rsync_output_item *, void *), void *data)
 {
 	*output = (struct rsync_output){
-		.on_item = on_item, .data = data, .partial_lines = {BUF_INIT, BUF_INIT}};
+		.on_item = on_item, .callback_data = data, .partial_lines = {BUF_INIT, BUF_INIT}};
 }
 
 /* Decodes rsync's \#ooo escapes in place. */
@@ -64,7 +64,7 @@ static void rsync_output_emit_item(const struct rsync_output *output,
 				   const struct rsync_output_item *item)
 {
 	if (output->on_item && changes_is_valid_path(item->path))
-		output->on_item(item, output->data);
+		output->on_item(item, output->callback_data);
 }
 
 static void rsync_output_parse_item(struct rsync_output *output, char *line)
@@ -97,7 +97,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
 		output->on_item(&(struct rsync_output_item){.kind = CHANGE_DIRECTORY, .path = ""},
-				output->data);
+				output->callback_data);
 	rsync_output_emit_item(output, &item);
 }
 
@@ -204,12 +204,13 @@ void rsync_output_release(struct rsync_output *output)
 #define RETRY_DELAY_MAX_MS 30000
 #define RSYNC_EXIT_VANISHED 24
 
-enum outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full)
+enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full)
 {
-	static const enum outcome outcome_by_exit_code[] = {
-		[5] = OUTCOME_AUTH,	[10] = OUTCOME_NETWORK,	     [12] = OUTCOME_NETWORK,
-		[23] = OUTCOME_PARTIAL, [25] = OUTCOME_DELETE_LIMIT, [30] = OUTCOME_NETWORK,
-		[35] = OUTCOME_NETWORK};
+	static const enum sync_outcome outcome_by_exit_code[] = {
+		[5] = OUTCOME_AUTH_FAILED,    [10] = OUTCOME_NETWORK_ERROR,
+		[12] = OUTCOME_NETWORK_ERROR, [23] = OUTCOME_PARTIAL,
+		[25] = OUTCOME_DELETE_LIMIT,  [30] = OUTCOME_NETWORK_ERROR,
+		[35] = OUTCOME_NETWORK_ERROR};
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
 	/* A file that has vanished is not an error: the source announces its deletion separately. */
@@ -224,19 +225,19 @@ enum outcome outcome_from_wait_status(int status, bool stopped, bool partial, bo
 		       OUTCOME_FAILED;
 }
 
-bool outcome_can_continue(enum outcome outcome)
+bool outcome_can_continue(enum sync_outcome outcome)
 {
 	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL ||
 	       outcome == OUTCOME_DISK_FULL;
 }
 
-const char *outcome_text(enum outcome outcome)
+const char *outcome_text(enum sync_outcome outcome)
 {
 	static const char *const texts[] = {
 		[OUTCOME_DONE] = "done",
 		[OUTCOME_PARTIAL] = "some files could not be replicated",
-		[OUTCOME_NETWORK] = "the source does not answer",
-		[OUTCOME_AUTH] = "the source rejected the login",
+		[OUTCOME_NETWORK_ERROR] = "the source does not answer",
+		[OUTCOME_AUTH_FAILED] = "the source rejected the login",
 		[OUTCOME_DELETE_LIMIT] = "a deletion limit was reached",
 		[OUTCOME_STOPPED] = "stopped",
 		[OUTCOME_DISK_FULL] = "the disk is full",

@@ -36,7 +36,7 @@ struct rsync_output_item {
 
 struct rsync_output {
 	void (*on_item)(const struct rsync_output_item *item, void *data); /* may be NULL */
-	void *data;
+	void *callback_data;
 	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_WITH_SIZE; set it after rsync_output_init() */
 	struct buf partial_lines[2]; /* of stdout and stderr */
 	size_t listed_count;	     /* excluding deletions */
@@ -55,12 +55,12 @@ void rsync_output_feed(struct rsync_output *output, bool errors, const char *byt
 void rsync_output_end(struct rsync_output *output);
 void rsync_output_release(struct rsync_output *output);
 
-enum outcome {
+enum sync_outcome {
 	OUTCOME_DONE,
 	/* exit status 23, or a path could not be installed; those paths stay pending */
 	OUTCOME_PARTIAL,
-	OUTCOME_NETWORK, /* exit status 10, 12, 30 or 35: the source is unreachable */
-	OUTCOME_AUTH,	 /* exit status 5: the login was refused; the secrets probably differ */
+	OUTCOME_NETWORK_ERROR, /* exit status 10, 12, 30 or 35: the source is unreachable */
+	OUTCOME_AUTH_FAILED, /* exit status 5: the login was refused; the secrets probably differ */
 	/*
 	 * exit status 25 (--max-delete, never set here), or a pass has refused to overwrite a
 	 * directory that was never a copy
@@ -77,12 +77,12 @@ enum outcome {
  * earlier rsync run of the same pull was partial, and `full` if rsync reported a full disk or an
  * exceeded quota.
  */
-enum outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full);
+enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full);
 
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
-bool outcome_can_continue(enum outcome outcome);
+bool outcome_can_continue(enum sync_outcome outcome);
 
-const char *outcome_text(enum outcome outcome);
+const char *outcome_text(enum sync_outcome outcome);
 
 /* Returns the retry delay in milliseconds after this many consecutive failures: 1, 2, 4 ... 30 s. */
 long long retry_delay_ms(unsigned failures);

@@ -17,7 +17,7 @@
 #define STATE_FILE_SIZE_MAX 4096
 
 static int state_file_get_position(const struct record *record, const char *key,
-				   struct position *ret_value)
+				   struct sync_position *ret_value)
 {
 	const char *text = record_get(record, key);
 
@@ -31,7 +31,7 @@ static int state_file_parse_v2_keys(const struct record *record, struct state_fi
 
 	if (!history || lineage_parse(history, strlen(history), &state->lineage) ||
 	    state_file_get_position(record, "doubt", &state->last_confirmed_position) ||
-	    state_file_get_position(record, "missed", &state->missed_change) ||
+	    state_file_get_position(record, "missed", &state->missed_change_position) ||
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
@@ -85,7 +85,7 @@ int state_file_print(const struct state_file *state, struct buf *text)
 	buf_adds(text, "\ndoubt=");
 	position_print(&state->last_confirmed_position, text);
 	buf_adds(text, "\nmissed=");
-	position_print(&state->missed_change, text);
+	position_print(&state->missed_change_position, text);
 	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->node_with_missed_change);
 	return buf_error(text);
 }
@@ -116,7 +116,7 @@ int state_file_save(const char *path, const struct state_file *state)
 
 	if (!r)
 		r = untrusted_dir_open(parent, &directory);
-	return r ? r : untrusted_dir_replace(directory, name, text.data, text.length);
+	return r ? r : untrusted_dir_replace_file(directory, name, text.data, text.length);
 }
 
 const char *state_file_directory(void)

@@ -27,10 +27,10 @@ struct state_file {
 	bool was_source;	     /* this node was the source of its current generation */
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool may_have_conflicts;
-	struct position last_confirmed_position; /* see struct receipt_validity */
+	struct sync_position last_confirmed_position; /* see struct receipt_validity */
 	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
-	struct position missed_change;
+	struct sync_position missed_change_position;
 	uint32_t node_with_missed_change;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long last_in_sync_at;

@@ -34,9 +34,9 @@
 
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
-	int64_t spare_bytes, spare_inodes;
-	uint64_t size, free; /* bytes, as root sees them; the size is 0 if unknown */
-	uint64_t min_charged_bytes;
+	int64_t bytes_over_reserve, inodes_over_reserve;
+	uint64_t total_bytes, free_bytes; /* bytes, as root sees them; the size is 0 if unknown */
+	uint64_t min_bytes_per_entry;
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
@@ -86,27 +86,27 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
-	struct trash_disk_space d = {.spare_bytes = INT64_MAX / 2,
-				     .min_charged_bytes = CONFLICTS_MIN_FILE_BYTES};
+	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
+				     .min_bytes_per_entry = CONFLICTS_MIN_FILE_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
 		return d;
-	d.size = (uint64_t)fs.f_blocks * fs.f_frsize;
-	d.free = (uint64_t)fs.f_bfree * fs.f_frsize;
-	d.spare_bytes =
-		(int64_t)(fs.f_bavail * fs.f_frsize - MIN(d.size / 20, TRASH_RESERVE_BYTES));
-	d.spare_inodes = (int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES));
+	d.total_bytes = (uint64_t)fs.f_blocks * fs.f_frsize;
+	d.free_bytes = (uint64_t)fs.f_bfree * fs.f_frsize;
+	d.bytes_over_reserve =
+		(int64_t)(fs.f_bavail * fs.f_frsize - MIN(d.total_bytes / 20, TRASH_RESERVE_BYTES));
+	d.inodes_over_reserve = (int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES));
 	/* A tenth of the disk then also means at most a tenth of its inodes. */
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_charged_bytes = MAX(d.min_charged_bytes, d.size / fs.f_files);
+		d.min_bytes_per_entry = MAX(d.min_bytes_per_entry, d.total_bytes / fs.f_files);
 	return d;
 }
 
 /* Returns the entry's share of the disk space of its inode. */
-static uint64_t trash_entry_bytes(const struct entry *e)
+static uint64_t trash_entry_bytes(const struct fs_entry *e)
 {
 	return e->st.stx_blocks * 512 / (entry_is_directory(e) ? 1 : MAX(e->st.stx_nlink, 1));
 }
@@ -120,10 +120,10 @@ static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 				       const struct trash_disk_space *d, uint64_t limit)
 {
 	const uint64_t rest = u->charged_bytes - u->largest_set_bytes;
-	uint64_t allowed = ((uint64_t)MAX(d->spare_bytes, 0) + rest) / 2, excess;
+	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
 
-	if (!limit && d->size)
-		allowed = MIN(allowed, d->size / 10);
+	if (!limit && d->total_bytes)
+		allowed = MIN(allowed, d->total_bytes / 10);
 	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
 	return limit && u->charged_bytes > limit ? MAX(excess, u->charged_bytes - limit / 5 * 4) :
 						   excess;
@@ -137,26 +137,26 @@ static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t bytes_needed,
 				     const struct deadline *deadline)
 {
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
 	struct trash_disk_space d = trash_measure_disk(store, 0);
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	uint64_t evicted = 0;
 
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
-		const bool old = conflicts_time_of_set(set) < expire_before;
+		const bool old = conflict_set_creation_time(set) < expire_before;
 
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);) {
-			if ((!old && d.spare_bytes >= (int64_t)bytes_needed &&
-			     d.spare_inodes >= 0) ||
+			if ((!old && d.bytes_over_reserve >= (int64_t)bytes_needed &&
+			     d.inodes_over_reserve >= 0) ||
 			    (deadline && deadline_passed(deadline)))
 				return evicted;
 			if (conflicts_remove(store, &walk.entry))
 				continue;
 			evicted += !old;
 			if (entry_is_directory(&walk.entry) || walk.entry.st.stx_nlink == 1) {
-				d.spare_bytes += (int64_t)trash_entry_bytes(&walk.entry);
-				d.spare_inodes++;
+				d.bytes_over_reserve += (int64_t)trash_entry_bytes(&walk.entry);
+				d.inodes_over_reserve++;
 			}
 		}
 		(void)unlinkat(store, set, AT_REMOVEDIR);
@@ -169,7 +169,8 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
  * added to each, times the number of those sets: churn recurs, and an accident does not. Paths that
  * share a counter wear each other down, so the costly one keeps it.
  */
-static uint64_t trash_charge_path(struct trash_sweep *s, const char *path, int set, uint64_t cost)
+static uint64_t trash_add_path_usage(struct trash_sweep *s, const char *path, int set,
+				     uint64_t cost)
 {
 	uint64_t newer_cost = 0, hash = HASH_SEED;
 
@@ -211,11 +212,12 @@ static unsigned trash_eviction_rank(uint64_t score)
  * that rank beyond the cost `kept`; they do not count against older ones. Returns whether it
  * discarded any.
  */
-static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_sets *sets,
+static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_charged_bytes;
-	AUTO_WALK struct walk walk = WALK_INIT;
+	const uint64_t min_cost =
+		trash_measure_disk(s->trash_fd, s->size_limit).min_bytes_per_entry;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	bool discarded = false;
 
 	memset(s->path_usage, 0, sizeof(s->path_usage));
@@ -226,12 +228,12 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 
 		walk_start(&walk, s->trash_fd, sets->items[i]->d_name, NULL);
 		while (walk_next_replicated(&walk)) {
-			const struct entry *e = &walk.entry;
+			const struct fs_entry *e = &walk.entry;
 			const char *path = strchr(e->path, '/');
 			const uint64_t cost = MAX(trash_entry_bytes(e), min_cost);
 			/* Newer trash elsewhere counts a little, so that age breaks ties. */
-			const unsigned rank = trash_eviction_rank(newer_cost / 16 +
-								  trash_charge_path(s, path, i, 0));
+			const unsigned rank = trash_eviction_rank(
+				newer_cost / 16 + trash_add_path_usage(s, path, i, 0));
 
 			s->bytes_by_rank[rank] += cost;
 			if (rank > last || (rank == last && s->bytes_by_rank[rank] > kept)) {
@@ -239,7 +241,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 				continue;
 			}
 			if (!entry_is_directory(e))
-				(void)trash_charge_path(s, path, i, cost);
+				(void)trash_add_path_usage(s, path, i, cost);
 			s->usage.bytes += trash_entry_bytes(e);
 			s->usage.charged_bytes += cost;
 		}
@@ -252,7 +254,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 /* Measures the trash and discards the highest ranks if it is too large. Returns whether it did. */
 static bool trash_shrink(struct trash_sweep *s)
 {
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(s->trash_fd);
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
 	const struct trash_disk_space disk = trash_measure_disk(s->trash_fd, s->size_limit);
 	unsigned last = TRASH_EVICTION_RANKS - 1;
 	struct trash_usage usage;
@@ -331,8 +333,8 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.spare_bytes < (int64_t)t->bytes_to_make_free || disk.spare_inodes < 0 ||
-	      trash_bytes_over_limit(&t->usage, &disk, limit);
+	      disk.bytes_over_reserve < (int64_t)t->bytes_to_make_free ||
+	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
 		return;
@@ -358,8 +360,8 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	if (trash_open(ctx->config, false, &store, NULL))
 		return false;
 	disk = trash_measure_disk(store, 0);
-	if ((disk.spare_bytes >= (int64_t)bytes && disk.spare_inodes >= 0) ||
-	    bytes > disk.free + t->usage.bytes)
+	if ((disk.bytes_over_reserve >= (int64_t)bytes && disk.inodes_over_reserve >= 0) ||
+	    bytes > disk.free_bytes + t->usage.bytes)
 		return false;
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_log_evicted(ctx, evicted);
@@ -376,12 +378,13 @@ bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 	AUTO_CLOSE int store = -1;
 
 	return !trash_open(ctx->config, false, &store, NULL) &&
-	       trash_make_room(ctx, (uint64_t)MAX(trash_measure_disk(store, 0).spare_bytes, 0) +
-					    t->usage.bytes / 4);
+	       trash_make_room(ctx,
+			       (uint64_t)MAX(trash_measure_disk(store, 0).bytes_over_reserve, 0) +
+				       t->usage.bytes / 4);
 }
 
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set_id *set,
-	      int top_fd, const struct entry *e)
+int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
+	      int top_fd, const struct fs_entry *e)
 {
 	const struct rsync_config *config = ctx->config;
 	/* A link would follow later writes to the file's other names. Snapshots share all files. */
@@ -403,7 +406,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_charged_bytes;
+			trash_measure_disk(*store, config->trash_limit != 0).min_bytes_per_entry;
 
 		t->usage.bytes += trash_entry_bytes(e);
 		t->usage.charged_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;

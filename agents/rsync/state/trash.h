@@ -20,9 +20,9 @@
 #include <stdint.h>
 #include <time.h>
 
-struct conflicts_set_id;
+struct conflict_set_id;
 struct daemon_context;
-struct entry;
+struct fs_entry;
 struct fault;
 struct rsync_config;
 
@@ -48,8 +48,8 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
  * the caller closes, initially -1. Returns 0 or -errno. It also returns 0 if the trash is turned
  * off, or if the disk is full although the trash is empty.
  */
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set_id *set,
-	      int top_fd, const struct entry *entry);
+int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
+	      int top_fd, const struct fs_entry *entry);
 
 /*
  * Discards the oldest files until `bytes` more fit on the disk, unless even an empty trash would not

@@ -41,7 +41,7 @@ static bool is_replaceable_by_others(const struct stat *parent, const struct sta
 }
 
 /* A rename updates the ctime. The margin allows for "ln -sfn", which renames a new link. */
-static bool link_was_never_renamed(const struct statx *link)
+static bool symlink_was_never_renamed(const struct statx *link)
 {
 	return link->stx_ctime.tv_sec - 1 <=
 	       (link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
@@ -76,7 +76,7 @@ static int trusted_path_follow_link(struct path_resolution *at, const char *name
 	if (trusted || is_privileged_user(st->stx_uid)) {
 		r = trusted_path_walk(at, text);
 		if (r || trusted || !is_replaceable_by_others(parent, st) ||
-		    link_was_never_renamed(st) ||
+		    symlink_was_never_renamed(st) ||
 		    (parent->st_uid && !fstat(at->dir_fd, &reached) &&
 		     reached.st_uid == parent->st_uid))
 			return r;

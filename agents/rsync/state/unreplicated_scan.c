@@ -15,13 +15,13 @@
 #include "rsync/state/trusted_path.h"
 
 #define SCAN_INTERVAL_MAX_MS 3600000
-#define REPORTED_PATHS_MAX 20		/* further omitted paths are only counted */
+#define UNREPLICATED_LISTED_MAX 20	/* further omitted paths are only counted */
 #define DATABASE_WARNING_TTL_MS 7200000 /* how long a database stays live after a write */
 
 static bool is_sqlite_database(const struct daemon_context *ctx, const char *path)
 {
 	static const char magic[] = "SQLite format 3";
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	AUTO_CLOSE int top_fd = -1, file = -1;
 	char header[sizeof(magic)];
 
@@ -64,7 +64,7 @@ void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *
 /* Returns why the walk's current entry is not replicated, or NULL if it is. */
 static const char *unreplicated_reason(const struct unreplicated_scan *s)
 {
-	const struct entry *e = &s->walk.entry;
+	const struct fs_entry *e = &s->walk.entry;
 	struct stat parent;
 
 	if (!s->walk.is_mount)
@@ -103,7 +103,7 @@ static void unreplicated_scan_step(void *data)
 		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
-		if (reason && s->path_count++ < REPORTED_PATHS_MAX)
+		if (reason && s->path_count++ < UNREPLICATED_LISTED_MAX)
 			buf_addf(&s->paths_warning_draft, "%s%s (%s)",
 				 s->paths_warning_draft.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
 				 s->walk.entry.path, reason);
@@ -113,9 +113,9 @@ static void unreplicated_scan_step(void *data)
 		loop_timer_set(&s->step_timer, WALK_TIME_SLICE_MS);
 		return;
 	}
-	if (s->path_count > REPORTED_PATHS_MAX)
+	if (s->path_count > UNREPLICATED_LISTED_MAX)
 		buf_addf(&s->paths_warning_draft, " and %zu more",
-			 s->path_count - REPORTED_PATHS_MAX);
+			 s->path_count - UNREPLICATED_LISTED_MAX);
 	unreplicated_scan_set_warning(s, &s->paths_warning, &s->paths_warning_draft);
 	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);
@@ -159,7 +159,7 @@ void unreplicated_scan_open(struct unreplicated_scan *s, const struct daemon_con
 
 void unreplicated_scan_close(struct unreplicated_scan *s)
 {
-	if (!TAKE(s->ctx))
+	if (!TAKE_PTR(s->ctx))
 		return;
 	loop_timer_clear(&s->step_timer);
 	unreplicated_scan_end(s);

@@ -27,7 +27,7 @@ struct unreplicated_scan {
 	struct loop_timer step_timer;
 	struct deadline next_scan;
 	int top_fd; /* -1 between two scans */
-	struct walk walk;
+	struct dir_walk walk;
 	struct buf paths_warning_draft;
 	size_t path_count;
 	long long elapsed_ns;		   /* spent in the scan */

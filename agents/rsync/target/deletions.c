@@ -25,51 +25,52 @@
 #include "rsync/target/pass_steps.h"
 
 #define DEPLOYED_RELEASE_MIN_PATHS 10
-#define RELEASE_SAMPLE_FILES_MAX 64 /* files of an old release that are looked up in a newer one */
-#define SIBLINGS_SCANNED_MAX 256
+#define OLD_RELEASE_SAMPLE_FILES_MAX                                                               \
+	64 /* files of an old release that are looked up in a newer one */
+#define DIR_ENTRIES_SCANNED_MAX 256
 #define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
 
-static enum deletion_class deletions_classify(const struct deletions *d, const struct entry *e)
+static enum deletion_class deletions_classify(const struct deletions *d, const struct fs_entry *e)
 {
 	const struct pass_history *history = d->installer->ctx->pass_history;
 
 	if (changes_find(d->moved_files, e->path) ||
 	    changes_find(&history->approved_deletions, e->path))
-		return DELETION_UNCOUNTED;
+		return DELETION_HARMLESS;
 	if (changes_find(&history->held_deletion_paths, e->path))
 		return DELETION_HELD;
-	if (history_is_new_path(history, e->path) ||
-	    (!d->count_without_receipt && !receipts_has(d->installer->receipts_fd, e)))
-		return DELETION_UNCOUNTED;
+	if (history_path_arrived_recently(history, e->path) ||
+	    (!d->missing_receipt_is_loss && !receipts_has(d->installer->receipts_fd, e)))
+		return DELETION_HARMLESS;
 	return DELETION_DATA_LOSS;
 }
 
-static void deletions_add(struct deletions *d, const struct entry *e)
+static void deletions_add(struct deletions *d, const struct fs_entry *e)
 {
 	const char class = (char)deletions_classify(d, e);
 
 	if (!changes_is_valid_path(e->path))
-		(void)install_set_error(d->installer, "delete", e->path, -ENAMETOOLONG);
+		(void)installer_set_error(d->installer, "delete", e->path, -ENAMETOOLONG);
 	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
-	if (d->entries.count > d->classes.length)
-		buf_add(&d->classes, &class, 1);
-	if (d->entries.needs_full_sync || buf_error(&d->classes)) {
+	if (d->entries.count > d->entry_classes.length)
+		buf_add(&d->entry_classes, &class, 1);
+	if (d->entries.needs_full_sync || buf_error(&d->entry_classes)) {
 		changes_require_full_sync(&d->entries);
-		(void)install_set_error(d->installer, "delete", e->path, -ENOMEM);
+		(void)installer_set_error(d->installer, "delete", e->path, -ENOMEM);
 	}
-	d->files_in_root += entry_is_file(e);
-	d->renamed_in_root += changes_find(d->moved_files, e->path) != NULL;
+	d->files_in_subtree += entry_is_file(e);
+	d->renamed_in_subtree += changes_find(d->moved_files, e->path) != NULL;
 }
 
 /* Judges by a sample whether most files below the deleted `root` also exist below `sibling`. */
 static bool deletions_dir_resembles_sibling(const struct deletions *d, const char *root,
 					    const char *sibling)
 {
-	const size_t stride = d->files_in_root / RELEASE_SAMPLE_FILES_MAX + 1;
+	const size_t stride = d->files_in_subtree / OLD_RELEASE_SAMPLE_FILES_MAX + 1;
 	size_t files = 0, tried = 0, found = 0;
 
-	for (size_t i = d->root_first_entry; i < d->entries.count; i++) {
-		AUTO_ENTRY struct entry counterpart = ENTRY_INIT;
+	for (size_t i = d->subtree_first_entry; i < d->entries.count; i++) {
+		AUTO_FS_ENTRY struct fs_entry counterpart = FS_ENTRY_INIT;
 		AUTO_BUF struct buf path = BUF_INIT;
 
 		if (d->entries.items[i].kind != CHANGE_FILE || files++ % stride)
@@ -85,12 +86,13 @@ static bool deletions_dir_resembles_sibling(const struct deletions *d, const cha
 static void collect_link_targets(const struct installer *in, const char *directory,
 				 struct buf *texts)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	char text[PATH_MAX];
 
 	for (int side = 0; side < 2; side++) {
 		walk_start(&walk, side ? in->top_fd : in->staging_fd, directory, in->ctx->filter);
-		for (size_t i = 0; i < SIBLINGS_SCANNED_MAX && walk_next_replicated(&walk); i++) {
+		for (size_t i = 0; i < DIR_ENTRIES_SCANNED_MAX && walk_next_replicated(&walk);
+		     i++) {
 			const ssize_t n = readlinkat(walk.entry.parent_fd, walk.entry.name, text,
 						     sizeof(text));
 
@@ -106,13 +108,13 @@ static enum deletion_class deletions_classify_old_release(const struct deletions
 							  const char *root)
 {
 	const struct installer *in = d->installer;
-	const size_t size = d->entries.count - d->root_first_entry;
+	const size_t size = d->entries.count - d->subtree_first_entry;
 	const size_t limit = (size_t)in->ctx->config->max_delete;
 	AUTO_FREE char *parent = entry_parent_path(root);
 	AUTO_FREE char *grandparent = parent ? entry_parent_path(parent) : NULL;
 	AUTO_BUF struct buf links = BUF_INIT, name = BUF_INIT;
-	AUTO_WALK struct walk siblings = WALK_INIT;
-	const struct entry *sibling = &siblings.entry;
+	AUTO_DIR_WALK struct dir_walk siblings = DIR_WALK_INIT;
+	const struct fs_entry *sibling = &siblings.entry;
 	enum deletion_class class = DELETION_DATA_LOSS;
 
 	if (!limit || !in->ctx->config->max_delete_percent || size < DEPLOYED_RELEASE_MIN_PATHS ||
@@ -121,15 +123,15 @@ static enum deletion_class deletions_classify_old_release(const struct deletions
 	collect_link_targets(in, parent, &links);
 	collect_link_targets(in, grandparent, &links);
 	walk_start(&siblings, in->top_fd, parent, in->ctx->filter);
-	for (size_t i = 0; i < SIBLINGS_SCANNED_MAX && walk_next_replicated(&siblings); i++) {
+	for (size_t i = 0; i < DIR_ENTRIES_SCANNED_MAX && walk_next_replicated(&siblings); i++) {
 		siblings.descend = false;
-		if (!entry_is_directory(sibling) || changes_find(d->roots, sibling->path))
+		if (!entry_is_directory(sibling) || changes_find(d->subtree_roots, sibling->path))
 			continue;
 		buf_clear(&name);
 		buf_addf(&name, "/%s/", sibling->name);
 		if (strstr(links.data, name.data) &&
 		    deletions_dir_resembles_sibling(d, root, sibling->path))
-			return DELETION_UNCOUNTED;
+			return DELETION_HARMLESS;
 		if (class == DELETION_DATA_LOSS && size >= limit / 10 &&
 		    (receipts_is_new_directory(in->receipts_fd, sibling->path) ||
 		     receipts_is_new_directory(in->receipts_fd, root)) &&
@@ -154,43 +156,44 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 static void deletions_finish_subtree(struct deletions *d, const char *root)
 {
 	/* If all files of a directory were renamed, so were its subdirectories and links. */
-	const bool uncounted = (d->files_in_root && d->renamed_in_root == d->files_in_root) ||
-			       deletions_is_exempt(d, root);
-	const enum deletion_class class = uncounted ? DELETION_UNCOUNTED :
+	const bool uncounted =
+		(d->files_in_subtree && d->renamed_in_subtree == d->files_in_subtree) ||
+		deletions_is_exempt(d, root);
+	const enum deletion_class class = uncounted ? DELETION_HARMLESS :
 						      deletions_classify_old_release(d, root);
 
 	d->walking = false;
-	for (size_t i = d->root_first_entry;
+	for (size_t i = d->subtree_first_entry;
 	     !d->entries.needs_full_sync && class != DELETION_DATA_LOSS && i < d->entries.count;
 	     i++)
-		if (d->classes.data[i] != DELETION_UNCOUNTED)
-			d->classes.data[i] = (char)class;
+		if (d->entry_classes.data[i] != DELETION_HARMLESS)
+			d->entry_classes.data[i] = (char)class;
 }
 
-/* Lists one more entry to delete. Returns false after the last. Errors go to install_set_error(). */
+/* Lists one more entry to delete. Returns false after the last. Errors go to installer_set_error(). */
 bool deletions_list_next_entry(struct deletions *d)
 {
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	const struct change *root;
 
 	if (d->walking) {
-		root = &d->roots->items[d->next_root - 1];
+		root = &d->subtree_roots->items[d->next_subtree_index - 1];
 		if (walk_next_replicated(&d->walk)) {
 			deletions_add(d, &d->walk.entry);
 			return true;
 		}
 		if (d->walk.error)
-			(void)install_set_error(d->installer, "read", root->path, d->walk.error);
+			(void)installer_set_error(d->installer, "read", root->path, d->walk.error);
 		deletions_finish_subtree(d, root->path);
 		return true;
 	}
-	if (d->next_root == d->roots->count)
+	if (d->next_subtree_index == d->subtree_roots->count)
 		return false;
-	root = &d->roots->items[d->next_root++];
+	root = &d->subtree_roots->items[d->next_subtree_index++];
 	if (entry_open(d->installer->top_fd, root->path, &e))
 		return true;
-	d->root_first_entry = d->entries.count;
-	d->files_in_root = d->renamed_in_root = 0;
+	d->subtree_first_entry = d->entries.count;
+	d->files_in_subtree = d->renamed_in_subtree = 0;
 	if (root->kind == CHANGE_DELETED)
 		deletions_add(d, &e);
 	d->walking = entry_is_directory(&e);
@@ -206,7 +209,7 @@ static size_t deletions_count_class(const struct deletions *d, enum deletion_cla
 	size_t count = 0;
 
 	for (size_t i = 0; i < d->entries.count; i++)
-		count += d->classes.data[i] == (char)class;
+		count += d->entry_classes.data[i] == (char)class;
 	return count;
 }
 
@@ -214,8 +217,8 @@ static void deletions_reclassify(struct deletions *d, enum deletion_class from,
 				 enum deletion_class to)
 {
 	for (size_t i = 0; i < d->entries.count; i++)
-		if (d->classes.data[i] == (char)from)
-			d->classes.data[i] = (char)to;
+		if (d->entry_classes.data[i] == (char)from)
+			d->entry_classes.data[i] = (char)to;
 }
 
 /* The deletions of the last minute count too, against max_delete and max_delete_percent. */
@@ -224,7 +227,7 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 {
 	struct rsync_config limits = *d->installer->ctx->config;
 	const size_t earlier =
-		d->options->recent_deletion_count + d->options->recent_old_release_count;
+		d->options->recent_deletion_count + d->options->recent_release_deletions;
 
 	if (losses && guard_check_deletion_limits(
 			      &limits, losses + d->options->recent_deletion_count,
@@ -237,15 +240,15 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 }
 
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
-bool deletions_evaluate_batch(struct deletions *d)
+bool deletions_evaluate_incremental(struct deletions *d)
 {
-	d->counted_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
+	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
 	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
 	/* A full comparison must confirm more than a few unannounced deletions. */
-	for (size_t i = 0; d->counted_deletions > MASS_DELETION_THRESHOLD && i < d->roots->count;
-	     i++) {
+	for (size_t i = 0;
+	     d->data_loss_deletions > MASS_DELETION_THRESHOLD && i < d->subtree_roots->count; i++) {
 		const struct change *announced =
-			changes_find(d->options->announced_paths, d->roots->items[i].path);
+			changes_find(d->options->announced_paths, d->subtree_roots->items[i].path);
 
 		if (!announced || announced->kind == CHANGE_DIRECTORY)
 			return false;
@@ -255,8 +258,8 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * full comparison provides.
 	 */
 	return !d->old_release_deletions && !deletions_count_class(d, DELETION_HELD) &&
-	       !deletions_exceed_limits(d, d->counted_deletions,
-					(size_t)d->options->last_path_count, NULL);
+	       !deletions_exceed_limits(d, d->data_loss_deletions,
+					(size_t)d->options->last_source_path_count, NULL);
 }
 
 /*
@@ -270,9 +273,9 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
 	const size_t before = local_paths + d->options->recent_deletion_count +
-			      d->options->recent_old_release_count;
-	const size_t new_paths = history_count_new_paths(history);
-	const size_t shrinkage = history_track_net_shrinkage(
+			      d->options->recent_release_deletions;
+	const size_t new_paths = history_count_recent_arrivals(history);
+	const size_t shrinkage = history_track_path_count_drop(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
 
 	if (!source_paths || !config->max_delete || !config->max_delete_percent)
@@ -288,7 +291,7 @@ static void deletions_save_held_in_history(const struct deletions *d)
 
 	changes_clear(&history->held_deletion_paths);
 	for (size_t i = 0; i < d->entries.count; i++)
-		if (d->classes.data[i] == DELETION_HELD)
+		if (d->entry_classes.data[i] == DELETION_HELD)
 			changes_add(&history->held_deletion_paths, CHANGE_DELETED,
 				    d->entries.items[i].path);
 }
@@ -297,19 +300,19 @@ static void deletions_mark_held(struct deletions *d)
 {
 	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
 	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->counted_deletions = d->old_release_deletions = 0;
+	d->data_loss_deletions = d->old_release_deletions = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
 static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, const char *reason)
 {
-	const bool exceeded = deletions_exceed_limits(d, d->counted_deletions, remaining, NULL);
+	const bool exceeded = deletions_exceed_limits(d, d->data_loss_deletions, remaining, NULL);
 
 	/*
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->counted_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD)
+	if (exceeded && d->data_loss_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD)
 		deletions_mark_held(d);
 	deletions_save_held_in_history(d);
 	if (exceeded)
@@ -324,20 +327,20 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	const size_t deletions_held = deletions_count_class(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
-	d->counted_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
+	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
 	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
-	if (!d->options->ignore_limits && !source_paths && d->entries.count) {
+	if (!d->options->ignore_delete_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
-		deletions_reclassify(d, DELETION_UNCOUNTED, DELETION_HELD);
+		deletions_reclassify(d, DELETION_HARMLESS, DELETION_HELD);
 		deletions_mark_held(d);
 		deletions_hold_if_over_limit(
 			d, 0,
 			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
 		return;
 	}
-	if (!d->options->ignore_limits &&
-	    deletions_exceed_limits(d, d->counted_deletions + deletions_held, local_paths,
+	if (!d->options->ignore_delete_limits &&
+	    deletions_exceed_limits(d, d->data_loss_deletions + deletions_held, local_paths,
 				    &fault)) {
 		d->is_full_deployment = deletions_is_deployment(d, local_paths, source_paths);
 		if (!d->is_full_deployment) {
@@ -347,9 +350,9 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 			return;
 		}
 	}
-	d->counted_deletions += deletions_held;
+	d->data_loss_deletions += deletions_held;
 	if (d->is_full_deployment)
-		d->counted_deletions = d->old_release_deletions = 0;
+		d->data_loss_deletions = d->old_release_deletions = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_save_held_in_history(d);
 	d->installer->ctx->pass_history->path_count_before_hold = 0;
@@ -359,7 +362,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 bool deletions_is_path_held(const struct deletions *d, const char *path)
 {
 	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)
-		if (d->classes.data[i] == DELETION_HELD &&
+		if (d->entry_classes.data[i] == DELETION_HELD &&
 		    path_is_within(d->entries.items[i].path, path))
 			return true;
 	return false;

@@ -97,7 +97,8 @@ static void hooks_on_exit(int status, bool timed_out, void *data)
 
 static void hooks_start(struct hook_runner *hooks)
 {
-	static const struct child_ops ops = {.output = hooks_on_output, .done = hooks_on_exit};
+	static const struct child_ops ops = {.on_output = hooks_on_output,
+					     .on_exited = hooks_on_exit};
 	const char *const argv[] = {"/bin/sh", "-c",
 				    hooks->list.items[hooks->running_index].command, NULL};
 	char directory[32];

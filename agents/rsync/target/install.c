@@ -22,7 +22,7 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/hooks.h"
 
-#define INSTALL_DISPLACED_PATH STAGE_TEMP_DIR "/displaced"
+#define INSTALL_DISPLACED_PATH STAGING_TEMP_DIR "/displaced"
 #define LOGGED_CONFLICTS_MAX 20 /* conflicts that are logged by name in one pass */
 
 /*
@@ -36,10 +36,10 @@ enum conflict_quota {
 	CONFLICT_QUOTA_OVERWRITE = 2,
 };
 
-enum displace_phase {
-	DISPLACE_SAVE_CONFLICTS, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
-	DISPLACE_SAVE_TO_TRASH,
-	DISPLACE_RECHECK,
+enum dir_replace_phase {
+	DIR_REPLACE_SAVE_CONFLICTS, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
+	DIR_REPLACE_SAVE_TO_TRASH,
+	DIR_REPLACE_RECHECK,
 };
 
 struct xattr_buffers {
@@ -47,34 +47,34 @@ struct xattr_buffers {
 	char source_value[XATTR_SIZE_MAX], target_value[XATTR_SIZE_MAX];
 };
 
-/* An empty directory that holds the space for STAGE_TEMP_DIR, so that a full disk can be cleaned. */
-#define STAGE_SPACE_RESERVE_DIR "../spare"
-#define STAGE_UNREMOVABLE_DIR "leftovers"
+/* An empty directory that holds the space for STAGING_TEMP_DIR, so that a full disk can be cleaned. */
+#define STAGING_SPACE_RESERVE_DIR "../spare"
+#define STAGING_LEFTOVERS_DIR "leftovers"
 
 /* The staging directory and its disk space ----------------------------------------------------- */
 
-static void stage_clear(int stage)
+static void staging_dir_clear(int stage)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
 	walk_start(&walk, stage, "", NULL);
-	while (walk_next(&walk) && !untrusted_dir_remove(stage, walk.entry.name))
+	while (walk_next(&walk) && !untrusted_dir_remove_entry(stage, walk.entry.name))
 		walk.descend = false;
-	(void)mkdirat(stage, STAGE_SPACE_RESERVE_DIR, 0700);
+	(void)mkdirat(stage, STAGING_SPACE_RESERVE_DIR, 0700);
 }
 
 /* Removes a staging directory. What cannot be removed is set aside, and tried again each time. */
-static int stage_remove(int parent, const char *name)
+static int staging_dir_remove(int parent, const char *name)
 {
 	AUTO_CLOSE int aside = -1;
 	char number[24];
 	struct stat st;
 	int r;
 
-	(void)untrusted_dir_remove(parent, STAGE_UNREMOVABLE_DIR);
-	r = untrusted_dir_remove(parent, name);
+	(void)untrusted_dir_remove_entry(parent, STAGING_LEFTOVERS_DIR);
+	r = untrusted_dir_remove_entry(parent, name);
 	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    untrusted_dir_make_subdir(parent, STAGE_UNREMOVABLE_DIR, &aside))
+	    untrusted_dir_make_subdir(parent, STAGING_LEFTOVERS_DIR, &aside))
 		return r;
 	return renameat(parent, name, aside, num_format(st.st_ino, number)) < 0 ? r : 0;
 }
@@ -83,9 +83,10 @@ static int stage_remove(int parent, const char *name)
  * Opens and empties the staging directory of a large-file slot or, if `slot` is NULL, the one that
  * passes use. Returns 0, or -errno with the fault set.
  */
-static int stage_open(const char *directory, const char *slot, int *ret_stage, struct fault *fault)
+static int staging_dir_open(const char *directory, const char *slot, int *ret_stage,
+			    struct fault *fault)
 {
-	const char *name = slot ? STAGE_LARGE_FILE_DIR : STAGE_PASS_DIR;
+	const char *name = slot ? LARGE_FILE_STAGING_DIR : PASS_STAGING_DIR;
 	AUTO_CLOSE int private_dir = -1, parent = -1, partial = -1;
 	int r = private_dir_make(directory, &private_dir, fault);
 
@@ -95,45 +96,45 @@ static int stage_open(const char *directory, const char *slot, int *ret_stage, s
 	if (!r && slot) /* removes the temporary file of a killed rsync */
 		r = untrusted_dir_remove_files(parent);
 	if (!r)
-		r = private_dir_make_subdir(parent, STAGE_PARTIAL_DIR, &partial);
+		r = private_dir_make_subdir(parent, STAGING_PARTIAL_DIR, &partial);
 	/* rsync addresses the stage by path. No other user can have a new directory open. */
 	if (!r)
-		r = stage_remove(parent, name);
+		r = staging_dir_remove(parent, name);
 	if (!r)
 		r = untrusted_dir_make_subdir(parent, name, ret_stage);
-	if (!r && mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0) {
-		(void)unlinkat(*ret_stage, STAGE_SPACE_RESERVE_DIR, AT_REMOVEDIR);
-		r = mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0 ? -errno : 0;
+	if (!r && mkdirat(*ret_stage, STAGING_TEMP_DIR, 0700) < 0) {
+		(void)unlinkat(*ret_stage, STAGING_SPACE_RESERVE_DIR, AT_REMOVEDIR);
+		r = mkdirat(*ret_stage, STAGING_TEMP_DIR, 0700) < 0 ? -errno : 0;
 	}
-	return private_dir_set_fault(directory, slot ? slot : STAGE_PASS_DIR, r, fault);
+	return private_dir_set_fault(directory, slot ? slot : PASS_STAGING_DIR, r, fault);
 }
 
-struct stage_seed stage_seed(const struct installer *in, const struct entry *basis,
-			     const char *path)
+struct staged_basis stage_basis_file(const struct installer *in, const struct fs_entry *basis,
+				     const char *path)
 {
-	AUTO_ENTRY struct entry staged = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT;
 
 	if (entry_open_creating_parents(in->staging_fd, path, in->top_fd, &staged) != -ENOENT ||
 	    linkat(basis->parent_fd, basis->name, staged.parent_fd, staged.name, 0) < 0)
-		return (struct stage_seed){.inode = 0};
+		return (struct staged_basis){.inode = 0};
 	/*
 	 * If a program has just replaced the file, the link must not be mistaken for a file that
 	 * rsync delivered.
 	 */
 	if (entry_stat(&staged) || !entry_same_inode(basis, &staged)) {
 		(void)unlinkat(staged.parent_fd, staged.name, 0);
-		return (struct stage_seed){.inode = 0};
+		return (struct staged_basis){.inode = 0};
 	}
-	return (struct stage_seed){.inode = basis->st.stx_ino,
-				   .size = basis->st.stx_size,
-				   .mtime = statx_time_ns(basis->st.stx_mtime),
-				   .had_receipt = receipts_has(in->receipts_fd, basis)};
+	return (struct staged_basis){.inode = basis->st.stx_ino,
+				     .size = basis->st.stx_size,
+				     .mtime_ns = statx_time_ns(basis->st.stx_mtime),
+				     .had_receipt = receipts_has(in->receipts_fd, basis)};
 }
 
-bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *staged)
+bool staged_basis_is_intact(const struct staged_basis *seed, const struct fs_entry *staged)
 {
 	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
-	       seed->mtime == statx_time_ns(staged->st.stx_mtime);
+	       seed->mtime_ns == statx_time_ns(staged->st.stx_mtime);
 }
 
 void disk_remove_partial_files(const char *directory, const char *name)
@@ -148,7 +149,7 @@ void disk_remove_partial_files(const char *directory, const char *name)
 
 uint64_t disk_partial_file_size(const char *directory, const char *name)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	AUTO_CLOSE int fd = -1;
 	uint64_t largest = 0;
 
@@ -183,7 +184,7 @@ const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_TEXT_MAX])
 
 /* Keeping displaced entries -------------------------------------------------------------------- */
 
-int install_set_error(struct installer *in, const char *operation, const char *path, int error)
+int installer_set_error(struct installer *in, const char *operation, const char *path, int error)
 {
 	const char *cause = strerror(-error);
 
@@ -197,12 +198,12 @@ int install_set_error(struct installer *in, const char *operation, const char *p
 	return error;
 }
 
-int install_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
-		 const char *slot, uint64_t generation, struct fault *fault)
+int installer_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
+		   const char *slot, uint64_t generation, struct fault *fault)
 {
 	int r;
 
-	install_close(in);
+	installer_close(in);
 	*in = (struct installer){.ctx = ctx,
 				 .top_fd = -1,
 				 .staging_fd = -1,
@@ -210,7 +211,7 @@ int install_open(struct installer *in, const struct daemon_context *ctx, const c
 				 .trash_fd = -1,
 				 .receipts_fd = receipts_open(directory, true),
 				 .conflict_set = {.generation = generation},
-				 .conflict_bytes = UINT64_MAX,
+				 .conflict_store_bytes = UINT64_MAX,
 				 .fault = FAULT_INIT};
 	r = trusted_path_open(directory, &in->top_fd, fault);
 	if (r)
@@ -219,12 +220,12 @@ int install_open(struct installer *in, const struct daemon_context *ctx, const c
 	if (ctx->receipt_validity)
 		receipts_set_current_position(in->receipts_fd,
 					      &ctx->receipt_validity->source_lineage.position);
-	return stage_open(directory, slot, &in->staging_fd, fault);
+	return staging_dir_open(directory, slot, &in->staging_fd, fault);
 }
 
-void install_close(struct installer *in)
+void installer_close(struct installer *in)
 {
-	const struct daemon_context *ctx = TAKE(in->ctx);
+	const struct daemon_context *ctx = TAKE_PTR(in->ctx);
 
 	if (!ctx)
 		return;
@@ -237,7 +238,7 @@ void install_close(struct installer *in)
 	if (in->trash_fd >= 0)
 		trash_enforce_limits(ctx);
 	if (in->staging_fd >= 0)
-		stage_clear(in->staging_fd);
+		staging_dir_clear(in->staging_fd);
 	cleanup_close(&in->top_fd);
 	cleanup_close(&in->staging_fd);
 	cleanup_close(&in->receipts_fd);
@@ -246,15 +247,15 @@ void install_close(struct installer *in)
 }
 
 /* Everything that one pass displaces is in one set, dated by its first entry. */
-static const struct conflicts_set_id *install_get_conflict_set(struct installer *in)
+static const struct conflict_set_id *install_get_conflict_set(struct installer *in)
 {
-	if (!in->conflict_set.time)
-		in->conflict_set.time = time(NULL);
+	if (!in->conflict_set.created_at)
+		in->conflict_set.created_at = time(NULL);
 	return &in->conflict_set;
 }
 
 /* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
-static int install_save_conflict(struct installer *in, const struct entry *e,
+static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 				 enum conflict_quota quota)
 {
 	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * quota;
@@ -266,14 +267,14 @@ static int install_save_conflict(struct installer *in, const struct entry *e,
 		in->error = in->error ? in->error : r;
 		return r;
 	}
-	if (in->conflict_bytes == UINT64_MAX)
-		in->conflict_bytes = conflicts_store_bytes(in->conflicts_fd);
-	if (limit && !in->ignore_conflict_limit && in->conflict_bytes >= limit)
+	if (in->conflict_store_bytes == UINT64_MAX)
+		in->conflict_store_bytes = conflicts_total_bytes(in->conflicts_fd);
+	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
-	in->conflict_bytes += conflicts_entry_bytes(e);
+	in->conflict_store_bytes += conflicts_entry_bytes(e);
 	if (in->conflicts_saved++ < LOGGED_CONFLICTS_MAX)
 		log_line(
 			in->ctx->log, LOG_WARNING,
@@ -282,7 +283,7 @@ static int install_save_conflict(struct installer *in, const struct entry *e,
 	return 0;
 }
 
-static bool is_file_or_link(const struct entry *e)
+static bool is_file_or_link(const struct fs_entry *e)
 {
 	return entry_is_file(e) || entry_is_symlink(e);
 }
@@ -291,8 +292,8 @@ static bool is_file_or_link(const struct entry *e)
  * Saves a local file as a conflict, unless it equals `successor`, the entry that replaces it (may be
  * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
-static int install_save_if_conflict(struct installer *in, const struct entry *e,
-				    const struct entry *successor, enum conflict_quota quota)
+static int install_save_if_conflict(struct installer *in, const struct fs_entry *e,
+				    const struct fs_entry *successor, enum conflict_quota quota)
 {
 	bool differs;
 	int r;
@@ -306,7 +307,7 @@ static int install_save_if_conflict(struct installer *in, const struct entry *e,
 	return r ? r : differs;
 }
 
-static int install_save_to_trash(struct installer *in, int top_fd, const struct entry *e)
+static int install_save_to_trash(struct installer *in, int top_fd, const struct fs_entry *e)
 {
 	return is_file_or_link(e) || entry_is_directory(e) ?
 		       trash_put(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd, e) :
@@ -314,35 +315,35 @@ static int install_save_to_trash(struct installer *in, int top_fd, const struct 
 }
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
-static int install_back_up_entry(struct installer *in, const struct entry *e,
-				 const struct entry *successor, enum conflict_quota quota)
+static int install_back_up_entry(struct installer *in, const struct fs_entry *e,
+				 const struct fs_entry *successor, enum conflict_quota quota)
 {
 	const int r = install_save_if_conflict(in, e, successor, quota);
 
 	return r < 0 ? r : r ? 0 : install_save_to_trash(in, in->top_fd, e);
 }
 
-int install_save_snapshot_conflict(struct installer *in, const struct entry *e)
+int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *e)
 {
 	const int r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
 
-	return r < 0 ? install_set_error(in, "save", e->path, r) : 0;
+	return r < 0 ? installer_set_error(in, "save", e->path, r) : 0;
 }
 
-int install_prune_snapshot_file(struct installer *in, int top_fd, const struct entry *e)
+int install_prune_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *e)
 {
 	int r = e->st.stx_nlink == 1 ? install_save_to_trash(in, top_fd, e) : 0;
 
 	if (!r && unlinkat(e->parent_fd, e->name, 0) < 0)
 		r = -errno;
-	return r ? install_set_error(in, "prune", e->path, r) : 0;
+	return r ? installer_set_error(in, "prune", e->path, r) : 0;
 }
 
 /*
  * Checks an entry again after it was moved out of the replicated directory: a program may have
  * replaced it or written to it since install_back_up_entry(), or may still write to it.
  */
-static int install_recheck_displaced(struct installer *in, struct entry *e)
+static int install_recheck_displaced(struct installer *in, struct fs_entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
 	int r = entry_is_open_for_writing(e) ?
@@ -370,20 +371,20 @@ static int install_mark_hooks_due(const struct installer *in, const char *path)
 
 /* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
 static int install_back_up_children(struct installer *in, const char *path,
-				    enum displace_phase phase)
+				    enum dir_replace_phase phase)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	int r = 0;
 
-	walk_start(&walk, phase == DISPLACE_RECHECK ? in->staging_fd : in->top_fd, path,
+	walk_start(&walk, phase == DIR_REPLACE_RECHECK ? in->staging_fd : in->top_fd, path,
 		   in->ctx->filter);
 	while (r >= 0 && walk_next(&walk)) {
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
-		if (phase == DISPLACE_SAVE_CONFLICTS)
+		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
 			r = install_save_if_conflict(in, &walk.entry, NULL,
 						     CONFLICT_QUOTA_OVERWRITE);
-		else if (phase == DISPLACE_SAVE_TO_TRASH)
+		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
 			in->deleted_count += (size_t)install_mark_hooks_due(in, walk.entry.path);
@@ -391,25 +392,25 @@ static int install_back_up_children(struct installer *in, const char *path,
 	return r < 0 ? r : walk.error;
 }
 
-static int install_rename(const struct entry *from, const struct entry *to, unsigned flags)
+static int rename_entry(const struct fs_entry *from, const struct fs_entry *to, unsigned flags)
 {
 	return renameat2(from->parent_fd, from->name, to->parent_fd, to->name, flags) < 0 ? -errno :
 											    0;
 }
 
 /* Moves an entry to a free name. Returns -EEXIST if a program has taken the name meanwhile. */
-static int install_rename_noreplace(const struct entry *from, const struct entry *to)
+static int rename_entry_noreplace(const struct fs_entry *from, const struct fs_entry *to)
 {
-	const int r = install_rename(from, to, RENAME_NOREPLACE);
+	const int r = rename_entry(from, to, RENAME_NOREPLACE);
 
-	return r == -EINVAL ? install_rename(from, to, 0) : r;
+	return r == -EINVAL ? rename_entry(from, to, 0) : r;
 }
 
-static int install_exchange(const struct installer *in, const struct entry *staged,
-			    const struct entry *live)
+static int exchange_staged_and_live(const struct installer *in, const struct fs_entry *staged,
+				    const struct fs_entry *live)
 {
-	const struct entry spare = {.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH};
-	int r = install_rename(staged, live, RENAME_EXCHANGE);
+	const struct fs_entry spare = {.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH};
+	int r = rename_entry(staged, live, RENAME_EXCHANGE);
 
 	if (r != -EINVAL)
 		return r;
@@ -418,42 +419,43 @@ static int install_exchange(const struct installer *in, const struct entry *stag
 	 * old or the new entry is a directory.
 	 */
 	if (entry_is_directory(staged) || entry_is_directory(live))
-		r = install_rename(live, &spare, 0);
+		r = rename_entry(live, &spare, 0);
 	else
 		r = linkat(live->parent_fd, live->name, spare.parent_fd, spare.name, 0) < 0 ?
 			    -errno :
 			    0;
 	if (!r)
-		r = install_rename(staged, live, 0);
-	return r ? r : install_rename(&spare, staged, 0);
+		r = rename_entry(staged, live, 0);
+	return r ? r : rename_entry(&spare, staged, 0);
 }
 
-static int install_replace(struct installer *in, struct entry *staged, const struct entry *live)
+static int replace_live_entry(struct installer *in, struct fs_entry *staged,
+			      const struct fs_entry *live)
 {
 	int r = entry_is_directory(live) ?
-			install_back_up_children(in, live->path, DISPLACE_SAVE_CONFLICTS) :
+			install_back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
 			install_back_up_entry(in, live, staged, CONFLICT_QUOTA_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
-		r = install_back_up_children(in, live->path, DISPLACE_SAVE_TO_TRASH);
+		r = install_back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
 	if (!r)
-		r = install_exchange(in, staged, live);
+		r = exchange_staged_and_live(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_back_up_children(in, staged->path, DISPLACE_RECHECK);
+		r = install_back_up_children(in, staged->path, DIR_REPLACE_RECHECK);
 	if (!r)
 		r = install_recheck_displaced(in, staged);
 	if (r)
-		(void)install_exchange(in, staged, live);
+		(void)exchange_staged_and_live(in, staged, live);
 	else
-		(void)untrusted_dir_remove(staged->parent_fd, staged->name);
+		(void)untrusted_dir_remove_entry(staged->parent_fd, staged->name);
 	return r;
 }
 
 /* Like entry_open(), but also returns -EBUSY for an excluded entry. */
-static int install_open_existing(const struct installer *in, const char *path, struct entry *live)
+static int open_live_entry(const struct installer *in, const char *path, struct fs_entry *live)
 {
 	const int r = entry_open(in->top_fd, path, live);
 
@@ -462,7 +464,7 @@ static int install_open_existing(const struct installer *in, const char *path, s
 		       r;
 }
 
-static bool is_same_special_file(const struct entry *a, const struct entry *b)
+static bool is_same_special_file(const struct fs_entry *a, const struct fs_entry *b)
 {
 	return !is_file_or_link(a) && !entry_is_directory(a) &&
 	       (a->st.stx_mode & S_IFMT) == (b->st.stx_mode & S_IFMT) &&
@@ -471,8 +473,8 @@ static bool is_same_special_file(const struct entry *a, const struct entry *b)
 }
 
 /* Gives a FIFO or device new attributes but keeps its inode, which programs may have open. */
-static int install_update_special_file(struct installer *in, const struct entry *staged,
-				       const struct entry *live)
+static int install_update_special_file(struct installer *in, const struct fs_entry *staged,
+				       const struct fs_entry *live)
 {
 	AUTO_CLOSE int fd = openat(live->parent_fd, live->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	const struct statx *to = &staged->st;
@@ -485,11 +487,11 @@ static int install_update_special_file(struct installer *in, const struct entry 
 	/* A user may have put another file there, which must not receive this owner and mode. */
 	if (fd < 0 || fstat(fd, &st) < 0 || st.st_ino != live->st.stx_ino ||
 	    (st.st_mode & S_IFMT) != (to->stx_mode & S_IFMT))
-		return install_set_error(in, "update", live->path, -EAGAIN);
+		return installer_set_error(in, "update", live->path, -EAGAIN);
 	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
 	if ((in->ctx->config->preserve_owner && chown(path, to->stx_uid, to->stx_gid) < 0) ||
 	    chmod(path, to->stx_mode & 07777) < 0 || utimensat(AT_FDCWD, path, times, 0) < 0)
-		return install_set_error(in, "update", live->path, -errno);
+		return installer_set_error(in, "update", live->path, -errno);
 	receipts_remove(in->receipts_fd, live);
 	return install_mark_hooks_due(in, live->path);
 }
@@ -498,7 +500,7 @@ static int install_update_special_file(struct installer *in, const struct entry 
  * A staged entry has the SELinux label of the staging directory. It gets that of the entry that it
  * replaces, or else of its new directory, as if it had been written in place.
  */
-static void install_set_selinux_label(const struct entry *staged, const struct entry *live,
+static void install_set_selinux_label(const struct fs_entry *staged, const struct fs_entry *live,
 				      bool exists)
 {
 	const int flags = O_PATH | O_NOFOLLOW | O_CLOEXEC;
@@ -510,16 +512,16 @@ static void install_set_selinux_label(const struct entry *staged, const struct e
 
 int install_entry(struct installer *in, const char *path)
 {
-	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	int r = entry_open(in->staging_fd, path, &staged);
-	struct entry arriving;
+	struct fs_entry arriving;
 
 	if (r)
-		return install_set_error(in, "install", path, r);
+		return installer_set_error(in, "install", path, r);
 	/* Nothing would listen on a copy of a socket, and it could never be removed again. */
 	if (S_ISSOCK(staged.st.stx_mode))
-		return install_remove(in, path, false);
-	r = install_open_existing(in, path, &live);
+		return installer_remove_path(in, path, false);
+	r = open_live_entry(in, path, &live);
 	if (r == -EXDEV && live.parent_fd < 0)
 		return 0;
 	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
@@ -531,16 +533,16 @@ int install_entry(struct installer *in, const char *path)
 	arriving = staged;
 	receipts_add(in->receipts_fd, &arriving);
 	if (!r)
-		r = install_replace(in, &staged, &live);
+		r = replace_live_entry(in, &staged, &live);
 	else if (r == -ENOENT && live.parent_fd >= 0)
-		r = install_rename_noreplace(&staged, &live);
+		r = rename_entry_noreplace(&staged, &live);
 	if (!r)
 		return install_mark_hooks_due(in, path);
 	receipts_remove(in->receipts_fd, &arriving);
-	return install_set_error(in, "install", path, r == -EXDEV ? -EBUSY : r);
+	return installer_set_error(in, "install", path, r == -EXDEV ? -EBUSY : r);
 }
 
-static bool install_replicates_xattr(const struct rsync_config *config, const char *name)
+static bool xattr_is_replicated(const struct rsync_config *config, const char *name)
 {
 	if (!strncmp(name, "system.posix_acl_", strlen("system.posix_acl_")))
 		return config->acls;
@@ -573,7 +575,7 @@ static int install_copy_xattrs(const struct rsync_config *config, int from, int 
 			return errno == ENOTSUP ? 0 : -errno;
 		for (const char *name = a->names; name < a->names + length;
 		     name += strlen(name) + 1) {
-			const int r = install_replicates_xattr(config, name) ?
+			const int r = xattr_is_replicated(config, name) ?
 					      install_copy_xattr(a, name, from, to) :
 					      0;
 
@@ -605,8 +607,8 @@ int install_copy_attributes(const struct rsync_config *config, int from, int to)
 
 static int install_create_directory(struct installer *in, const char *path)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_open_existing(in, path, &live);
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+	int r = open_live_entry(in, path, &live);
 	const bool missing = r == -ENOENT && live.parent_fd >= 0;
 
 	if (missing)
@@ -632,20 +634,20 @@ int install_directory(struct installer *in, const char *path)
 	if (r < 0)
 		return r == -EXDEV ?
 			       0 :
-			       install_set_error(in, "update directory", *path ? path : ".", r);
+			       installer_set_error(in, "update directory", *path ? path : ".", r);
 	return *path && (r || created) ? install_mark_hooks_due(in, path) : r;
 }
 
-void install_revoke_ambiguous_receipt(struct installer *in, const struct entry *staged,
-				      const struct entry *live)
+void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entry *staged,
+				      const struct fs_entry *live)
 {
 	if (staged->st.stx_size == live->st.stx_size &&
 	    statx_time_ns(staged->st.stx_mtime) == statx_time_ns(live->st.stx_mtime))
 		receipts_remove(in->receipts_fd, live);
 }
 
-void install_record_same_content(struct installer *in, const struct stage_seed *seed,
-				 const struct entry *staged, bool updated)
+void install_record_same_content(struct installer *in, const struct staged_basis *seed,
+				 const struct fs_entry *staged, bool updated)
 {
 	/*
 	 * Detects a modification time that rsync has set. A local write would have set the
@@ -657,7 +659,7 @@ void install_record_same_content(struct installer *in, const struct stage_seed *
 
 	if (seed->had_receipt ?
 		    retimed || receipts_has(in->receipts_fd, staged) :
-		    stage_seed_is_intact(seed, staged) && !entry_is_open_for_writing(staged))
+		    staged_basis_is_intact(seed, staged) && !entry_is_open_for_writing(staged))
 		receipts_add(in->receipts_fd, staged);
 	if (updated)
 		(void)install_mark_hooks_due(in, staged->path);
@@ -665,16 +667,16 @@ void install_record_same_content(struct installer *in, const struct stage_seed *
 
 /* Deleting ------------------------------------------------------------------------------------- */
 
-static int install_remove_file(struct installer *in, const struct entry *live, bool renamed)
+static int remove_live_file(struct installer *in, const struct fs_entry *live, bool renamed)
 {
-	struct entry displaced = {
+	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
 			install_save_if_conflict(in, live, NULL, CONFLICT_QUOTA_DELETION) :
 			install_back_up_entry(in, live, NULL, CONFLICT_QUOTA_DELETION);
 
 	if (r >= 0)
-		r = install_rename_noreplace(live, &displaced);
+		r = rename_entry_noreplace(live, &displaced);
 	if (r)
 		return r;
 	r = entry_stat(&displaced);
@@ -683,13 +685,13 @@ static int install_remove_file(struct installer *in, const struct entry *live, b
 	if (!r && unlinkat(displaced.parent_fd, displaced.name, 0) < 0)
 		r = -errno;
 	if (r)
-		(void)install_rename_noreplace(&displaced, live);
+		(void)rename_entry_noreplace(&displaced, live);
 	return r;
 }
 
-static int install_remove_directory(struct installer *in, const struct entry *live)
+static int remove_live_directory(struct installer *in, const struct fs_entry *live)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
 	receipts_remove(in->receipts_fd, live);
 	walk_start(&walk, in->top_fd, live->path, NULL);
@@ -700,22 +702,22 @@ static int install_remove_directory(struct installer *in, const struct entry *li
 	return unlinkat(live->parent_fd, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
 }
 
-int install_remove(struct installer *in, const char *path, bool renamed)
+int installer_remove_path(struct installer *in, const char *path, bool renamed)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_open_existing(in, path, &live);
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+	int r = open_live_entry(in, path, &live);
 
 	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
 	    S_ISSOCK(live.st.stx_mode))
 		return 0;
 	if (!r)
-		r = entry_is_directory(&live) ? install_remove_directory(in, &live) :
-						install_remove_file(in, &live, renamed);
+		r = entry_is_directory(&live) ? remove_live_directory(in, &live) :
+						remove_live_file(in, &live, renamed);
 	in->local_files_kept += r == -ENOBUFS;
 	if (r == -ENOBUFS || r == -ENOTEMPTY || (r == -ENOENT && entry_stat(&live) == -ENOENT))
 		return 0;
 	if (r)
-		return install_set_error(in, "delete", path, r);
+		return installer_set_error(in, "delete", path, r);
 	in->deleted_count++;
 	return install_mark_hooks_due(in, path);
 }

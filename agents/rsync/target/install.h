@@ -30,26 +30,26 @@
 #include "rsync/config.h"
 #include "rsync/state/conflicts.h"
 
-struct entry;
+struct fs_entry;
 
-#define STAGE_PASS_DIR "tmp"
-#define STAGE_LARGE_FILE_DIR "stage" /* in the directory of a slot (.quorate/big0 or big1) */
-#define STAGE_PARTIAL_DIR "partial"  /* interrupted transfers, next to the stage */
+#define PASS_STAGING_DIR "tmp"
+#define LARGE_FILE_STAGING_DIR "stage" /* in the directory of a slot (.quorate/big0 or big1) */
+#define STAGING_PARTIAL_DIR "partial"  /* interrupted transfers, next to the stage */
 /* rsync's temporary directory in the stage; no replicated path has this name */
-#define STAGE_TEMP_DIR CONFIG_PRIVATE_DIR
+#define STAGING_TEMP_DIR CONFIG_PRIVATE_DIR
 
-struct stage_seed {
+struct staged_basis {
 	uint64_t inode; /* 0: not seeded */
 	uint64_t size;
-	int64_t mtime;
+	int64_t mtime_ns;
 	bool had_receipt; /* the file had a receipt when it was linked */
 };
 
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
-	struct conflicts_set_id conflict_set;
-	uint64_t conflict_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
+	struct conflict_set_id conflict_set;
+	uint64_t conflict_store_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
 
 	/* Set by the caller. */
 	bool ignore_conflict_limit; /* the administrator has lifted conflict_limit for this pass */
@@ -64,9 +64,10 @@ struct installer {
 };
 
 /* Opens the installer; `slot` names a large-file slot, or is NULL. Returns 0, or -errno with the fault set. */
-int install_open(struct installer *install, const struct daemon_context *ctx, const char *directory,
-		 const char *slot, uint64_t generation, struct fault *fault);
-void install_close(struct installer *install); /* empties the staging directory */
+int installer_open(struct installer *install, const struct daemon_context *ctx,
+		   const char *directory, const char *slot, uint64_t generation,
+		   struct fault *fault);
+void installer_close(struct installer *install); /* empties the staging directory */
 
 /* Creates the directory if it is missing and gives it the attributes of the staged one. */
 int install_directory(struct installer *install, const char *path);
@@ -78,48 +79,49 @@ int install_entry(struct installer *install, const char *path);
  * Removes one entry. A directory that is not empty stays, which is not an error. A `renamed` file
  * needs no place in the trash if it still has another name.
  */
-int install_remove(struct installer *install, const char *path, bool renamed);
+int installer_remove_path(struct installer *install, const char *path, bool renamed);
 
 /*
  * Records that rsync has found the existing file (the seed) equal to the
  * source's. `updated` is set if rsync has changed the file's attributes.
  */
-void install_record_same_content(struct installer *install, const struct stage_seed *seed,
-				 const struct entry *staged, bool updated);
+void install_record_same_content(struct installer *install, const struct staged_basis *seed,
+				 const struct fs_entry *staged, bool updated);
 
 /*
  * Call for a file whose content differs from the source's although no change was announced. If the
  * staged version has the same size and time, nothing shows which side has changed, so the local
  * file loses its receipt and will be saved as a conflict.
  */
-void install_revoke_ambiguous_receipt(struct installer *install, const struct entry *staged,
-				      const struct entry *live);
+void install_revoke_ambiguous_receipt(struct installer *install, const struct fs_entry *staged,
+				      const struct fs_entry *live);
 
 /* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
-int install_save_snapshot_conflict(struct installer *install, const struct entry *entry);
+int install_save_snapshot_conflict(struct installer *install, const struct fs_entry *entry);
 
 /* Removes a file from the old snapshot `top_fd`; its last name goes to the trash. 0 or -errno. */
-int install_prune_snapshot_file(struct installer *install, int top_fd, const struct entry *entry);
+int install_prune_snapshot_file(struct installer *install, int top_fd,
+				const struct fs_entry *entry);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
 int install_copy_attributes(const struct rsync_config *config, int from, int to);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
-int install_set_error(struct installer *install, const char *operation, const char *path,
-		      int error);
+int installer_set_error(struct installer *install, const char *operation, const char *path,
+			int error);
 
 /*
  * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
  * that the whole file is sent.
  */
-struct stage_seed stage_seed(const struct installer *install, const struct entry *basis,
-			     const char *path);
+struct staged_basis stage_basis_file(const struct installer *install, const struct fs_entry *basis,
+				     const char *path);
 
 /*
  * Returns whether the staged entry is still the seed, and no program has written to it. Only rsync
  * may have changed its attributes.
  */
-bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *staged);
+bool staged_basis_is_intact(const struct staged_basis *seed, const struct fs_entry *staged);
 
 /* Disk space ----------------------------------------------------------------------------------- */
 

@@ -29,18 +29,18 @@ struct large_file {
 	enum large_files_cause queue_reason;
 	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
 	enum {
-		LARGE_FILE_NEW,
+		LARGE_FILE_SIZE_UNKNOWN,
 		LARGE_FILE_SIZE_REQUESTED,
 		LARGE_FILE_SIZE_KNOWN
 	} size_state;
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
 	bool added_in_latest_pass;
-	uint64_t queued_sequence; /* large_files.applied_sequence when it was first added */
+	uint64_t sequence_when_queued; /* large_files.applied_sequence when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
-	uint64_t requeued_sequence;
+	uint64_t sequence_when_requeued;
 	unsigned failures;
-	bool start_refused; /* `error` says why its transfer could not start */
+	bool start_failed; /* `error` says why its transfer could not start */
 	struct deadline retry_at;
 	char error[160];
 };
@@ -56,7 +56,7 @@ struct large_files_slot {
 struct large_files {
 	const struct daemon_context *ctx;
 	void (*on_change)(bool overflowed, void *data);
-	void *data;
+	void *callback_data;
 	struct pass_options pass_options; /* of the latest pass */
 	uint64_t applied_sequence; /* the last fully applied change message when it started */
 	bool paused, overflowed;
@@ -65,7 +65,7 @@ struct large_files {
 	struct large_files_slot slots[LARGE_FILES_SLOT_COUNT];
 	struct pull *size_query; /* for the sizes of the `queried_paths` files */
 	struct changes queried_paths;
-	struct loop_timer timer;
+	struct loop_timer run_queue_timer;
 	struct deadline next_progress_report; /* the progress is not reported again before this */
 };
 
@@ -81,7 +81,7 @@ static size_t large_files_find(const struct large_files *queue, const char *path
 
 static uint64_t large_files_local_size(const struct large_files *queue, const char *path)
 {
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	AUTO_CLOSE int top_fd = -1;
 
 	if (trusted_path_open(queue->ctx->config->directory, &top_fd, NULL) ||
@@ -112,7 +112,7 @@ static void large_files_remove(struct large_files *queue, size_t index)
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
 		disk_remove_partial_files(queue->ctx->config->directory,
 					  queue->slots[i].directory_name);
-	loop_timer_set(&queue->timer, 0);
+	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
 static void large_files_on_size(const struct rsync_output_item *item, void *data)
@@ -136,7 +136,7 @@ static void large_files_on_size_query_done(const struct pull_result *result, voi
 	for (size_t i = 0; i < queue->count; i++)
 		if (queue->items[i]->size_state == LARGE_FILE_SIZE_REQUESTED)
 			queue->items[i]->size_state = LARGE_FILE_SIZE_KNOWN;
-	loop_timer_set(&queue->timer, 0);
+	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
 static void large_files_query_sizes(struct large_files *queue)
@@ -153,7 +153,8 @@ static void large_files_query_sizes(struct large_files *queue)
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->size_state != LARGE_FILE_NEW || !deadline_passed(&file->retry_at))
+		if (file->size_state != LARGE_FILE_SIZE_UNKNOWN ||
+		    !deadline_passed(&file->retry_at))
 			continue;
 		file->size_state = LARGE_FILE_SIZE_REQUESTED;
 		file->size = large_files_local_size(queue, file->path);
@@ -165,9 +166,9 @@ static void large_files_query_sizes(struct large_files *queue)
 		large_files_on_size_query_done(NULL, queue);
 }
 
-static void large_files_postpone(struct large_file *file, const char *error, bool report)
+static void large_files_schedule_retry(struct large_file *file, const char *error, bool report)
 {
-	file->size_state = LARGE_FILE_NEW;
+	file->size_state = LARGE_FILE_SIZE_UNKNOWN;
 	file->retry_at = deadline_in(retry_delay_ms(++file->failures));
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
@@ -176,24 +177,24 @@ static void large_files_postpone(struct large_file *file, const char *error, boo
 static void large_files_on_file_done(const struct pass_result *result, void *data)
 {
 	struct large_files_slot *slot = data;
-	struct large_file *file = TAKE(slot->file);
+	struct large_file *file = TAKE_PTR(slot->file);
 	struct large_files *queue = slot->queue;
 
 	slot->pass = NULL;
 	if (outcome_can_continue(result->outcome))
-		free(TAKE(file->renamed_from));
+		free(TAKE_PTR(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
-		large_files_postpone(file, result->failure_reason, file->failures);
-	else if (file->requeued_sequence == UINT64_MAX)
+		large_files_schedule_retry(file, result->failure_reason, file->failures);
+	else if (file->sequence_when_requeued == UINT64_MAX)
 		large_files_remove(queue, large_files_find(queue, file->path));
 	else
 		*file = (struct large_file){.path = file->path,
 					    .queue_reason = file->queue_reason,
 					    .added_in_latest_pass = file->added_in_latest_pass,
-					    .queued_sequence = file->requeued_sequence};
-	loop_timer_set(&queue->timer, 0);
-	queue->on_change(false, queue->data);
+					    .sequence_when_queued = file->sequence_when_requeued};
+	loop_timer_set(&queue->run_queue_timer, 0);
+	queue->on_change(false, queue->callback_data);
 }
 
 static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
@@ -236,7 +237,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	struct pass_options options = slot->queue->pass_options;
 	struct fault fault = FAULT_INIT;
 
-	options.full_pass = options.ignore_limits = options.break_hard_links = false;
+	options.full_pass = options.ignore_delete_limits = options.break_hard_links = false;
 	options.idle_rsync = NULL;
 	options.large_files = NULL;
 	options.announced_paths = &slot->pass_paths;
@@ -245,20 +246,20 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 		.renamed_from = file->renamed_from,
 		.size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
-		.unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
+		.change_unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
 	changes_clear(&slot->pass_paths);
 	changes_add(&slot->pass_paths, CHANGE_FILE, file->path);
-	file->requeued_sequence = UINT64_MAX;
+	file->sequence_when_requeued = UINT64_MAX;
 	if (large_files_ensure_space(slot, file, &fault) ||
 	    pass_start(slot->queue->ctx, &options, large_files_on_file_done, slot, &slot->pass,
 		       &fault)) {
-		large_files_postpone(file, fault.reason, true);
-		file->start_refused = true;
+		large_files_schedule_retry(file, fault.reason, true);
+		file->start_failed = true;
 		return;
 	}
-	if (file->start_refused)
+	if (file->start_failed)
 		*file->error = '\0';
-	file->start_refused = false;
+	file->start_failed = false;
 	slot->file = file;
 }
 
@@ -286,7 +287,7 @@ static void large_files_run_queue(void *data)
 
 	if (queue->overflowed && !queue->count) {
 		queue->overflowed = false;
-		queue->on_change(true, queue->data);
+		queue->on_change(true, queue->callback_data);
 	}
 	if (queue->paused || !queue->count)
 		return;
@@ -298,14 +299,14 @@ static void large_files_run_queue(void *data)
 		}
 	large_files_query_sizes(queue);
 	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
-		if (queue->items[i]->size_state == LARGE_FILE_NEW)
+		if (queue->items[i]->size_state == LARGE_FILE_SIZE_UNKNOWN)
 			delay = MIN(delay, deadline_left_ms(&queue->items[i]->retry_at));
-	if (!queue->timer.is_armed)
-		loop_timer_set(&queue->timer, delay);
+	if (!queue->run_queue_timer.is_armed)
+		loop_timer_set(&queue->run_queue_timer, delay);
 	if (!deadline_passed(&queue->next_progress_report))
 		return;
 	queue->next_progress_report = deadline_in(LARGE_FILES_TICK_INTERVAL_MS / 2);
-	queue->on_change(false, queue->data);
+	queue->on_change(false, queue->callback_data);
 }
 
 int large_files_open(const struct daemon_context *ctx, void (*changed)(bool overflowed, void *data),
@@ -317,10 +318,10 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 		return -ENOMEM;
 	*queue = (struct large_files){.ctx = ctx,
 				      .on_change = changed,
-				      .data = data,
+				      .callback_data = data,
 				      .slots = {{.queue = queue, .directory_name = "big0"},
 						{.queue = queue, .directory_name = "big1"}}};
-	loop_timer_init(&queue->timer, ctx->loop, large_files_run_queue, queue);
+	loop_timer_init(&queue->run_queue_timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;
 }
@@ -329,7 +330,7 @@ void large_files_clear(struct large_files *queue)
 {
 	if (!queue)
 		return;
-	loop_timer_clear(&queue->timer);
+	loop_timer_clear(&queue->run_queue_timer);
 	pull_kill(&queue->size_query);
 	changes_clear(&queue->queried_paths);
 	while (queue->count)
@@ -342,7 +343,7 @@ void large_files_clear(struct large_files *queue)
 void large_files_close(struct large_files **queue)
 {
 	large_files_clear(*queue);
-	free(TAKE(*queue));
+	free(TAKE_PTR(*queue));
 }
 
 uint64_t large_files_size_threshold(const struct large_files *queue)
@@ -372,21 +373,21 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		queue->overflowed = queue->overflowed || !file;
 		if (!file)
 			return;
-		*file = (struct large_file){.path = TAKE(copy),
+		*file = (struct large_file){.path = TAKE_PTR(copy),
 					    .renamed_from = origin ? strdup(origin) : NULL,
 					    .queue_reason = cause,
-					    .queued_sequence = queue->applied_sequence};
+					    .sequence_when_queued = queue->applied_sequence};
 		queue->items[queue->count++] = file;
 	}
 	if (file->queue_reason != cause)
 		file->queue_reason = LARGE_FILES_CAUSE_ANNOUNCED;
 	if (file->size_state == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
 	    file != queue->slots[1].file)
-		file->size_state = LARGE_FILE_NEW;
-	file->requeued_sequence = queue->applied_sequence;
+		file->size_state = LARGE_FILE_SIZE_UNKNOWN;
+	file->sequence_when_requeued = queue->applied_sequence;
 	file->added_in_latest_pass = true;
 	file->retry_at.at_ns = 0;
-	loop_timer_set(&queue->timer, 0);
+	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
 void large_files_cancel_path(struct large_files *queue, const char *path)
@@ -404,7 +405,7 @@ static void large_files_pause(struct large_files *queue, bool pause)
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		if (queue->slots[i].pass)
 			pass_pause(queue->slots[i].pass, pause);
-	loop_timer_set(&queue->timer, 0);
+	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
 void large_files_before_pass(struct large_files *queue, const struct pass_options *options,
@@ -464,7 +465,7 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 
 	for (size_t i = 0; queue && large_files_next_pending(queue, &i);)
 		status.applied_sequence =
-			MIN(status.applied_sequence, queue->items[i - 1]->queued_sequence);
+			MIN(status.applied_sequence, queue->items[i - 1]->sequence_when_queued);
 	if (file && file->needs_transfer && file->size)
 		(void)snprintf(status.progress_or_error, sizeof(status.progress_or_error),
 			       "transferring %.100s: %d %% of %s", file->path,
@@ -477,8 +478,7 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 	for (size_t i = 0; queue && i < queue->count; i++)
 		if (*queue->items[i]->error) {
 			status.failing = true;
-			status.start_refused = status.start_refused ||
-					       queue->items[i]->start_refused;
+			status.start_failed = status.start_failed || queue->items[i]->start_failed;
 			memcpy(status.progress_or_error, queue->items[i]->error,
 			       sizeof(status.progress_or_error));
 		}

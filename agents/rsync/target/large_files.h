@@ -33,7 +33,7 @@ struct large_files_status {
 	uint64_t
 		applied_sequence; /* if there are any: the last change message that is fully applied */
 	bool failing;		  /* a file cannot be transferred; see `progress_or_error` */
-	bool start_refused;	  /* its transfer could not start, typically for lack of space */
+	bool start_failed;	  /* its transfer could not start, typically for lack of space */
 	char progress_or_error[160]; /* the progress or the error, or "" */
 };
 

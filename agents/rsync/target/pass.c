@@ -24,8 +24,8 @@
 #include "rsync/target/pass_steps.h"
 
 /* While the source scans for replaced files, each poll waits this much longer, for about a minute in all. */
-#define REPLACED_POLL_STEP_MS 20
-#define REPLACED_POLLS_MAX 80
+#define REPLACED_LIST_POLL_STEP_MS 20
+#define REPLACED_LIST_POLLS_MAX 80
 
 /* Why a file that looks equal is compared by content. */
 enum pass_checksum_reason {
@@ -37,7 +37,7 @@ enum pass_checksum_reason {
 static void pass_run(void *data);
 
 /* Keeps the first failure, unless a later one is more severe. */
-static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *reason)
+static void pass_set_outcome(struct sync_pass *p, enum sync_outcome outcome, const char *reason)
 {
 	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
 	    !outcome_can_continue(p->result.outcome) ||
@@ -47,7 +47,7 @@ static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *r
 	(void)snprintf(p->result.failure_reason, sizeof(p->result.failure_reason), "%s", reason);
 }
 
-static void pass_report_install_error(struct pass *p)
+static void pass_report_install_error(struct sync_pass *p)
 {
 	const bool disk_full = p->installer.error == -ENOSPC || p->installer.error == -EDQUOT;
 
@@ -57,14 +57,14 @@ static void pass_report_install_error(struct pass *p)
 }
 
 /* Returns whether the comparison by size and time has found no difference at the path. */
-static bool pass_path_matches_source(const struct pass *p, const char *path)
+static bool pass_path_matches_source(const struct sync_pass *p, const char *path)
 {
 	return !changes_find(&p->differences, path) &&
 	       !changes_find_removed_parent(&p->differences, path);
 }
 
 /* Starts a pull. The next step runs when ops->done() has called pass_on_pull_done(). */
-static void pass_start_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
+static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const struct changes *paths,
 			    const struct pull_ops *ops)
 {
 	const struct pull_options options = {
@@ -74,9 +74,11 @@ static void pass_start_pull(struct pass *p, enum pull_kind kind, const struct ch
 		.staging_fd = p->installer.staging_fd,
 		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
 		.paths = paths,
-		.max_size = p->step == PASS_FETCH_REPLACED_LIST ? 0 :
-			    kind == PULL_PATHS ? transfer_max_file_size(&p->transfer) :
-						 large_files_size_threshold(p->options.large_files),
+		.max_size = p->step == PASS_FETCH_REPLACED_LIST ?
+				    0 :
+			    kind == PULL_FETCH_PATHS ?
+				    transfer_max_file_size(&p->transfer) :
+				    large_files_size_threshold(p->options.large_files),
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -86,7 +88,7 @@ static void pass_start_pull(struct pass *p, enum pull_kind kind, const struct ch
 
 static void pass_on_pull_done(const struct pull_result *result, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 
 	p->pull = NULL;
 	p->transfer.pull_complete = outcome_can_continue(result->outcome);
@@ -98,7 +100,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options)
 {
 	/* These values must match those in pass_start_pull(), or the idle rsync will not be used. */
-	const struct pull_options pull = {.kind = PULL_PATHS,
+	const struct pull_options pull = {.kind = PULL_FETCH_PATHS,
 					  .pass_options = options,
 					  .directory = ctx->config->directory,
 					  .max_size =
@@ -130,7 +132,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  * each full pass, which left no local file behind. On the source, they replicated open files only
  * in the targets' periodic full passes, so two intervals are subtracted.
  */
-static int64_t adoption_legacy_cutoff(const struct daemon_context *ctx, const struct entry *token)
+static int64_t legacy_replicated_before_ns(const struct daemon_context *ctx,
+					   const struct fs_entry *token)
 {
 	const int64_t served = ctx->pass_history->legacy_source_until_ns -
 			       2 * ctx->config->full_sync_interval * NS_PER_MS;
@@ -139,9 +142,9 @@ static int64_t adoption_legacy_cutoff(const struct daemon_context *ctx, const st
 }
 
 /* Returns false if there is nothing to do. */
-static bool adoption_start(struct pass *p)
+static bool pass_start_adopting_files(struct sync_pass *p)
 {
-	AUTO_ENTRY struct entry token = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry token = FS_ENTRY_INIT;
 	const bool has_token = !entry_open(
 		p->installer.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_GENERATION_TOKEN_FILE, &token);
 	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
@@ -151,8 +154,9 @@ static bool adoption_start(struct pass *p)
 	if (generation == p->options.source_generation && !p->options.may_have_conflicts &&
 	    !p->receipt_validity->unclean_shutdown)
 		return false;
-	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.may_have_conflicts)
-		p->replicated_before_ns = adoption_legacy_cutoff(p->ctx, &token);
+	if (generation == RECEIPTS_NEW_FILE_GENERATION && has_token &&
+	    !p->options.may_have_conflicts)
+		p->replicated_before_ns = legacy_replicated_before_ns(p->ctx, &token);
 	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }
@@ -161,9 +165,9 @@ static bool adoption_start(struct pass *p)
  * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
  * too.
  */
-static bool adoption_file_predates_receipts(const struct pass *p, const struct entry *e)
+static bool file_predates_receipts(const struct sync_pass *p, const struct fs_entry *e)
 {
-	AUTO_ENTRY struct entry root = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry root = FS_ENTRY_INIT;
 	const struct change *obsolete;
 
 	if (statx_time_ns(e->st.stx_ctime) > p->replicated_before_ns)
@@ -174,7 +178,7 @@ static bool adoption_file_predates_receipts(const struct pass *p, const struct e
 }
 
 /* Returns whether the source's history includes the version that a receipt was issued for. */
-static bool source_history_has_version(const struct pass *p, const struct position *stamp)
+static bool source_history_has_version(const struct sync_pass *p, const struct sync_position *stamp)
 {
 	const struct receipt_validity *basis = p->receipt_validity;
 
@@ -187,9 +191,9 @@ static bool source_history_has_version(const struct pass *p, const struct positi
 	return lineage_contains(&basis->source_lineage, stamp);
 }
 
-static void adoption_keep_receipt(struct pass *p, const struct position *stamp, bool equal)
+static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *stamp, bool equal)
 {
-	const struct entry *e = &p->walk.entry;
+	const struct fs_entry *e = &p->walk.entry;
 
 	if (stamp->generation)
 		receipts_renew(p->installer.receipts_fd, e, stamp,
@@ -203,13 +207,13 @@ static void adoption_keep_receipt(struct pass *p, const struct position *stamp, 
 	}
 }
 
-static enum pass_step pass_adopt_local_files(struct pass *p)
+static enum pass_step pass_adopt_local_files(struct sync_pass *p)
 {
-	const struct entry *e = &p->walk.entry;
+	const struct fs_entry *e = &p->walk.entry;
 	const int receipts = p->installer.receipts_fd;
 	const bool suspect = p->options.local_generation && (p->options.may_have_conflicts ||
 							     p->receipt_validity->unclean_shutdown);
-	struct position stamp;
+	struct sync_position stamp;
 	bool equal, proven;
 
 	if (!p->adopts_local_files)
@@ -222,14 +226,14 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	equal = pass_path_matches_source(p, e->path);
 	if (receipts_get_entry_position(receipts, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
-			adoption_keep_receipt(p, &stamp, equal);
+			pass_keep_receipt(p, &stamp, equal);
 			return PASS_ADOPT_LOCAL_FILES;
 		}
 		receipts_remove(receipts, e);
 	}
 	proven = equal && statx_time_ns(e->st.stx_ctime) < p->compared_at_ns &&
 		 !(suspect && entry_is_file(e));
-	if ((proven || adoption_file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
+	if ((proven || file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
@@ -237,11 +241,11 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 }
 
 /* Adds unverified files to `differences` for a checksum comparison, unless open for writing. */
-static void adoption_request_unverified(struct pass *p)
+static void pass_queue_unverified_files(struct sync_pass *p)
 {
 	struct pass_history *history = p->ctx->pass_history;
 	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	changes_move(&files, &history->unverified_files);
 	for (size_t i = 0; i < files.count; i++) {
@@ -261,8 +265,8 @@ static void adoption_request_unverified(struct pass *p)
 
 static void pass_add_difference(const struct rsync_output_item *item, void *data)
 {
-	struct pass *p = data;
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	struct sync_pass *p = data;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
 	p->paths_done++;
 	p->result.found_differences = true;
@@ -282,12 +286,12 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
  * Stops the first synchronization of a directory with pre-existing content if it would delete more
  * than the limits allow. The administrator then runs "allow" or "accept".
  */
-static void pass_check_initial_sync(struct pass *p, size_t extra)
+static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
 {
 	char reason[192];
 
 	if (!p->options.may_have_conflicts || p->options.local_generation ||
-	    p->options.ignore_limits ||
+	    p->options.ignore_delete_limits ||
 	    !guard_check_deletion_limits(p->ctx->config, extra, p->local_path_count, NULL))
 		return;
 	(void)snprintf(
@@ -301,7 +305,7 @@ static void pass_check_initial_sync(struct pass *p, size_t extra)
 
 static void pass_on_scan_done(const struct pull_result *result, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 	const size_t extra = p->local_path_count;
 	const bool complete = outcome_can_continue(result->outcome) &&
 			      !p->differences.needs_full_sync;
@@ -316,12 +320,12 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 				       0;
 	if (complete) {
 		pass_check_initial_sync(p, extra);
-		p->adopts_local_files = adoption_start(p);
+		p->adopts_local_files = pass_start_adopting_files(p);
 	}
 	pass_on_pull_done(result, p);
 }
 
-static enum pass_step pass_scan_differences(struct pass *p)
+static enum pass_step pass_scan_differences(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.on_item = pass_add_difference,
 					    .done = pass_on_scan_done};
@@ -333,7 +337,7 @@ static enum pass_step pass_scan_differences(struct pass *p)
 
 static void pass_on_replaced_list_fetched(const struct pull_result *result, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 	struct replaced_files *replaced = &p->replaced_files;
 
 	p->pull = NULL;
@@ -341,7 +345,7 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 		pass_set_outcome(p, result->outcome, result->failure_reason);
 	if (result->outcome != OUTCOME_DONE ||
 	    replaced_list_load(replaced, p->installer.staging_fd) ||
-	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_POLLS_MAX)) {
+	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_LIST_POLLS_MAX)) {
 		replaced->all_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
@@ -349,11 +353,11 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
 	loop_timer_set(&p->step_timer, replaced->scanning ? (long long)p->replaced_list_polls *
-								    REPLACED_POLL_STEP_MS :
+								    REPLACED_LIST_POLL_STEP_MS :
 							    0);
 }
 
-static enum pass_step pass_fetch_replaced_list(struct pass *p)
+static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.done = pass_on_replaced_list_fetched};
 
@@ -361,12 +365,12 @@ static enum pass_step pass_fetch_replaced_list(struct pass *p)
 		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	p->replaced_files.scanning = false;
 	if (p->options.changes_missed_since)
-		pass_start_pull(p, PULL_PATHS, &p->checksum_files, &ops);
+		pass_start_pull(p, PULL_FETCH_PATHS, &p->checksum_files, &ops);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
-static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
-						      const struct entry *file)
+static enum pass_checksum_reason pass_checksum_reason(const struct sync_pass *p,
+						      const struct fs_entry *file)
 {
 	const uint64_t percent = (uint64_t)p->ctx->config->checksum_percent;
 	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
@@ -381,14 +385,14 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 	if (since && file->st.stx_mtime.tv_sec >= since)
 		return CHECKSUM_MAYBE_CONFLICT;
 	/* The sample rotates through 100 parts, so that it covers every file in turn. */
-	if ((part + 100 - p->options.checksum_round * percent % 100) % 100 < percent)
+	if ((part + 100 - p->options.checksum_sample_round * percent % 100) % 100 < percent)
 		return CHECKSUM_MAYBE_CONFLICT;
 	return CHECKSUM_NOT_NEEDED;
 }
 
-static enum pass_step pass_choose_checksum_files(struct pass *p)
+static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 {
-	const struct entry *e = &p->walk.entry;
+	const struct fs_entry *e = &p->walk.entry;
 	enum pass_checksum_reason reason;
 
 	if (!walk_next_replicated(&p->walk))
@@ -405,7 +409,7 @@ static enum pass_step pass_choose_checksum_files(struct pass *p)
 
 static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 
 	if (item->over_max_size)
 		large_files_add(p->options.large_files, item->path,
@@ -415,13 +419,13 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 				NULL);
 	/* Any other difference arose after the scan, so the source announces it. */
 	if (!item->only_checksum_differs ||
-	    (p->options.newer_paths && changes_find(p->options.newer_paths, item->path)))
+	    (p->options.mid_pass_changes && changes_find(p->options.mid_pass_changes, item->path)))
 		return;
 	p->result.checksum_mismatches++;
 	pass_add_difference(item, p);
 }
 
-static enum pass_step pass_compare_checksums(struct pass *p)
+static enum pass_step pass_compare_checksums(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.on_item = pass_on_checksum_mismatch,
 					    .on_path_failed = transfer_on_path_failed,
@@ -435,9 +439,9 @@ static enum pass_step pass_compare_checksums(struct pass *p)
 }
 
 /* Requests an arbitrary path, since rsync sends the top directory's attributes with any path. */
-static void pass_request_root_attributes(struct pass *p)
+static void pass_request_top_dir_attributes(struct sync_pass *p)
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
 	walk_start(&walk, p->installer.top_fd, "", p->ctx->filter);
 	if (walk_next_replicated(&walk) && !changes_find(&p->differences, walk.entry.path))
@@ -446,15 +450,15 @@ static void pass_request_root_attributes(struct pass *p)
 			    walk.entry.path);
 }
 
-static enum pass_step pass_merge_announced_paths(struct pass *p)
+static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const char *path;
 
 	if (p->announced_index == p->options.announced_paths->count) {
-		adoption_request_unverified(p);
+		pass_queue_unverified_files(p);
 		if (p->top_dir_differs)
-			pass_request_root_attributes(p);
+			pass_request_top_dir_attributes(p);
 		return PASS_SELECT_PATHS;
 	}
 	path = p->options.announced_paths->items[p->announced_index++].path;
@@ -469,7 +473,7 @@ static enum pass_step pass_merge_announced_paths(struct pass *p)
 
 static void pass_on_snapshot_removed(int status, bool timed_out, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 
 	p->rm_child = NULL;
 	if (status && !p->stopping)
@@ -477,9 +481,9 @@ static void pass_on_snapshot_removed(int status, bool timed_out, void *data)
 	pass_run(p);
 }
 
-static void pass_remove_snapshot(struct pass *p, const char *name)
+static void pass_remove_snapshot(struct sync_pass *p, const char *name)
 {
-	static const struct child_ops ops = {.done = pass_on_snapshot_removed};
+	static const struct child_ops ops = {.on_exited = pass_on_snapshot_removed};
 	const char *const argv[] = {"/bin/rm", "-rf", "--one-file-system", "--", name, NULL};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int store = -1;
@@ -491,28 +495,28 @@ static void pass_remove_snapshot(struct pass *p, const char *name)
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
 
-static enum pass_step pass_remove_unfinished_snapshot(struct pass *p)
+static enum pass_step pass_remove_unfinished_snapshot(struct sync_pass *p)
 {
-	install_close(&p->installer);
+	installer_close(&p->installer);
 	pass_remove_snapshot(p, SNAPSHOT_UNFINISHED_NAME);
 	return p->in_new_snapshot ? PASS_END : PASS_COPY_SNAPSHOT;
 }
 
-static int pass_open_installer(struct pass *p, struct fault *fault)
+static int pass_open_installer(struct sync_pass *p, struct fault *fault)
 {
 	int r = buf_error(&p->directory) ? -ENOMEM :
 					   guard_create_private_dirs(p->directory.data, fault);
 
 	if (!r)
-		r = install_open(&p->installer, p->ctx, p->directory.data,
-				 p->options.large_file_slot.dir_name, p->options.source_generation,
-				 fault);
-	p->installer.ignore_conflict_limit = p->options.ignore_limits;
+		r = installer_open(&p->installer, p->ctx, p->directory.data,
+				   p->options.large_file_slot.dir_name,
+				   p->options.source_generation, fault);
+	p->installer.ignore_conflict_limit = p->options.ignore_delete_limits;
 	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
 	return r;
 }
 
-static enum pass_step pass_copy_snapshot(struct pass *p)
+static enum pass_step pass_copy_snapshot(struct sync_pass *p)
 {
 	const char *directory = p->ctx->config->directory;
 	struct fault fault = FAULT_INIT;
@@ -538,14 +542,14 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
  * is usually transient. After that, a bad path must not stop all others, and on a full disk only the
  * switch frees the space of the deleted files.
  */
-static bool pass_may_switch_snapshot(const struct pass *p)
+static bool pass_may_switch_snapshot(const struct sync_pass *p)
 {
 	return p->result.outcome == OUTCOME_DONE ||
 	       (p->result.outcome == OUTCOME_PARTIAL && p->options.allow_partial_snapshot) ||
 	       (p->result.outcome == OUTCOME_DISK_FULL && p->options.disk_was_full);
 }
 
-static enum pass_step pass_switch_snapshot(struct pass *p)
+static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 {
 	const struct rsync_config *config = p->ctx->config;
 	AUTO_FREE char *previous = p->in_new_snapshot ? trusted_path_resolve(config->directory) :
@@ -572,7 +576,7 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
-static enum pass_step pass_save_snapshot_conflicts(struct pass *p)
+static enum pass_step pass_save_snapshot_conflicts(struct sync_pass *p)
 {
 	if (snapshot_rescue_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
@@ -581,7 +585,7 @@ static enum pass_step pass_save_snapshot_conflicts(struct pass *p)
 	return PASS_PRUNE_SNAPSHOTS;
 }
 
-static enum pass_step pass_prune_snapshots(struct pass *p)
+static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 {
 	buf_clear(&p->pruned_snapshot);
 	if (!p->installer.error &&
@@ -599,38 +603,38 @@ static enum pass_step pass_prune_snapshots(struct pass *p)
 static void pass_on_files_staged(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
-	struct pass *p = data;
-	bool more = !p->stopping && !p->transfer.skipped_large.count;
+	struct sync_pass *p = data;
+	bool more = !p->stopping && !p->transfer.skipped_large_files.count;
 
 	p->transfer.pull_complete = p->transfer.pull_had_errors = false;
 	while (more && !deadline_passed(&slice))
 		more = transfer_install(p) == PASS_INSTALL;
 }
 
-static enum pass_step pass_pull_chunk(struct pass *p)
+static enum pass_step pass_pull_chunk(struct sync_pass *p)
 {
-	static const struct pull_ops ops = {.on_item = transfer_on_listed,
+	static const struct pull_ops ops = {.on_item = transfer_on_rsync_item,
 					    .on_path_failed = transfer_on_path_failed,
 					    .on_files_staged = pass_on_files_staged,
 					    .done = pass_on_pull_done};
 
-	pass_start_pull(p, PULL_PATHS, &p->transfer.chunk, &ops);
+	pass_start_pull(p, PULL_FETCH_PATHS, &p->transfer.chunk_paths, &ops);
 	return p->pull ? PASS_INSTALL : PASS_END;
 }
 
-static enum pass_step pass_confirm_deletions(struct pass *p)
+static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
 	if (t->changes->needs_full_sync || t->requested_paths.needs_full_sync ||
-	    t->chunk.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
-	    t->skipped_large.needs_full_sync || t->conflict_candidates.needs_full_sync ||
+	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
+	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
 	    t->cutover_paths.needs_full_sync || t->to_delete.needs_full_sync ||
 	    t->blocked_paths.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
 	if (p->options.large_file_slot.dir_name && (t->retry_paths.count || t->cutover_paths.count))
-		(void)install_set_error(&p->installer, "install",
-					p->options.announced_paths->items[0].path, -EAGAIN);
+		(void)installer_set_error(&p->installer, "install",
+					  p->options.announced_paths->items[0].path, -EAGAIN);
 	if (p->options.large_file_slot.dir_name ||
 	    (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
@@ -641,7 +645,7 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
  * Turns a batch into a full pass, to decide on its deletions. The announced paths do not show what
  * has replaced the deleted ones; a full comparison does.
  */
-static enum pass_step pass_upgrade_to_full(struct pass *p)
+static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 {
 	struct fault fault = FAULT_INIT;
 	const long long started = p->transfer.started_ns;
@@ -659,22 +663,22 @@ static enum pass_step pass_upgrade_to_full(struct pass *p)
 	return PASS_SCAN_DIFFERENCES;
 }
 
-static enum pass_step pass_check_deletion_limits(struct pass *p)
+static enum pass_step pass_check_deletion_limits(struct sync_pass *p)
 {
 	if (deletions_list_next_entry(&p->transfer.deletions))
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
 					     (size_t)p->result.source_path_count);
-	else if (!deletions_evaluate_batch(&p->transfer.deletions))
+	else if (!deletions_evaluate_incremental(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
-	p->result.counted_deletions = p->transfer.deletions.counted_deletions;
+	p->result.data_loss_deletions = p->transfer.deletions.data_loss_deletions;
 	p->result.old_release_deletions = p->transfer.deletions.old_release_deletions;
 	transfer_start_cutover(&p->transfer, p->directory.data);
 	return PASS_CUTOVER;
 }
 
-static bool pass_can_continue(const struct pass *p)
+static bool pass_can_continue(const struct sync_pass *p)
 {
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->stopping && p->step != PASS_END &&
@@ -684,7 +688,7 @@ static bool pass_can_continue(const struct pass *p)
 /* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
 static void pass_run(void *data)
 {
-	static enum pass_step (*const steps[PASS_END])(struct pass *) = {
+	static enum pass_step (*const steps[PASS_END])(struct sync_pass *) = {
 		[PASS_SCAN_DIFFERENCES] = pass_scan_differences,
 		[PASS_ADOPT_LOCAL_FILES] = pass_adopt_local_files,
 		[PASS_FETCH_REPLACED_LIST] = pass_fetch_replaced_list,
@@ -705,7 +709,7 @@ static void pass_run(void *data)
 		[PASS_PRUNE_SNAPSHOTS] = pass_prune_snapshots,
 	};
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
-	struct pass *p = data;
+	struct sync_pass *p = data;
 
 	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
 		if (!pass_can_continue(p) || deadline_passed(&slice)) {
@@ -716,9 +720,9 @@ static void pass_run(void *data)
 	}
 }
 
-void pass_kill(struct pass **pass)
+void pass_kill(struct sync_pass **pass)
 {
-	struct pass *p = TAKE(*pass);
+	struct sync_pass *p = TAKE_PTR(*pass);
 
 	if (!p)
 		return;
@@ -728,7 +732,7 @@ void pass_kill(struct pass **pass)
 	loop_timer_clear(&p->finish_timer);
 	snapshot_walk_release(&p->snapshot_walk);
 	transfer_release(&p->transfer);
-	install_close(&p->installer);
+	installer_close(&p->installer);
 	changes_clear(&p->differences);
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
@@ -738,7 +742,7 @@ void pass_kill(struct pass **pass)
 	free(p);
 }
 
-static void pass_report_held_deletions(struct pass *p)
+static void pass_report_held_deletions(struct sync_pass *p)
 {
 	struct pass_result *result = &p->result;
 
@@ -748,17 +752,17 @@ static void pass_report_held_deletions(struct pass *p)
 		p->transfer.deletions.withheld_deletions + p->installer.local_files_kept;
 	result->deletions_held = result->withheld_deletions != 0;
 	if (p->transfer.deletions.withheld_deletions)
-		(void)snprintf(result->hold_reason, sizeof(result->hold_reason), "%s",
-			       p->transfer.deletions.hold_reason);
+		(void)snprintf(result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
+			       "%s", p->transfer.deletions.hold_reason);
 	else if (p->installer.local_files_kept)
 		(void)snprintf(
-			result->hold_reason, sizeof(result->hold_reason),
+			result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
 			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
 			p->installer.local_files_kept);
 }
 
 /* Names the first blocked path, which rsync's message may not do. */
-static void pass_report_blocked_paths(struct pass *p)
+static void pass_report_blocked_paths(struct sync_pass *p)
 {
 	const bool snapshots = p->ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const struct changes *blocked = &p->transfer.blocked_paths;
@@ -786,7 +790,7 @@ static void pass_report_blocked_paths(struct pass *p)
 
 static void pass_finish(void *data)
 {
-	CLEANUP(pass_kill) struct pass *p = data;
+	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
 
 	if (p->stopping)
@@ -800,7 +804,7 @@ static void pass_finish(void *data)
 				p->transfer.paths_under_mounts);
 		p->ctx->pass_history->paths_under_mounts = p->transfer.paths_under_mounts;
 	}
-	install_close(&p->installer); /* done() may start the next pass */
+	installer_close(&p->installer); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
 	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
@@ -816,28 +820,29 @@ static void pass_finish(void *data)
 	result->was_full_pass = p->options.full_pass;
 	result->deleted_count = p->installer.deleted_count;
 	result->deferred_paths = &p->transfer.deferred_paths;
-	p->done(result, p->data);
+	p->done(result, p->callback_data);
 }
 
 int pass_start(const struct daemon_context *ctx, const struct pass_options *options,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
-	       struct pass **ret_pass, struct fault *fault)
+	       struct sync_pass **ret_pass, struct fault *fault)
 {
-	CLEANUP(pass_kill) struct pass *p = calloc(1, sizeof(*p));
+	CLEANUP(pass_kill) struct sync_pass *p = calloc(1, sizeof(*p));
 	const struct rsync_config *config = ctx->config;
 	struct directory_state dir;
 	int r;
 
 	if (!p)
 		return -ENOMEM;
-	*p = (struct pass){.ctx = ctx,
-			   .options = *options,
-			   .done = done,
-			   .data = data,
-			   .step = options->full_pass ? PASS_SCAN_DIFFERENCES : PASS_SELECT_PATHS,
-			   .directory = BUF_INIT,
-			   .pruned_snapshot = BUF_INIT,
-			   .snapshot_walk = SNAPSHOT_WALK_INIT};
+	*p = (struct sync_pass){.ctx = ctx,
+				.options = *options,
+				.done = done,
+				.callback_data = data,
+				.step = options->full_pass ? PASS_SCAN_DIFFERENCES :
+							     PASS_SELECT_PATHS,
+				.directory = BUF_INIT,
+				.pruned_snapshot = BUF_INIT,
+				.snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
 	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);
 	loop_timer_init(&p->finish_timer, ctx->loop, pass_finish, p);
@@ -853,17 +858,17 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 	if (r)
 		return r;
 	*ret_pass = p;
-	pass_run(TAKE(p));
+	pass_run(TAKE_PTR(p));
 	return 0;
 }
 
-void pass_pause(const struct pass *pass, bool pause)
+void pass_pause(const struct sync_pass *pass, bool pause)
 {
 	if (pass->pull)
 		pull_pause(pass->pull, pause);
 }
 
-void pass_stop(struct pass *pass)
+void pass_stop(struct sync_pass *pass)
 {
 	pass->stopping = true;
 	if (pass->pull)
@@ -872,7 +877,7 @@ void pass_stop(struct pass *pass)
 		child_terminate(pass->rm_child);
 }
 
-void pass_progress(const struct pass *pass, size_t *ret_done, size_t *ret_total)
+void pass_progress(const struct sync_pass *pass, size_t *ret_done, size_t *ret_total)
 {
 	*ret_done = pass->paths_done;
 	*ret_total = pass->transfer.requested_paths.count;

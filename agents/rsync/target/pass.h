@@ -17,42 +17,43 @@
 
 struct daemon_context;
 struct fault;
-struct pass;
+struct sync_pass;
 struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
 struct pass_large_file_slot {
-	const char *dir_name;	  /* as for install_open(); NULL for any other pass */
+	const char *dir_name;	  /* as for installer_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
-	bool compare_checksum; /* compare by checksum if size and time are equal */
-	bool unannounced;      /* no change was announced; see install_revoke_ambiguous_receipt() */
+	bool compare_checksum;	 /* compare by checksum if size and time are equal */
+	bool change_unannounced; /* no change was announced; see install_revoke_ambiguous_receipt() */
 };
 
 struct pass_options {
 	bool full_pass;
-	bool ignore_limits; /* the administrator has allowed deletions over the limit, once */
+	bool ignore_delete_limits; /* the administrator has allowed deletions over the limit, once */
 	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
 	bool may_defer_cutover;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
-	/* totals of pass_result.counted_deletions and .old_release_deletions over the last minute */
-	size_t recent_deletion_count, recent_old_release_count;
+	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
+	size_t recent_deletion_count, recent_release_deletions;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* names the conflicts and the snapshot */
 	uint64_t source_generation;
 	uint64_t
 		local_generation; /* the generation in the state file, for guard_check_target_dir() */
-	uint64_t last_path_count; /* paths counted by the last full pass; 0: unknown */
+	uint64_t last_source_path_count; /* paths counted by the last full pass; 0: unknown */
 	struct inet source_address;
 	int port;
 	const struct changes
-		*announced_paths;	   /* the announced paths; borrowed until the pass ends */
-	const struct changes *newer_paths; /* paths announced while the pass runs; may be NULL */
-	/* required with `newer_paths`; true if paths that it does not list may have changed too */
-	const bool *newer_paths_incomplete;
+		*announced_paths; /* the announced paths; borrowed until the pass ends */
+	const struct changes
+		*mid_pass_changes; /* paths announced while the pass runs; may be NULL */
+	/* required with `mid_pass_changes`; true if paths that it does not list may have changed too */
+	const bool *mid_pass_changes_missed;
 	/* paths that earlier passes could not replicate; may be NULL */
 	const struct changes *blocked_paths;
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
@@ -60,16 +61,16 @@ struct pass_options {
 	struct pass_large_file_slot large_file_slot;
 	struct pull **idle_rsync;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
-	unsigned checksum_round;	 /* a counter that selects the checksum sample */
+	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */
 };
 
 struct pass_result {
-	enum outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
-	bool deletions_held;  /* deletions over the limit wait for the administrator */
-	bool was_full_pass;   /* it was a full pass, or became one */
-	bool trash_evicted;   /* the disk was full, and the trash has given way */
+	enum sync_outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
+	bool deletions_held;	   /* deletions over the limit wait for the administrator */
+	bool was_full_pass;	   /* it was a full pass, or became one */
+	bool trash_evicted;	   /* the disk was full, and the trash has given way */
 	size_t transferred_count, deleted_count;
-	size_t counted_deletions,
+	size_t data_loss_deletions,
 		old_release_deletions; /* deletions that count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
@@ -79,13 +80,13 @@ struct pass_result {
 	 */
 	const struct changes *blocked_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
-	bool waits_for_grace_period; /* a deferred path only waits for its grace period to end */
-	size_t withheld_deletions;   /* deletions that were not done */
-	uint64_t source_path_count;  /* 0 if unknown */
-	bool found_differences;	     /* a full pass found something to do */
-	size_t checksum_mismatches;  /* files that differ only in content */
-	char failure_reason[256];    /* the error, or "" */
-	char hold_reason[256];	     /* why deletions are held, or "" */
+	bool waits_for_grace_period;	/* a deferred path only waits for its grace period to end */
+	size_t withheld_deletions;	/* deletions that were not done */
+	uint64_t source_path_count;	/* 0 if unknown */
+	bool found_differences;		/* a full pass found something to do */
+	size_t checksum_mismatches;	/* files that differ only in content */
+	char failure_reason[256];	/* the error, or "" */
+	char deletion_hold_reason[256]; /* why deletions are held, or "" */
 };
 
 /*
@@ -94,14 +95,15 @@ struct pass_result {
  */
 int pass_start(const struct daemon_context *ctx, const struct pass_options *options,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
-	       struct pass **ret_pass, struct fault *fault);
+	       struct sync_pass **ret_pass, struct fault *fault);
 
 /* Starts an idle rsync for the next batch from this source. */
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options);
 
-void pass_pause(const struct pass *pass, bool pause); /* suspends or resumes its rsync */
-void pass_stop(struct pass *pass);  /* stops the pass soon; done() is called with OUTCOME_STOPPED */
-void pass_kill(struct pass **pass); /* stops the pass immediately; done() is not called */
+void pass_pause(const struct sync_pass *pass, bool pause); /* suspends or resumes its rsync */
+void pass_stop(
+	struct sync_pass *pass); /* stops the pass soon; done() is called with OUTCOME_STOPPED */
+void pass_kill(struct sync_pass **pass); /* stops the pass immediately; done() is not called */
 
 /* Returns the progress: paths listed so far, and their total (0: unknown). */
-void pass_progress(const struct pass *pass, size_t *ret_done, size_t *ret_total);
+void pass_progress(const struct sync_pass *pass, size_t *ret_done, size_t *ret_total);

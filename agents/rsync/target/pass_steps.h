@@ -23,24 +23,24 @@ struct rename_origin {
 	char *path; /* owned */
 	/* borrowed: the deleted file, or the deleted directory that contained it */
 	const char *deleted_root;
-	const char *match_suffix;
+	const char *path_suffix;
 };
 
 struct rename_origins {
 	struct rename_origin *items;
 	size_t count, indexed_count;
-	struct hash_index lookup;
+	struct hash_index by_suffix;
 };
 
 struct transfer_item {
-	struct stage_seed seed;
+	struct staged_basis basis;
 	bool content_sent; /* rsync has started to transfer its content */
 	/* the renamed file used as the seed; NULL if the seed has the same path */
 	const struct rename_origin *renamed_from;
 };
 
 enum deletion_class {
-	DELETION_UNCOUNTED,
+	DELETION_HARMLESS,
 	DELETION_DATA_LOSS,
 	DELETION_OLD_RELEASE, /* part of a release of a deployed application */
 	DELETION_HELD,	      /* waits for the administrator */
@@ -53,23 +53,24 @@ struct deletions {
 	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
 	 * only the contents are listed.
 	 */
-	const struct changes *roots;
+	const struct changes *subtree_roots;
 	const struct changes *moved_files;
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
-	bool count_without_receipt;
+	bool missing_receipt_is_loss;
 
-	struct changes entries;				 /* parents before their children */
-	struct buf classes;				 /* one enum deletion_class per entry */
-	size_t counted_deletions, old_release_deletions; /* approved ones */
+	struct changes entries;				   /* parents before their children */
+	struct buf entry_classes;			   /* one enum deletion_class per entry */
+	size_t data_loss_deletions, old_release_deletions; /* approved ones */
 	size_t withheld_deletions;
 	bool is_full_deployment; /* approved because a deployment has replaced the content */
 	char hold_reason[256];	 /* why entries are withheld */
 
 	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
-	struct walk walk;
+	struct dir_walk walk;
 	bool walking;
-	size_t next_root, root_first_entry; /* positions in `roots` and `entries` */
-	size_t files_in_root, renamed_in_root;
+	size_t next_subtree_index,
+		subtree_first_entry; /* positions in `subtree_roots` and `entries` */
+	size_t files_in_subtree, renamed_in_subtree;
 };
 
 struct transfer {
@@ -82,11 +83,11 @@ struct transfer {
 
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
-	struct changes chunk;		/* the part of `requested_paths` for the next pull */
+	struct changes chunk_paths;	/* the part of `requested_paths` for the next pull */
 	struct changes listed_by_rsync;
-	struct changes attributes_updated;  /* listed, and rsync changed only their attributes */
-	struct changes skipped_large;	    /* listed, but too large for a pass */
-	struct changes conflict_candidates; /* a difference in checksum makes them conflicts */
+	struct changes attribute_only_paths; /* listed, and rsync changed only their attributes */
+	struct changes skipped_large_files;  /* listed, but too large for a pass */
+	struct changes conflict_candidates;  /* a difference in checksum makes them conflicts */
 	bool has_hard_links; /* the comparison has found names that must share an inode */
 	/* the comparison may have listed the contents of a renamed directory as deleted */
 	bool comparison_skipped_paths;
@@ -108,7 +109,7 @@ struct transfer {
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
 	char *resolved_directory;	    /* of the directory; owned */
-	struct changes incomplete_paths;    /* paths that have not arrived yet, and their parents */
+	struct changes not_arrived_paths;   /* paths that have not arrived yet, and their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
 	struct changes cutover_done_paths;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
@@ -119,13 +120,13 @@ struct transfer {
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
 
-	struct rename_origins renames;
-	struct walk walk;
+	struct rename_origins rename_origins;
+	struct dir_walk walk;
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool has_new_files;
-	size_t select_index, expand_index, rename_match_index, seed_index, confirm_index,
-		cutover_index, remove_index;
-	size_t install_new_index, overwrite_index; /* positions in `listed_by_rsync` */
+	size_t select_index, subtree_scan_index, rename_match_index, seed_index,
+		confirm_deletion_index, cutover_index, remove_index;
+	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
@@ -151,11 +152,11 @@ enum pass_step {
 	PASS_END,
 };
 
-struct pass {
+struct sync_pass {
 	const struct daemon_context *ctx;
 	struct pass_options options;
 	void (*done)(const struct pass_result *result, void *data);
-	void *data;
+	void *callback_data;
 	enum pass_step step;
 	bool stopping;
 	bool in_new_snapshot;
@@ -168,7 +169,7 @@ struct pass {
 
 	struct changes differences; /* found by a comparison */
 	struct changes checksum_files;
-	struct walk walk;		      /* for adoption, and then to find the sample */
+	struct dir_walk walk;		      /* for adoption, and then to find the sample */
 	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_list_polls;
 	size_t announced_index;	 /* position in options.paths */
@@ -190,21 +191,21 @@ struct pass {
 };
 
 /* The steps and pull callbacks in transfer.c, which pass.c calls. */
-void transfer_init(struct pass *p);
+void transfer_init(struct sync_pass *p);
 void transfer_release(struct transfer *t);
 uint64_t transfer_max_file_size(const struct transfer *t);
-enum pass_step transfer_select_paths(struct pass *p);
-enum pass_step transfer_seed_staging_dir(struct pass *p);
+enum pass_step transfer_select_paths(struct sync_pass *p);
+enum pass_step transfer_seed_staging_dir(struct sync_pass *p);
 void transfer_on_path_failed(const struct change *c, void *data);
-void transfer_on_listed(const struct rsync_output_item *item, void *data);
-enum pass_step transfer_install(struct pass *p);
-enum pass_step transfer_confirm_deletions(struct pass *p);
+void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
+enum pass_step transfer_install(struct sync_pass *p);
+enum pass_step transfer_confirm_deletions(struct sync_pass *p);
 void transfer_start_cutover(struct transfer *t, const char *directory);
-enum pass_step transfer_cutover(struct pass *p);
-void transfer_queue_large_files(const struct pass *p);
+enum pass_step transfer_cutover(struct sync_pass *p);
+void transfer_queue_large_files(const struct sync_pass *p);
 
 /* The deletion guard, in deletions.c. */
 bool deletions_list_next_entry(struct deletions *d);
-bool deletions_evaluate_batch(struct deletions *d);
+bool deletions_evaluate_incremental(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
 bool deletions_is_path_held(const struct deletions *d, const char *path);

@@ -29,9 +29,9 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pass.h"
 
-#define FILES_FROM_BLOCK_SIZE 2048	     /* rsync reads its list in blocks of this size */
-#define PULL_MIN_DISK_SPEED (2ULL << 20)     /* lowest assumed disk speed, in bytes per second */
-#define PULL_ASSUMED_FILE_BYTES (1ULL << 30) /* if the size is unknown */
+#define FILES_FROM_BLOCK_SIZE 2048	       /* rsync reads its list in blocks of this size */
+#define PULL_MIN_DISK_BYTES_PER_S (2ULL << 20) /* lowest assumed disk speed, in bytes per second */
+#define PULL_ASSUMED_FILE_BYTES (1ULL << 30)   /* if the size is unknown */
 #define CHECKSUM_CHUNK_BYTES                                                                       \
 	(256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
 #define PULL_CONNECT_TIMEOUT_S 10
@@ -58,8 +58,8 @@ enum pull_run {
 #define ARGV_ADDF(argv, format, ...) buf_addf(argv, format "%c", __VA_ARGS__, '\0')
 
 enum pull_path_state {
-	PULL_PATH_UNLISTED,
-	PULL_PATH_LOOKS_EQUAL,
+	PULL_PATH_UNREPORTED,
+	PULL_PATH_NEEDS_CHECKSUM,
 	PULL_PATH_HANDLED,
 };
 
@@ -67,10 +67,10 @@ struct pull {
 	const struct daemon_context *ctx;
 	struct pull_options options;
 	const struct pull_ops *ops;
-	void *data;
+	void *callback_data;
 	enum pull_run current_run;
-	enum outcome outcome; /* of the runs so far */
-	bool paths_skipped;   /* see pull_result */
+	enum sync_outcome outcome; /* of the runs so far */
+	bool paths_skipped;	   /* see pull_result */
 	struct child *child;
 	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
@@ -121,7 +121,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 
 	if (shortened)
 		(void)num_parse(shortened, 1, PULL_IO_TIMEOUT_S, &timeout);
-	timeout += (long long)(bytes / PULL_MIN_DISK_SPEED);
+	timeout += (long long)(bytes / PULL_MIN_DISK_BYTES_PER_S);
 	ARGV_ADDF(argv, "--timeout=%lld", MIN(timeout, RSYNC_IO_TIMEOUT_MAX_S));
 	if (config->transport != CONFIG_TRANSPORT_SSH) {
 		ARGV_ADDF(argv, "--contimeout=%d", PULL_CONNECT_TIMEOUT_S);
@@ -154,7 +154,7 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 	const int r = secret_read(path, fault, &file);
 
 	if (r) {
-		fault_prefix(fault, "secrets_file: ");
+		fault_prepend(fault, "secrets_file: ");
 		return r;
 	}
 	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
@@ -209,7 +209,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 {
 	static const char *const words[][5] = {
 		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
-		[PULL_PATHS] = {"--ignore-missing-args", "--sparse", "-ii", "--info=stats1"},
+		[PULL_FETCH_PATHS] = {"--ignore-missing-args", "--sparse", "-ii", "--info=stats1"},
 		/* A pass confirms each deletion, so an unreadable directory need not hide them all. */
 		[PULL_SCAN_DIFFERENCES] = {"--recursive", "--stats", "--delete", "--ignore-errors"},
 		[PULL_COMPARE_CHECKSUMS] = {"--ignore-missing-args", "-ii"},
@@ -224,20 +224,20 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 	}
 	ARGV_ADD(argv, "--force");
 	argv_add_all(argv, words[options->kind]);
-	if (pull->current_run == PULL_RUN_SUM_SIZES || options->kind != PULL_PATHS) {
+	if (pull->current_run == PULL_RUN_SUM_SIZES || options->kind != PULL_FETCH_PATHS) {
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
 		ARGV_ADD(argv, options->pass_options->large_file_slot.dir_name ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
-				       "--temp-dir=" STAGE_TEMP_DIR);
+				       "--temp-dir=" STAGING_TEMP_DIR);
 		if (config->keep_partial_files)
 			ARGV_ADD(argv,
-				 "--partial-dir=" CHILD_WRITABLE_DIR_PATH "/" STAGE_PARTIAL_DIR);
+				 "--partial-dir=" CHILD_WRITABLE_DIR_PATH "/" STAGING_PARTIAL_DIR);
 	}
 	if (pull->current_run == PULL_RUN_BY_CHECKSUM)
 		ARGV_ADD(argv, "--checksum");
-	if (pull->current_run == PULL_RUN_BY_MTIME && options->kind == PULL_PATHS &&
+	if (pull->current_run == PULL_RUN_BY_MTIME && options->kind == PULL_FETCH_PATHS &&
 	    options->max_size) {
 		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_size);
 		ARGV_ADD(argv, "--info=skip1");
@@ -274,9 +274,9 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
-		  pull->options.kind != PULL_PATHS		       ? "." :
-		  pull->options.pass_options->large_file_slot.dir_name ? STAGE_LARGE_FILE_DIR :
-									 STAGE_PASS_DIR);
+		  pull->options.kind != PULL_FETCH_PATHS	       ? "." :
+		  pull->options.pass_options->large_file_slot.dir_name ? LARGE_FILE_STAGING_DIR :
+									 PASS_STAGING_DIR);
 	return buf_error(argv);
 }
 
@@ -289,9 +289,9 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
 	const struct pass_large_file_slot *slot = &pull->options.pass_options->large_file_slot;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
-	const bool checksum =
-		pull->options.kind == PULL_COMPARE_CHECKSUMS ||
-		(pull->options.kind == PULL_PATHS && (!slot->dir_name || slot->compare_checksum));
+	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
+			      (pull->options.kind == PULL_FETCH_PATHS &&
+			       (!slot->dir_name || slot->compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;
@@ -303,11 +303,11 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	/* Any other run deletes only what is in the way in the staging directory. */
 	if (requested &&
 	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_LIST_MISSING))
-		pull->path_states[requested - paths->items] = compare ? PULL_PATH_LOOKS_EQUAL :
+		pull->path_states[requested - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
 									PULL_PATH_HANDLED;
 	pull->checksums_pending = pull->checksums_pending || compare;
 	if (pull->ops->on_item && pull->current_run != PULL_RUN_LIST_MISSING)
-		pull->ops->on_item(item, pull->data);
+		pull->ops->on_item(item, pull->callback_data);
 }
 
 static void pull_on_output(bool errors, const char *bytes, size_t length, void *data)
@@ -319,7 +319,7 @@ static void pull_on_output(bool errors, const char *bytes, size_t length, void *
 	if (pull->output.summary_seen && pull->ops->on_files_staged &&
 	    pull->current_run == PULL_RUN_BY_MTIME && !pull->checksums_pending &&
 	    !*pull->output.error)
-		pull->ops->on_files_staged(pull->data);
+		pull->ops->on_files_staged(pull->callback_data);
 }
 
 static void pull_reset_output(struct pull *pull)
@@ -334,7 +334,8 @@ static void pull_reset_output(struct pull *pull)
 
 static void pull_on_exit(int status, bool timed_out, void *data);
 
-static const struct child_ops pull_child_ops = {.output = pull_on_output, .done = pull_on_exit};
+static const struct child_ops pull_child_ops = {.on_output = pull_on_output,
+						.on_exited = pull_on_exit};
 
 static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fault *fault)
 {
@@ -355,9 +356,9 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 		.argv = argv,
 		.environment = environment,
 		.writable_dir_fd = &pull->work_dir_fd,
-		.input = pull->file_list.length ? pull->file_list.data : NULL,
-		.input_length = pull->file_list.length,
-		.input_is_deferred = pull->prewarmed,
+		.stdin_data = pull->file_list.length ? pull->file_list.data : NULL,
+		.stdin_length = pull->file_list.length,
+		.stdin_is_written_later = pull->prewarmed,
 		.max_privileges = ssh ? &all : &privileges,
 		.ops = ops,
 		.data = pull,
@@ -368,7 +369,7 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	return child_start(pull->ctx->loop, &plan, &pull->child, fault);
 }
 
-static void pull_request_path(struct pull *pull, const char *path)
+static void pull_add_to_file_list(struct pull *pull, const char *path)
 {
 	static const char padding[FILES_FROM_BLOCK_SIZE];
 	const size_t offset = pull->file_list.length % FILES_FROM_BLOCK_SIZE;
@@ -381,26 +382,26 @@ static void pull_request_path(struct pull *pull, const char *path)
 	buf_add(&pull->file_list, path, strlen(path) + 1);
 }
 
-static void pull_request_unlisted_paths(struct pull *pull)
+static void pull_add_unreported_paths(struct pull *pull)
 {
 	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
-		if (pull->path_states[i] == PULL_PATH_UNLISTED)
-			pull_request_path(pull, pull->options.paths->items[i].path);
+		if (pull->path_states[i] == PULL_PATH_UNREPORTED)
+			pull_add_to_file_list(pull, pull->options.paths->items[i].path);
 }
 
 /* Requests the next chunk of the files that look equal. Returns their total size. */
-static uint64_t pull_request_checksum_chunk(struct pull *pull)
+static uint64_t pull_add_checksum_chunk(struct pull *pull)
 {
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
-	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.staging_fd :
-							      pull->work_dir_fd;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+	const int top_fd = pull->options.kind == PULL_FETCH_PATHS ? pull->options.staging_fd :
+								    pull->work_dir_fd;
 	uint64_t bytes = 0;
 
 	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
 	     pull->next_checksum_index++) {
 		const char *path = pull->options.paths->items[pull->next_checksum_index].path;
 
-		if (pull->path_states[pull->next_checksum_index] != PULL_PATH_LOOKS_EQUAL)
+		if (pull->path_states[pull->next_checksum_index] != PULL_PATH_NEEDS_CHECKSUM)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
 			pull->path_states[pull->next_checksum_index] = PULL_PATH_HANDLED;
@@ -413,7 +414,7 @@ static uint64_t pull_request_checksum_chunk(struct pull *pull)
 			break;
 		} else {
 			bytes += e.st.stx_size;
-			pull_request_path(pull, path);
+			pull_add_to_file_list(pull, path);
 		}
 	}
 	return bytes;
@@ -449,14 +450,14 @@ static int pull_prepare_next_run(struct pull *pull)
 		pull->outcome = OUTCOME_DONE;
 		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
-		pull_request_unlisted_paths(pull);
+		pull_add_unreported_paths(pull);
 		if (!pull_fits_on_disk(pull))
 			pull->current_run = PULL_RUN_LIST_MISSING;
-	} else if ((bytes = pull_request_checksum_chunk(pull))) {
+	} else if ((bytes = pull_add_checksum_chunk(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
 		pull->current_run = PULL_RUN_LIST_MISSING;
-		pull_request_unlisted_paths(pull);
+		pull_add_unreported_paths(pull);
 	}
 	if (buf_error(&pull->file_list) || pull_build_argv(pull, bytes))
 		return -ENOMEM;
@@ -472,24 +473,24 @@ static void pull_report_failed_paths(const struct pull *pull)
 		if (pull->path_states[i] != PULL_PATH_HANDLED ||
 		    (pull->outcome == OUTCOME_DISK_FULL &&
 		     paths->items[i].kind == CHANGE_DIRECTORY))
-			pull->ops->on_path_failed(&paths->items[i], pull->data);
+			pull->ops->on_path_failed(&paths->items[i], pull->callback_data);
 }
 
 static void pull_finish(struct pull *pull)
 {
 	const struct pull_ops *ops = pull->ops;
-	void *data = pull->data;
+	void *data = pull->callback_data;
 	struct pull_result result = {.outcome = pull->outcome,
 				     .source_path_count = pull->output.file_count,
 				     .locally_missing_count = pull->output.created_count,
 				     .paths_skipped = pull->paths_skipped};
-	const char *cause = result.outcome == OUTCOME_AUTH && pull->password_warning ?
+	const char *cause = result.outcome == OUTCOME_AUTH_FAILED && pull->password_warning ?
 				    pull->password_warning :
 				    pull->output.error;
 	const char *refusal = strstr(cause, "failed to connect to ");
 	char port[32] = "";
 
-	if (result.outcome == OUTCOME_NETWORK) {
+	if (result.outcome == OUTCOME_NETWORK_ERROR) {
 		(void)snprintf(port, sizeof(port), " on port %d", pull->options.pass_options->port);
 		cause = refusal ? refusal : cause; /* other nodes receive only 120 bytes */
 	}
@@ -508,7 +509,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	struct pull *pull = data;
 	struct rsync_output *output = &pull->output;
 	struct fault fault = FAULT_INIT;
-	enum outcome outcome;
+	enum sync_outcome outcome;
 	int r = 1;
 
 	pull->child = NULL;
@@ -520,11 +521,11 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		(void)snprintf(output->error, sizeof(output->error), "killed by signal %d",
 			       WTERMSIG(status));
 	if (pull->unresponsive) {
-		outcome = OUTCOME_NETWORK;
+		outcome = OUTCOME_NETWORK_ERROR;
 		timed_out = false;
 	}
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !output->listed_count) {
+	if (pull->prewarmed && outcome == OUTCOME_NETWORK_ERROR && !output->listed_count) {
 		pull_reset_output(pull);
 	} else {
 		/* The exit status for failed paths takes precedence over that for vanished ones. */
@@ -553,7 +554,7 @@ static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data);
 
 static void pull_start_idle_rsync(struct pull *idle)
 {
-	static const struct child_ops ops = {.done = pull_on_idle_rsync_exit};
+	static const struct child_ops ops = {.on_exited = pull_on_idle_rsync_exit};
 
 	idle->prewarmed = true;
 	if (!pull_spawn(idle, &ops, NULL))
@@ -608,7 +609,7 @@ static bool pull_can_reuse_idle_rsync(const struct pull *idle, const struct pull
 static int pull_new(const struct daemon_context *ctx, const struct pull_options *options,
 		    struct pull **ret_pull, struct fault *fault)
 {
-	const bool stages = options->kind == PULL_PATHS;
+	const bool stages = options->kind == PULL_FETCH_PATHS;
 	const bool snapshot = stages && !options->fetch_replaced_list &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
@@ -641,8 +642,8 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	if (r)
 		return r;
 	if (options->fetch_replaced_list)
-		pull_request_path(pull, REPLACED_LIST_PATH);
-	pull_request_unlisted_paths(pull);
+		pull_add_to_file_list(pull, REPLACED_LIST_PATH);
+	pull_add_unreported_paths(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->file_list) ||
 	    pull_build_argv(pull,
@@ -654,10 +655,10 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 int pull_start(const struct daemon_context *ctx, const struct pull_options *options,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	const bool batch = options->kind == PULL_PATHS && !options->pass_options->full_pass;
+	const bool batch = options->kind == PULL_FETCH_PATHS && !options->pass_options->full_pass;
 	CLEANUP(pull_kill)
 	struct pull *idle = batch && options->pass_options->idle_rsync ?
-				    TAKE(*options->pass_options->idle_rsync) :
+				    TAKE_PTR(*options->pass_options->idle_rsync) :
 				    NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(ctx, options, &pull, fault);
@@ -665,10 +666,10 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	if (r)
 		return r;
 	pull->ops = ops;
-	pull->data = data;
+	pull->callback_data = data;
 	pull->prewarmed = pull_can_reuse_idle_rsync(idle, pull);
 	if (pull->prewarmed) {
-		pull->child = TAKE(idle->child);
+		pull->child = TAKE_PTR(idle->child);
 		child_set_callbacks(pull->child, &pull_child_ops, pull);
 		loop_timer_set(&pull->response_timer, PULL_CONNECT_TIMEOUT_S * 1000LL);
 		r = child_write_input(pull->child, pull->file_list.data, pull->file_list.length);
@@ -676,7 +677,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 		r = pull_spawn(pull, &pull_child_ops, fault);
 	}
 	if (!r)
-		*ret_pull = TAKE(pull);
+		*ret_pull = TAKE_PTR(pull);
 	return r;
 }
 
@@ -689,7 +690,7 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 		return;
 	pull_kill(options->pass_options->idle_rsync);
 	pull_start_idle_rsync(pull);
-	*options->pass_options->idle_rsync = TAKE(pull);
+	*options->pass_options->idle_rsync = TAKE_PTR(pull);
 }
 
 void pull_stop(struct pull *pull)
@@ -706,7 +707,7 @@ void pull_pause(const struct pull *pull, bool pause)
 
 void pull_kill(struct pull **pull)
 {
-	struct pull *p = TAKE(*pull);
+	struct pull *p = TAKE_PTR(*pull);
 
 	if (!p)
 		return;

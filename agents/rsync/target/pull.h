@@ -19,7 +19,7 @@ struct fault;
 struct pull;
 
 enum pull_kind {
-	PULL_PATHS,		/* transfers the listed paths */
+	PULL_FETCH_PATHS,	/* transfers the listed paths */
 	PULL_SCAN_DIFFERENCES,	/* dry run of the whole directory, with deletions */
 	PULL_COMPARE_CHECKSUMS, /* dry run of the listed paths, by content */
 	PULL_MEASURE_SIZES, /* dry run of the listed paths, which reports the sizes to transfer */
@@ -28,16 +28,16 @@ enum pull_kind {
 struct pull_options {
 	enum pull_kind kind;
 	const struct pass_options
-		*pass_options;	  /* the source, the slot and the idle rsync; borrowed */
-	const char *directory;	  /* absolute path of the directory, or of a new snapshot */
-	int staging_fd;		  /* PULL_PATHS: descriptor of the staging directory */
-	bool fetch_replaced_list; /* PULL_PATHS: also fetch the source's record of replaced files */
+		*pass_options; /* the source, the slot and the idle rsync; borrowed */
+	const char *directory; /* absolute path of the directory, or of a new snapshot */
+	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
+	bool fetch_replaced_list; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
 	uint64_t max_size;	     /* larger files are skipped; 0: no limit */
 };
 
 struct pull_result {
-	enum outcome outcome;
+	enum sync_outcome outcome;
 	uint64_t source_path_count;	/* PULL_SCAN_DIFFERENCES: paths in the source's directory */
 	uint64_t locally_missing_count; /* of those paths */
 	bool paths_skipped;		/* rsync has skipped paths that vanished or failed */

@@ -196,7 +196,7 @@ void snapshot_walk_release(struct snapshot_walk *s)
 {
 	walk_release(&s->walk);
 	cleanup_close(&s->top_fd);
-	cleanup_close(&s->successor_fd);
+	cleanup_close(&s->next_snapshot_fd);
 	*s = SNAPSHOT_WALK_INIT;
 }
 
@@ -209,7 +209,7 @@ static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *p
 	int r = entry_open_directory(s->top_fd, path, &from);
 
 	if (!r)
-		r = entry_open_directory(s->successor_fd, path, &to);
+		r = entry_open_directory(s->next_snapshot_fd, path, &to);
 	if (!r)
 		r = install_copy_attributes(&all, from, to);
 	if (r >= 0 && !fstat(from, &st))
@@ -217,16 +217,16 @@ static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *p
 	return r < 0 ? r : 0;
 }
 
-static int snapshot_copy_entry(const struct snapshot_walk *s, const struct entry *e)
+static int snapshot_copy_entry(const struct snapshot_walk *s, const struct fs_entry *e)
 {
 	AUTO_CLOSE int to = -1;
 	int r;
 
 	if (s->walk.is_mount)
 		return -EXDEV;
-	if (s->linking_done)
+	if (s->hard_links_created)
 		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
-	r = entry_open_directory(s->successor_fd, s->walk.parent_path.data, &to);
+	r = entry_open_directory(s->next_snapshot_fd, s->walk.parent_path.data, &to);
 	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
 					   linkat(e->parent_fd, e->name, to, e->name, 0)) < 0)
 		r = -errno;
@@ -244,7 +244,7 @@ static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, st
 		return r;
 	walk_start(&s->walk, s->top_fd, "", NULL);
 	s->walk.skip_file_stat = true;
-	r = private_dir_make_subdir(store, SNAPSHOT_UNFINISHED_NAME, &s->successor_fd);
+	r = private_dir_make_subdir(store, SNAPSHOT_UNFINISHED_NAME, &s->next_snapshot_fd);
 	return r ? fault_set_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
 }
 
@@ -260,8 +260,8 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 		r = snapshot_copy_entry(s, &s->walk.entry);
 	} else if (s->walk.error) {
 		r = s->walk.error;
-	} else if (!s->linking_done) {
-		s->linking_done = true;
+	} else if (!s->hard_links_created) {
+		s->hard_links_created = true;
 		walk_start(&s->walk, s->top_fd, "", NULL);
 		s->walk.skip_file_stat = true;
 	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
@@ -281,9 +281,9 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
  * have legitimately written to inodes that the snapshot shares. In that case only files that were
  * created later count as local.
  */
-static int64_t snapshot_rescue_cutoff(const struct snapshot_walk *s, const char *snapshot)
+static int64_t snapshot_min_birth_time_ns(const struct snapshot_walk *s, const char *snapshot)
 {
-	AUTO_ENTRY struct entry private_dir = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry private_dir = FS_ENTRY_INIT;
 
 	if (!s->pruning) {
 		(void)utimensat(s->top_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
@@ -306,13 +306,13 @@ static void snapshot_open_successor(struct snapshot_walk *s, const char *snapsho
 	for (int i = 1; i < all.count; i++)
 		if (!strcmp(all.entries[i - 1]->d_name, strrchr(snapshot, '/') + 1))
 			(void)untrusted_dir_open_subdir(all.store_fd, all.entries[i]->d_name,
-							&s->successor_fd);
+							&s->next_snapshot_fd);
 }
 
 void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
 			   bool pruning)
 {
-	AUTO_ENTRY struct entry receipts = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry receipts = FS_ENTRY_INIT;
 	int r;
 
 	snapshot_walk_release(s);
@@ -322,23 +322,23 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const 
 		snapshot_open_successor(s, snapshot);
 	r = trusted_path_open(snapshot, &s->top_fd, NULL);
 	if (r)
-		(void)install_set_error(in, "open snapshot", snapshot, r);
+		(void)installer_set_error(in, "open snapshot", snapshot, r);
 	/*
 	 * Skip snapshots made by a Quorate release without receipts: every old file version in them
 	 * would look like a local change.
 	 */
 	else if (entry_open(s->top_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) != -ENOENT)
 		walk_start(&s->walk, s->top_fd, "", NULL);
-	s->min_birth_time_ns = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
+	s->min_birth_time_ns = r ? 0 : snapshot_min_birth_time_ns(s, snapshot);
 }
 
 /*
  * An excluded file that was created in the old snapshot after it had been copied is linked into the
  * current snapshot.
  */
-static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct entry *old)
+static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct fs_entry *old)
 {
-	AUTO_ENTRY struct entry current = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry current = FS_ENTRY_INIT;
 
 	if (s->pruning || old->st.stx_nlink > 1)
 		return;
@@ -348,15 +348,15 @@ static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct
 		(void)install_save_snapshot_conflict(s->installer, old);
 }
 
-static bool snapshot_shares_inode(int top_fd, const struct entry *e)
+static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)
 {
-	AUTO_ENTRY struct entry counterpart = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry counterpart = FS_ENTRY_INIT;
 
 	return e->st.stx_nlink > 1 && !entry_open(top_fd, e->path, &counterpart) &&
 	       entry_same_inode(e, &counterpart);
 }
 
-static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *old)
+static void snapshot_rescue_file(const struct snapshot_walk *s, struct fs_entry *old)
 {
 	struct installer *in = s->installer;
 
@@ -373,25 +373,25 @@ static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *ol
 	 * would find the file without a receipt and save it as a conflict.
 	 */
 	if (s->pruning && !in->error && !entry_stat(old) &&
-	    !snapshot_shares_inode(s->successor_fd, old) &&
+	    !snapshot_shares_inode(s->next_snapshot_fd, old) &&
 	    !install_prune_snapshot_file(in, s->top_fd, old))
 		receipts_remove(in->receipts_fd, old);
 }
 
 bool snapshot_rescue_step(struct snapshot_walk *s)
 {
-	struct entry *old = &s->walk.entry;
+	struct fs_entry *old = &s->walk.entry;
 
 	if (!walk_next(&s->walk)) {
 		if (s->walk.error)
-			(void)install_set_error(s->installer, "read", "an old snapshot",
-						s->walk.error);
+			(void)installer_set_error(s->installer, "read", "an old snapshot",
+						  s->walk.error);
 		snapshot_walk_release(s);
 		return false;
 	}
 	if (s->walk.is_mount)
-		(void)install_set_error(s->installer, "prune an old snapshot that contains",
-					old->path, -EBUSY);
+		(void)installer_set_error(s->installer, "prune an old snapshot that contains",
+					  old->path, -EBUSY);
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))
 		s->walk.descend = false;
 	else if (!entry_is_directory(old))

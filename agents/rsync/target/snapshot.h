@@ -42,16 +42,17 @@ int snapshot_roll_back(const char *directory, struct fault *fault);
 
 /* A walk through a snapshot, either to copy it or to rescue files from it. */
 struct snapshot_walk {
-	int top_fd, successor_fd; /* the snapshot, -1 if no walk is running, and its successor */
-	struct walk walk;
-	bool linking_done; /* the copy has all entries, and its directories now get their attributes */
+	int top_fd,
+		next_snapshot_fd; /* the snapshot, -1 if no walk is running, and its successor */
+	struct dir_walk walk;
+	bool hard_links_created; /* the copy has all entries, and its directories now get their attributes */
 	struct installer
 		*installer; /* the installer of the current snapshot; receives the errors */
 	bool pruning;
 	int64_t min_birth_time_ns; /* files created before this time (ns) are skipped; 0 skips none */
 };
 
-#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .successor_fd = -1})
+#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .next_snapshot_fd = -1})
 
 /*
  * Copies one more entry of the current snapshot to SNAPSHOT_UNFINISHED_NAME, which must not exist before the first

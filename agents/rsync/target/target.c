@@ -19,11 +19,11 @@
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
-#define BATCH_FAILURES_MAX 3   /* consecutive failed batches before a full pass */
-#define TARGET_DEFERRALS_MAX 3 /* consecutive passes that may defer links and deletions */
+#define FAILURES_BEFORE_FULL_PASS 3 /* consecutive failed batches before a full pass */
+#define TARGET_DEFERRALS_MAX 3	    /* consecutive passes that may defer links and deletions */
 #define TARGET_DEFER_DELAY_MS 200
 /* consecutive full passes with unannounced repairs that are a failure */
-#define TARGET_REPAIR_PASSES_MAX 4
+#define TARGET_UNCONVERGED_PASSES_MAX 4
 #define DIR_REJECTED_RETRY_DELAY_MS 10000
 #define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
@@ -61,16 +61,16 @@ struct manual_sync {
 		MANUAL_SYNC_FINISHING
 	} stage;
 	void (*done)(int result, const struct fault *fault, void *data);
-	void *data;
-	bool ignore_limits;
+	void *callback_data;
+	bool ignore_delete_limits;
 	uint64_t start_sequence; /* the latest change message when its pass started */
-	unsigned repeats;
+	unsigned repeated_passes;
 };
 
-struct target {
+struct sync_target {
 	const struct daemon_context *ctx;
 	target_status_callback *on_status;
-	void *data;
+	void *callback_data;
 	struct followed_source source;
 	struct target_local_state local_state;
 	enum target_state state;
@@ -82,12 +82,12 @@ struct target {
 	struct changes paths_in_pass;
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes blocked_paths;  /* paths that could not be replicated */
-	bool missed_announcements; /* paths that `pending_paths` does not list may have changed too */
+	bool has_missed_changes; /* paths that `pending_paths` does not list may have changed too */
 	long long changes_missed_since; /* for the next full pass */
 	uint64_t latest_sequence;	/* sequence number of the latest change message */
 	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
-	uint64_t pass_sequence;
+	uint64_t sequence_at_pass_start;
 
 	struct pass *pass;
 	struct pass_options pass_options; /* of the running or last pass */
@@ -96,9 +96,9 @@ struct target {
 	bool disk_was_full; /* paths are blocked, or the pass has failed, for lack of space */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
-	unsigned failed_passes, blocked_passes, deferring_passes, repair_passes;
+	unsigned failed_passes, blocked_path_passes, deferring_passes, unconverged_passes;
 	uint64_t source_path_count;
-	unsigned checksum_round;
+	unsigned checksum_sample_round;
 	struct recent_deletions recent_deletions, old_release_deletions;
 
 	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
@@ -107,26 +107,26 @@ struct target {
 	/* in monotonic seconds; 0: in sync */
 	long long out_of_sync_since;
 	long long last_in_sync_at; /* when it was last in sync, in seconds since the epoch */
-	char failure_reason[256], blocked_reason[256], hold_reason[256];
+	char failure_reason[256], blocked_reason[256], deletion_hold_reason[256];
 };
 
 /* Returns whether finished passes have left paths for later, other than large files. */
-static bool target_has_postponed_paths(const struct target *t)
+static bool target_has_postponed_paths(const struct sync_target *t)
 {
-	return t->blocked_passes || changes_has_any(&t->deferred_paths);
+	return t->blocked_path_passes || changes_has_any(&t->deferred_paths);
 }
 
-static bool target_in_sync(const struct target *t)
+static bool target_in_sync(const struct sync_target *t)
 {
 	return t->copy_state != TARGET_COPY_UNCOMPARED &&
 	       t->applied_sequence == t->latest_sequence && !changes_has_any(&t->pending_paths) &&
 	       !target_has_postponed_paths(t) && !large_files_pending_count(t->large_files) &&
-	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->repair_passes && !t->failed_passes &&
-	       !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
+	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->unconverged_passes &&
+	       !t->failed_passes && !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
 	       (!t->pass || t->pass_options.full_pass);
 }
 
-static void target_update_lag(struct target *t)
+static void target_update_lag(struct sync_target *t)
 {
 	if (target_in_sync(t)) {
 		t->out_of_sync_since = 0;
@@ -137,17 +137,17 @@ static void target_update_lag(struct target *t)
 }
 
 /* Schedules a full pass that does not rely on size and time for changes since the last sync. */
-static void target_schedule_comparison(struct target *t, enum target_due_work due)
+static void target_schedule_comparison(struct sync_target *t, enum target_due_work due)
 {
 	t->due_work |= due;
-	t->missed_announcements = t->missed_announcements || due == TARGET_DUE_FULL_PASS;
+	t->has_missed_changes = t->has_missed_changes || due == TARGET_DUE_FULL_PASS;
 	if (!t->changes_missed_since)
 		t->changes_missed_since = t->last_in_sync_at - CLOCK_SKEW_MARGIN_S;
 }
 
 /* Reporting ------------------------------------------------------------------------------------ */
 
-static void target_answer_manual_sync(struct target *t, int error, const char *reason)
+static void target_answer_manual_sync(struct sync_target *t, int error, const char *reason)
 {
 	const struct manual_sync sync = t->sync_request;
 	struct fault fault = FAULT_INIT;
@@ -156,11 +156,11 @@ static void target_answer_manual_sync(struct target *t, int error, const char *r
 	if (error)
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", reason);
 	if (sync.stage != MANUAL_SYNC_NONE)
-		sync.done(error, &fault, sync.data);
+		sync.done(error, &fault, sync.callback_data);
 }
 
 /* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
-static void target_advance_manual_sync(struct target *t, const struct target_status *status)
+static void target_advance_manual_sync(struct sync_target *t, const struct target_status *status)
 {
 	const bool outstanding = target_has_postponed_paths(t) ||
 				 large_files_pending_count(t->large_files);
@@ -170,18 +170,18 @@ static void target_advance_manual_sync(struct target *t, const struct target_sta
 	if (status->failing || t->last_result.outcome != OUTCOME_DONE) {
 		target_answer_manual_sync(t, -EIO, status->error);
 	} else if (t->deletions_held) {
-		target_answer_manual_sync(t, -EDQUOT, t->hold_reason);
-	} else if (t->repair_passes ||
+		target_answer_manual_sync(t, -EDQUOT, t->deletion_hold_reason);
+	} else if (t->unconverged_passes ||
 		   (!outstanding && t->sync_request.start_sequence != t->latest_sequence &&
-		    t->sync_request.repeats++ < MANUAL_SYNC_REPEATS_MAX)) {
+		    t->sync_request.repeated_passes++ < MANUAL_SYNC_REPEATS_MAX)) {
 		t->sync_request.stage = MANUAL_SYNC_WAITING;
-		t->sync_request.ignore_limits = false;
+		t->sync_request.ignore_delete_limits = false;
 	} else if (!outstanding) {
 		target_answer_manual_sync(t, 0, NULL);
 	}
 }
 
-static void target_report_status(struct target *t)
+static void target_report_status(struct sync_target *t)
 {
 	struct target_status status;
 	bool completed;
@@ -194,11 +194,11 @@ static void target_report_status(struct target *t)
 		t->copy_state = TARGET_COPY_COMPLETE;
 		t->local_state.local_generation = t->source.generation;
 	}
-	t->on_status(&status, completed, t->data);
+	t->on_status(&status, completed, t->callback_data);
 	target_advance_manual_sync(t, &status);
 }
 
-struct target_status target_get_status(const struct target *t)
+struct target_status target_get_status(const struct sync_target *t)
 {
 	if (!t)
 		return (struct target_status){.pass_running = false};
@@ -206,7 +206,8 @@ struct target_status target_get_status(const struct target *t)
 	const bool rejected = t->state == TARGET_DIR_REJECTED;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
-			     t->blocked_passes > 1 || (t->blocked_passes && t->disk_was_full);
+			     t->blocked_path_passes > 1 ||
+			     (t->blocked_path_passes && t->disk_was_full);
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
@@ -217,10 +218,10 @@ struct target_status target_get_status(const struct target *t)
 		.deletions_held = t->deletions_held,
 		.dir_rejected = rejected,
 		.failing = failing || large.failing,
-		.stalled = t->failed_passes > 1 || (t->blocked_passes && t->disk_was_full) ||
-			   large.start_refused,
-		.only_blocked_paths = t->blocked_passes > 1 && !t->failed_passes &&
-				      !t->disk_was_full && !large.pending_count,
+		.stalled = t->failed_passes > 1 || (t->blocked_path_passes && t->disk_was_full) ||
+			   large.start_failed,
+		.only_blocked_paths_left = t->blocked_path_passes > 1 && !t->failed_passes &&
+					   !t->disk_was_full && !large.pending_count,
 		.applied_sequence = large.pending_count &&
 						    large.applied_sequence < t->applied_sequence ?
 					    large.applied_sequence :
@@ -239,7 +240,7 @@ struct target_status target_get_status(const struct target *t)
 	(void)snprintf(status.error, sizeof(status.error), "%s",
 		       t->failed_passes || rejected ? t->failure_reason :
 		       *t->blocked_reason	    ? t->blocked_reason :
-		       t->deletions_held	    ? t->hold_reason :
+		       t->deletions_held	    ? t->deletion_hold_reason :
 						      large.progress_or_error);
 	return status;
 }
@@ -247,7 +248,7 @@ struct target_status target_get_status(const struct target *t)
 /* The result of a pass ------------------------------------------------------------------------- */
 
 /* Makes the work of the pass due again. Later messages about its paths take precedence. */
-static void target_requeue_paths(struct target *t)
+static void target_requeue_paths(struct sync_target *t)
 {
 	changes_add_all(&t->paths_in_pass, &t->pending_paths);
 	changes_move(&t->pending_paths, &t->paths_in_pass);
@@ -257,14 +258,14 @@ static void target_requeue_paths(struct target *t)
 		t->changes_missed_since = t->pass_options.changes_missed_since;
 }
 
-static void target_on_pass_failed(struct target *t)
+static void target_on_pass_failed(struct sync_target *t)
 {
 	const bool changed = changes_has_any(&t->pending_paths);
 
 	target_requeue_paths(t);
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s",
 		       t->last_result.failure_reason);
-	if (++t->failed_passes >= BATCH_FAILURES_MAX)
+	if (++t->failed_passes >= FAILURES_BEFORE_FULL_PASS)
 		t->due_work |= TARGET_DUE_FULL_PASS;
 	/* A file that was renamed during the pass fails under its old name, and is pending under its new one. */
 	if (t->last_result.outcome == OUTCOME_PARTIAL && t->failed_passes == 1 && changed)
@@ -274,7 +275,7 @@ static void target_on_pass_failed(struct target *t)
 }
 
 /* Replaces the blocked paths that the pass has tried with those that have failed in it. */
-static void target_update_blocked_paths(struct target *t, const struct pass_result *result)
+static void target_update_blocked_paths(struct sync_target *t, const struct pass_result *result)
 {
 	struct changes blocked = CHANGES_INIT(0);
 	bool again = t->comparison_incomplete && result->comparison_incomplete;
@@ -300,20 +301,21 @@ static void target_update_blocked_paths(struct target *t, const struct pass_resu
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s",
 			       result->failure_reason);
-	t->blocked_passes = changes_has_any(&t->blocked_paths) || t->comparison_incomplete ?
-				    t->blocked_passes + (again || !t->blocked_passes) :
-				    0;
+	t->blocked_path_passes =
+		changes_has_any(&t->blocked_paths) || t->comparison_incomplete ?
+			t->blocked_path_passes + (again || !t->blocked_path_passes) :
+			0;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
-	if (t->blocked_passes && !t->retry_timer.is_armed &&
-	    (t->blocked_paths.count || t->blocked_passes <= BATCH_FAILURES_MAX))
-		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_passes));
+	if (t->blocked_path_passes && !t->retry_timer.is_armed &&
+	    (t->blocked_paths.count || t->blocked_path_passes <= FAILURES_BEFORE_FULL_PASS))
+		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_path_passes));
 	/* The deletions or the trash may have made room. */
-	if (t->blocked_passes && (result->deleted_count || result->trash_evicted) &&
+	if (t->blocked_path_passes && (result->deleted_count || result->trash_evicted) &&
 	    t->disk_was_full)
 		t->due_work |= TARGET_DUE_BLOCKED_PATHS;
 }
 
-static void target_on_pass_succeeded(struct target *t, const struct pass_result *result)
+static void target_on_pass_succeeded(struct sync_target *t, const struct pass_result *result)
 {
 	t->failed_passes = 0;
 	target_update_blocked_paths(t, result);
@@ -326,7 +328,7 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 				      t->deferring_passes + 1 :
 				      0;
 	if (!target_has_postponed_paths(t))
-		t->applied_sequence = t->pass_sequence;
+		t->applied_sequence = t->sequence_at_pass_start;
 	if (result->was_full_pass)
 		t->source_path_count = result->source_path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
@@ -334,12 +336,13 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 		result->deletions_held ||
 		(t->deletions_held && !t->pass_options.full_pass && !result->was_full_pass);
 	if (result->deletions_held)
-		(void)snprintf(t->hold_reason, sizeof(t->hold_reason), "%s", result->hold_reason);
+		(void)snprintf(t->deletion_hold_reason, sizeof(t->deletion_hold_reason), "%s",
+			       result->deletion_hold_reason);
 	if (!t->pass_options.full_pass)
 		return;
 	t->copy_state = TARGET_COPY_COMPARED;
 	t->local_state.may_have_conflicts = false;
-	t->checksum_round++;
+	t->checksum_sample_round++;
 	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval);
 }
 
@@ -347,18 +350,18 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
  * A full pass that repairs something while the source announces nothing is repeated, to prove that
  * the repair has lasted. Returns false if it never does.
  */
-static bool target_check_convergence(struct target *t)
+static bool target_check_convergence(struct sync_target *t)
 {
 	if (!t->pass_options.full_pass)
 		return true;
-	t->repair_passes = t->last_result.repaired_entries &&
-					   t->latest_sequence == t->pass_sequence &&
-					   !changes_has_any(&t->paths_in_pass) ?
-				   t->repair_passes + 1 :
-				   0;
-	if (t->repair_passes)
+	t->unconverged_passes = t->last_result.repaired_entries &&
+						t->latest_sequence == t->sequence_at_pass_start &&
+						!changes_has_any(&t->paths_in_pass) ?
+					t->unconverged_passes + 1 :
+					0;
+	if (t->unconverged_passes)
 		t->due_work |= TARGET_DUE_VERIFY;
-	if (t->repair_passes < TARGET_REPAIR_PASSES_MAX)
+	if (t->unconverged_passes < TARGET_UNCONVERGED_PASSES_MAX)
 		return true;
 	t->last_result.outcome = OUTCOME_FAILED;
 	(void)snprintf(
@@ -368,24 +371,24 @@ static bool target_check_convergence(struct target *t)
 	return false;
 }
 
-static void target_start_next_pass(struct target *t);
+static void target_start_next_pass(struct sync_target *t);
 
 static void target_on_pass_done(const struct pass_result *result, void *data)
 {
 	const bool applied = result->outcome == OUTCOME_DONE || result->blocked_paths;
-	struct target *t = data;
+	struct sync_target *t = data;
 
 	t->pass = NULL;
 	t->last_result = *result;
 	t->disk_was_full = result->outcome == OUTCOME_DISK_FULL ||
-			   (t->disk_was_full && t->blocked_passes);
+			   (t->disk_was_full && t->blocked_path_passes);
 	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
 	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
 	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
-			     result->counted_deletions);
+			     result->data_loss_deletions);
 	recent_deletions_add(&t->old_release_deletions, clock_sec(CLOCK_MONOTONIC),
 			     result->old_release_deletions);
-	if (t->pass_options.ignore_limits)
+	if (t->pass_options.ignore_delete_limits)
 		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
 	if (t->sync_request.stage == MANUAL_SYNC_RUNNING)
 		t->sync_request.stage = MANUAL_SYNC_FINISHING;
@@ -404,46 +407,46 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 
 /* The next pass -------------------------------------------------------------------------------- */
 
-static void target_set_pass_options(struct target *t, bool full)
+static void target_set_pass_options(struct sync_target *t, bool full)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
 	t->pass_options = (struct pass_options){
 		.full_pass = full,
-		.ignore_limits = t->sync_request.stage == MANUAL_SYNC_WAITING &&
-				 t->sync_request.ignore_limits,
-		.may_defer_cutover = t->failed_passes < BATCH_FAILURES_MAX &&
+		.ignore_delete_limits = t->sync_request.stage == MANUAL_SYNC_WAITING &&
+					t->sync_request.ignore_delete_limits,
+		.may_defer_cutover = t->failed_passes < FAILURES_BEFORE_FULL_PASS &&
 				     t->deferring_passes < TARGET_DEFERRALS_MAX,
-		.break_hard_links = t->repair_passes != 0,
+		.break_hard_links = t->unconverged_passes != 0,
 		.allow_partial_snapshot =
-			t->blocked_passes ||
+			t->blocked_path_passes ||
 			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
 		.disk_was_full = t->disk_was_full,
 		.recent_deletion_count = recent_deletions_sum(&t->recent_deletions, now),
-		.recent_old_release_count = recent_deletions_sum(&t->old_release_deletions, now),
+		.recent_release_deletions = recent_deletions_sum(&t->old_release_deletions, now),
 		.may_have_conflicts = t->local_state.may_have_conflicts,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
-		.last_path_count = t->source_path_count,
+		.last_source_path_count = t->source_path_count,
 		.source_address = t->source.address,
 		.port = t->source.port,
 		.announced_paths = &t->paths_in_pass,
-		.newer_paths = &t->pending_paths,
-		.newer_paths_incomplete = &t->missed_announcements,
+		.mid_pass_changes = &t->pending_paths,
+		.mid_pass_changes_missed = &t->has_missed_changes,
 		.blocked_paths = &t->blocked_paths,
 		.changes_missed_since = full ? t->changes_missed_since : 0,
 		.idle_rsync = &t->idle_rsync,
 		.large_files = t->large_files,
-		.checksum_round = t->checksum_round,
+		.checksum_sample_round = t->checksum_sample_round,
 	};
 }
 
-static void target_start_pass(struct target *t, bool full)
+static void target_start_pass(struct sync_target *t, bool full)
 {
 	struct fault fault = FAULT_INIT;
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
-	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_passes == 1)
+	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_path_passes == 1)
 		changes_add_all(&t->paths_in_pass, &t->blocked_paths);
 	changes_add_all(&t->paths_in_pass, &t->deferred_paths);
 	changes_add_all(&t->paths_in_pass, &t->pending_paths);
@@ -458,8 +461,8 @@ static void target_start_pass(struct target *t, bool full)
 		t->sync_request.start_sequence = t->latest_sequence;
 	}
 	t->due_work = 0;
-	t->missed_announcements = false;
-	t->pass_sequence = t->latest_sequence;
+	t->has_missed_changes = false;
+	t->sequence_at_pass_start = t->latest_sequence;
 	t->state = TARGET_RUNNING;
 	loop_timer_clear(&t->defer_timer);
 	large_files_before_pass(t->large_files, &t->pass_options, t->applied_sequence);
@@ -476,7 +479,7 @@ static void target_start_pass(struct target *t, bool full)
 }
 
 /* Starts the next pass if the state allows it and there is work. Every event ends here. */
-static void target_start_next_pass(struct target *t)
+static void target_start_next_pass(struct sync_target *t)
 {
 	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
 			  t->copy_state == TARGET_COPY_UNCOMPARED ||
@@ -505,7 +508,7 @@ static void target_start_next_pass(struct target *t)
 
 /* Events --------------------------------------------------------------------------------------- */
 
-static void target_end_backoff(struct target *t)
+static void target_end_backoff(struct sync_target *t)
 {
 	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_REJECTED)
 		return;
@@ -515,18 +518,18 @@ static void target_end_backoff(struct target *t)
 
 static void target_on_retry_timer(void *data)
 {
-	struct target *t = data;
+	struct sync_target *t = data;
 
 	target_end_backoff(t);
 	t->due_work |= TARGET_DUE_BLOCKED_PATHS;
-	if (t->comparison_incomplete && t->blocked_passes <= BATCH_FAILURES_MAX)
+	if (t->comparison_incomplete && t->blocked_path_passes <= FAILURES_BEFORE_FULL_PASS)
 		t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
 }
 
 static void target_on_verify_timer(void *data)
 {
-	struct target *t = data;
+	struct sync_target *t = data;
 
 	t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
@@ -534,7 +537,7 @@ static void target_on_verify_timer(void *data)
 
 static void target_resume_deferred(void *data)
 {
-	struct target *t = data;
+	struct sync_target *t = data;
 
 	t->due_work |= TARGET_DUE_DEFERRED_PATHS;
 	target_start_next_pass(t);
@@ -542,7 +545,7 @@ static void target_resume_deferred(void *data)
 
 static void target_on_large_files_changed(bool overflowed, void *data)
 {
-	struct target *t = data;
+	struct sync_target *t = data;
 
 	if (overflowed)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
@@ -551,29 +554,29 @@ static void target_on_large_files_changed(bool overflowed, void *data)
 }
 
 int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
-		 struct target **ret_target, struct fault *fault)
+		 struct sync_target **ret_target, struct fault *fault)
 {
 	const size_t limit = (size_t)ctx->config->max_queued_paths;
-	AUTO_FREE struct target *t = malloc(sizeof(*t));
+	AUTO_FREE struct sync_target *t = malloc(sizeof(*t));
 
 	if (!t)
 		return fault_no_memory(fault);
-	*t = (struct target){.ctx = ctx,
-			     .on_status = on_pass,
-			     .data = data,
-			     .pending_paths = CHANGES_INIT(limit),
-			     .paths_in_pass = CHANGES_INIT(limit)};
+	*t = (struct sync_target){.ctx = ctx,
+				  .on_status = on_pass,
+				  .callback_data = data,
+				  .pending_paths = CHANGES_INIT(limit),
+				  .paths_in_pass = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
 	loop_timer_init(&t->defer_timer, ctx->loop, target_resume_deferred, t);
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT &&
 	    large_files_open(ctx, target_on_large_files_changed, t, &t->large_files))
 		return fault_no_memory(fault);
-	*ret_target = TAKE(t);
+	*ret_target = TAKE_PTR(t);
 	return 0;
 }
 
-static void target_unfollow(struct target *t)
+static void target_unfollow(struct sync_target *t)
 {
 	const struct target_status status = target_get_status(t);
 
@@ -594,9 +597,9 @@ static void target_unfollow(struct target *t)
 	target_answer_manual_sync(t, -EAGAIN, "cannot sync: no source is available");
 }
 
-void target_stop(struct target **target)
+void target_stop(struct sync_target **target)
 {
-	struct target *t = TAKE(*target);
+	struct sync_target *t = TAKE_PTR(*target);
 
 	if (!t)
 		return;
@@ -611,7 +614,7 @@ void target_stop(struct target **target)
 	free(t);
 }
 
-void target_follow(struct target *t, const struct followed_source *source,
+void target_follow(struct sync_target *t, const struct followed_source *source,
 		   const struct target_local_state *local)
 {
 	const bool same = source && t->source.generation == source->generation &&
@@ -633,7 +636,7 @@ void target_follow(struct target *t, const struct followed_source *source,
 		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
 						       TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
-		t->failed_passes = t->blocked_passes = t->repair_passes = 0;
+		t->failed_passes = t->blocked_path_passes = t->unconverged_passes = 0;
 		t->comparison_incomplete = false;
 		*t->blocked_reason = '\0';
 	}
@@ -643,7 +646,7 @@ void target_follow(struct target *t, const struct followed_source *source,
 	target_on_source_sequence(t, source->sequence);
 }
 
-void target_on_source_changes(struct target *t, const struct message *changes)
+void target_on_source_changes(struct sync_target *t, const struct sync_message *changes)
 {
 	if (t->state == TARGET_NO_SOURCE || changes->generation != t->source.generation ||
 	    changes->sequence <= t->latest_sequence)
@@ -661,7 +664,7 @@ void target_on_source_changes(struct target *t, const struct message *changes)
 		target_start_next_pass(t);
 }
 
-void target_on_source_sequence(struct target *target, uint64_t sequence)
+void target_on_source_sequence(struct sync_target *target, uint64_t sequence)
 {
 	if (target->state == TARGET_NO_SOURCE)
 		return;
@@ -673,7 +676,7 @@ void target_on_source_sequence(struct target *target, uint64_t sequence)
 		target_start_next_pass(target);
 }
 
-int target_start_manual_sync(struct target *target, bool force,
+int target_start_manual_sync(struct sync_target *target, bool force,
 			     void (*done)(int result, const struct fault *fault, void *data),
 			     void *data, struct fault *fault)
 {
@@ -683,17 +686,19 @@ int target_start_manual_sync(struct target *target, bool force,
 	if (target->sync_request.stage != MANUAL_SYNC_NONE)
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another sync request is already running");
-	target->sync_request = (struct manual_sync){
-		.stage = MANUAL_SYNC_WAITING, .done = done, .data = data, .ignore_limits = force};
+	target->sync_request = (struct manual_sync){.stage = MANUAL_SYNC_WAITING,
+						    .done = done,
+						    .callback_data = data,
+						    .ignore_delete_limits = force};
 	target_end_backoff(target);
 	target_start_next_pass(target);
 	return 0;
 }
 
-void target_reload(struct target *target)
+void target_reload(struct sync_target *target)
 {
-	target->pending_paths.limit = (size_t)target->ctx->config->max_queued_paths;
-	target->paths_in_pass.limit = target->pending_paths.limit;
+	target->pending_paths.max_paths = (size_t)target->ctx->config->max_queued_paths;
+	target->paths_in_pass.max_paths = target->pending_paths.max_paths;
 	if (target->verify_timer.is_armed)
 		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval);
 	/* The new parameters may allow what the old ones refused. */

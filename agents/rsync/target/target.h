@@ -21,8 +21,8 @@
 
 struct daemon_context;
 struct fault;
-struct message;
-struct target;
+struct sync_message;
+struct sync_target;
 
 struct followed_source {
 	uint64_t generation;
@@ -39,7 +39,7 @@ struct target_status {
 	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
 	bool stalled; /* passes fail as a whole, or the disk is full; not just single paths */
-	bool only_blocked_paths; /* the last pass has applied everything except paths that keep failing */
+	bool only_blocked_paths_left; /* the last pass has applied everything except paths that keep failing */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
 	size_t pending_paths;	   /* pending paths; a full pass that is due counts as one */
 	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */
@@ -56,8 +56,8 @@ typedef void target_status_callback(const struct target_status *status, bool ful
 
 /* Returns 0, or -errno with the fault set. The target pulls nothing until it follows a source. */
 int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
-		 struct target **ret_target, struct fault *fault);
-void target_stop(struct target **target); /* kills a running pass */
+		 struct sync_target **ret_target, struct fault *fault);
+void target_stop(struct sync_target **target); /* kills a running pass */
 
 /*
  * The local state with which target_follow() starts following a source. `local_generation` is the generation
@@ -73,27 +73,27 @@ struct target_local_state {
 };
 
 /* Follows a source, or none if `source` is NULL. Stops a pass from another source. */
-void target_follow(struct target *target, const struct followed_source *source,
+void target_follow(struct sync_target *target, const struct followed_source *source,
 		   const struct target_local_state *local);
 
 /* Queues the changes that the followed source has announced. */
-void target_on_source_changes(struct target *target, const struct message *changes);
+void target_on_source_changes(struct sync_target *target, const struct sync_message *changes);
 
 /*
  * Receives the sequence number from the source's state message. If it is ahead of the target's, a
  * change message was missed and a full pass follows.
  */
-void target_on_source_sequence(struct target *target, uint64_t sequence);
+void target_on_source_sequence(struct sync_target *target, uint64_t sequence);
 
 /*
  * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source,
  * -EDQUOT if deletions are held, or -EIO. `force` lifts the deletion limits. Returns -EBUSY
  * if another request is pending.
  */
-int target_start_manual_sync(struct target *target, bool force,
+int target_start_manual_sync(struct sync_target *target, bool force,
 			     void (*done)(int result, const struct fault *fault, void *data),
 			     void *data, struct fault *fault);
 
 /* Applies the configuration after the daemon has reread it. */
-void target_reload(struct target *target);
-struct target_status target_get_status(const struct target *target); /* all zero for NULL */
+void target_reload(struct sync_target *target);
+struct target_status target_get_status(const struct sync_target *target); /* all zero for NULL */

@@ -38,7 +38,7 @@
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAME_MATCH_ANY_NAME_MIN_BYTES (1U << 20)
 
-void transfer_init(struct pass *p)
+void transfer_init(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 
@@ -52,18 +52,18 @@ void transfer_init(struct pass *p)
 			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
 	t->deletions = (struct deletions){.installer = &p->installer,
 					  .options = &p->options,
-					  .roots = &t->to_delete,
+					  .subtree_roots = &t->to_delete,
 					  .moved_files = &t->moved_files,
-					  .classes = BUF_INIT};
+					  .entry_classes = BUF_INIT};
 }
 
 void transfer_release(struct transfer *t)
 {
 	changes_clear(&t->requested_paths);
-	changes_clear(&t->chunk);
+	changes_clear(&t->chunk_paths);
 	changes_clear(&t->listed_by_rsync);
-	changes_clear(&t->attributes_updated);
-	changes_clear(&t->skipped_large);
+	changes_clear(&t->attribute_only_paths);
+	changes_clear(&t->skipped_large_files);
 	changes_clear(&t->cutover_paths);
 	changes_clear(&t->to_delete);
 	changes_clear(&t->moved_files);
@@ -71,21 +71,21 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->conflict_candidates);
 	changes_clear(&t->blocked_paths);
 	changes_clear(&t->deferred_paths);
-	changes_clear(&t->incomplete_paths);
+	changes_clear(&t->not_arrived_paths);
 	changes_clear(&t->link_targets_in_use);
 	changes_clear(&t->cutover_done_paths);
 	changes_clear(&t->unannounced_deletions);
 	changes_clear(&t->link_targets_at_risk);
 	changes_clear(&t->deletions.entries);
-	buf_release(&t->deletions.classes);
+	buf_release(&t->deletions.entry_classes);
 	filter_release(&t->deletions.exempt_filter);
 	walk_release(&t->deletions.walk);
-	free(TAKE(t->resolved_directory));
-	free(TAKE(t->items));
-	for (size_t i = 0; i < t->renames.count; i++)
-		free(t->renames.items[i].path);
-	free(TAKE(t->renames.items));
-	hash_index_release(&t->renames.lookup);
+	free(TAKE_PTR(t->resolved_directory));
+	free(TAKE_PTR(t->items));
+	for (size_t i = 0; i < t->rename_origins.count; i++)
+		free(t->rename_origins.items[i].path);
+	free(TAKE_PTR(t->rename_origins.items));
+	hash_index_release(&t->rename_origins.by_suffix);
 	walk_release(&t->walk);
 }
 
@@ -109,7 +109,7 @@ uint64_t transfer_max_file_size(const struct transfer *t)
  * costs time but cannot deliver wrong content. All files are offered before the first is taken.
  */
 static void renames_add_candidate(struct rename_origins *r, const char *root,
-				  const struct entry *file)
+				  const struct fs_entry *file)
 {
 	const size_t length = strlen(file->path);
 	size_t key = strlen(root) + 1;
@@ -150,16 +150,16 @@ static const struct rename_origin *renames_claim_origin_by_suffix(struct rename_
 	const uint64_t hash = hash_text(key);
 	size_t examined = 0;
 
-	for (size_t i = hash_index_first(&r->lookup, hash); i < r->count;
-	     i = hash_index_next(&r->lookup, i)) {
-		if (!r->items[i].match_suffix || strcmp(r->items[i].match_suffix, key) != 0)
+	for (size_t i = hash_index_first(&r->by_suffix, hash); i < r->count;
+	     i = hash_index_next(&r->by_suffix, i)) {
+		if (!r->items[i].path_suffix || strcmp(r->items[i].path_suffix, key) != 0)
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
 		if (in_place && !renames_have_same_parent(r->items[i].deleted_root, path, key))
 			continue;
-		hash_index_remove(&r->lookup, hash, i);
-		r->items[i].match_suffix = NULL;
+		hash_index_remove(&r->by_suffix, hash, i);
+		r->items[i].path_suffix = NULL;
 		return &r->items[i];
 	}
 	return NULL;
@@ -170,9 +170,9 @@ static const struct rename_origin *renames_claim_origin(struct rename_origins *r
 							bool in_place)
 {
 	if (r->indexed_count != r->count) {
-		hash_index_allocate(&r->lookup, r->count);
+		hash_index_allocate(&r->by_suffix, r->count);
 		for (size_t i = r->count; i--;)
-			hash_index_add(&r->lookup, hash_text(r->items[i].match_suffix), i);
+			hash_index_add(&r->by_suffix, hash_text(r->items[i].path_suffix), i);
 		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
@@ -190,7 +190,7 @@ static const struct rename_origin *renames_claim_origin(struct rename_origins *r
 static void transfer_select_path(struct transfer *t, const struct change *c)
 {
 	const struct filter *filter = t->ctx->filter;
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const bool gone = c->kind == CHANGE_DELETED;
 	int r;
 
@@ -214,7 +214,8 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	changes_add(&t->requested_paths, c->kind, c->path);
 	if (t->options->large_file_slot.renamed_from &&
 	    !entry_open(t->installer->top_fd, t->options->large_file_slot.renamed_from, &live))
-		renames_add_candidate(&t->renames, t->options->large_file_slot.renamed_from, &live);
+		renames_add_candidate(&t->rename_origins, t->options->large_file_slot.renamed_from,
+				      &live);
 }
 
 /*
@@ -222,9 +223,9 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
  * have been replaced by another one, which causes no events for its former entries: they are
  * requested as possible deletions.
  */
-static void transfer_expand_path(struct transfer *t, const struct change *c)
+static void transfer_start_subtree_scan(struct transfer *t, const struct change *c)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const bool renamed = c->kind == CHANGE_DELETED && t->has_new_files &&
 			     changes_find(t->changes, c->path);
 	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full_pass;
@@ -235,16 +236,16 @@ static void transfer_expand_path(struct transfer *t, const struct change *c)
 		t->walk_root = c->path;
 		walk_start(&t->walk, t->installer->top_fd, c->path, t->ctx->filter);
 	} else if (renamed) {
-		renames_add_candidate(&t->renames, c->path, &live);
+		renames_add_candidate(&t->rename_origins, c->path, &live);
 	}
 }
 
-static void transfer_expand_subtree(struct transfer *t)
+static void transfer_subtree_scan_step(struct transfer *t)
 {
 	if (!walk_next_replicated(&t->walk)) {
 		t->walk_root = NULL;
-	} else if (t->requested_paths.items[t->expand_index - 1].kind == CHANGE_DELETED) {
-		renames_add_candidate(&t->renames, t->walk_root, &t->walk.entry);
+	} else if (t->requested_paths.items[t->subtree_scan_index - 1].kind == CHANGE_DELETED) {
+		renames_add_candidate(&t->rename_origins, t->walk_root, &t->walk.entry);
 	} else {
 		t->walk.descend = false;
 		if (!changes_find(&t->requested_paths, t->walk.entry.path))
@@ -252,7 +253,7 @@ static void transfer_expand_subtree(struct transfer *t)
 	}
 }
 
-enum pass_step transfer_select_paths(struct pass *p)
+enum pass_step transfer_select_paths(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	const size_t count = t->changes->count;
@@ -265,21 +266,21 @@ enum pass_step transfer_select_paths(struct pass *p)
 		if ((c->kind == CHANGE_DELETED) == (t->select_index++ < count))
 			transfer_select_path(t, c);
 	} else if (t->walk_root) {
-		transfer_expand_subtree(t);
-	} else if (t->expand_index < t->requested_paths.count) {
-		transfer_expand_path(t, &t->requested_paths.items[t->expand_index++]);
+		transfer_subtree_scan_step(t);
+	} else if (t->subtree_scan_index < t->requested_paths.count) {
+		transfer_start_subtree_scan(t, &t->requested_paths.items[t->subtree_scan_index++]);
 	} else if (!t->items) {
 		t->items = calloc(t->requested_paths.count + 1, sizeof(*t->items));
 		if (!t->items)
 			changes_require_full_sync(&t->requested_paths);
-	} else if (t->renames.count && t->rename_match_index < t->requested_paths.count) {
+	} else if (t->rename_origins.count && t->rename_match_index < t->requested_paths.count) {
 		const struct change *c = &t->requested_paths.items[t->rename_match_index++];
-		AUTO_ENTRY struct entry live = ENTRY_INIT;
+		AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
 		if (c->kind == CHANGE_FILE &&
 		    entry_open(t->installer->top_fd, c->path, &live) == -ENOENT)
 			t->items[t->rename_match_index - 1].renamed_from =
-				renames_claim_origin(&t->renames, c->path, true);
+				renames_claim_origin(&t->rename_origins, c->path, true);
 	} else if (!t->requested_paths.count) {
 		return PASS_CONFIRM_DELETIONS;
 	} else if (p->ctx->config->mode != CONFIG_MODE_SNAPSHOT || p->in_new_snapshot) {
@@ -293,17 +294,18 @@ enum pass_step transfer_select_paths(struct pass *p)
 
 /* 2. Seed -------------------------------------------------------------------------------------- */
 
-static void transfer_seed_path(struct transfer *t, const struct change *c,
-			       struct transfer_item *item)
+static void transfer_stage_basis_file(struct transfer *t, const struct change *c,
+				      struct transfer_item *item)
 {
 	const struct installer *in = t->installer;
-	AUTO_ENTRY struct entry basis = ENTRY_INIT;
-	const struct rename_origin *matched = TAKE(item->renamed_from);
+	AUTO_FS_ENTRY struct fs_entry basis = FS_ENTRY_INIT;
+	const struct rename_origin *matched = TAKE_PTR(item->renamed_from);
 	int r = entry_open(in->top_fd, c->path, &basis);
 
 	if (r == -ENOENT && c->kind == CHANGE_FILE) {
-		item->renamed_from = matched ? matched :
-					       renames_claim_origin(&t->renames, c->path, false);
+		item->renamed_from =
+			matched ? matched :
+				  renames_claim_origin(&t->rename_origins, c->path, false);
 		if (!item->renamed_from ||
 		    entry_open(in->top_fd, item->renamed_from->path, &basis) ||
 		    !receipts_has(in->receipts_fd, &basis) || entry_is_open_for_writing(&basis)) {
@@ -318,10 +320,10 @@ static void transfer_seed_path(struct transfer *t, const struct change *c,
 	 * invalidates its receipt.
 	 */
 	if (entry_is_file(&basis))
-		item->seed = stage_seed(in, &basis, c->path);
+		item->basis = stage_basis_file(in, &basis, c->path);
 }
 
-enum pass_step transfer_seed_staging_dir(struct pass *p)
+enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	const struct change *c;
@@ -331,22 +333,22 @@ enum pass_step transfer_seed_staging_dir(struct pass *p)
 	 * within one run.
 	 */
 	if (t->seed_index >= t->requested_paths.count ||
-	    (t->chunk.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
-		return t->chunk.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
+	    (t->chunk_paths.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
+		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
 	c = &t->requested_paths.items[t->seed_index];
 	/* A queued large file would otherwise be transferred twice. */
 	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
 		large_files_cancel_path(t->options->large_files, c->path);
-	transfer_seed_path(t, c, &t->items[t->seed_index++]);
-	changes_add(&t->chunk, c->kind, c->path);
+	transfer_stage_basis_file(t, c, &t->items[t->seed_index++]);
+	changes_add(&t->chunk_paths, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
 
 /* 3. Pull -------------------------------------------------------------------------------------- */
 
-void transfer_on_listed(const struct rsync_output_item *item, void *data)
+void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 	struct transfer *t = &p->transfer;
 	const struct change *wanted = changes_find(&t->requested_paths, item->path);
 
@@ -358,18 +360,18 @@ void transfer_on_listed(const struct rsync_output_item *item, void *data)
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
 	p->paths_done = t->listed_by_rsync.count;
 	if (item->over_max_size)
-		changes_add(&t->skipped_large, item->kind, item->path);
+		changes_add(&t->skipped_large_files, item->kind, item->path);
 	if (item->attributes_only)
-		changes_add(&t->attributes_updated, item->kind, item->path);
+		changes_add(&t->attribute_only_paths, item->kind, item->path);
 	if (wanted && item->needs_transfer)
 		t->items[wanted - t->requested_paths.items].content_sent = true;
 }
 
 void transfer_on_path_failed(const struct change *c, void *data)
 {
-	struct pass *p = data;
+	struct sync_pass *p = data;
 	struct transfer *t = &p->transfer;
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	/* A directory's unconfirmed deletion would hide later announcements of its contents. */
 	const bool directory =
 		c->kind == CHANGE_DELETED && !changes_find(t->options->announced_paths, c->path) &&
@@ -380,7 +382,7 @@ void transfer_on_path_failed(const struct change *c, void *data)
 
 /* 4. Install ----------------------------------------------------------------------------------- */
 
-static const struct transfer_item *transfer_item(const struct transfer *t, const char *path)
+static const struct transfer_item *transfer_find_item(const struct transfer *t, const char *path)
 {
 	static const struct transfer_item none;
 	const struct change *c = changes_find(&t->requested_paths, path);
@@ -396,7 +398,7 @@ static bool transfer_source_lacks(const struct transfer *t, const char *path)
 /* Returns the deleted local file that a path was probably renamed from, or NULL. */
 static const char *transfer_rename_origin(const struct transfer *t, const char *path)
 {
-	const struct rename_origin *origin = transfer_item(t, path)->renamed_from;
+	const struct rename_origin *origin = transfer_find_item(t, path)->renamed_from;
 
 	/*
 	 * If the old name still exists on the source, the file was not renamed, and the two names
@@ -408,7 +410,7 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 }
 
 static void transfer_record_result(struct transfer *t, enum change_kind kind,
-				   const struct entry *live, int result)
+				   const struct fs_entry *live, int result)
 {
 	if (result < 0)
 		changes_add(&t->blocked_paths, kind, live->path);
@@ -416,10 +418,10 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 		return;
 	t->result->transferred_count++;
 	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.dir_name)
-		history_record_new_path(t->history, live->path);
+		history_record_path_arrival(t->history, live->path);
 }
 
-static void transfer_install_directory(struct transfer *t, const struct entry *live)
+static void transfer_install_directory(struct transfer *t, const struct fs_entry *live)
 {
 	int r;
 
@@ -437,7 +439,7 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
-static void transfer_prepare_large_file(struct transfer *t, const struct entry *live)
+static void transfer_prepare_large_file(struct transfer *t, const struct fs_entry *live)
 {
 	const char *origin = transfer_rename_origin(t, live->path);
 
@@ -448,21 +450,21 @@ static void transfer_prepare_large_file(struct transfer *t, const struct entry *
 }
 
 /* rsync keeps a seed (the hard link to the local version) if the source has the same content. */
-static void transfer_install_unchanged_seed(struct transfer *t, const struct entry *staged,
-					    const struct entry *live)
+static void transfer_install_unchanged_basis(struct transfer *t, const struct fs_entry *staged,
+					     const struct fs_entry *live)
 {
-	const struct transfer_item *item = transfer_item(t, live->path);
-	const bool intact = t->pull_complete && stage_seed_is_intact(&item->seed, staged);
+	const struct transfer_item *item = transfer_find_item(t, live->path);
+	const bool intact = t->pull_complete && staged_basis_is_intact(&item->basis, staged);
 	const char *origin = transfer_rename_origin(t, live->path);
 	int r;
 
 	if (t->pull_had_errors && item->content_sent) {
 		changes_add(&t->blocked_paths, CHANGE_FILE, live->path);
 	} else if (!item->renamed_from) {
-		const bool updated = changes_find(&t->attributes_updated, live->path);
+		const bool updated = changes_find(&t->attribute_only_paths, live->path);
 
-		if (t->pull_complete || item->seed.had_receipt)
-			install_record_same_content(t->installer, &item->seed, staged, updated);
+		if (t->pull_complete || item->basis.had_receipt)
+			install_record_same_content(t->installer, &item->basis, staged, updated);
 		t->result->transferred_count += updated;
 		t->result->repaired_entries += updated;
 		(void)unlinkat(staged->parent_fd, staged->name, 0);
@@ -478,8 +480,8 @@ static void transfer_install_unchanged_seed(struct transfer *t, const struct ent
 }
 
 /* Links and special files are not seeded, so rsync recreates them even if nothing has changed. */
-static bool transfer_is_unchanged(const struct transfer *t, const struct entry *staged,
-				  const struct entry *live)
+static bool link_or_special_is_unchanged(const struct transfer *t, const struct fs_entry *staged,
+					 const struct fs_entry *live)
 {
 	const struct statx *a = &staged->st, *b = &live->st;
 
@@ -490,20 +492,20 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 	       (!entry_is_symlink(staged) || entry_same_content(staged, live));
 }
 
-static void transfer_install_file(struct transfer *t, const struct entry *staged,
-				  const struct entry *live)
+static void transfer_install_file(struct transfer *t, const struct fs_entry *staged,
+				  const struct fs_entry *live)
 {
 	large_files_cancel_path(t->options->large_files, live->path);
-	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
-		transfer_install_unchanged_seed(t, staged, live);
-	} else if (transfer_is_unchanged(t, staged, live)) {
+	if (staged->st.stx_ino == transfer_find_item(t, live->path)->basis.inode) {
+		transfer_install_unchanged_basis(t, staged, live);
+	} else if (link_or_special_is_unchanged(t, staged, live)) {
 		path_times_drop(&t->history->cutover_grace_starts, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
 		changes_add(&t->cutover_paths, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
 			changes_add(&t->to_delete, CHANGE_FILE, live->path);
 	} else {
-		if (t->options->large_file_slot.unannounced ||
+		if (t->options->large_file_slot.change_unannounced ||
 		    changes_find(&t->conflict_candidates, live->path))
 			install_revoke_ambiguous_receipt(t->installer, staged, live);
 		t->result->repaired_entries +=
@@ -518,19 +520,19 @@ static void transfer_install_file(struct transfer *t, const struct entry *staged
 /* New names come first: in a log rotation, the old content must arrive before it is overwritten. */
 static void transfer_install_path(struct transfer *t, const struct change *c, bool overwrite)
 {
-	const struct transfer_item *item = transfer_item(t, c->path);
+	const struct transfer_item *item = transfer_find_item(t, c->path);
 	const bool directory = c->kind == CHANGE_DIRECTORY;
-	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	struct installer *in = t->installer;
 	int r, found;
 
-	if (overwrite != (item->seed.inode && !item->renamed_from && !directory) ||
+	if (overwrite != (item->basis.inode && !item->renamed_from && !directory) ||
 	    filter_excludes_path(in->ctx->filter, c->path, directory) ||
 	    (!directory && changes_find(&t->blocked_paths, c->path)))
 		return;
 	r = entry_open(in->staging_fd, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
-	if (changes_find(&t->skipped_large, c->path))
+	if (changes_find(&t->skipped_large_files, c->path))
 		transfer_prepare_large_file(t, &live);
 	else if ((r && t->pull_complete) ||
 		 (found == -ENOTDIR && t->options->large_file_slot.dir_name))
@@ -547,19 +549,19 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 		transfer_install_file(t, &staged, &live);
 }
 
-enum pass_step transfer_install(struct pass *p)
+enum pass_step transfer_install(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 
-	if (t->install_new_index < t->listed_by_rsync.count) {
-		transfer_install_path(t, &t->listed_by_rsync.items[t->install_new_index++], false);
+	if (t->new_entry_index < t->listed_by_rsync.count) {
+		transfer_install_path(t, &t->listed_by_rsync.items[t->new_entry_index++], false);
 	} else if (t->overwrite_index < t->listed_by_rsync.count) {
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
 		if (t->top_dir_listed && t->pull_complete)
 			t->result->transferred_count += install_directory(t->installer, "") > 0;
 		if (!p->pull) /* which borrows it */
-			changes_clear(&t->chunk);
+			changes_clear(&t->chunk_paths);
 		return PASS_SEED_STAGING_DIR;
 	}
 	return PASS_INSTALL;
@@ -567,17 +569,17 @@ enum pass_step transfer_install(struct pass *p)
 
 /* 5. Confirm ----------------------------------------------------------------------------------- */
 
-enum pass_step transfer_confirm_deletions(struct pass *p)
+enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.count_without_receipt = p->adopts_local_files &&
-					     !p->options.may_have_conflicts;
-	if (t->confirm_index >= t->requested_paths.count)
+	t->deletions.missing_receipt_is_loss = p->adopts_local_files &&
+					       !p->options.may_have_conflicts;
+	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
-	c = &t->requested_paths.items[t->confirm_index++];
+	c = &t->requested_paths.items[t->confirm_deletion_index++];
 	if (!transfer_source_lacks(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
@@ -626,12 +628,12 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
  */
 enum cutover_phase {
 	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
-	CUTOVER_NEW_LINKS,
+	CUTOVER_NEW_SYMLINKS,
 	CUTOVER_REMAINING_PATHS,
 	CUTOVER_PHASE_COUNT,
 };
 
-static void cutover_add_parents(struct changes *set, const char *path)
+static void add_parent_paths(struct changes *set, const char *path)
 {
 	AUTO_FREE char *part = strdup(path);
 
@@ -643,21 +645,21 @@ static void cutover_add_parents(struct changes *set, const char *path)
 }
 
 /* Marks the path and its parents as incomplete, unless some version of it exists here. */
-static void cutover_mark_incomplete(struct transfer *t, const char *path)
+static void cutover_mark_not_arrived(struct transfer *t, const char *path)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
 	if (!entry_open(t->installer->top_fd, path, &live))
 		return;
-	changes_add(&t->incomplete_paths, CHANGE_FILE, path);
-	cutover_add_parents(&t->incomplete_paths, path);
+	changes_add(&t->not_arrived_paths, CHANGE_FILE, path);
+	add_parent_paths(&t->not_arrived_paths, path);
 }
 
-static void cutover_mark_all_incomplete(struct transfer *t, const struct changes *changes)
+static void cutover_mark_all_not_arrived(struct transfer *t, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		if (changes->items[i].kind != CHANGE_DELETED)
-			cutover_mark_incomplete(t, changes->items[i].path);
+			cutover_mark_not_arrived(t, changes->items[i].path);
 }
 
 /*
@@ -665,7 +667,7 @@ static void cutover_mark_all_incomplete(struct transfer *t, const struct changes
  * path is cut after the first missing component. Returns that path relative to the top, which the
  * caller frees, or NULL if it is outside the replicated directory.
  */
-static char *cutover_link_destination(const struct transfer *t, const struct entry *link,
+static char *cutover_link_destination(const struct transfer *t, const struct fs_entry *link,
 				      bool *ret_dangling)
 {
 	const char *directory = t->ctx->config->directory;
@@ -705,7 +707,7 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
  * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
  * Returns NULL if the entry is not a working link into the replicated directory.
  */
-static char *cutover_path_needed_by_link(const struct transfer *t, const struct entry *live)
+static char *cutover_path_needed_by_link(const struct transfer *t, const struct fs_entry *live)
 {
 	bool dangling = false;
 	AUTO_FREE char *destination = cutover_link_destination(t, live, &dangling);
@@ -714,11 +716,11 @@ static char *cutover_path_needed_by_link(const struct transfer *t, const struct 
 	if (!destination || dangling)
 		return NULL;
 	root = changes_find_topmost_ancestor(&t->to_delete, destination);
-	return root ? strdup(root->path) : TAKE(destination);
+	return root ? strdup(root->path) : TAKE_PTR(destination);
 }
 
 /* Defers the deletions that would break the installed entry, if it is a symbolic link. */
-static void cutover_keep_link_target(struct transfer *t, const struct entry *live)
+static void cutover_keep_link_target(struct transfer *t, const struct fs_entry *live)
 {
 	AUTO_FREE char *needed = cutover_path_needed_by_link(t, live);
 
@@ -735,7 +737,7 @@ static void find_unannounced_deletions(struct transfer *t)
 {
 	const struct changes *roots = &t->to_delete;
 
-	if (!t->options->newer_paths || t->options->ignore_limits ||
+	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
 	    t->deletions.is_full_deployment)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
@@ -743,12 +745,12 @@ static void find_unannounced_deletions(struct transfer *t)
 
 		if (roots->items[i].kind != CHANGE_DELETED ||
 		    changes_has(t->options->announced_paths, CHANGE_DELETED, path) ||
-		    changes_has(t->options->newer_paths, CHANGE_DELETED, path) ||
+		    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, path) ||
 		    changes_find(&t->history->approved_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
 			continue;
 		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
-		cutover_add_parents(&t->unannounced_deletions, path);
+		add_parent_paths(&t->unannounced_deletions, path);
 	}
 	t->searching_links = t->options->full_pass && t->unannounced_deletions.count;
 	if (t->searching_links)
@@ -759,7 +761,7 @@ static void find_unannounced_deletions(struct transfer *t)
 void transfer_start_cutover(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	struct large_files_status large;
 	const char *path;
 
@@ -770,25 +772,27 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 		return;
 	t->resolved_directory = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
-	for (size_t i = 0; options->newer_paths && i < options->newer_paths->count; i++)
-		if (!entry_open(t->installer->top_fd, options->newer_paths->items[i].path, &live))
+	for (size_t i = 0; options->mid_pass_changes && i < options->mid_pass_changes->count; i++)
+		if (!entry_open(t->installer->top_fd, options->mid_pass_changes->items[i].path,
+				&live))
 			cutover_keep_link_target(t, &live);
-	if (options->may_defer_cutover && options->newer_paths)
-		cutover_mark_all_incomplete(t, options->newer_paths);
-	cutover_mark_all_incomplete(t, &t->retry_paths);
-	t->expects_more_files = options->may_defer_cutover && !t->deletions.is_full_deployment &&
-				(t->path_vanished || t->incomplete_paths.count ||
-				 (options->newer_paths && (options->newer_paths->needs_full_sync ||
-							   *options->newer_paths_incomplete)));
-	cutover_mark_all_incomplete(t, &t->skipped_large);
-	cutover_mark_all_incomplete(t, &t->blocked_paths);
+	if (options->may_defer_cutover && options->mid_pass_changes)
+		cutover_mark_all_not_arrived(t, options->mid_pass_changes);
+	cutover_mark_all_not_arrived(t, &t->retry_paths);
+	t->expects_more_files =
+		options->may_defer_cutover && !t->deletions.is_full_deployment &&
+		(t->path_vanished || t->not_arrived_paths.count ||
+		 (options->mid_pass_changes && (options->mid_pass_changes->needs_full_sync ||
+						*options->mid_pass_changes_missed)));
+	cutover_mark_all_not_arrived(t, &t->skipped_large_files);
+	cutover_mark_all_not_arrived(t, &t->blocked_paths);
 	if (options->blocked_paths)
-		cutover_mark_all_incomplete(t, options->blocked_paths);
+		cutover_mark_all_not_arrived(t, options->blocked_paths);
 	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
-		cutover_mark_incomplete(t, path);
+		cutover_mark_not_arrived(t, path);
 	large = large_files_get_status(options->large_files);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_files_outstanding = (large.pending_count || t->skipped_large.count) &&
+	t->large_files_outstanding = (large.pending_count || t->skipped_large_files.count) &&
 				     !large.failing;
 }
 
@@ -818,22 +822,22 @@ static bool cutover_grace_period_active(const struct transfer *t, const char *pa
  * Returns whether a working link keeps its old destination for now. A batch with may_defer_cutover needs no grace
  * period for an announced link, because the source announces a release before the link to it.
  */
-static bool cutover_link_in_grace_period(const struct transfer *t, const struct entry *live,
+static bool cutover_link_in_grace_period(const struct transfer *t, const struct fs_entry *live,
 					 const char *destination)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
 	AUTO_FREE char *current = cutover_link_destination(t, live, &dangling);
 
-	if (!options->newer_paths || !current || dangling || !strcmp(current, destination))
+	if (!options->mid_pass_changes || !current || dangling || !strcmp(current, destination))
 		return false;
 	if (options->full_pass || !options->may_defer_cutover)
 		cutover_start_grace_period(t, live->path);
 	return cutover_grace_period_active(t, live->path);
 }
 
-static bool cutover_switch_must_wait(struct transfer *t, const struct entry *staged,
-				     const struct entry *live)
+static bool cutover_install_must_wait(struct transfer *t, const struct fs_entry *staged,
+				      const struct fs_entry *live)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
@@ -849,15 +853,15 @@ static bool cutover_switch_must_wait(struct transfer *t, const struct entry *sta
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	return changes_find(&t->incomplete_paths, destination) ||
+	return changes_find(&t->not_arrived_paths, destination) ||
 	       (options->may_defer_cutover && live->st.stx_mode &&
 		(dangling || options->full_pass || t->expects_more_files));
 }
 
-static void cutover_switch_path(struct transfer *t, const struct change *change,
-				enum cutover_phase round)
+static void cutover_install_or_defer(struct transfer *t, const struct change *change,
+				     enum cutover_phase round)
 {
-	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	bool exists;
 	int r;
 
@@ -865,22 +869,22 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
 	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
-	if (round == CUTOVER_NEW_LINKS && exists)
+	if (round == CUTOVER_NEW_SYMLINKS && exists)
 		return;
 	changes_add(&t->cutover_done_paths, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
 		return;
 	if (!entry_open(t->installer->staging_fd, change->path, &staged) &&
-	    cutover_switch_must_wait(t, &staged, &live)) {
+	    cutover_install_must_wait(t, &staged, &live)) {
 		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
-		cutover_mark_incomplete(t, change->path);
+		cutover_mark_not_arrived(t, change->path);
 		cutover_keep_link_target(t, &live);
 		return;
 	}
 	r = install_entry(t->installer, change->path);
 	transfer_record_result(t, change->kind, &live, r);
 	if (r < 0) {
-		cutover_mark_incomplete(t, change->path);
+		cutover_mark_not_arrived(t, change->path);
 		cutover_keep_link_target(t, &live);
 	} else if (r) {
 		path_times_drop(&t->history->cutover_grace_starts, change->path);
@@ -888,7 +892,7 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 }
 
 /* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
-static void cutover_defer_broken_link(struct transfer *t, const struct entry *live)
+static void cutover_defer_link_at_risk(struct transfer *t, const struct fs_entry *live)
 {
 	AUTO_FREE char *needed = NULL;
 
@@ -913,11 +917,11 @@ static bool cutover_may_break_link(const struct transfer *t, const char *root)
 		changes_find_topmost_ancestor(&t->link_targets_at_risk, root));
 }
 
-static bool cutover_awaits_rename(const struct transfer *t, const char *root)
+static bool cutover_deletion_may_be_rename(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
-	if (!t->options->newer_paths || t->options->ignore_limits ||
-	    t->deletions.is_full_deployment || changes_find(&t->skipped_large, root))
+	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
+	    t->deletions.is_full_deployment || changes_find(&t->skipped_large_files, root))
 		return false;
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
 	    (t->comparison_skipped_paths &&
@@ -928,7 +932,7 @@ static bool cutover_awaits_rename(const struct transfer *t, const char *root)
 
 static bool cutover_is_large_file(const struct transfer *t, const char *path)
 {
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
 	return !entry_open(t->installer->top_fd, path, &live) && entry_is_file(&live) &&
 	       live.st.stx_size > large_files_size_threshold(t->options->large_files);
@@ -943,13 +947,15 @@ static void cutover_remove_or_defer(struct transfer *t, const char *path)
 	if (!root)
 		return;
 	if (root->kind == CHANGE_DELETED) {
-		if (cutover_awaits_rename(t, root->path) || t->expects_more_files ||
+		if (cutover_deletion_may_be_rename(t, root->path) || t->expects_more_files ||
 		    changes_find_topmost_ancestor(&t->link_targets_in_use, path) ||
 		    cutover_may_break_link(t, root->path) ||
-		    (t->large_files_outstanding && !changes_find(&t->skipped_large, root->path) &&
+		    (t->large_files_outstanding &&
+		     !changes_find(&t->skipped_large_files, root->path) &&
 		     cutover_is_large_file(t, path)))
 			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
-		else if ((r = install_remove(in, path, changes_find(&t->moved_files, path))) > 0)
+		else if ((r = installer_remove_path(in, path,
+						    changes_find(&t->moved_files, path))) > 0)
 			path_times_drop(&t->history->new_path_arrivals, path);
 		else if (r)
 			changes_add(&t->blocked_paths, CHANGE_DELETED, root->path);
@@ -958,24 +964,24 @@ static void cutover_remove_or_defer(struct transfer *t, const char *path)
 		changes_add(&t->history->approved_deletions, CHANGE_DELETED, path);
 }
 
-enum pass_step transfer_cutover(struct pass *p)
+enum pass_step transfer_cutover(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	const size_t count = t->cutover_paths.count;
 	const struct deletions *d = &t->deletions;
 
 	if (count && t->cutover_index < CUTOVER_PHASE_COUNT * count) {
-		cutover_switch_path(t, &t->cutover_paths.items[t->cutover_index % count],
-				    (enum cutover_phase)(t->cutover_index / count));
+		cutover_install_or_defer(t, &t->cutover_paths.items[t->cutover_index % count],
+					 (enum cutover_phase)(t->cutover_index / count));
 		t->cutover_index++;
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
 		if (t->searching_links)
-			cutover_defer_broken_link(t, &t->walk.entry);
+			cutover_defer_link_at_risk(t, &t->walk.entry);
 	} else if (t->remove_index < d->entries.count) {
 		const size_t i = d->entries.count - ++t->remove_index;
 
-		if (d->classes.data[i] != DELETION_HELD)
+		if (d->entry_classes.data[i] != DELETION_HELD)
 			cutover_remove_or_defer(t, d->entries.items[i].path);
 	} else {
 		return PASS_SWITCH_SNAPSHOT;
@@ -984,12 +990,12 @@ enum pass_step transfer_cutover(struct pass *p)
 }
 
 /* Queues the skipped large files. Called last, so that their parent directories exist. */
-void transfer_queue_large_files(const struct pass *p)
+void transfer_queue_large_files(const struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
-	for (size_t i = 0; !p->stopping && i < t->skipped_large.count; i++) {
-		const char *path = t->skipped_large.items[i].path;
+	for (size_t i = 0; !p->stopping && i < t->skipped_large_files.count; i++) {
+		const char *path = t->skipped_large_files.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
 		const bool by_content = origin || changes_find(p->options.announced_paths, path) ||
 					changes_find(&p->ctx->pass_history->unverified_files, path);
