@@ -23,8 +23,7 @@
 #define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
 #define RECORD_PARAM_PREFIX "param."
-#define RECORD_HOST_DEFAULT_PREFIX                                                                 \
-	"default." /* prefix of the defaults that were chosen for this host */
+#define RECORD_HOST_DEFAULT_PREFIX "default."
 #define CALL_FILE_NAME_MAX 160
 
 const char *call_run_directory(void)
@@ -277,16 +276,15 @@ void call_load_record(struct call *call)
  */
 static int call_load_host_defaults(struct call *call)
 {
+	const size_t prefix_length = strlen(RECORD_HOST_DEFAULT_PREFIX);
 	void *config = NULL;
 	int r;
 
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 
-		if (!strncmp(entry->key, RECORD_HOST_DEFAULT_PREFIX,
-			     strlen(RECORD_HOST_DEFAULT_PREFIX)))
-			(void)record_set(&call->host_defaults,
-					 entry->key + strlen(RECORD_HOST_DEFAULT_PREFIX),
+		if (!strncmp(entry->key, RECORD_HOST_DEFAULT_PREFIX, prefix_length))
+			(void)record_set(&call->host_defaults, entry->key + prefix_length,
 					 entry->value);
 	}
 	if (record_get(&call->run_record, "role") && !call_find_changed_param(call, true))

@@ -40,14 +40,13 @@ struct call {
 	struct record run_record;
 	struct record host_defaults; /* by parameter name; they override the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
-	char attribute_cache_path
-		[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
-	char cleaner_marker_path[520]; /* identifies the recovery process (ocf/recovery.h) */
+	char attribute_cache_path[512];	       /* see ocf/attribute_cache.h */
+	char cleaner_marker_path[520];	       /* identifies the failure cleaner (ocf/recovery.h) */
 	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
 
-	void *host_check_cache; /* results of mysql_check_host, reused by observe and activate in the same start */
-	void (*free_host_check_cache)(void *host_cache); /* may be NULL */
+	void *host_check_cache; /* results of check_host, reused later in the same start */
+	void (*free_host_check_cache)(void *cache); /* may be NULL */
 };
 
 /*

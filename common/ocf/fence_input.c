@@ -127,8 +127,7 @@ static int input_read_all(char *text, int fd, const struct deadline *deadline, s
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0)
-			return fault_set(fault, FAULT_GENERIC, -errno,
-					 "cannot read standard input: %s", strerror(errno));
+			return fault_set_errno(fault, -errno, "cannot read standard input");
 		if (!n)
 			return (int)used;
 		used += (size_t)n;

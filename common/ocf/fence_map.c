@@ -17,7 +17,7 @@
 #include "ocf/fence_input.h"
 
 #define CIB_QUERY_TIMEOUT_MS 5000
-#define CIBADMIN_EXIT_NOT_FOUND 105 /* cibadmin's exit code: no such object */
+#define CIBADMIN_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
@@ -36,7 +36,7 @@ struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
-	struct buf unevaluated_constraints;
+	struct buf unevaluated;
 	bool is_opt_in_cluster;	     /* the same applies to all devices */
 	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
@@ -77,7 +77,7 @@ static bool param_is_passed_to_agent(const char *name)
 	       !word_list_contains("action provides stonith_timeout nodename nodeid", name);
 }
 
-/* Appends a parameter. The sum of hashes makes the scope independent of the parameters' order. */
+/* Appends a parameter. plug_namespace_hash is a sum, so the parameters' order does not matter. */
 static void map_add_param(struct fence_device *device, const char *name, const char *value)
 {
 	const size_t start = device->params.length;
@@ -298,8 +298,7 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 static bool has_unevaluated_constraint(const struct fencing_constraints *cluster,
 				       const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_constraints.data,
-			       cluster->unevaluated_constraints.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->unevaluated.data, cluster->unevaluated.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -478,8 +477,8 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_constraints);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_constraints);
+		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated);
+		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated);
 	} else if (location && location_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
@@ -505,13 +504,13 @@ static int fence_map_allocate(struct fence_map *map)
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
-		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_constraints = BUF_INIT};
+		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated = BUF_INIT};
 	int r = fence_map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
 	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.unevaluated_constraints))
+	    buf_error(&cluster.unevaluated))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
 		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
@@ -524,7 +523,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
-	buf_release(&cluster.unevaluated_constraints);
+	buf_release(&cluster.unevaluated);
 	if (r)
 		fence_map_release(map);
 	return r;

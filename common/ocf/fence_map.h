@@ -29,11 +29,10 @@ struct fence_input;
 /* A fence device that is not disabled. */
 struct fence_device {
 	struct buf id, type;
-	struct buf params; /* a sequence of NAME NUL VALUE NUL */
-	uint64_t
-		plug_namespace_hash; /* devices with the same scope interpret a plug in the same way */
-	bool is_own_device;	     /* its parameters are the agent's input */
-	struct fault host_map_error; /* why Pacemaker misreads its pcmk_host_map */
+	struct buf params;	      /* a sequence of NAME NUL VALUE NUL */
+	uint64_t plug_namespace_hash; /* equal for devices that interpret a plug in the same way */
+	bool is_own_device;	      /* its parameters are the agent's input */
+	struct fault host_map_error;  /* why Pacemaker misreads its pcmk_host_map */
 };
 
 /* A node that a device offers to fence. */

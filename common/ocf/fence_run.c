@@ -34,9 +34,8 @@
 #define UNCONFIRMED_RESEND_MAX_MS 16000LL  /* the retry delay doubles up to this limit */
 #define ACCEPTED_RESEND_MIN_MS 10000LL	   /* minimum wait before repeating an accepted request */
 #define ACCEPTED_RESEND_MAX_MS 30000LL
-#define PROGRESS_POLL_INTERVAL_MS 500LL /* first interval between progress queries */
-/* The interval between progress queries doubles up to this limit. */
-#define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL
+#define PROGRESS_POLL_INTERVAL_MS 500LL	     /* first interval between progress queries */
+#define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL /* the interval doubles up to this limit */
 /*
  * Timeout of the power-off request that is sent to a machine that is already off, beyond the
  * device's response time.
@@ -77,8 +76,7 @@ struct plug_progress {
 	enum fence_request_result request_result; /* answer to the last request */
 	enum fence_state state_at_request;	  /* state when the last request was sent */
 	long long request_sent_at_ns; /* clock_ns(CLOCK_MONOTONIC) of the last request */
-	long long
-		resend_after_ms; /* ms after request_sent_at_ns until the request may be repeated */
+	long long resend_after_ms;    /* earliest repetition, counted from request_sent_at_ns */
 	/* These counts determine the exponential back-off. */
 	unsigned int accepted_requests, unconfirmed_requests, progress_queries;
 	struct deadline next_progress_query;
@@ -280,8 +278,8 @@ static int parse_plug_list(struct fence_run *run, const char *text)
 
 	run->plug_count = 0;
 	while (text && *text) {
-		const char *name = text + strspn(text, " \t"),
-			   *end = text + strcspn(text, separators);
+		const char *name = text + strspn(text, " \t");
+		const char *end = text + strcspn(text, separators);
 		struct plug_progress *plug = &run->plugs[run->plug_count];
 
 		text = end + (*end != '\0');

@@ -6,9 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "base/line.h"
 #include "base/num.h"
 #include "base/secret.h"
 #include "ocf/agent.h"
@@ -17,15 +19,9 @@
 
 const char *params_getenv(const char *name, const void *context)
 {
-	static const char prefix[] = "OCF_RESKEY_";
 	char key[128];
-	size_t length = strlen(name) + 1;
 
-	if (length > sizeof(key) - (sizeof(prefix) - 1))
-		return NULL;
-	memcpy(key, prefix, sizeof(prefix) - 1);
-	memcpy(key + sizeof(prefix) - 1, name, length);
-	return getenv(key);
+	return STR_CONCAT(key, "OCF_RESKEY_", name) < sizeof(key) ? getenv(key) : NULL;
 }
 
 const struct param *params_find(const struct agent *agent, const char *name)
@@ -125,11 +121,9 @@ static int param_parse_addresses(const struct param *p, const char *text, struct
 	int r = inet_list_parse(text, list, &at, &length);
 
 	if (r == -EINVAL)
-		return fault_set(
-			fault, FAULT_CONFIGURED, r,
-			"%s: '%.*s' is not an IPv4 or IPv6 address with optional /prefix", p->name,
-			(int)(length < QUOTED_VALUE_LENGTH_MAX ? length : QUOTED_VALUE_LENGTH_MAX),
-			at);
+		return fault_set(fault, FAULT_CONFIGURED, r,
+				 "%s: '%.*s' is not an IPv4 or IPv6 address with optional /prefix",
+				 p->name, (int)MIN(length, QUOTED_VALUE_LENGTH_MAX), at);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s: out of memory", p->name);
 	for (size_t i = 0; i < list->count; i++)
@@ -165,9 +159,9 @@ static int param_parse_value(const struct param *p, const char *text, void *fiel
 	case PARAM_CHOICE:
 		return param_parse_choice(p, text, field, fault);
 	case PARAM_ADDRESS:
-		return inet_parse(text, field) ?
-			       invalid_value_error(p, text, fault, "an IPv4 or IPv6 address") :
-			       0;
+		if (inet_parse(text, field))
+			return invalid_value_error(p, text, fault, "an IPv4 or IPv6 address");
+		return 0;
 	case PARAM_ADDRESSES:
 		return param_parse_addresses(p, text, field, fault);
 	case PARAM_PATH:
@@ -280,12 +274,12 @@ struct param_subset {
 
 static const char *param_subset_get(const char *name, const void *context)
 {
-	const struct param_subset *param_subset = context;
-	const struct param *row = params_find(param_subset->agent, name);
+	const struct param_subset *subset = context;
+	const struct param *row = params_find(subset->agent, name);
 
-	if (!row || !param_subset->param_is_included[row - param_subset->agent->params])
+	if (!row || !subset->param_is_included[row - subset->agent->params])
 		return NULL;
-	return param_subset->source(name, param_subset->source_context);
+	return subset->source(name, subset->source_context);
 }
 
 /* Whether the parameter, or the one that an alias stands for, identifies the resource. */
@@ -299,7 +293,7 @@ static bool param_identifies_resource(const struct agent *agent, const struct pa
 int params_read_valid_subset(const struct agent *agent, param_lookup_fn source, const void *context,
 			     void **ret_config)
 {
-	struct param_subset param_subset = {agent, source, context, NULL};
+	struct param_subset subset = {agent, source, context, NULL};
 	AUTO_FREE bool *included = NULL;
 	void *config = NULL, *extended;
 	size_t count = 0;
@@ -307,19 +301,19 @@ int params_read_valid_subset(const struct agent *agent, param_lookup_fn source, 
 
 	while (agent->params[count].name)
 		count++;
-	param_subset.param_is_included = included = calloc(count + 1, sizeof(*included));
+	subset.param_is_included = included = calloc(count + 1, sizeof(*included));
 	if (!included)
 		return -ENOMEM;
 	for (size_t i = 0; i < count; i++)
 		included[i] = param_identifies_resource(agent, &agent->params[i]);
-	r = params_read(agent, param_subset_get, &param_subset, &config, NULL);
+	r = params_read(agent, param_subset_get, &subset, &config, NULL);
 	if (r)
 		return r;
 	for (size_t i = 0; i < count; i++) {
 		if (included[i] || !source(agent->params[i].name, context))
 			continue;
 		included[i] = true;
-		if (params_read(agent, param_subset_get, &param_subset, &extended, NULL)) {
+		if (params_read(agent, param_subset_get, &subset, &extended, NULL)) {
 			included[i] = false;
 			continue;
 		}

@@ -2,8 +2,6 @@
 /* Parsing an agent's parameters into its configuration struct. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "ocf/param.h"
 
 struct agent;

@@ -64,12 +64,10 @@ static void record_remove_entry(struct record *record, struct record_entry *entr
 	const struct record_entry *last = &record->entries[--record->count];
 	const size_t position = (size_t)(entry - record->entries);
 
-	if (record->key_index.capacity) {
-		hash_index_remove(&record->key_index, entry->key_hash, position);
-		if (entry != last) {
-			hash_index_remove(&record->key_index, last->key_hash, record->count);
-			hash_index_add(&record->key_index, last->key_hash, position);
-		}
+	hash_index_remove(&record->key_index, entry->key_hash, position);
+	if (entry != last) {
+		hash_index_remove(&record->key_index, last->key_hash, record->count);
+		hash_index_add(&record->key_index, last->key_hash, position);
 	}
 	free(entry->owned_strings);
 	*entry = *last;

@@ -30,13 +30,12 @@
 #define CLEANER_MARKER_PATH_MAX 540
 #define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
 
-#define READINESS_POLL_INTERVAL_MS 250 /* between calls of role_ops.check_ready */
-#define READINESS_POLL_INTERVAL_MAX_MS                                                             \
-	2000				/* the limit of that pause, if the calls are expensive */
-#define POLL_DELAY_TO_RUNTIME_RATIO 50	/* the pause is this many times as long as the call */
-#define PACEMAKER_RECHECK_DELAY_MS 1000 /* before a query that confirms the previous one */
-#define PACEMAKER_POLL_INTERVAL_MS 5000 /* between queries of Pacemaker */
-#define PACEMAKER_POLL_WHILE_UNREADY_MS 60000 /* the same, while the node cannot serve */
+#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready */
+#define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
+#define POLL_DELAY_TO_RUNTIME_RATIO 50	    /* the pause is this many times as long as the call */
+#define PACEMAKER_RECHECK_DELAY_MS 1000	    /* before a query that confirms the previous one */
+#define PACEMAKER_POLL_INTERVAL_MS 5000
+#define PACEMAKER_POLL_WHILE_UNREADY_MS 60000
 #define CLEANER_STEP_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
 #define YIELD_TO_PEER_MS 8000	      /* longer than another node waits between two retries */
 #define YIELD_TO_PEER_TOTAL_MAX_MS 600000 /* after this time, a node no longer yields */
@@ -49,17 +48,13 @@ struct failure_cleaner {
 	pid_t attrd_pid; /* fail counts do not outlive this process */
 	struct deadline fail_count_wait_deadline, next_pacemaker_query;
 	struct deadline yield_to_peer_until, yield_to_peer_at_most_until;
-	struct deadline
-		retry_not_before; /* before it, only the end of an outage clears the failure */
+	struct deadline retry_not_before; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	unsigned long long
-		peer_failure_timestamp_sum; /* the previous result of sum_peer_failure_timestamps() */
-	unsigned long long
-		peer_ready_timestamp_sum; /* the previous sum of the other nodes' announcements */
-	bool may_serve_impaired;	  /* the node may serve although it is impaired */
-	bool ready_announced;		  /* the other nodes know that this node is ready again */
+	unsigned long long peer_failure_timestamp_sum, peer_ready_timestamp_sum; /* as last read */
+	bool may_serve_impaired;
+	bool ready_announced;  /* the other nodes know that this node is ready again */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
-	bool ran_nowhere_at_last_query; /* the previous query found the resource on no node */
+	bool ran_nowhere_at_last_query;
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
@@ -71,9 +66,8 @@ static void cleaner_create_marker(const char *path)
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
-static const char *cleaner_action_marker_path(const struct call *call, const char *action,
-					      const char *suffix,
-					      char path[CLEANER_MARKER_PATH_MAX])
+static const char *action_marker_path(const struct call *call, const char *action,
+				      const char *suffix, char path[CLEANER_MARKER_PATH_MAX])
 {
 	(void)str_concat(path, CLEANER_MARKER_PATH_MAX,
 			 (const char *const[]){call->cleaner_marker_path, ".", action, suffix,
@@ -82,14 +76,14 @@ static const char *cleaner_action_marker_path(const struct call *call, const cha
 }
 
 /* Runs crm_resource for this resource. Returns its exit status, or -errno. */
-static int cleaner_run_crm_resource(const struct failure_cleaner *recovery, bool cleanup,
+static int cleaner_run_crm_resource(const struct failure_cleaner *cleaner, bool cleanup,
 				    struct buf *output)
 {
-	const struct call *call = recovery->call;
+	const struct call *call = cleaner->call;
 	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
 	const char *const force = call->promotable ? NULL : "--force";
-	const char *const clear[] = {CRM_RESOURCE_PATH, "--resource",	call->instance, "--cleanup",
-				     "--node",		recovery->node, force,		NULL};
+	const char *const clear[] = {CRM_RESOURCE_PATH, "--resource",  call->instance, "--cleanup",
+				     "--node",		cleaner->node, force,	       NULL};
 	const char *const locate[] = {CRM_RESOURCE_PATH, "--resource", call->instance, "--locate",
 				      NULL};
 	int status = 0;
@@ -110,10 +104,10 @@ static bool cleaner_has_fail_count(const struct call *call)
 }
 
 /* Returns the sum of the other nodes' values of the attribute PREFIX RESOURCE SUFFIX. */
-static unsigned long long sum_peer_attribute(const struct failure_cleaner *recovery,
+static unsigned long long sum_peer_attribute(const struct failure_cleaner *cleaner,
 					     const char *prefix, const char *suffix)
 {
-	const struct call *call = recovery->call;
+	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64];
 	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(name);
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -124,78 +118,78 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *recov
 	(void)STR_CONCAT(name, prefix, call->instance, suffix);
 	(void)spawn_run(argv, &call->deadline, &output, &status);
 	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
-		if (strcmp(node, recovery->node) != 0)
+		if (strcmp(node, cleaner->node) != 0)
 			sum += strtoull(value, NULL, 10);
 	return sum;
 }
 
 /* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
-static unsigned long long sum_peer_failure_timestamps(const struct failure_cleaner *recovery)
+static unsigned long long sum_peer_failure_timestamps(const struct failure_cleaner *cleaner)
 {
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
-	if (strcmp(recovery->call->action, "start") != 0 || call_get_meta("clone_max"))
+	if (strcmp(cleaner->call->action, "start") != 0 || call_get_meta("clone_max"))
 		return 0;
-	return sum_peer_attribute(recovery, "last-failure-", "#start_0");
+	return sum_peer_attribute(cleaner, "last-failure-", "#start_0");
 }
 
 /* Tells a node that serves as the last resort that this one is ready again. */
-static void cleaner_announce_ready(struct failure_cleaner *recovery)
+static void cleaner_announce_ready(struct failure_cleaner *cleaner)
 {
-	const struct call *call = recovery->call;
+	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (recovery->ready_announced || !call->agent->role_ops->allow_serving_impaired)
+	if (cleaner->ready_announced || !call->agent->role_ops->allow_serving_impaired)
 		return;
 	(void)STR_CONCAT(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
-	recovery->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
+	cleaner->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
-static bool cleaner_peer_has_recovered(struct failure_cleaner *recovery)
+static bool cleaner_peer_has_recovered(struct failure_cleaner *cleaner)
 {
-	const unsigned long long previous = recovery->peer_ready_timestamp_sum;
+	const unsigned long long previous = cleaner->peer_ready_timestamp_sum;
 
-	recovery->peer_ready_timestamp_sum =
-		sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
-	return recovery->peer_ready_timestamp_sum > previous;
+	cleaner->peer_ready_timestamp_sum =
+		sum_peer_attribute(cleaner, "", RECOVERED_ATTRIBUTE_SUFFIX);
+	return cleaner->peer_ready_timestamp_sum > previous;
 }
 
-static void cleaner_allow_serving_impaired(struct failure_cleaner *recovery, bool allowed)
+static void cleaner_allow_serving_impaired(struct failure_cleaner *cleaner, bool allowed)
 {
-	recovery->may_serve_impaired = allowed;
-	recovery->call->agent->role_ops->allow_serving_impaired(recovery->call, allowed);
+	cleaner->may_serve_impaired = allowed;
+	cleaner->call->agent->role_ops->allow_serving_impaired(cleaner->call, allowed);
 }
 
 /*
  * Returns whether to leave the retries to a node that has failed more recently. If the nodes took turns,
  * each retry would also move the resources that this one is colocated with, such as a primary database.
  */
-static bool cleaner_yields_retry_to_peer(struct failure_cleaner *recovery)
+static bool cleaner_yields_retry_to_peer(struct failure_cleaner *cleaner)
 {
-	const unsigned long long peer_failures = sum_peer_failure_timestamps(recovery);
+	const unsigned long long peer_failures = sum_peer_failure_timestamps(cleaner);
 
-	if (peer_failures != recovery->peer_failure_timestamp_sum)
-		recovery->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
-	recovery->peer_failure_timestamp_sum = peer_failures;
-	return !deadline_passed(&recovery->yield_to_peer_until) &&
-	       !deadline_passed(&recovery->yield_to_peer_at_most_until);
+	if (peer_failures != cleaner->peer_failure_timestamp_sum)
+		cleaner->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
+	cleaner->peer_failure_timestamp_sum = peer_failures;
+	return !deadline_passed(&cleaner->yield_to_peer_until) &&
+	       !deadline_passed(&cleaner->yield_to_peer_at_most_until);
 }
 
-static void cleaner_clear_failures(struct failure_cleaner *recovery, const char *reason)
+static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *reason)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
-	const struct log *log = &recovery->call->log;
+	const struct log *log = &cleaner->call->log;
 
 	log_line(log, LOG_NOTICE, "clearing the failures on this node: %s", reason);
-	if (cleaner_run_crm_resource(recovery, true, &output)) {
+	if (cleaner_run_crm_resource(cleaner, true, &output)) {
 		log_line(log, LOG_WARNING, "cannot clear the failures with crm_resource: %s",
 			 output.length ? output.data : "no output");
 		return;
 	}
-	recovery->node_was_unready = false;
-	recovery->ran_nowhere_at_last_query = false;
-	recovery->fail_count_wait_deadline = deadline_in(0);
+	cleaner->node_was_unready = false;
+	cleaner->ran_nowhere_at_last_query = false;
+	cleaner->fail_count_wait_deadline = deadline_in(0);
 }
 
 /* Returns whether the output of crm_resource --locate shows an instance that serves. */
@@ -207,54 +201,53 @@ static bool resource_has_active_instance(const struct call *call, const char *lo
 }
 
 /* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
-static bool cleaner_clear_failures_if_due(struct failure_cleaner *recovery, int readiness)
+static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int readiness)
 {
-	struct call *call = recovery->call;
+	struct call *call = cleaner->call;
 	AUTO_BUF struct buf located = BUF_INIT;
-	const bool was_stopped = recovery->ran_nowhere_at_last_query;
+	const bool ran_nowhere = cleaner->ran_nowhere_at_last_query;
 	char path[CLEANER_MARKER_PATH_MAX];
 	int r;
 
-	recovery->ran_nowhere_at_last_query = false;
-	recovery->next_pacemaker_query = deadline_in(
+	cleaner->ran_nowhere_at_last_query = false;
+	cleaner->next_pacemaker_query = deadline_in(
 		readiness < 0 ? PACEMAKER_POLL_WHILE_UNREADY_MS : PACEMAKER_POLL_INTERVAL_MS);
-	if (node_attribute_attrd_pid() != recovery->attrd_pid)
+	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
 		return false;
-	if (recovery->may_serve_impaired &&
-	    (readiness ? cleaner_peer_has_recovered(recovery) : recovery->node_was_unready))
-		cleaner_allow_serving_impaired(recovery, false);
+	if (cleaner->may_serve_impaired &&
+	    (readiness ? cleaner_peer_has_recovered(cleaner) : cleaner->node_was_unready))
+		cleaner_allow_serving_impaired(cleaner, false);
 	if (!readiness && !cleaner_has_fail_count(call)) {
-		if (recovery->node_was_unready)
-			cleaner_announce_ready(recovery);
-		recovery->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
-		return !deadline_passed(&recovery->fail_count_wait_deadline);
+		if (cleaner->node_was_unready)
+			cleaner_announce_ready(cleaner);
+		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
+		return !deadline_passed(&cleaner->fail_count_wait_deadline);
 	}
-	if (!readiness && recovery->node_was_unready) {
-		cleaner_clear_failures(recovery, "the fault has ended");
-		cleaner_announce_ready(recovery);
+	if (!readiness && cleaner->node_was_unready) {
+		cleaner_clear_failures(cleaner, "the fault has ended");
+		cleaner_announce_ready(cleaner);
 		return true;
 	}
-	if (!readiness && cleaner_yields_retry_to_peer(recovery))
+	if (!readiness && cleaner_yields_retry_to_peer(cleaner))
 		return true;
-	r = cleaner_run_crm_resource(recovery, false, &located);
-	if (r || readiness < 0 || !deadline_passed(&recovery->retry_not_before) ||
+	r = cleaner_run_crm_resource(cleaner, false, &located);
+	if (r || readiness < 0 || !deadline_passed(&cleaner->retry_not_before) ||
 	    resource_has_active_instance(call, located.data) ||
 	    (readiness && !cleaner_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
-	if (!was_stopped) {
-		recovery->ran_nowhere_at_last_query = true;
-		recovery->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
+	if (!ran_nowhere) {
+		cleaner->ran_nowhere_at_last_query = true;
+		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return true;
 	}
 	if (readiness && call->agent->role_ops->allow_serving_impaired) {
-		(void)cleaner_peer_has_recovered(recovery);
-		cleaner_allow_serving_impaired(recovery, true);
+		(void)cleaner_peer_has_recovered(cleaner);
+		cleaner_allow_serving_impaired(cleaner, true);
 	}
-	if (recovery->is_hard_error)
-		cleaner_create_marker(
-			cleaner_action_marker_path(call, call->action, "-retried", path));
-	cleaner_clear_failures(recovery, "no other node provides the service");
+	if (cleaner->is_hard_error)
+		cleaner_create_marker(action_marker_path(call, call->action, "-retried", path));
+	cleaner_clear_failures(cleaner, "no other node provides the service");
 	return true;
 }
 
@@ -273,15 +266,15 @@ static int cleaner_check_node_ready(struct call *call)
 	return r;
 }
 
-static void failure_cleaner_loop(struct failure_cleaner *recovery)
+static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 {
 	struct stat st;
 	int previous = 0;
 
-	while (!fstat(recovery->marker_fd, &st) && st.st_nlink) {
+	while (!fstat(cleaner->marker_fd, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(CLEANER_MARKER_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
-		const int readiness = cleaner_check_node_ready(recovery->call);
+		const int readiness = cleaner_check_node_ready(cleaner->call);
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
@@ -290,29 +283,28 @@ static void failure_cleaner_loop(struct failure_cleaner *recovery)
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
-			recovery->next_pacemaker_query =
+			cleaner->next_pacemaker_query =
 				deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
 							READINESS_POLL_INTERVAL_MS);
 		previous = readiness;
-		recovery->node_was_unready = recovery->node_was_unready || readiness;
-		recovery->ready_announced = recovery->ready_announced && !readiness;
-		if ((started && !recovery->node_was_unready) ||
-		    (deadline_passed(&recovery->next_pacemaker_query) &&
-		     !cleaner_clear_failures_if_due(recovery, readiness)))
+		cleaner->node_was_unready = cleaner->node_was_unready || readiness;
+		cleaner->ready_announced = cleaner->ready_announced && !readiness;
+		if ((started && !cleaner->node_was_unready) ||
+		    (deadline_passed(&cleaner->next_pacemaker_query) &&
+		     !cleaner_clear_failures_if_due(cleaner, readiness)))
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(recovery->marker_fd, &st) && st.st_nlink)
-		(void)unlink(recovery->call->cleaner_marker_path);
+	if (!fstat(cleaner->marker_fd, &st) && st.st_nlink)
+		(void)unlink(cleaner->call->cleaner_marker_path);
 }
 
 static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
 {
 	char path[CLEANER_MARKER_PATH_MAX];
 	const bool retried =
-		hard &&
-		!access(cleaner_action_marker_path(call, call->action, "-retried", path), F_OK);
-	struct failure_cleaner recovery = {
+		hard && !access(action_marker_path(call, call->action, "-retried", path), F_OK);
+	struct failure_cleaner cleaner = {
 		.call = call,
 		.node = call_local_node_name(),
 		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
@@ -324,25 +316,25 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 
 	call_leave_namespace(call);
 	cleaner_create_marker(call->cleaner_marker_path);
-	recovery.marker_fd = open(call->cleaner_marker_path, O_RDONLY | O_CLOEXEC);
-	child = recovery.marker_fd < 0 ? -1 : fork();
+	cleaner.marker_fd = open(call->cleaner_marker_path, O_RDONLY | O_CLOEXEC);
+	child = cleaner.marker_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
 			&call->log, LOG_WARNING,
 			"cannot start the process that clears this failure when the fault ends: %s",
 			strerror(errno));
 	if (child) {
-		cleanup_close(&recovery.marker_fd);
+		cleanup_close(&cleaner.marker_fd);
 		return;
 	}
 	call->action = action;
 	call_drop_host_check_cache(call);
 	call_unsetenv_secrets(call);
-	detach_this_process("quorate-recover", recovery.marker_fd, call->original_netns);
-	recovery.attrd_pid = node_attribute_attrd_pid();
+	detach_this_process("quorate-recover", cleaner.marker_fd, call->original_netns);
+	cleaner.attrd_pid = node_attribute_attrd_pid();
 	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
-	recovery.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&recovery);
-	failure_cleaner_loop(&recovery);
+	cleaner.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&cleaner);
+	failure_cleaner_loop(&cleaner);
 	_exit(0);
 }
 
@@ -359,7 +351,7 @@ void failure_cleaner_on_action_start(const struct call *call)
 
 	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
-		cleaner_create_marker(cleaner_action_marker_path(call, "start", "", path));
+		cleaner_create_marker(action_marker_path(call, "start", "", path));
 }
 
 void failure_cleaner_on_action_exit(struct call *call, int code)
@@ -373,18 +365,17 @@ void failure_cleaner_on_action_exit(struct call *call, int code)
 	    !failure_cleanup_applies(call))
 		return;
 	if (stop) {
-		if (code == OCF_SUCCESS &&
-		    !unlink(cleaner_action_marker_path(call, "start", "", path)))
+		if (code == OCF_SUCCESS && !unlink(action_marker_path(call, "start", "", path)))
 			fork_failure_cleaner(call, "start", false);
 		return;
 	}
 	if (start)
-		(void)unlink(cleaner_action_marker_path(call, "start", "", path));
+		(void)unlink(action_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
 		(void)file_write_existing(call->cleaner_marker_path,
 					  CLEANER_MARKER_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
-		(void)unlink(cleaner_action_marker_path(call, call->action, "-retried", path));
+		(void)unlink(action_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))

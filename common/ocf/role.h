@@ -16,7 +16,7 @@
  *		observe, decide		another operation may have finished in between
  *		reconcile		if the repair is still needed
  *		observe, decide
- *	publish
+ *	publish_state
  */
 #pragma once
 
