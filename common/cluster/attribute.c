@@ -25,7 +25,6 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 	}
 	retry_reset(&attribute->retry);
 	attribute->attrd_holds_sent_value = true;
-	memcpy(attribute->sent_value, attribute->in_flight_value, sizeof(attribute->sent_value));
 	attribute_run_updater(attribute);
 }
 
@@ -49,9 +48,8 @@ static void attribute_run_updater(void *data)
 		return;
 	attribute->attrd_holds_sent_value = false; /* an update that fails may still take effect */
 	attribute->attrd_pid = attrd_pid;
-	memcpy(attribute->in_flight_value, attribute->wanted_value,
-	       sizeof(attribute->in_flight_value));
-	node_attribute_build_argv(attribute->name, attribute->in_flight_value, argv);
+	memcpy(attribute->sent_value, attribute->wanted_value, sizeof(attribute->sent_value));
+	node_attribute_build_argv(attribute->name, attribute->sent_value, argv);
 	if (child_start(attribute->loop, &options, &attribute->attrd_updater_child, NULL))
 		retry_later(&attribute->retry);
 }

@@ -26,7 +26,7 @@ struct node {
 struct node_list {
 	struct node *nodes; /* owned; in the order of the configuration */
 	size_t count;
-	uint32_t local_id; /* ID of the local node */
+	uint32_t local_id;
 };
 
 #define NODE_LIST_INIT ((struct node_list){.nodes = NULL})

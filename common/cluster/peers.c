@@ -154,11 +154,11 @@ static void peers_send_ping(struct peers *peers)
 		peers->sent_ping_seq = number;
 }
 
-static void peers_set_ping_overdue(struct peers *peers, bool ping_overdue)
+static void peers_set_ping_overdue(struct peers *peers, bool overdue)
 {
-	if (peers->ping_overdue == ping_overdue)
+	if (peers->ping_overdue == overdue)
 		return;
-	peers->ping_overdue = ping_overdue;
+	peers->ping_overdue = overdue;
 	peers_notify_quorum_listener(peers);
 }
 
@@ -240,15 +240,15 @@ static void peers_changes_from_cpg(struct peers_change *changes, const struct cp
 				   size_t count)
 {
 	/* Any other reason is PEER_REASON_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
-	static const enum peers_change_reason cpg_to_peer_reason[] = {
+	static const enum peers_change_reason reasons[] = {
 		[CPG_REASON_LEAVE] = PEER_REASON_LEAVE,
 		[CPG_REASON_NODEDOWN] = PEER_REASON_NODEDOWN,
 		[CPG_REASON_PROCDOWN] = PEER_REASON_PROCDOWN};
 
 	for (size_t i = 0; i < count; i++)
 		changes[i] = (struct peers_change){{list[i].nodeid, list[i].pid},
-						   list[i].reason < ARRAY_SIZE(cpg_to_peer_reason) ?
-							   cpg_to_peer_reason[list[i].reason] :
+						   list[i].reason < ARRAY_SIZE(reasons) ?
+							   reasons[list[i].reason] :
 							   PEER_REASON_JOIN};
 }
 

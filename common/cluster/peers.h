@@ -63,7 +63,7 @@ struct peers_ops {
 /* maximum bytes queued while corosync returns "try again" */
 #define PEERS_QUEUE_BYTES_MAX (4U * 1024 * 1024)
 #define PEERS_PING_INTERVAL_MS 1000
-#define PEERS_PING_TIMEOUT_MS 2000 /* ping timeout; causes QUORUM_PING_TIMEOUT (cluster/quorum.h) */
+#define PEERS_PING_TIMEOUT_MS 2000 /* causes QUORUM_PING_TIMEOUT (cluster/quorum.h) */
 
 /*
  * Starts joining the group, whose name has at most 120 bytes and is the same on all nodes. The
@@ -87,7 +87,7 @@ int peers_send_to_new_releases(struct peers *peers, const void *bytes, size_t le
 enum peers_state peers_state(const struct peers *peers);
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count);
 
-/* Returns this daemon's identity in the group; its node is 0 until it has joined. */
+/* Returns this daemon's identity in the group; its nodeid is 0 until it has joined. */
 struct peer peers_self(const struct peers *peers);
 
 /* Gets the ring ID of the latest messages, for comparison with that of cluster/quorum.h. */

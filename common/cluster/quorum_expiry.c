@@ -39,7 +39,7 @@ static void quorum_expire_if_due(void *data)
 
 	if (!expiry->timer_running || expiry->has_expired)
 		return;
-	if (!quorum_unconfirmed_too_long(&expiry->ring_timing, &expiry->unconfirmed_state,
+	if (!quorum_unconfirmed_too_long(&expiry->ring_timing, &expiry->unconfirmed,
 					 clock_ms(CLOCK_MONOTONIC), &wait)) {
 		loop_timer_set(&expiry->expiry_timer, wait);
 		return;
@@ -64,10 +64,10 @@ static void on_corosync_ping_done(void *data)
 
 	expiry->ping_job = NULL;
 	if (query->answered) {
-		expiry->unconfirmed_state.corosync_stalled |= stall_may_have_changed_ring(
+		expiry->unconfirmed.corosync_stalled |= stall_may_have_changed_ring(
 			&expiry->ring_timing,
-			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed_state.ping_sent_at);
-		expiry->unconfirmed_state.ping_sent_at = 0;
+			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.ping_sent_at);
+		expiry->unconfirmed.ping_sent_at = 0;
 	}
 	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	quorum_expire_if_due(expiry);
@@ -79,8 +79,8 @@ static void corosync_ping_start(void *data)
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
 	struct quorum_expiry *expiry = data;
 
-	if (!expiry->unconfirmed_state.ping_sent_at)
-		expiry->unconfirmed_state.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+	if (!expiry->unconfirmed.ping_sent_at)
+		expiry->unconfirmed.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
 	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
 		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	quorum_expire_if_due(expiry);
@@ -107,8 +107,7 @@ static void on_ring_timing_refresh_done(void *data)
 		expiry->ring_timing = query->ring_timing;
 		retry_reset(&expiry->ring_timing_retry);
 		loop_timer_set(&expiry->ring_timing_retry.timer,
-			       expiry->must_reread_ring_timing ? 0 :
-								 RING_TIMING_REFRESH_INTERVAL_MS);
+			       expiry->must_reread_timing ? 0 : RING_TIMING_REFRESH_INTERVAL_MS);
 	}
 	quorum_expire_if_due(expiry);
 }
@@ -119,8 +118,8 @@ static void ring_timing_refresh_start(void *data)
 						    on_ring_timing_refresh_done, free};
 	struct quorum_expiry *expiry = data;
 
-	expiry->must_reread_ring_timing = expiry->ring_timing_job != NULL;
-	if (!expiry->must_reread_ring_timing &&
+	expiry->must_reread_timing = expiry->ring_timing_job != NULL;
+	if (!expiry->must_reread_timing &&
 	    !corosync_query_start(expiry, &ops, &expiry->ring_timing_job))
 		retry_later(&expiry->ring_timing_retry);
 }
@@ -137,7 +136,7 @@ void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed
 	if (expiry->timer_running)
 		return;
 	expiry->timer_running = true;
-	expiry->unconfirmed_state = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
+	expiry->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
 	quorum_expiry_reread_timeouts(expiry);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
 	loop_timer_set(&expiry->ping_timer, 0);
@@ -153,8 +152,8 @@ void quorum_expiry_stop_timer(struct quorum_expiry *expiry)
 
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds)
 {
-	expiry->unconfirmed_state.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
-	expiry->unconfirmed_state.corosync_stalled |=
+	expiry->unconfirmed.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
+	expiry->unconfirmed.corosync_stalled |=
 		stall_may_have_changed_ring(&expiry->ring_timing, milliseconds);
 }
 

@@ -21,10 +21,10 @@ struct quorum_expiry {
 	void (*on_expired)(void *data);
 	void *data;
 	struct ring_timing ring_timing;
-	struct unconfirmed_quorum unconfirmed_state;
-	bool timer_running;	      /* quorum is unconfirmed */
-	bool has_expired;	      /* the time limit for that has passed */
-	bool must_reread_ring_timing; /* corosync's timeouts must be read again after the read in progress */
+	struct unconfirmed_quorum unconfirmed;
+	bool timer_running;	 /* quorum is unconfirmed */
+	bool has_expired;	 /* the time limit for that has passed */
+	bool must_reread_timing; /* after the read of ring_timing that is in progress */
 	struct blocking_job *ping_job, *ring_timing_job;
 	struct loop_timer expiry_timer, ping_timer;
 	struct retry ring_timing_retry;
