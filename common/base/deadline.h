@@ -15,7 +15,7 @@
 #define NS_PER_SEC 1000000000LL
 
 struct deadline {
-	long long at_ns; /* nanoseconds of CLOCK_MONOTONIC */
+	long long at_ns; /* of CLOCK_MONOTONIC */
 };
 
 long long clock_ns(clockid_t clock);
@@ -28,7 +28,6 @@ struct deadline deadline_in(long long milliseconds);
 /* Returns the earlier of deadline and this many milliseconds from now. */
 struct deadline deadline_capped(const struct deadline *deadline, long long milliseconds);
 
-/* Returns the deadline this many milliseconds before another. */
 struct deadline deadline_minus_ms(const struct deadline *deadline, long long milliseconds);
 
 bool deadline_passed(const struct deadline *deadline);

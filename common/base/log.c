@@ -15,7 +15,7 @@
 #include "base/num.h"
 
 #define LOG_LINE_MAX 1024
-#define LOG_INSTANCE_NAME_MAX 64 /* maximum length of the instance name in the tag */
+#define LOG_INSTANCE_NAME_MAX 64 /* in the tag */
 
 void log_init(struct log *log, const char *program, const char *instance)
 {

@@ -11,7 +11,7 @@
 
 struct fault;
 
-#define SECRET_FILE_SIZE_MAX 65536 /* maximum file size in bytes */
+#define SECRET_FILE_SIZE_MAX 65536 /* bytes */
 
 struct secret {
 	char *text; /* owned; NULL: none */

@@ -95,14 +95,13 @@ int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, siz
 struct dir_removal {
 	dev_t root_st_dev;
 	int top_dir_fd;	      /* the directory that is being removed */
-	bool hit_depth_limit; /* a directory was moved into it */
+	bool hit_depth_limit; /* a directory at that depth was moved to the top */
 };
 
-static int untrusted_dir_remove_recursive(struct dir_removal *removal, int dir, const char *name,
-					  int depth);
+static int remove_recursive(struct dir_removal *removal, int dir, const char *name, int depth);
 
 /* Removes all that it can, and returns the first error. */
-static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, int depth)
+static int remove_contents(struct dir_removal *removal, int fd, int depth)
 {
 	AUTO_DIR DIR *directory = fdopendir(fd);
 	int r = 0;
@@ -115,9 +114,7 @@ static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, in
 		removal->top_dir_fd = fd;
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		const bool dots = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
-		const int error =
-			dots ? 0 :
-			       untrusted_dir_remove_recursive(removal, fd, entry->d_name, depth);
+		const int error = dots ? 0 : remove_recursive(removal, fd, entry->d_name, depth);
 
 		r = r ? r : error;
 	}
@@ -125,8 +122,7 @@ static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, in
 }
 
 /* Removes name recursively. Does not descend into mount points. */
-static int untrusted_dir_remove_recursive(struct dir_removal *removal, int dir, const char *name,
-					  int depth)
+static int remove_recursive(struct dir_removal *removal, int dir, const char *name, int depth)
 {
 	AUTO_CLOSE int fd = -1;
 	char moved[32];
@@ -148,7 +144,7 @@ static int untrusted_dir_remove_recursive(struct dir_removal *removal, int dir, 
 		removal->hit_depth_limit = true;
 		return renameat(dir, name, removal->top_dir_fd, moved) < 0 ? -errno : 0;
 	}
-	r = untrusted_dir_remove_contents(removal, TAKE_FD(fd), depth + 1);
+	r = remove_contents(removal, TAKE_FD(fd), depth + 1);
 	if (r || !unlinkat(dir, name, AT_REMOVEDIR))
 		return r;
 	return !depth && removal->hit_depth_limit ? -EAGAIN : -errno;
@@ -180,7 +176,7 @@ int untrusted_dir_remove_entry(int dir, const char *name)
 		return -errno;
 	do {
 		removal = (struct dir_removal){.root_st_dev = st.st_dev};
-		r = untrusted_dir_remove_recursive(&removal, dir, name, 0);
+		r = remove_recursive(&removal, dir, name, 0);
 	} while (r == -EAGAIN && removal.hit_depth_limit);
 	return r;
 }
@@ -238,7 +234,7 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 }
 
 /*
- * Opens `path` with the file system identity of `uid`, in the calling thread only, so that the kernel
+ * Opens `path` with the file system identity of `user`, in the calling thread only, so that the kernel
  * checks every directory and link as it would for that user. Links such as /proc/self/fd/N are not
  * followed. A caller that is not root uses its own permissions. Returns 0 or -errno.
  */

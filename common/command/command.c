@@ -159,8 +159,6 @@ int sibling_program_path(const char *name, char path[COMMAND_PATH_MAX])
 	if (!slash)
 		return -ENOENT;
 	used = (size_t)(slash + 1 - path);
-	return (size_t)snprintf(path + used, COMMAND_PATH_MAX - used, "%s", name) <
-			       COMMAND_PATH_MAX - used ?
-		       0 :
-		       -ENAMETOOLONG;
+	used += (size_t)snprintf(path + used, COMMAND_PATH_MAX - used, "%s", name);
+	return used < COMMAND_PATH_MAX ? 0 : -ENAMETOOLONG;
 }

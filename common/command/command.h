@@ -41,7 +41,7 @@ struct command_option {
 	const char *value_placeholder;
 	const char *help; /* NULL hides the option */
 	command_completer *complete_value;
-	char short_option; /* of the short form, or 0 */
+	char short_option; /* or 0 */
 };
 
 #define COMMAND_OPTIONS(...) ((const struct command_option[]){__VA_ARGS__, {.name = NULL}})

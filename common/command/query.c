@@ -137,9 +137,9 @@ int print_daemon_status(const struct command_line *line, const struct local_daem
 	describe_daemon_version(line, daemon, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
-	return strstr(text.data, NODE_NOT_RESPONDING_TEXT) ?
-		       fail_node_not_responding(line, daemon) :
-		       COMMAND_OK;
+	if (strstr(text.data, NODE_NOT_RESPONDING_TEXT))
+		return fail_node_not_responding(line, daemon);
+	return COMMAND_OK;
 }
 
 static int print_matching_daemons_status(const struct command_line *line)

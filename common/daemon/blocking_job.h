@@ -14,13 +14,12 @@ struct loop;
 struct blocking_job_ops {
 	void (*run)(void *data);  /* called in the job's thread */
 	void (*done)(void *data); /* called on the loop after run(), unless abandoned */
-	void (*free_if_abandoned)(
-		void *data); /* frees the data of an abandoned job, in either thread */
+	void (*free_if_abandoned)(void *data); /* frees the data, in either thread */
 };
 
 /* Starts the job. Returns 0, or -errno with the fault set and without calling any callback. */
 int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, void *data,
 		       struct blocking_job **ret_job, struct fault *fault);
 
-/* Cancels done(); abandon() is called instead, once run() has returned. Sets *job to NULL. */
+/* Cancels done(); free_if_abandoned() is called instead, once run() has returned. Sets *job to NULL. */
 void blocking_job_abandon(struct blocking_job **job);

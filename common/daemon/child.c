@@ -247,18 +247,18 @@ void child_set_callbacks(struct child *child, const struct child_ops *ops, void 
 	child->data = data;
 }
 
-void child_pass_to_reexec(struct child **child, struct reexec_state *handover)
+void child_pass_to_reexec(struct child **child, struct reexec_state *state)
 {
 	struct child *self = TAKE_PTR(*child);
 
 	if (!self)
 		return;
-	reexec_pass_number(handover, "child", self->pid);
+	reexec_pass_number(state, "child", self->pid);
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++) {
 		const int fd = TAKE_FD(self->stream_fds[s]); /* stays open across the exec */
 
 		loop_unwatch(self->loop, fd);
-		reexec_pass_fd(handover, child_stream_names[s], fd);
+		reexec_pass_fd(state, child_stream_names[s], fd);
 	}
 	child_release(self);
 }

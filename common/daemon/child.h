@@ -2,10 +2,10 @@
 /*
  * A child process that runs in parallel with the event loop.
  *
- *	static const struct child_ops ops = {.output = on_output, .done = on_exit};
- *	struct child_options plan = {.argv = argv, .ops = &ops, .data = me, .timeout_ms = 30000,
- *				  .input = paths.data, .stdin_length = paths.length};
- *	child_start(loop, &plan, &me->child, &fault);
+ *	static const struct child_ops ops = {.on_output = on_output, .on_exited = on_exited};
+ *	struct child_options options = {.argv = argv, .ops = &ops, .data = me, .timeout_ms = 30000,
+ *					.stdin_data = paths.data, .stdin_length = paths.length};
+ *	child_start(loop, &options, &me->child, &fault);
  *
  * The child inherits the environment and no descriptors except the standard streams. It has default
  * signal handling and its own process group, and gets SIGKILL if the daemon dies for any reason. At
@@ -48,10 +48,10 @@ struct child_options {
 	 */
 	const int *writable_dir_fd;
 	bool nosymfollow;	/* as in struct launch_options (host/launch.h) */
-	const void *stdin_data; /* data for its stdin, copied; NULL: /dev/null */
+	const void *stdin_data; /* copied; NULL: /dev/null */
 	size_t stdin_length;
 	bool stdin_is_written_later; /* stdin is a pipe that child_write_input() fills later */
-	long long timeout_ms;	     /* time limit; 0: none */
+	long long timeout_ms;	     /* 0: none */
 	const struct privileges *max_privileges; /* see host/privileges.h; NULL: all */
 	const struct child_ops *ops;
 	void *data;
@@ -74,12 +74,12 @@ void child_set_callbacks(struct child *child, const struct child_ops *ops, void 
  * and sets *child to NULL. Only one child can be passed. That program calls child_adopt_after_reexec(), which
  * returns 0, -ENOENT if no child was passed, or another -errno.
  */
-void child_pass_to_reexec(struct child **child, struct reexec_state *handover);
+void child_pass_to_reexec(struct child **child, struct reexec_state *state);
 int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, void *data,
 			     struct child **ret_child);
 
 /*
- * Sends SIGTERM to the child's process group, and SIGKILL after the grace period. done() is still
+ * Sends SIGTERM to the child's process group, and SIGKILL after the grace period. on_exited() is still
  * called.
  */
 void child_terminate(struct child *child);

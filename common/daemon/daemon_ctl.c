@@ -91,9 +91,9 @@ int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct
 	*ret_fd = reexec_take_fd("lock");
 	if (*ret_fd >= 0 && !fcntl(*ret_fd, F_SETLK, &lock))
 		return 0;
-	return getenv(DAEMON_PREDECESSOR_ENV_VAR) ?
-		       0 :
-		       daemon_ctl_lock_or_set_fault(ctl, ret_fd, fault);
+	if (getenv(DAEMON_PREDECESSOR_ENV_VAR))
+		return 0;
+	return daemon_ctl_lock_or_set_fault(ctl, ret_fd, fault);
 }
 
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)

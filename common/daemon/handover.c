@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/close_range.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,35 +15,33 @@
 
 #include "base/num.h"
 
-#define COMPAT_CLOSE_RANGE_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
-
-void reexec_pass_number(struct reexec_state *handover, const char *key, long long value)
+void reexec_pass_number(struct reexec_state *state, const char *key, long long value)
 {
-	buf_addf(&handover->key_value_pairs, "%s=%lld ", key, value);
+	buf_addf(&state->key_value_pairs, "%s=%lld ", key, value);
 }
 
-void reexec_pass_fd(struct reexec_state *handover, const char *key, int fd)
+void reexec_pass_fd(struct reexec_state *state, const char *key, int fd)
 {
-	if (fd < 0 || handover->fd_count == REEXEC_FDS_MAX)
+	if (fd < 0 || state->fd_count == REEXEC_FDS_MAX)
 		return;
-	handover->fds[handover->fd_count++] = fd;
-	reexec_pass_number(handover, key, fd);
+	state->fds[state->fd_count++] = fd;
+	reexec_pass_number(state, key, fd);
 }
 
-int reexec_daemon(struct reexec_state *handover, const char *program, const char *base)
+int reexec_daemon(struct reexec_state *state, const char *program, const char *base)
 {
 	const char *const argv[] = {program, "daemon", base, NULL};
 	sigset_t none;
-	int r = buf_error(&handover->key_value_pairs);
+	int r = buf_error(&state->key_value_pairs);
 
-	if (!r && setenv(REEXEC_ENV_VAR, handover->key_value_pairs.data, 1))
+	if (!r && setenv(REEXEC_ENV_VAR, state->key_value_pairs.data, 1))
 		r = -errno;
-	buf_release(&handover->key_value_pairs);
+	buf_release(&state->key_value_pairs);
 	if (r)
 		return r;
-	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, COMPAT_CLOSE_RANGE_CLOEXEC);
-	for (size_t i = 0; i < handover->fd_count; i++)
-		(void)fcntl(handover->fds[i], F_SETFD, 0);
+	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+	for (size_t i = 0; i < state->fd_count; i++)
+		(void)fcntl(state->fds[i], F_SETFD, 0);
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 	(void)execv(program, (char *const *)(uintptr_t)argv);

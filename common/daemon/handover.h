@@ -6,10 +6,10 @@
  * children die with their parent. execve(2) keeps the process, and with it the children, the
  * daemon's lock (daemon/daemon_ctl.h) and the control socket, where clients queue meanwhile.
  *
- * 	old:	struct reexec_state handover = REEXEC_STATE_INIT;
- * 		reexec_pass_fd(&handover, "socket", fd);
- * 		reexec_pass_number(&handover, "child", pid);
- * 		r = reexec_daemon(&handover, program, base);	returns only on failure
+ * 	old:	struct reexec_state state = REEXEC_STATE_INIT;
+ * 		reexec_pass_fd(&state, "socket", fd);
+ * 		reexec_pass_number(&state, "child", pid);
+ * 		r = reexec_daemon(&state, program, base);	returns only on failure
  * 	new:	fd = reexec_take_fd("socket");		-1 if not passed
  */
 #pragma once
@@ -28,20 +28,19 @@ struct reexec_state {
 
 #define REEXEC_STATE_INIT ((struct reexec_state){.key_value_pairs = BUF_INIT})
 
-void reexec_pass_number(struct reexec_state *handover, const char *key, long long value);
-void reexec_pass_fd(struct reexec_state *handover, const char *key,
-		    int fd); /* ignores an fd of -1 */
+void reexec_pass_number(struct reexec_state *state, const char *key, long long value);
+void reexec_pass_fd(struct reexec_state *state, const char *key, int fd); /* ignores -1 */
 
 /*
- * Executes "PROGRAM daemon BASE", keeping only the standard streams and the added descriptors open.
+ * Executes "PROGRAM daemon BASE", keeping only the standard streams and the passed descriptors open.
  * Returns -errno on failure.
  */
-int reexec_daemon(struct reexec_state *handover, const char *program, const char *base);
+int reexec_daemon(struct reexec_state *state, const char *program, const char *base);
 
 /* The environment variable that carries the values, such as "sequence=0". */
 #define REEXEC_ENV_VAR "QUORATE_HANDOVER"
 
-/* Returns whether this daemon was started by a handover, even if all values have been taken. */
+/* Returns whether this daemon was started by reexec_daemon(), even if all values have been taken. */
 bool was_started_by_reexec(void);
 
 /* Returns the value that was passed under `key` and removes it, or returns -1 if there is none. */

@@ -30,7 +30,7 @@ struct loop_signal {
 
 struct loop_stall_handler {
 	long long threshold_ms;
-	void (*on_stall)(long long, void *);
+	void (*on_stall)(long long, void *); /* NULL in an unused slot */
 	void *data;
 };
 
@@ -39,10 +39,9 @@ struct loop {
 	struct loop_watch *fd_watches; /* indexed by descriptor */
 	size_t watch_capacity;
 	struct loop_signal signals[NSIG]; /* indexed by signal number */
-	struct loop_stall_handler
-		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `on_stall` is NULL in unused slots */
-	struct loop_timer *timers;			 /* sorted by due time */
-	int timer_fd;					 /* timerfd for the first timer */
+	struct loop_stall_handler stall_handlers[LOOP_STALL_HANDLERS_MAX];
+	struct loop_timer *timers; /* sorted by due time */
+	int timer_fd;		   /* timerfd for the first timer */
 	struct loop_timer stall_check_timer;
 	long long last_run_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
 };
@@ -54,10 +53,10 @@ static void loop_detect_stall(struct loop *loop)
 
 	loop->last_run_ms = now;
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++) {
-		const struct loop_stall_handler *listener = &loop->stall_handlers[i];
+		const struct loop_stall_handler *handler = &loop->stall_handlers[i];
 
-		if (listener->on_stall && stall >= listener->threshold_ms)
-			listener->on_stall(stall, listener->data);
+		if (handler->on_stall && stall >= handler->threshold_ms)
+			handler->on_stall(stall, handler->data);
 	}
 }
 

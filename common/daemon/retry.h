@@ -6,8 +6,7 @@
 
 struct retry {
 	struct loop_timer timer;
-	long long first_delay_ms,
-		max_delay_ms;	 /* the first and the longest delay, in milliseconds */
+	long long first_delay_ms, max_delay_ms;
 	long long last_delay_ms; /* 0 after a success */
 };
 

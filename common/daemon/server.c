@@ -276,14 +276,14 @@ void control_server_close(struct control_server **server)
 	free(self);
 }
 
-void control_server_pass_to_reexec(struct control_server **server, struct reexec_state *handover)
+void control_server_pass_to_reexec(struct control_server **server, struct reexec_state *state)
 {
 	struct control_server *self = TAKE_PTR(*server);
 
 	if (!self)
 		return;
 	control_server_drop_clients(self);
-	reexec_pass_fd(handover, "socket", self->listen_fd);
+	reexec_pass_fd(state, "socket", self->listen_fd);
 	free(self);
 }
 

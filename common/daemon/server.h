@@ -44,7 +44,7 @@ void control_server_close(struct control_server **server);
  * Like control_server_close(), but keeps the socket listening for the program that replaces this one
  * (daemon/handover.h). Its control_server_open() takes the socket over.
  */
-void control_server_pass_to_reexec(struct control_server **server, struct reexec_state *handover);
+void control_server_pass_to_reexec(struct control_server **server, struct reexec_state *state);
 
 /*
  * Answers a request and frees it. Call it exactly once per request, immediately or later, even if

@@ -22,9 +22,9 @@ struct fault;
 #define CAP_BIT(capability) (UINT64_C(1) << (capability))
 
 struct privileges {
-	uint64_t capabilities; /* capabilities to keep; also bounds programs that root executes */
-	bool no_new_privs;     /* set no_new_privs, so that setuid programs such as sudo fail */
-	bool use_seccomp_filter; /* seccomp: deny exec and system calls that only an attacker would need */
+	uint64_t capabilities;	 /* capabilities to keep; also bounds programs that root executes */
+	bool no_new_privs;	 /* setuid programs such as sudo fail */
+	bool use_seccomp_filter; /* deny exec and system calls that only an attacker would need */
 };
 
 /*

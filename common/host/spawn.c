@@ -85,7 +85,7 @@ static int spawn_start_pipe_drainer(int fd, struct spawned_process *spawn)
 	return r;
 }
 
-/* Hands the pipe over to the reader. Reaps the reader if nothing can write to the pipe any more. */
+/* Hands the pipe over to the drainer. Reaps the drainer if nothing can write to the pipe any more. */
 static void spawn_release(struct spawned_process *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output_fd};

@@ -103,7 +103,7 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
  */
 struct address_claim {
 	struct inet claimed_ip;
-	bool is_probe;			     /* a probe: the sender does not use the address yet */
+	bool is_probe;			     /* the sender does not use the address yet */
 	size_t mac_length;		     /* bytes */
 	unsigned char mac[LINK_ADDRESS_MAX]; /* hardware address of the claimant */
 };
@@ -113,7 +113,7 @@ struct received_packet {
 	unsigned short ethertype; /* ETH_P_ARP, ETH_P_IPV6 */
 	const unsigned char *bytes;
 	size_t length;
-	const unsigned char *sender_mac; /* hardware address of the frame's sender */
+	const unsigned char *sender_mac; /* of the frame */
 	size_t sender_mac_length;	 /* 0: unknown */
 };
 

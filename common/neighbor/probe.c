@@ -241,10 +241,9 @@ static int probe_receive(struct conflict_probe *probe)
 		struct received_packet packet = {.bytes = bytes};
 		const struct link *link;
 		struct address_claim claim;
-		ssize_t length;
+		const ssize_t length = recvfrom(probe->fd, bytes, sizeof(bytes), MSG_DONTWAIT,
+						&from.any, &from_size);
 
-		length = recvfrom(probe->fd, bytes, sizeof(bytes), MSG_DONTWAIT, &from.any,
-				  &from_size);
 		if (length < 0)
 			return errno == EAGAIN || errno == EINTR ? 0 : -errno;
 		link = link_list_find(probe->local_links, from.ll.sll_ifindex);

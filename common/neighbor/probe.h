@@ -37,15 +37,14 @@ struct probe_target {
 /* One conflict check. The caller sets `local_links` and `host_holds_addresses`. */
 struct conflict_probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
-	bool host_holds_addresses;	     /* this host already holds the addresses */
+	bool host_holds_addresses;
 
 	int fd; /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *targets; /* may use different interfaces */
 	size_t target_count;
-	const struct probe_target
-		*first_conflict; /* the first of them that has an owner, or NULL */
+	const struct probe_target *first_conflict; /* first with an owner, or NULL */
 	size_t unanswered_count; /* addresses without an owner, except on interfaces without ARP */
-	struct hash_index targets_by_address; /* indexes them by interface and address */
+	struct hash_index targets_by_address; /* and by interface */
 	struct hash_index links_by_mac;
 	const struct link *failed_link; /* the interface that caused an error, if known */
 };

@@ -191,13 +191,13 @@ int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32
 	struct ifaddrlblmsg *header =
 		netlink_begin(netlink, add ? RTM_NEWADDRLABEL : RTM_DELADDRLABEL,
 			      add ? NLM_F_CREATE | NLM_F_EXCL : 0, sizeof(*header));
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	char text[INET_TEXT_MAX];
 	int error;
 
 	header->ifal_family = AF_INET6;
-	header->ifal_prefixlen =
-		netlink_put_inet(netlink_current_request(netlink), IFAL_ADDRESS, network);
-	NETLINK_PUT(netlink_current_request(netlink), IFAL_LABEL, uint32_t, label);
+	header->ifal_prefixlen = netlink_put_inet(message, IFAL_ADDRESS, network);
+	NETLINK_PUT(message, IFAL_LABEL, uint32_t, label);
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error < 0)
@@ -219,15 +219,15 @@ static int addrlabel_read_prefixlen(const struct nlmsghdr *message, void *data)
 int addrlabel_check_exists(struct netlink *netlink, const struct inet *address, struct fault *fault)
 {
 	int prefix = 0, error;
-	const struct netlink_reply_handler sink = {.on_message = addrlabel_read_prefixlen,
-						   .data = &prefix};
+	const struct netlink_reply_handler handler = {.on_message = addrlabel_read_prefixlen,
+						      .data = &prefix};
 	struct ifaddrlblmsg *header = netlink_begin(netlink, RTM_GETADDRLABEL, 0, sizeof(*header));
 
 	/* The kernel replies with the longest matching entry. */
 	header->ifal_family = AF_INET6;
 	header->ifal_prefixlen = (unsigned char)inet_address_bits(AF_INET6);
 	netlink_put(netlink_current_request(netlink), IFAL_ADDRESS, 16, address->bytes);
-	error = netlink_query(netlink, &sink, fault);
+	error = netlink_query(netlink, &handler, fault);
 	if (error && error != -ESRCH) {
 		fault_prepend(fault, "cannot query the address labels: ");
 		return error;

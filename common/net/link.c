@@ -125,8 +125,8 @@ static int link_on_reply(const struct nlmsghdr *message, void *data)
 static int link_query(struct netlink *netlink, struct fault *fault, struct link *ret_link)
 {
 	struct link link = {.index = 0};
-	const struct netlink_reply_handler sink = {.on_message = link_on_reply, .data = &link};
-	int error = netlink_query(netlink, &sink, fault);
+	const struct netlink_reply_handler handler = {.on_message = link_on_reply, .data = &link};
+	int error = netlink_query(netlink, &handler, fault);
 
 	if (error == -ENODEV || (!error && !link.index))
 		return fault_set(fault, FAULT_GENERIC, -ENODEV, "no such network interface");

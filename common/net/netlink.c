@@ -36,7 +36,7 @@ int netlink_open(struct netlink *netlink, int protocol, const struct deadline *d
 	*netlink = (struct netlink){
 		.fd = -1, .deadline = deadline, .buffer = malloc(NETLINK_BUFFER_SIZE)};
 	if (!netlink->buffer)
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
+		return netlink_fault(fault, -ENOMEM);
 	/* No bind(2) is needed: the kernel assigns a port on the first send. */
 	netlink->fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
 	if (netlink->fd >= 0)
@@ -192,7 +192,7 @@ static int netlink_read_status(const struct nlmsghdr *message, struct fault *fau
 }
 
 int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
-			const struct netlink_reply_handler *sink, bool *interrupted,
+			const struct netlink_reply_handler *handler, bool *interrupted,
 			struct fault *fault)
 {
 	struct netlink_walk walk = {bytes, length};
@@ -217,10 +217,10 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 		case NLMSG_OVERRUN:
 			break;
 		default:
-			error = sink ? sink->on_message(message, sink->data) : 0;
+			error = handler ? handler->on_message(message, handler->data) : 0;
 			if (error)
 				return netlink_fault(fault, error);
-			if (sink && !(message->nlmsg_flags & NLM_F_MULTI))
+			if (handler && !(message->nlmsg_flags & NLM_F_MULTI))
 				return NETLINK_DONE;
 		}
 	}
@@ -229,7 +229,7 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 
 /* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_DUMP_INTR. */
 static int netlink_exchange(struct netlink *netlink, unsigned int flags,
-			    const struct netlink_reply_handler *sink, struct fault *fault)
+			    const struct netlink_reply_handler *handler, struct fault *fault)
 {
 	struct nlmsghdr *message = netlink_current_request(netlink);
 	bool interrupted = false;
@@ -244,7 +244,7 @@ static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 		result = netlink_receive(netlink, &length);
 		if (result)
 			return netlink_fault(fault, result);
-		result = netlink_parse_reply(netlink->buffer, length, netlink->sequence, sink,
+		result = netlink_parse_reply(netlink->buffer, length, netlink->sequence, handler,
 					     &interrupted, fault);
 	} while (result == NETLINK_MORE);
 	return result < 0 || (result == NETLINK_DUMP_INTR && flags == NLM_F_DUMP) ? result : 0;
@@ -279,34 +279,34 @@ int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, in
 	return error;
 }
 
-int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *sink,
+int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *handler,
 		  struct fault *fault)
 {
-	return netlink_exchange(netlink, 0, sink, fault);
+	return netlink_exchange(netlink, 0, handler, fault);
 }
 
-int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *sink,
+int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *handler,
 		 struct fault *fault)
 {
 	struct nlmsghdr *message = netlink_current_request(netlink);
 	unsigned char request[256];
 	size_t size = message->nlmsg_len;
-	int result;
+	int r;
 
 	/* Save the request for a retry, because the reply overwrites the buffer. */
 	if (size > sizeof(request))
 		return netlink_fault(fault, -EMSGSIZE);
 	memcpy(request, message, size);
-	while ((result = netlink_exchange(netlink, NLM_F_DUMP, sink, fault)) == NETLINK_DUMP_INTR) {
+	while ((r = netlink_exchange(netlink, NLM_F_DUMP, handler, fault)) == NETLINK_DUMP_INTR) {
 		if (deadline_passed(netlink->deadline))
 			return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 					 "the kernel's tables kept changing until the timeout");
 		memcpy(message, request, size);
 		message->nlmsg_seq = ++netlink->sequence;
-		if (sink->on_restart)
-			sink->on_restart(sink->data);
+		if (handler->on_restart)
+			handler->on_restart(handler->data);
 	}
-	return result;
+	return r;
 }
 
 static int dump_collector_add(const struct nlmsghdr *message, void *data)
@@ -330,8 +330,9 @@ static void dump_collector_clear(void *data)
 
 int netlink_dump_array(struct netlink *netlink, struct dump_collector *array, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {dump_collector_add, dump_collector_clear, array};
-	const int error = netlink_dump(netlink, &sink, fault);
+	const struct netlink_reply_handler handler = {dump_collector_add, dump_collector_clear,
+						      array};
+	const int error = netlink_dump(netlink, &handler, fault);
 
 	if (error)
 		dump_collector_clear(array);

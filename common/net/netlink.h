@@ -7,7 +7,7 @@
  * ends with -ETIMEDOUT at the deadline passed to netlink_open().
  *
  * After an error the fault contains only the kernel's reason, such as "No such device"; the caller adds
- * context with fault_prepend(). Replies are untrusted: a message passed to a sink lies within the
+ * context with fault_prepend(). Replies are untrusted: a message passed to a handler lies within the
  * received data, but its payload is not validated.
  */
 #pragma once
@@ -27,9 +27,9 @@ struct inet;
 
 struct netlink {
 	int fd;
-	uint32_t sequence;		 /* sequence number of the most recent request */
-	bool ext_ack_enabled;		 /* extended ACKs are enabled */
-	bool strict_check_enabled;	 /* dump filtering is enabled */
+	uint32_t sequence; /* sequence number of the most recent request */
+	bool ext_ack_enabled;
+	bool strict_check_enabled;	 /* see netlink_enable_dump_filter() */
 	const struct deadline *deadline; /* borrowed; must stay valid while the socket is used */
 	unsigned char *buffer;		 /* owned */
 };
@@ -87,15 +87,15 @@ int netlink_request(struct netlink *netlink, struct fault *fault);
 int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, int outcome,
 			       struct fault *fault);
 
-/* Sends the request and passes the single reply message to the sink. Returns 0 or -errno. */
-int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *sink,
+/* Sends the request and passes the single reply message to the handler. Returns 0 or -errno. */
+int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *handler,
 		  struct fault *fault);
 
 /*
- * Sends the request as a dump and passes each message to the sink. If the kernel's tables change during
+ * Sends the request as a dump and passes each message to the handler. If the kernel's tables change during
  * the dump, retries until the deadline. Returns 0 or -errno.
  */
-int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *sink,
+int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *handler,
 		 struct fault *fault);
 
 #define NETLINK_SKIP_ITEM 1
@@ -104,7 +104,7 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 struct dump_collector {
 	size_t item_size;
 	/* Parses one message. Returns 0, NETLINK_SKIP_ITEM to omit it, or -errno. */
-	int (*parse)(const struct nlmsghdr *message, const void *filter, void *ret_item);
+	int (*parse)(const struct nlmsghdr *message, const void *parse_arg, void *ret_item);
 	const void *parse_arg;
 	void *items; /* owned by the caller */
 	size_t count;
@@ -136,11 +136,11 @@ enum netlink_progress {
 
 /*
  * Parses one datagram, without I/O, skipping messages with another sequence number. *interrupted is
- * only ever set, never cleared. Returns an enum netlink_progress, the error in the reply, the sink's
+ * only ever set, never cleared. Returns an enum netlink_progress, the error in the reply, the handler's
  * error, or -EBADMSG for malformed data.
  */
 int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
-			const struct netlink_reply_handler *sink, bool *interrupted,
+			const struct netlink_reply_handler *handler, bool *interrupted,
 			struct fault *fault);
 
 #define NLATTR_TYPE(attr) ((unsigned int)((attr)->nla_type & NLA_TYPE_MASK))

@@ -15,9 +15,9 @@ struct netlink_batch {
 	struct netlink *netlink; /* borrowed; replies are read into its buffer */
 	unsigned char *bytes;	 /* owned */
 	size_t capacity;
-	size_t last_request_offset; /* offset of the most recent request */
+	size_t last_request_offset;
 	unsigned int count;
-	uint32_t first_sequence; /* sequence number of the first request */
+	uint32_t first_sequence;
 };
 
 #define NETLINK_BATCH_INIT(of) ((struct netlink_batch){.netlink = (of)})

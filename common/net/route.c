@@ -265,7 +265,8 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 	static const unsigned char anywhere4[] = {255, 255, 255, 254}, anywhere6[16] = {0x40};
 	const bool v4 = to->family == AF_INET;
 	const unsigned char *anywhere = v4 ? anywhere4 : anywhere6;
-	const struct netlink_reply_handler sink = {.on_message = route_on_reply, .data = ret_route};
+	const struct netlink_reply_handler handler = {.on_message = route_on_reply,
+						      .data = ret_route};
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;
@@ -277,7 +278,7 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 	if (index)
 		NETLINK_PUT(netlink_current_request(netlink), RTA_OIF, uint32_t, index);
 	*ret_route = (struct route){.ifindex = 0};
-	return netlink_query(netlink, &sink, NULL);
+	return netlink_query(netlink, &handler, NULL);
 }
 
 int route_lookup(struct netlink *netlink, const struct inet *to, struct route *ret_route)
@@ -446,13 +447,13 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 			struct route_snapshot *ret_snapshot)
 {
 	struct route_snapshot snapshot = {.route = *route};
-	const struct netlink_reply_handler sink = {route_snapshot_copy_if_equal,
-						   route_snapshot_clear, &snapshot};
+	const struct netlink_reply_handler handler = {route_snapshot_copy_if_equal,
+						      route_snapshot_clear, &snapshot};
 	char text[INET_TEXT_MAX];
 	int error;
 
 	route_begin_dump(netlink, &(struct route){.to = route->to, .table = route->table});
-	error = netlink_dump(netlink, &sink, fault);
+	error = netlink_dump(netlink, &handler, fault);
 	if (error) {
 		route_snapshot_release(&snapshot);
 		fault_prepend(fault, "cannot list the routes: ");

@@ -21,7 +21,7 @@ struct nlmsghdr;
 #define ROUTE_METRIC_ANY (-1LL)
 #define ROUTE_PROTOCOL_ANY (-1)
 
-#define ROUTE_SNAPSHOT_BYTES_MAX 8192 /* bytes */
+#define ROUTE_SNAPSHOT_BYTES_MAX 8192
 
 struct route {
 	struct inet to; /* destination; its prefix length is 0 for the default route */

@@ -27,8 +27,7 @@ struct rule_selectors {
 	struct fib_rule_port_range source_ports, destination_ports;
 	bool has_uid_range;
 	struct fib_rule_uid_range uid_range;
-	uint32_t
-		min_route_prefixlen; /* ignores routes with a shorter prefix: suppress_prefixlength + 1 */
+	uint32_t min_route_prefixlen; /* for a route to be used: suppress_prefixlength + 1 */
 };
 
 struct rule {

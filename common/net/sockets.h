@@ -47,8 +47,7 @@ struct socket_info {
 	unsigned char family;
 	unsigned char state; /* TCP_ESTABLISHED etc., from netinet/tcp.h */
 	struct inet local;
-	struct inet_diag_sockid
-		diag_sockid; /* the kernel's identifier, including the socket cookie */
+	struct inet_diag_sockid diag_sockid; /* the kernel's ID, with the socket cookie */
 };
 
 /* Parses one diagnostics reply, without I/O. Returns 0 or -EBADMSG. */
