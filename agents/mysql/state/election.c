@@ -101,10 +101,9 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 enum data_verdict data_verdict_from_facts(const struct datadir_facts *f)
 {
 	const enum data_verdict complete = f->has_errant_gtids ? DATA_ERRANT : DATA_VERIFIED;
+	const struct repl_state *repl = f->cluster_repl_state;
 
-	if (!f->cluster_repl_state->epoch ||
-	    (f->cluster_repl_state->election_forced &&
-	     node_names_has(&f->cluster_repl_state->ack_nodes, f->node)))
+	if (!repl->epoch || (repl->election_forced && node_names_has(&repl->ack_nodes, f->node)))
 		return complete;
 	if (f->data_tainted)
 		return DATA_TAINTED;

@@ -63,7 +63,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
  */
 enum data_verdict {
 	DATA_VERIFIED,
-	DATA_NEVER_REPLICATED, /* has never replicated in this cluster */
+	DATA_NEVER_REPLICATED, /* in this cluster */
 	/* Files were replaced or deleted, and the position that they had reached is unknown. */
 	DATA_FILES_REPLACED,
 	DATA_BELOW_WATERMARK, /* lacks transactions that this node is expected to hold */
@@ -73,10 +73,9 @@ enum data_verdict {
 
 struct datadir_facts {
 	const char *node;
-	const struct repl_state *cluster_repl_state; /* the cluster's replication state */
-	const struct repl_state
-		*datadir_repl_state; /* from quorate.state; epoch 0 without that file */
-	bool has_watermark; /* the node has a watermark; the three fields below are then valid */
+	const struct repl_state *cluster_repl_state;
+	const struct repl_state *datadir_repl_state; /* from quorate.state; epoch 0 without it */
+	bool has_watermark; /* the next three fields are valid only if this is set */
 	long long watermark_epoch;
 	bool watermark_datadir_matches, reaches_watermark;
 	bool has_errant_gtids, data_tainted;

@@ -88,7 +88,7 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	node_names_print(&health->unreached_nodes, text);
 }
 
-/* Returns a copy of a message without its head, or NULL if it is invalid or of another version. */
+/* Returns a copy of a message without its header, or NULL if it is invalid or of another version. */
 static char *peer_message_body(const char *text, size_t length)
 {
 	const size_t head = strlen(PEER_REPORT_HEADER);

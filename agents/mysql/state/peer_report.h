@@ -72,12 +72,11 @@ struct peer_report {
 	uint32_t ring_leader_id;
 	uint64_t ring_seq;
 	struct peer_query in_reply_to;
-	long long lag_s;	/* seconds, or PEER_REPORT_LAG_UNKNOWN */
+	long long lag_s;	/* or PEER_REPORT_LAG_UNKNOWN */
 	long long errant_count; /* number of transactions that were written on this replica */
-	bool awaits_full_copy; /* waits for a full copy, and acknowledges nothing before its next start */
-	/* Unapplied transactions, if the receiver stops or the applier is slow. */
-	long long unapplied_transactions;
-	long long longest_write_s; /* the primary's sessions_oldest_write_age_s() */
+	bool awaits_full_copy;	/* and acknowledges nothing before its next start */
+	long long unapplied_transactions; /* only if the receiver stops or the applier is slow */
+	long long longest_write_s;	  /* the primary's sessions_oldest_write_age_s() */
 	struct peer_health health;
 	enum semisync_role semisync_role;
 	long long waiting_commits; /* number of commits that wait for an acknowledgement */

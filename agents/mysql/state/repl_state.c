@@ -93,8 +93,8 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 		return -EINVAL;
 	read.revision = fields_next_number(&f, "revision=", 0, LLONG_MAX - 1);
 	read.election_forced = fields_next_number(&f, "forced=", 0, 1);
-	if (!strncmp(f.unparsed_text,
-		     "superseded=", 11)) /* obsolete, but stored files may contain it */
+	/* This field is obsolete, but stored files may contain it. */
+	if (!strncmp(f.unparsed_text, "superseded=", 11))
 		(void)fields_next_text(&f, "superseded=");
 	fields_copy_next(&f, "floor=", read.promotion_min_position,
 			 sizeof(read.promotion_min_position));
@@ -247,19 +247,18 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 }
 
 static struct repl_state repl_state_with_freshness(const struct repl_state *repl,
-						   enum repl_state_freshness trust)
+						   enum repl_state_freshness freshness)
 {
-	struct repl_state resolved = *repl;
+	struct repl_state copy = *repl;
 
-	resolved.freshness = trust;
-	return resolved;
+	copy.freshness = freshness;
+	return copy;
 }
 
 static struct repl_state latest_unversioned_repl_state(const struct repl_state_copies *copies)
 {
-	const struct repl_state *known = copies->datadir_copy.epoch > copies->disk_copy.epoch ?
-						 &copies->datadir_copy :
-						 &copies->disk_copy;
+	const struct repl_state *datadir = &copies->datadir_copy, *disk = &copies->disk_copy;
+	const struct repl_state *known = datadir->epoch > disk->epoch ? datadir : disk;
 
 	if (copies->cib_option.epoch < known->epoch)
 		return repl_state_with_freshness(known, FRESHNESS_MAY_BE_STALE);

@@ -59,16 +59,16 @@ enum repl_state_freshness {
 struct repl_state {
 	long long epoch;    /* incremented by every promotion */
 	long long revision; /* incremented by every write; 0 if the source has no revision field */
-	char primary[NODE_NAME_MAX]; /* the primary; "" in epoch 0 */
+	char primary[NODE_NAME_MAX]; /* "" in epoch 0 */
 	struct node_names sync_set, ack_nodes;
 	/*
 	 * Set by force-election: the administrator has accepted the data on the nodes in `ack_nodes` as
 	 * complete.
 	 */
 	bool election_forced;
-	char promotion_min_position
-		[REPL_STATE_FIELD_MAX];	      /* the next primary must contain it; may be "" */
-	long long promotion_min_transactions; /* its size, if only a part of it fits; or 0 */
+	/* The position that the next primary must contain; may be "". */
+	char promotion_min_position[REPL_STATE_FIELD_MAX];
+	long long promotion_min_transactions;	    /* its size, if only a part of it fits; or 0 */
 	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
 	enum repl_state_freshness freshness;
 };
@@ -112,9 +112,9 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 					const struct node_names *voters);
 
 /*
- * repl_state_add_ack_node() adds the replica `node` to `ack_nodes`, repl_state_add_to_sync_set() adds it to `sync_set`, and
- * repl_state_remove_node() removes it from both; state/sync_plan.h decides when. Each returns 0, or -EPERM
- * if `primary` is not the primary, `node` is the primary, or a joining node is not in `ack_nodes`.
+ * Add the replica `node` to `ack_nodes`, add it to `sync_set`, and remove it from both;
+ * state/sync_plan.h decides when. Each returns 0, or -EPERM if `primary` is not the primary, `node`
+ * is the primary, or a node that joins `sync_set` is not in `ack_nodes`.
  */
 int repl_state_add_ack_node(struct repl_state *repl, const char *primary, const char *node);
 int repl_state_add_to_sync_set(struct repl_state *repl, const char *primary, const char *node);
@@ -132,9 +132,8 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 /* All known copies of the replication state. Epoch 0 stands for a missing or unreadable one. */
 struct repl_state_copies {
 	struct repl_state attrd_copy; /* the latest copy in pacemaker-attrd's memory */
-	struct repl_state
-		disk_copy; /* the latest copy on the disk of a node that runs the resource */
-	struct repl_state cib_option;		/* the CIB option */
+	struct repl_state disk_copy;  /* the latest one stored by a node that runs the resource */
+	struct repl_state cib_option;
 	struct repl_state datadir_copy;		/* from this node's quorate.state */
 	struct node_names attrd_copy_holders;	/* nodes that hold the announced version */
 	struct node_names nodes_with_disk_copy; /* nodes that store a versioned copy */

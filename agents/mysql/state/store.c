@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/tools.h"
 #include "mysql/state/store.h"
 
 #include <errno.h>
@@ -9,18 +8,19 @@
 #include <string.h>
 
 #include "cluster/node_attribute.h"
+#include "cluster/tools.h"
 #include "host/spawn.h"
 #include "mysql/config.h"
 #include "mysql/state/node_state.h"
 #include "ocf/call.h"
 
-#define REPL_STORE_ATTRIBUTE_NAME_MAX 300
+#define REPL_ATTRIBUTE_NAME_MAX 300
 #define ATTRD_POLL_INTERVAL_MS 5
 #define ATTRD_POLL_MAX_INTERVAL_MS 320
 
 /* Running Pacemaker's tools -------------------------------------------------------------------- */
 
-#define PCMK_TOOL_ATTEMPT_TIMEOUT_MS 10000
+#define PCMK_TOOL_TIMEOUT_MS 10000 /* of one attempt */
 
 /* Exit statuses for a missing object. attrd_updater of Pacemaker 2.1.5 uses CRM_EX_CONFIG. */
 #define CRM_EX_NOSUCH 105
@@ -49,8 +49,7 @@ static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadlin
 	int status = 0, code, r = tool->spawn_error;
 
 	while (!r) {
-		const struct deadline attempt =
-			deadline_capped(deadline, PCMK_TOOL_ATTEMPT_TIMEOUT_MS);
+		const struct deadline attempt = deadline_capped(deadline, PCMK_TOOL_TIMEOUT_MS);
 
 		buf_clear(&tool->output);
 		r = spawn_finish(&tool->spawn, &attempt, &tool->output, &status);
@@ -70,8 +69,8 @@ static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadlin
 }
 
 /*
- * Runs the tools concurrently. A tool that does not finish within PCMK_TOOL_ATTEMPT_TIMEOUT_MS is run again until
- * the deadline, so each must be idempotent.
+ * Runs the tools concurrently. A tool that does not finish within PCMK_TOOL_TIMEOUT_MS is run
+ * again until the deadline, so each must be idempotent.
  */
 static int pcmk_tools_run(struct pcmk_tools *tools, const struct deadline *deadline,
 			  struct fault *fault)
@@ -100,9 +99,9 @@ static void pcmk_tools_release(struct pcmk_tools *tools)
 
 /* Builds the name RESOURCE-quorate-KIND. The instances of a clone ("db:0", "db:1") share it. */
 static const char *repl_store_attribute_name(const struct repl_store *store, const char *kind,
-					     char name[REPL_STORE_ATTRIBUTE_NAME_MAX])
+					     char name[REPL_ATTRIBUTE_NAME_MAX])
 {
-	(void)snprintf(name, REPL_STORE_ATTRIBUTE_NAME_MAX, "%.*s-quorate-%s",
+	(void)snprintf(name, REPL_ATTRIBUTE_NAME_MAX, "%.*s-quorate-%s",
 		       resource_name_length(store->instance), store->instance, kind);
 	return name;
 }
@@ -128,7 +127,7 @@ void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
 static int repl_store_read_attribute(const struct repl_store *store, const char *kind,
 				     struct repl_state_copies *copies, repl_state_copy_add_fn *add)
 {
-	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_ATTRIBUTE_NAME_MAX];
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{attribute_query_tool(repl_store_attribute_name(store, kind, name))}, 1};
 	const int r = pcmk_tools_run(&tools, store->deadline, store->fault);
@@ -140,7 +139,7 @@ static int repl_store_read_attribute(const struct repl_store *store, const char 
 
 int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
 {
-	char option[REPL_STORE_ATTRIBUTE_NAME_MAX], current[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	char option[REPL_ATTRIBUTE_NAME_MAX], current[REPL_ATTRIBUTE_NAME_MAX];
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   repl_store_attribute_name(store, "ledger", option), "-G", "-q"},
@@ -217,7 +216,7 @@ int repl_store_announce(const struct repl_store *store, const struct node_names 
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_ATTRIBUTE_NAME_MAX];
 	int r;
 
 	repl->revision++;
@@ -236,7 +235,7 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_ATTRIBUTE_NAME_MAX];
 
 	repl_state_print(repl, &text);
 	tools.list[0] = (struct pcmk_tool){
@@ -249,7 +248,7 @@ int repl_store_publish_disk_copy(const struct repl_store *store, const struct re
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[REPL_STORE_ATTRIBUTE_NAME_MAX];
+	char name[REPL_ATTRIBUTE_NAME_MAX];
 
 	if (repl)
 		repl_state_print_full(repl, &text);

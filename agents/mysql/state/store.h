@@ -26,7 +26,7 @@ struct repl_store {
 	struct fault *fault;
 };
 
-/* Reads all three kinds of copies of the replication state into *copies. Changes nothing. */
+/* Reads the announced, stored and option copies (attrd_copy, disk_copy, cib_option). Changes nothing. */
 int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies);
 
 /*

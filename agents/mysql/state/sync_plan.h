@@ -26,8 +26,7 @@ struct sync_set_facts {
 	struct node_names unclean_nodes;     /* has left the cluster and is not known to be down */
 	struct node_names broken_replicas;   /* has errant transactions, or cannot replicate */
 	struct node_names connected_nodes;   /* replicates from the primary and acknowledges */
-	struct node_names
-		caught_up_nodes; /* connected, and has received all of the primary's commits */
+	struct node_names caught_up_nodes;   /* connected, and has received every commit */
 };
 
 struct sync_plan {
