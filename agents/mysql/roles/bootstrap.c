@@ -165,13 +165,13 @@ static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
 /* In dual-primary mode, each node may be ahead in its own domain. */
 static bool bootstrap_has_diverged(const struct context *ctx, const struct server_status *theirs)
 {
-	if (!ctx->status.executed_gtids.count || !theirs->executed_gtids.count ||
-	    context_is_dual_primary(ctx))
+	const struct gtid_set *own = &ctx->status.executed_gtids;
+
+	if (!own->count || !theirs->executed_gtids.count || context_is_dual_primary(ctx))
 		return false;
 	if (ctx->dialect->flavour != GTID_MARIADB)
-		return gtid_compare(&ctx->status.executed_gtids, &theirs->executed_gtids) ==
-		       GTID_DIVERGED;
-	return !bootstrap_history_contains(&theirs->binlog_state, &ctx->status.executed_gtids) &&
+		return gtid_compare(own, &theirs->executed_gtids) == GTID_DIVERGED;
+	return !bootstrap_history_contains(&theirs->binlog_state, own) &&
 	       !bootstrap_history_contains(&ctx->status.binlog_state, &theirs->executed_gtids);
 }
 
@@ -277,24 +277,23 @@ static enum bootstrap_comparison bootstrap_compare_with_peer(struct context *ctx
 
 enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx)
 {
-	enum bootstrap_comparison rank = BOOTSTRAP_MOST_ADVANCED;
+	enum bootstrap_comparison worst = BOOTSTRAP_MOST_ADVANCED;
 	struct fault reason = FAULT_INIT;
 
-	for (size_t i = 0; i < ctx->nodes.count && rank != BOOTSTRAP_DIVERGED; i++) {
+	for (size_t i = 0; i < ctx->nodes.count && worst != BOOTSTRAP_DIVERGED; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
-		const enum bootstrap_comparison node_rank =
-			strcmp(node->name, ctx->local_node) ?
-				bootstrap_compare_with_peer(ctx, node) :
-				BOOTSTRAP_MOST_ADVANCED;
+		enum bootstrap_comparison result = BOOTSTRAP_MOST_ADVANCED;
 
-		if (node_rank > rank) {
-			rank = node_rank;
+		if (strcmp(node->name, ctx->local_node) != 0)
+			result = bootstrap_compare_with_peer(ctx, node);
+		if (result > worst) {
+			worst = result;
 			reason = *ctx->fault;
 		}
 		*ctx->fault = FAULT_INIT;
 	}
 	*ctx->fault = reason;
-	return rank;
+	return worst;
 }
 
 /* Another node needs them if it is behind, but not empty. */
@@ -360,9 +359,9 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", file);
 	(void)snprintf(archive, sizeof(archive), ARCHIVED_BINLOG_PREFIX "%.200s", name);
-	return linkat(AT_FDCWD, fd_path, dir, archive, AT_SYMLINK_FOLLOW) < 0 && errno != EEXIST ?
-		       -errno :
-		       0;
+	if (linkat(AT_FDCWD, fd_path, dir, archive, AT_SYMLINK_FOLLOW) < 0 && errno != EEXIST)
+		return -errno;
+	return 0;
 }
 
 /* Retries, because the server briefly refuses to purge logs that crash recovery may still need. */

@@ -176,7 +176,7 @@ int demote_server(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	return r || recovery_defer_to_watcher(ctx, false) || recovery_stays_down_until_start(ctx) ?
-		       r :
-		       recovery_start_former_primary(ctx);
+	if (r || recovery_defer_to_watcher(ctx, false) || recovery_stays_down_until_start(ctx))
+		return r;
+	return recovery_start_former_primary(ctx);
 }

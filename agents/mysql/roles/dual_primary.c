@@ -61,16 +61,16 @@ static int dual_primary_set_writes_blocked(struct context *ctx, bool blocked)
 
 int dual_primary_set_variables(struct context *ctx)
 {
-	const int number = config_dual_primary_id(&ctx->nodes, ctx->local_node);
+	const int id = config_dual_primary_id(&ctx->nodes, ctx->local_node);
 	int r = dual_primary_set_writes_blocked(ctx, false);
 
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
-		r = context_execute(ctx, "SET GLOBAL gtid_domain_id=%d", number);
+		r = context_execute(ctx, "SET GLOBAL gtid_domain_id=%d", id);
 	return r ? r :
 		   context_execute(ctx,
 				   "SET GLOBAL auto_increment_increment=2, "
 				   "GLOBAL auto_increment_offset=%d",
-				   number);
+				   id);
 }
 
 /* Queries the other server. Returns whether it accepts writes; no answer is not an error. */
@@ -150,24 +150,25 @@ static const struct gtid_set *dual_primary_resume_position(const struct context 
 {
 	const uint32_t own = (uint32_t)config_dual_primary_id(&ctx->nodes, ctx->local_node);
 	const struct gtid_range applied = gtid_last_in_domain(&theirs->slave_pos, own);
+	struct gtid_set *position = &theirs->executed_gtids;
 
-	for (size_t i = 0; applied.to && i < theirs->executed_gtids.count; i++)
-		if (theirs->executed_gtids.ranges[i].domain == own &&
-		    applied.to < theirs->executed_gtids.ranges[i].to)
-			theirs->executed_gtids.ranges[i] = applied;
-	return &theirs->executed_gtids;
+	for (size_t i = 0; applied.to && i < position->count; i++)
+		if (position->ranges[i].domain == own && applied.to < position->ranges[i].to)
+			position->ranges[i] = applied;
+	return position;
 }
 
 int dual_primary_follow(struct context *ctx)
 {
 	const struct config_node *other = dual_primary_peer(ctx);
+	const struct server_status *status = &ctx->status;
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r;
 
-	if (!context_is_dual_primary(ctx) || status_has_data_error(&ctx->status))
+	if (!context_is_dual_primary(ctx) || status_has_data_error(status))
 		return 0;
-	if (ctx->status.receiving || status_is_reconnecting(&ctx->status))
-		return ctx->status.sql_errno ?
+	if (status->receiving || status_is_reconnecting(status))
+		return status->sql_errno ?
 			       context_execute(ctx, "%s", ctx->dialect->start_sql_thread) :
 			       0;
 	if (!dual_primary_query_peer_writable(ctx, &theirs))
@@ -176,10 +177,10 @@ int dual_primary_follow(struct context *ctx)
 	if (r || ctx->repl.sync_set.count < 2)
 		return r;
 	r = replica_set_semisync(ctx, true);
-	if (!r && ctx->status.applying && !ctx->status.io_errno) /* this keeps the relay log */
+	if (!r && status->applying && !status->io_errno) /* this keeps the relay log */
 		return context_execute(ctx, "%s", ctx->dialect->start_io_thread);
-	if (!r && (ctx->status.applying || ctx->status.receiver_connecting)) {
-		if (!gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
+	if (!r && (status->applying || status->receiver_connecting)) {
+		if (!gtid_contains(&status->executed_gtids, &status->received_gtids))
 			return 0;
 		r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 	}

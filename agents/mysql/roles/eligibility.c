@@ -29,12 +29,11 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 	struct datadir_facts facts = {.node = ctx->local_node,
 				      .cluster_repl_state = &ctx->repl,
 				      .datadir_repl_state = &ctx->datadir_state.repl,
-				      .has_errant_gtids = eligibility_errant_count(ctx) > 0,
-				      .data_tainted =
-					      ctx->data_tainted || ctx->status.has_repl_filter ||
-					      status_applier_failed_to_binlog(&ctx->status)};
+				      .has_errant_gtids = eligibility_errant_count(ctx) > 0};
 	char id[DATADIR_IDENTITY_SIZE];
 
+	facts.data_tainted = ctx->data_tainted || ctx->status.has_repl_filter ||
+			     status_applier_failed_to_binlog(&ctx->status);
 	if (!mark->position)
 		return facts;
 	datadir_identity(ctx->config->datadir, id);

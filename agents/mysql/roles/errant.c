@@ -29,8 +29,7 @@
 #include "mysql/watcher_client.h"
 
 #define BINLOG_INDEX_PATH_FILE "quorate.binlog" /* holds the path of the binary log's index */
-#define ERRANT_FILES_PER_SECOND_MAX                                                                \
-	99 /* limit of the counter in file names with the same timestamp */
+#define ERRANT_FILES_PER_SECOND_MAX 99		/* a counter in their names tells them apart */
 #define CRASH_BINLOG_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define CRASH_BINLOG_COPIES_MAX 3
 #define ERRANT_SQL_BYTES_MAX (256U << 20)
@@ -50,10 +49,10 @@ struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
-	struct logfile_location binlog_location;
+	struct logfile_location binlogs;
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan; /* MariaDB's errant transactions */
-	char output_file_name[64]; /* the name from the last errant_create_file() */
+	char output_name[64];	   /* of the file from the last errant_create_file() */
 };
 
 static void errant_job_release(struct errant_job *e)
@@ -81,18 +80,17 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 		return fault_set_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->datadir_gid = st.st_gid;
 	if (running) {
-		r = context_find_log_index(ctx, LOGFILE_BINARY, &e->binlog_location);
-		return r || !*e->binlog_location.index_path ?
-			       r :
-			       logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
+		r = context_find_log_index(ctx, LOGFILE_BINARY, &e->binlogs);
+		if (r || !*e->binlogs.index_path)
+			return r;
+		return logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
 	}
 	r = untrusted_dir_read_file(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
-		       index.data);
-	e->binlog_location.server_uid = st.st_uid;
-	r = logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
+	(void)snprintf(e->binlogs.index_path, sizeof(e->binlogs.index_path), "%s", index.data);
+	e->binlogs.server_uid = st.st_uid;
+	r = logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;
@@ -126,11 +124,11 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
 	for (int n = 1; r == -EEXIST && n <= ERRANT_FILES_PER_SECOND_MAX; n++) {
-		(void)snprintf(e->output_file_name, sizeof(e->output_file_name),
-			       "quorate.errant-%s-%d.%s", timestamp, n, suffix);
-		r = untrusted_dir_create_file(e->datadir_fd, e->output_file_name, ret_fd);
+		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
+			       timestamp, n, suffix);
+		r = untrusted_dir_create_file(e->datadir_fd, e->output_name, ret_fd);
 	}
-	return fault_set_errno(e->ctx->fault, r, "%s", e->output_file_name);
+	return fault_set_errno(e->ctx->fault, r, "%s", e->output_name);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -142,12 +140,11 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 		error = -errno;
 	if (!error) {
 		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
-			    e->output_file_name);
+			    e->output_name);
 		return 0;
 	}
-	(void)unlinkat(e->datadir_fd, e->output_file_name, 0);
-	return ctx->fault->kind ? error :
-				  fault_set_errno(ctx->fault, error, "%s", e->output_file_name);
+	(void)unlinkat(e->datadir_fd, e->output_name, 0);
+	return ctx->fault->kind ? error : fault_set_errno(ctx->fault, error, "%s", e->output_name);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -181,37 +178,36 @@ static int errant_copy_binlogs(struct errant_job *e, size_t first, const char *s
 
 	(void)snprintf(what, sizeof(what), "%s: saved the end of the binary log", why);
 	for (size_t i = first; !r && i < e->binlog_files.count; i++) {
-		AUTO_CLOSE int file = -1;
-		AUTO_CLOSE int log = -1;
+		const char *name = e->binlog_files.names[i];
+		AUTO_CLOSE int file = -1, log = -1;
 		struct stat st;
 
-		r = logfile_open(&e->binlog_location, e->binlog_files.names[i], &log);
+		r = logfile_open(&e->binlogs, name, &log);
 		if (r || fstat(log, &st) < 0)
-			return fault_set_errno(e->ctx->fault, r ? r : -errno, "%s",
-					       e->binlog_files.names[i]);
+			return fault_set_errno(e->ctx->fault, r ? r : -errno, "%s", name);
 		r = errant_create_file(e, suffix, &file);
-		if (!r)
-			r = errant_finish_file(
-				e, file, errant_copy_bytes(file, log, 0, (uint64_t)st.st_size),
-				what);
+		if (r)
+			return r;
+		r = errant_copy_bytes(file, log, 0, (uint64_t)st.st_size);
+		r = errant_finish_file(e, file, r, what);
 	}
 	return r;
 }
 
 /* MariaDB --------------------------------------------------------------------------------------- */
 
-static int errant_run_program(struct context *ctx, const struct spawn_options *plan)
+static int errant_run_program(struct context *ctx, const struct spawn_options *options)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0, r;
 
 	call_unsetenv_secrets(ctx->call);
-	r = spawn_run_with_options(plan, &ctx->deadline, &output, &status);
+	r = spawn_run_with_options(options, &ctx->deadline, &output, &status);
 	if (r)
 		return fault_set(ctx->fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r,
-				 "%s: %s", plan->argv[0], strerror(-r));
+				 "%s: %s", options->argv[0], strerror(-r));
 	if (!WIFEXITED(status) || WEXITSTATUS(status))
-		return context_fail(ctx, -EIO, "%s: %.160s", plan->argv[0],
+		return context_fail(ctx, -EIO, "%s: %.160s", options->argv[0],
 				    output.length ? output.data : "failed without output");
 	return 0;
 }
@@ -249,33 +245,33 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  */
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
-	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.first_missing_file);
+	const struct log_scan *tail = &e->tail_scan;
+	const size_t first = logfile_list_find(&e->binlog_files, tail->first_missing_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
 	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG_TOOL, "--no-defaults",
 							 option, start, "--"};
-	struct spawn_options plan = {.argv = argv,
-				     .stdout_fd = output,
-				     .user = e->binlog_location.server_uid,
-				     .group = e->datadir_gid};
+	struct spawn_options options = {.argv = argv,
+					.stdout_fd = output,
+					.user = e->binlogs.server_uid,
+					.group = e->datadir_gid};
 	AUTO_CLOSE int login = -1;
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
 	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
-		       e->tail_scan.first_missing_offset);
-	if (e->tail_scan.encrypted) {
+		       tail->first_missing_offset);
+	if (tail->encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(e->tail_scan.first_missing_file);
+		argv[5] = basename(tail->first_missing_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
-	for (size_t i = 0; !r && !e->tail_scan.encrypted && first + i < e->binlog_files.count;
-	     i++) {
+	for (size_t i = 0; !r && !tail->encrypted && first + i < e->binlog_files.count; i++) {
 		argv[5 + i] = paths[i] =
-			logfile_path(&e->binlog_location, e->binlog_files.names[first + i]);
+			logfile_path(&e->binlogs, e->binlog_files.names[first + i]);
 		r = paths[i] ? 0 : -ENOMEM;
 	}
-	plan.stdin_fd = login;
+	options.stdin_fd = login;
 	r = r ? fault_set_errno(e->ctx->fault, r, MARIADB_BINLOG_TOOL) :
-		errant_run_program(e->ctx, &plan);
+		errant_run_program(e->ctx, &options);
 	for (size_t i = 0; i < ERRANT_BINLOG_FILES_MAX; i++)
 		free(paths[i]);
 	return r;
@@ -296,12 +292,11 @@ static int errant_save_to_file(struct errant_job *e)
 			e, logfile_list_find(&e->binlog_files, tail->first_missing_file), "binlog",
 			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
-	/* --verbose adds the changed rows as comments */
-	return r ? r :
-		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->missing_gtid_count,
-						  tail->first_missing_gtid,
-						  tail->last_missing_gtid);
+	if (r)
+		return r;
+	r = errant_dump_sql(e, "--verbose", file); /* adds the changed rows as comments */
+	return errant_finish_transaction_file(e, file, r, tail->missing_gtid_count,
+					      tail->first_missing_gtid, tail->last_missing_gtid);
 }
 
 static int is_crash_binlog_copy(const struct dirent *entry)
@@ -339,7 +334,7 @@ int errant_save_from_stopped_server(struct context *ctx, const struct binlog_sta
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_missing_tail(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
+	r = log_scan_missing_tail(&e.tail_scan, &e.binlogs, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
 		return r || !e.tail_scan.missing_gtid_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
@@ -441,9 +436,9 @@ static int errant_reset_gtid_history(struct context *ctx, const struct server_st
 	AUTO_BUF struct buf state = BUF_INIT;
 
 	binlog_state_print_common(&ctx->status.binlog_state, &primary->binlog_state, &state);
-	return !position || buf_error(&state) ?
-		       fault_no_memory(ctx->fault) :
-		       replica_reset_gtid_history(ctx, state.data, position);
+	if (!position || buf_error(&state))
+		return fault_no_memory(ctx->fault);
+	return replica_reset_gtid_history(ctx, state.data, position);
 }
 
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
@@ -498,9 +493,9 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 {
 	const int r = errant_open_binlogs(e, true);
 
-	if (r || !*e->binlog_location.index_path)
+	if (r || !*e->binlogs.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_missing_tail(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
+	return log_scan_missing_tail(&e->tail_scan, &e->binlogs, &primary->binlog_state,
 				     e->ctx->fault);
 }
 
@@ -509,9 +504,9 @@ int errant_scan_and_save(struct context *ctx, const struct server_status *primar
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	return r || e.tail_scan.maintenance_count == e.tail_scan.missing_gtid_count ?
-		       r :
-		       errant_save_or_defer(&e);
+	if (r || e.tail_scan.maintenance_count == e.tail_scan.missing_gtid_count)
+		return r;
+	return errant_save_or_defer(&e);
 }
 
 static int errant_rollback_mariadb(struct errant_job *e, const struct server_status *primary)
@@ -561,7 +556,7 @@ static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t
 
 	if (fstat(log, &st) < 0)
 		return -errno;
-	if (st.st_uid != e->binlog_location.server_uid || st.st_nlink != 1)
+	if (st.st_uid != e->binlogs.server_uid || st.st_nlink != 1)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
@@ -581,7 +576,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	if (r || !e.binlog_files.count)
 		return r;
 	name = e.binlog_files.names[e.binlog_files.count - 1];
-	r = logfile_open(&e.binlog_location, name, &log);
+	r = logfile_open(&e.binlogs, name, &log);
 	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
 		r = mysql_errant_tail_find(log, known, context_is_dual_primary(ctx), &tail);
@@ -608,25 +603,25 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 		r = errant_copy_bytes(file, log, tail.start_offset, tail.file_size);
 	r = errant_finish_transaction_file(&e, file, r, tail.transaction_count, tail.first_gtid,
 					   tail.last_gtid);
-	return r ? r :
-		   fault_set_errno(ctx->fault,
-				   errant_truncate_and_drop_uuid(&e, log, tail.start_offset), "%s",
-				   name);
+	if (r)
+		return r;
+	r = errant_truncate_and_drop_uuid(&e, log, tail.start_offset);
+	return fault_set_errno(ctx->fault, r, "%s", name);
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
 static uint64_t count_maintenance_statements(struct errant_job *e, const struct gtid_set *known,
 					     uint64_t wanted)
 {
+	const struct logfile_list *files = &e->binlog_files;
 	uint64_t count = 0;
 
-	for (size_t i = 1;
-	     i <= e->binlog_files.count && i <= MYSQL_SCANNED_BINLOGS_MAX && count < wanted; i++) {
+	for (size_t i = 1; i <= files->count && i <= MYSQL_SCANNED_BINLOGS_MAX && count < wanted;
+	     i++) {
 		struct mysql_errant_tail tail;
 		AUTO_CLOSE int fd = -1;
 
-		if (logfile_open(&e->binlog_location,
-				 e->binlog_files.names[e->binlog_files.count - i], &fd) ||
+		if (logfile_open(&e->binlogs, files->names[files->count - i], &fd) ||
 		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance_count;

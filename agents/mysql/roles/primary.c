@@ -19,9 +19,8 @@
 #include "mysql/watcher_client.h"
 
 /* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
-#define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* since when commits wait without progress */
-#define RECORD_ACK_COUNT_AT_STALL                                                                  \
-	"waiting_acked" /* epoch and count of acknowledged commits at that time */
+#define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* commits wait without progress */
+#define RECORD_ACK_COUNT_AT_STALL "waiting_acked"    /* "EPOCH:COUNT" when that timer started */
 #define RECORD_REPLICA_MISSING_SINCE "missing_since" /* an in-sync replica is disconnected */
 #define RECORD_COMMITS_RELEASED_AT "released_since"  /* when stalled commits were last released */
 /*
@@ -31,14 +30,8 @@
 #define RECORD_REJOIN_BLOCKED_SINCE "hold_since"
 
 #define SYNC_REJOIN_DELAY_MS 20000
-/*
- * Part of ack_timeout that is reserved for detecting a stall and storing the new replication state.
- */
-#define ACK_TIMEOUT_MARGIN_MS 6000
-/*
- * Extra wait on the second of two primaries, so that both do not react to a stall at the same time.
- */
-#define SECOND_PRIMARY_STALL_DELAY_MS 2000
+#define ACK_TIMEOUT_MARGIN_MS 6000	   /* reserved to detect a stall and store the new state */
+#define SECOND_PRIMARY_STALL_DELAY_MS 2000 /* so that both primaries do not react concurrently */
 #define LOCAL_CONNECT_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
@@ -130,18 +123,18 @@ struct replica_observation {
 	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
-static void replica_observation_release(struct replica_observation *snapshot)
+static void replica_observation_release(struct replica_observation *seen)
 {
-	gtid_release(&snapshot->primary_position);
-	rows_release(&snapshot->replica_rows);
+	gtid_release(&seen->primary_position);
+	rows_release(&seen->replica_rows);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
-				   struct replica_observation *snapshot, long long timeout_ms,
+				   struct replica_observation *seen, long long timeout_ms,
 				   struct sync_set_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
-	const struct gtid_set *position = &snapshot->primary_position;
+	const struct gtid_set *position = &seen->primary_position;
 	const bool member = node_names_has(&ctx->cluster_members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const bool down = node_names_has(&facts->server_down_nodes, node->name);
@@ -160,7 +153,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	if (r)
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
-		node_names_remove(&snapshot->semisync_nodes, node->name);
+		node_names_remove(&seen->semisync_nodes, node->name);
 	if (replica_is_broken(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->broken_replicas, node->name);
 	if (!peer_is_semisync_client(ctx, &theirs))
@@ -175,8 +168,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (replica_rows_contain(&snapshot->replica_rows, identity, theirs.server_id_or_uuid))
-		(void)node_names_add(&snapshot->semisync_nodes, node->name);
+	if (replica_rows_contain(&seen->replica_rows, identity, theirs.server_id_or_uuid))
+		(void)node_names_add(&seen->semisync_nodes, node->name);
 	return 0;
 }
 
@@ -186,18 +179,18 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
  * the queries may prove nothing.
  */
 static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
-				    struct sync_set_facts *facts,
-				    struct replica_observation *snapshot)
+				    struct sync_set_facts *facts, struct replica_observation *seen)
 {
 	int r = context_read_server_status(ctx);
 	const long long clients = ctx->status.semisync_clients;
+	long long known;
 	bool denied;
 
 	facts->requires_ack = ctx->status.semisync_source;
-	if (!r && gtid_copy(&snapshot->primary_position, &ctx->status.executed_gtids))
+	if (!r && gtid_copy(&seen->primary_position, &ctx->status.executed_gtids))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &snapshot->replica_rows, "%s",
+		r = context_query(ctx, &seen->replica_rows, "%s",
 				  ctx->dialect->connected_replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
@@ -210,19 +203,18 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 
 		if (!strcmp(node->name, ctx->local_node))
 			continue;
-		if (denied || replica_rows_contain(&snapshot->replica_rows, "Host", node->name))
-			(void)node_names_add(&snapshot->semisync_nodes, node->name);
+		if (denied || replica_rows_contain(&seen->replica_rows, "Host", node->name))
+			(void)node_names_add(&seen->semisync_nodes, node->name);
 		if (!node_names_has(&facts->stopped_nodes, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&
 		    (node_names_has(&ctx->cluster_members, node->name) ||
 		     node_names_has(&ctx->repl.ack_nodes, node->name)))
-			r = primary_observe_replica(ctx, node, snapshot, timeout_ms, facts);
+			r = primary_observe_replica(ctx, node, seen, timeout_ms, facts);
 	}
-	if (MAX(clients, ctx->status.semisync_clients) <=
-	    (long long)snapshot->semisync_nodes.count) {
+	known = (long long)seen->semisync_nodes.count;
+	if (MAX(clients, ctx->status.semisync_clients) <= known) {
 		(void)node_names_add(&facts->stopped_nodes, EXTERNAL_REPLICA_NAME);
-	} else if (MIN(clients, ctx->status.semisync_clients) >
-		   (long long)snapshot->semisync_nodes.count) {
+	} else if (MIN(clients, ctx->status.semisync_clients) > known) {
 		(void)node_names_add(&facts->running_nodes, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
 			(void)node_names_add(&facts->broken_replicas, dual_primary_peer(ctx)->name);
@@ -302,7 +294,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts fa
 				   long long timeout_ms)
 {
 	CLEANUP(replica_observation_release)
-	struct replica_observation snapshot = {.semisync_nodes.count = 0};
+	struct replica_observation seen = {.semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync_set;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
@@ -310,12 +302,12 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts fa
 
 	facts.requires_ack = ctx->status.semisync_source;
 	if (!facts.commits_stalled)
-		r = primary_observe_replicas(ctx, timeout_ms, &facts, &snapshot);
+		r = primary_observe_replicas(ctx, timeout_ms, &facts, &seen);
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
 	if (!node_names_has_all(&before, &plan.next_state.sync_set))
-		repl_state_set_min_position(&plan.next_state, &snapshot.primary_position);
+		repl_state_set_min_position(&plan.next_state, &seen.primary_position);
 	r = context_write_repl_state(ctx, &plan.next_state);
 	node_names_print(&ctx->repl.sync_set, &names);
 	if (!node_names_equal(&before, &ctx->repl.sync_set))
@@ -381,6 +373,7 @@ static int primary_update_sync_set(struct context *ctx, struct sync_set_facts fa
 
 int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)
 {
+	long long timeout_ms = MONITOR_CATCH_UP_TIMEOUT_MS;
 	int r = 0;
 
 	/*
@@ -392,10 +385,9 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	if (!facts.starting_nodes.count && !facts.stopped_nodes.count &&
 	    !facts.broken_replicas.count)
 		r = dual_primary_follow(ctx);
-	return r ? r :
-		   primary_update_sync_set(ctx, facts,
-					   facts.stopped_nodes.count ? NOTIFY_CATCH_UP_TIMEOUT_MS :
-								       MONITOR_CATCH_UP_TIMEOUT_MS);
+	if (facts.stopped_nodes.count)
+		timeout_ms = NOTIFY_CATCH_UP_TIMEOUT_MS;
+	return r ? r : primary_update_sync_set(ctx, facts, timeout_ms);
 }
 
 static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)

@@ -28,8 +28,8 @@
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	struct node_names quiesced_nodes;		    /* see voter_is_quiesced() */
-	struct peer_report watcher_reports[NODE_NAMES_MAX]; /* from the watchers */
+	struct node_names quiesced_nodes; /* see voter_is_quiesced() */
+	struct peer_report watcher_reports[NODE_NAMES_MAX];
 	size_t watcher_report_count;
 	struct node_names errant_nodes; /* voters that cannot be promoted */
 	bool voter_timed_out; /* a live node's server timed out; a retry may get its vote */
@@ -316,19 +316,18 @@ bool promote_is_possible(struct context *ctx)
 
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
-	long long phase_started_at_ns; /* from clock_ns(CLOCK_MONOTONIC) */
-	char durations_text[PROMOTION_TIMING_TEXT_MAX];
+	long long phase_start_ns; /* of CLOCK_MONOTONIC */
+	char durations[PROMOTION_TIMING_TEXT_MAX];
 };
 
 static void promotion_timing_end_phase(struct promotion_timing *timing, const char *name)
 {
 	const long long now = clock_ns(CLOCK_MONOTONIC);
-	const size_t length = strlen(timing->durations_text);
+	const size_t length = strlen(timing->durations);
 
-	(void)snprintf(timing->durations_text + length, sizeof(timing->durations_text) - length,
-		       ",%s=%lld", name,
-		       (now - timing->phase_started_at_ns + NS_PER_MS / 2) / NS_PER_MS);
-	timing->phase_started_at_ns = now;
+	(void)snprintf(timing->durations + length, sizeof(timing->durations) - length, ",%s=%lld",
+		       name, (now - timing->phase_start_ns + NS_PER_MS / 2) / NS_PER_MS);
+	timing->phase_start_ns = now;
 }
 
 /*
@@ -363,10 +362,10 @@ static int promote_fetch_from_other_primary(struct context *ctx, struct votes *v
 		r = replica_fetch_from_voter(ctx, dual_primary_peer(ctx), &theirs->received_gtids);
 	if (!r)
 		r = gtid_merge(&own->received_gtids, &ctx->status.executed_gtids);
-	return r == -ESTALE ?
-		       context_fail(ctx, r, "the histories of this node and %s have diverged",
-				    theirs->node) :
-		       r;
+	if (r != -ESTALE)
+		return r;
+	return context_fail(ctx, r, "the histories of this node and %s have diverged",
+			    theirs->node);
 }
 
 /*
@@ -488,7 +487,7 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 	const struct election_vote *ahead = NULL;
-	char text[sizeof(timing->durations_text) + 48];
+	char text[sizeof(timing->durations) + 48];
 	int r = replica_stop_receiver(ctx);
 
 	if (!r)
@@ -516,14 +515,14 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	/* "EPOCH@TIME:look=4,...", with the time in seconds since 1970. */
 	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->repl.epoch, (long long)time(NULL),
-		       timing->durations_text + 1);
+		       timing->durations + 1);
 	call_store_in_record(ctx->call, "office", text);
 	return 0;
 }
 
 int promote_server(struct context *ctx)
 {
-	struct promotion_timing timing = {.phase_started_at_ns = ctx->call->started_at_ns};
+	struct promotion_timing timing = {.phase_start_ns = ctx->call->started_at_ns};
 	int r;
 
 	promotion_timing_end_phase(&timing, "look");

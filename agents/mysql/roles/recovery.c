@@ -45,10 +45,9 @@ static bool recovery_was_primary(const struct context *ctx)
  */
 static bool recovery_primary_was_replaced(struct context *ctx)
 {
-	const bool later =
-		ctx->repl.epoch > ctx->datadir_state.repl.epoch ||
-		(context_is_dual_primary(ctx) && ctx->repl.epoch == ctx->datadir_state.repl.epoch &&
-		 !context_is_in_sync(ctx));
+	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
+	const bool later = ahead > 0 ||
+			   (!ahead && context_is_dual_primary(ctx) && !context_is_in_sync(ctx));
 	const bool replaced = later && strcmp(ctx->repl.primary, ctx->local_node) != 0 &&
 			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
 
@@ -246,9 +245,9 @@ int recovery_start_former_primary(struct context *ctx)
 		return 0;
 	if (!r)
 		r = context_reconnect(ctx, process_find(ctx->config));
-	return r || !recovery_was_primary(ctx) || ctx->status.has_source ?
-		       r :
-		       replica_publish_may_vote(ctx);
+	if (r || !recovery_was_primary(ctx) || ctx->status.has_source)
+		return r;
+	return replica_publish_may_vote(ctx);
 }
 
 /*

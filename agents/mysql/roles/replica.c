@@ -23,10 +23,7 @@
 #define REPLICA_FREE_BYTES_MIN (1U << 20)
 #define SQL_MASTER_INFO_ERROR 1201 /* ER_MASTER_INFO */
 
-/*
- * With at least this many unapplied transactions, syncing to disk is relaxed while they are
- * applied.
- */
+/* Syncing to disk is relaxed while a backlog of at least this size is applied. */
 #define LONG_BACKLOG_TRANSACTIONS 500
 #define RECEIVER_EXIT_TIMEOUT_MS 20
 #define RECEIVER_POLL_INTERVAL_MS 4
@@ -107,9 +104,9 @@ int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, co
 		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
 		r = context_execute_with_string(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
-	return r || !position ?
-		       r :
-		       context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", position);
+	if (!r && position)
+		r = context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", position);
+	return r;
 }
 
 /* The statement contains the password, so it is sent only over the local socket. */
@@ -127,7 +124,7 @@ static int replica_configure_source(struct context *ctx, const struct config_nod
 	buf_addf(&text, "CHANGE %s TO %s_HOST=", mariadb ? "MASTER" : "REPLICATION SOURCE", word);
 	sql_quote(&text, node->address);
 	buf_addf(&text, ", %s_PORT=%d, %s_USER=", word, node->port, word);
-	sql_quote(&text, ctx->config->replication_user);
+	sql_quote(&text, c->replication_user);
 	buf_addf(&text, ", %s_PASSWORD=", word);
 	sql_quote(&text, ctx->repl_password);
 	buf_addf(&text, ", %s_CONNECT_RETRY=1, %s_HEARTBEAT_PERIOD=1, %s_DELAY=0", word, word,
@@ -292,9 +289,9 @@ static int may_have_restarted_since_errant(struct context *ctx)
 		return fault_no_memory(ctx->fault);
 	r = context_query(ctx, &rows, "SELECT BINLOG_GTID_POS(%s, 4) AS start", file.data);
 	text = rows_get(&rows, 0, "start");
-	return r ? r :
-		   !text || gtid_parse(&start, text) ||
-			       !gtid_contains(&ctx->status.slave_pos, &start);
+	if (r)
+		return r;
+	return !text || gtid_parse(&start, text) || !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
 int replica_taint_if_change_unlogged(struct context *ctx)
@@ -375,9 +372,9 @@ static int replica_replay_relay_log(struct context *ctx)
 	if (r)
 		return r;
 	ctx->status.applying = true;
-	return gtid_copy(&ctx->status.received_gtids, &relay.received_gtids) ?
-		       fault_no_memory(ctx->fault) :
-		       0;
+	if (gtid_copy(&ctx->status.received_gtids, &relay.received_gtids))
+		return fault_no_memory(ctx->fault);
+	return 0;
 }
 
 static int replica_relax_durability(struct context *ctx)

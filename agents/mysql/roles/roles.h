@@ -305,9 +305,7 @@ long long eligibility_errant_count(const struct context *ctx);
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
 int eligibility_require_verified(struct context *ctx);
 
-/*
- * Raises the watermark to the server's position if the data is verified. Needs no lock.
- */
+/* Raises the watermark to the server's position if the data is verified. Needs no lock. */
 void watermark_advance(const struct context *ctx);
 
 /*

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * The unpromoted role: starts the server read-only, verifies its history against the primary's, and
- * replicates from it. follow_configure_source() lists the steps; replica.c has the operations that they use.
+ * replicates from it. follow_configure_source() lists the steps; replica.c has their operations.
  */
 
 #include "mysql/roles/roles.h"
@@ -63,19 +63,19 @@ static int standby_load_copied_position(struct context *ctx)
 {
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_CLOSE int home = -1;
-	const char *history, *position;
-	int r = untrusted_dir_open(ctx->config->datadir, &home);
+	AUTO_CLOSE int dir = -1;
+	const char *datadir = ctx->config->datadir, *history, *position;
+	int r = untrusted_dir_open(datadir, &dir);
 
 	if (!r)
-		r = untrusted_dir_read_file(home, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX,
+		r = untrusted_dir_read_file(dir, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX,
 					    &text);
 	if (!r)
 		r = record_parse(&copied, text.data, text.length);
+	if (r == -ENOENT)
+		return 0;
 	if (r)
-		return r == -ENOENT ? 0 :
-				      fault_set_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE,
-						      ctx->config->datadir);
+		return fault_set_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE, datadir);
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
 	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
@@ -83,7 +83,7 @@ static int standby_load_copied_position(struct context *ctx)
 	else
 		r = replica_reset_gtid_history(ctx, history ? history : "",
 					       position ? position : "");
-	return r || !unlinkat(home, STAGING_COPY_INFO_FILE, 0) ? r : -errno;
+	return r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0) ? r : -errno;
 }
 
 int standby_adopt_running_server(struct context *ctx)
