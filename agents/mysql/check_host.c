@@ -24,7 +24,7 @@
 #include "ocf/siblings.h"
 
 /*
- * Reports every setting that violates a rule. The first violation of a required rule becomes the
+ * Reports every setting that violates a rule. The first violation of a fatal rule becomes the
  * fault; the others are logged.
  */
 static int report_setting_violations(struct call *call, const struct rows *settings,
@@ -93,13 +93,13 @@ static struct settings_check_scope make_settings_check_scope(const struct contex
 	};
 }
 
-static int check_server_variables(struct context *ctx, bool required_only, struct rows *variables)
+static int check_server_variables(struct context *ctx, bool fatal_only, struct rows *variables)
 {
 	struct settings_check_scope scope = make_settings_check_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.server_running = true;
-	scope.fatal_rules_only = required_only;
+	scope.fatal_rules_only = fatal_only;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
 

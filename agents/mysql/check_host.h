@@ -9,7 +9,7 @@ struct call;
 struct context;
 
 /*
- * The agent's mysql_check_host callback. Logs a warning for each risky setting. Returns 0, or -errno with
+ * The agent's check_host callback. Logs a warning for each risky setting. Returns 0, or -errno with
  * the fault set.
  */
 int mysql_check_host(struct call *call, const void *config);

@@ -51,7 +51,7 @@ struct mysql_config {
 
 extern const struct param mysql_params[];
 
-/* The agent's check callback: validates dependencies and conflicts between parameters. */
+/* The agent's check_config callback: validates dependencies and conflicts between parameters. */
 int config_check(const void *config, struct fault *fault);
 
 struct config_node {

@@ -119,9 +119,9 @@ void context_log_and_clear_fault(struct context *ctx, int priority)
 
 const struct config_node *context_remote_primary(const struct context *ctx)
 {
-	return strcmp(ctx->repl.primary, ctx->local_node) ?
-		       config_find_node(&ctx->nodes, ctx->repl.primary) :
-		       NULL;
+	if (!strcmp(ctx->repl.primary, ctx->local_node))
+		return NULL;
+	return config_find_node(&ctx->nodes, ctx->repl.primary);
 }
 
 bool context_is_in_sync(const struct context *ctx)
@@ -261,9 +261,8 @@ void context_alert_data_loss(struct context *ctx, const char *message)
 
 int context_read_server_status(struct context *ctx)
 {
-	const struct server_status *status = &ctx->status;
-	const int r =
-		context_query_status(ctx, &ctx->status, ctx->dialect, ctx->sql, &ctx->deadline);
+	struct server_status *status = &ctx->status;
+	const int r = context_query_status(ctx, status, ctx->dialect, ctx->sql, &ctx->deadline);
 
 	if (r)
 		return r;
@@ -346,7 +345,8 @@ int context_read_repl_state(struct context *ctx)
 	struct repl_state_copies copies = {.datadir_copy = ctx->datadir_state.repl,
 					   .configured_nodes = ctx->nodes.names,
 					   .writable_node = writes ? ctx->local_node : NULL};
-	const int r = repl_store_read_copies(MAKE_REPL_STORE(ctx), &copies);
+	const struct repl_store *store = MAKE_REPL_STORE(ctx);
+	const int r = repl_store_read_copies(store, &copies);
 
 	if (r)
 		return r;
@@ -360,9 +360,9 @@ int context_read_repl_state(struct context *ctx)
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
-		return copies.disk_copy.epoch ? repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx),
-									     &copies.disk_copy) :
-						0;
+		return copies.disk_copy.epoch ?
+			       repl_store_publish_disk_copy(store, &copies.disk_copy) :
+			       0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
@@ -370,7 +370,7 @@ int context_read_repl_state(struct context *ctx)
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
 	    !ctx->latest_state_holders.count || ctx->call->is_probe ||
 	    context_is_action(ctx, "start"))
-		return repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
+		return repl_store_publish_disk_copy(store, &ctx->repl);
 	return 0;
 }
 
@@ -447,9 +447,9 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	if (r)
 		return r;
 	ctx->cib_option_stale = false;
-	return repl_state_same_topology(&ctx->repl, &ctx->datadir_state.repl) ?
-		       0 :
-		       context_save_node_state(ctx, STATE_PRIMARY);
+	if (repl_state_same_topology(&ctx->repl, &ctx->datadir_state.repl))
+		return 0;
+	return context_save_node_state(ctx, STATE_PRIMARY);
 }
 
 static int context_connect_peer(struct context *ctx, const struct config_node *node,

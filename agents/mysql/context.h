@@ -29,18 +29,17 @@ struct context {
 	struct sql *sql;		   /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
 	struct server_status status;	 /* from context_read_server_status() */
-	struct node_state datadir_state; /* read from the state file */
+	struct node_state datadir_state; /* from quorate.state */
 	bool data_tainted;		 /* see context_set_data_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct gtid_watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names
-		latest_state_holders; /* their node attribute holds this version of `repl` */
+	struct node_names latest_state_holders; /* their attribute holds this version of `repl` */
 	struct node_names nodes_without_newer_state; /* known to have written no later version */
 	bool cib_option_stale;		   /* the cluster option in the CIB differs from `repl` */
 	struct node_names login_denied_by; /* replicas that denied the login of the primary */
-	struct node_names cluster_members; /* cluster members, from context_require_quorum() */
+	struct node_names cluster_members; /* from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
@@ -48,16 +47,14 @@ struct context {
 #define RECORD_RESYNC_REASON "resync"	  /* why the node waits for a full copy */
 #define RECORD_REINIT_REQUESTED "reinit"  /* the administrator has requested a full copy */
 #define RECORD_REPAIR_STATUS "repair"	  /* "yes" during repair_replica(), or "failed" */
-#define RECORD_FAIL_COUNT_BEFORE_REPORT                                                            \
-	"fail_count"			 /* its value before the watcher reported a failure */
+#define RECORD_FAIL_COUNT_BEFORE_REPORT "fail_count" /* the watcher's report of a failure */
 #define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
 #define RECORD_PRIMARY_CRASHED "crashed" /* see dual_primary_needs_peer_vote() */
 #define RECORD_REPAIR_ERROR "problem"	 /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
-#define RECORD_PENDING_PROMOTION                                                                   \
-	"promoting" /* the epoch in which a promotion waits for the applier */
+#define RECORD_PENDING_PROMOTION "promoting"	 /* the epoch in which it waits for the applier */
 
 /*
  * Reads node_list, the password and the state file, without connecting. Returns 0, or -errno with

@@ -429,8 +429,8 @@ static struct decision decide_at_notification(const struct observation *o)
 }
 
 /*
- * Nodes whose votes were missing may be back, so an unelectable node keeps checking. A refresh does
- * so only when the node has just become ready.
+ * Nodes whose votes were missing may be back, so an unpromotable node keeps checking. The watcher's
+ * monitor does so only when the node has just become ready.
  */
 static struct decision decide_promotability(const struct observation *o)
 {
@@ -484,8 +484,8 @@ static struct decision decide_after_follow(const struct observation *o)
 }
 
 /*
- * Only Pacemaker's recurring monitor reconfigures replication. Probes and refreshes also run in
- * maintenance mode, where the administrator is in charge of the server.
+ * Only Pacemaker's recurring monitor reconfigures replication. Probes and the watcher's monitors
+ * also run in maintenance mode, where the administrator is in charge of the server.
  */
 static struct decision decide_replica_action(const struct observation *o)
 {
@@ -538,8 +538,8 @@ static struct decision decide_replica_action(const struct observation *o)
 }
 
 /*
- * A healthy monitor does nothing. A probe and a refresh always compare this node's copy of the
- * replication state with the cluster's.
+ * A healthy monitor does nothing. A probe and the watcher's monitor always compare this node's
+ * copy of the replication state with the cluster's.
  */
 static struct decision decide_next_action(const struct observation *o,
 					  const struct role_decision *health)
@@ -681,9 +681,8 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 	if (!context_is_clustered(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;
 	/* Receiving the minimum position is enough to join the in-sync set, but not to serve reads. */
-	return receives_from_primary(ctx) && context_is_in_sync(ctx) &&
-			       repl_state_min_position_reached(&ctx->repl,
-							       &status->executed_gtids) ?
-		       READABLE_YES :
-		       READABLE_DURING_GRACE;
+	if (receives_from_primary(ctx) && context_is_in_sync(ctx) &&
+	    repl_state_min_position_reached(&ctx->repl, &status->executed_gtids))
+		return READABLE_YES;
+	return READABLE_DURING_GRACE;
 }

@@ -60,13 +60,11 @@ struct observation {
 	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict data_verdict;
 	bool may_vote;
-	char data_loss_alert
-		[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if there is none */
+	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
 	bool primary_not_writable; /* according to the watchers, the recorded primary accepts no writes */
 	bool primary_is_live; /* according to them it does, whether or not this node can connect to it */
-	struct sync_set_facts
-		notified_node_changes; /* notifications: instances that start or have stopped */
-	struct node_names nodes_to_promote; /* notifications: the nodes that are being promoted */
+	struct sync_set_facts notified_node_changes; /* instances that start or have stopped */
+	struct node_names nodes_to_promote;	     /* from a notification */
 
 	/* Set by monitor.c. */
 	unsigned done_action_mask; /* the actions of this run so far; see action_was_run() */
@@ -98,7 +96,7 @@ enum read_eligibility {
 
 enum decide_action {
 	ACTION_NONE,
-	/* Steps after which another action may follow. */
+	/* Actions after which another action may follow. */
 	ACTION_START_WATCHER,
 	ACTION_STOP_WRITES,
 	ACTION_FINISH_START,

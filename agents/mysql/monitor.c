@@ -4,8 +4,8 @@
  *
  * 1. observe_instance() collects the facts. It does not change the server, but may mark the data as
  *    tainted (see context_read_server_status()) and keeps its timers in the run record.
- * 2. If decide_state_and_action() asks for an action, reconcile_instance() executes one after the other under the instance
- *    lock. Starts and notifications use the same loop, decide_and_act().
+ * 2. While decide_state_and_action() returns an action, reconcile_instance() executes it under the
+ *    instance lock. Starts and notifications use the same loop, decide_and_act().
  * 3. publish_monitor_result() sets the reader attribute, the promotion score and the watermark.
  */
 
@@ -88,11 +88,10 @@ static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	const struct deadline wait = deadline_capped(&ctx->deadline, server_query_timeout_ms(o));
-	const int r =
-		o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
-			watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status) :
-			-ESRCH;
+	int r = -ESRCH;
 
+	if (o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx))
+		r = watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status);
 	o->watcher_answered = r != -ESRCH;
 	if (o->watcher_answered)
 		return r;
@@ -132,9 +131,9 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 
 static enum storage_state observe_storage(const struct observation *o)
 {
-	return o->trigger != TRIGGER_OTHER_ACTION && run_record_value(&o->ctx, "role") ?
-		       watcher_client_query_storage(o->ctx.call) :
-		       STORAGE_OK;
+	if (o->trigger == TRIGGER_OTHER_ACTION || !run_record_value(&o->ctx, "role"))
+		return STORAGE_OK;
+	return watcher_client_query_storage(o->ctx.call);
 }
 
 /*
@@ -145,8 +144,9 @@ static void observe_unresponsive(struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	struct call *call = ctx->call;
+	int spare_ms; /* the time that would remain after another query */
 
-	if (o->server_pid && record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
+	if (o->server_pid && run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))
 		o->server_recovering =
 			(o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
 			(o->trigger == TRIGGER_OTHER_ACTION ||
@@ -160,15 +160,14 @@ static void observe_unresponsive(struct observation *o)
 		return;
 	if (o->storage_state == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart_or_clear(call, RECORD_UNRESPONSIVE_SINCE, true);
+	spare_ms = deadline_left_ms(&ctx->deadline) - UNRESPONSIVE_QUERY_TIMEOUT_MS;
 	if (context_has_role(ctx, "standby"))
 		o->query_timeout_tolerated = !deadline_passed(&ctx->deadline) &&
-					     timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) +
-							     UNRESPONSIVE_QUERY_TIMEOUT_MS <
-						     deadline_left_ms(&ctx->deadline);
+					     timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) <
+						     spare_ms;
 	else if (context_has_role(ctx, "active") && o->storage_state != STORAGE_FAILING)
 		o->query_timeout_tolerated = o->storage_state == STORAGE_FAILING_NO_SUCCESSOR ||
-					     deadline_left_ms(&ctx->deadline) >
-						     UNRESPONSIVE_QUERY_TIMEOUT_MS;
+					     spare_ms > 0;
 }
 
 int observe_instance(struct call *call, const void *config, void *observation)
@@ -196,7 +195,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		o->query_error = context_open(ctx, call, config);
 		if (!o->query_error)
 			o->query_error = observe_server(o);
-		/* A KILL by the administrator or a concurrent refresh is no failure of the server. */
+		/* A KILL by the administrator or a concurrent watcher monitor is not a server failure. */
 		if (o->query_error == -ECONNRESET) {
 			*ctx->fault = FAULT_INIT;
 			o->query_error = observe_server(o);
@@ -211,12 +210,10 @@ int observe_instance(struct call *call, const void *config, void *observation)
 					  config_replication_hash(config);
 	o->primary_not_writable = ctx->status.primary_not_writable;
 	o->primary_is_live = ctx->status.primary_is_live;
-	o->full_copy_ready = record_get(&call->run_record, RECORD_RESYNC_REASON) &&
-			     staging_has_complete_copy(config);
+	o->full_copy_ready = standby_waits_for_copy(ctx) && staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
-	if (o->disk_full || ctx->status.sql_errno ||
-	    record_get(&call->run_record, RECORD_REPAIR_STATUS))
+	if (o->disk_full || ctx->status.sql_errno || run_record_value(ctx, RECORD_REPAIR_STATUS))
 		o->storage_state = observe_storage(o);
 	o->commits_stalled = primary_commit_stall_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_data_verdict(ctx);
@@ -345,11 +342,11 @@ static bool candidate_needs_relay_log(struct observation *o)
 	if (gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
 		return false;
 	for (size_t i = 0; !needed && i < o->nodes_to_promote.count; i++) {
+		const struct config_node *node =
+			config_find_node(&ctx->nodes, o->nodes_to_promote.names[i]);
 		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
-		needed = !context_query_peer_status(
-				 ctx, config_find_node(&ctx->nodes, o->nodes_to_promote.names[i]),
-				 PEER_QUERY_TIMEOUT_MS, &theirs) &&
+		needed = !context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &theirs) &&
 			 !gtid_contains(&theirs.received_gtids, &ctx->status.received_gtids);
 	}
 	*ctx->fault = FAULT_INIT;
@@ -423,7 +420,7 @@ static int act_prepare_for_election(struct context *ctx)
 		return r;
 	/*
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
-	 * unelectable until its next monitor, so that the first is promoted first.
+	 * unpromotable until its next monitor, so that the first is promoted first.
 	 */
 	run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
 			    r || dual_primary_is_second_node(ctx) || !is_promotion_candidate(ctx));
@@ -647,14 +644,14 @@ void reset_reader_attribute(struct call *call, const struct mysql_config *config
 		publish_reader_attribute(call, config, false);
 }
 
-static bool should_serve_reads(struct call *call, enum read_eligibility readers)
+static bool should_serve_reads(struct call *call, enum read_eligibility readable)
 {
 	const long long grace = timer_track_condition(call, RECORD_READER_GRACE_SINCE,
-						      readers == READABLE_DURING_GRACE);
+						      readable == READABLE_DURING_GRACE);
 	const char *last = record_get(&call->run_record, RECORD_READER_ATTRIBUTE);
 
-	if (readers != READABLE_DURING_GRACE)
-		return readers == READABLE_YES;
+	if (readable != READABLE_DURING_GRACE)
+		return readable == READABLE_YES;
 	return last && !strcmp(last, "1") && grace < READER_GRACE_PERIOD_MS;
 }
 
@@ -672,7 +669,7 @@ static void keep_first_failover_warning(struct call *call)
 				     steady ? call->fault.reason : NULL);
 }
 
-/* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
+/* The watcher must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
 static bool watcher_may_set_attributes(const struct observation *o, enum role_state state)
 {
 	if (o->ctx.call->lock_fd < 0 && !o->query_timeout_tolerated &&

@@ -83,7 +83,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	 * one, possibly without discarding the unacknowledged commits.
 	 */
 	if (demote && r == -ECONNREFUSED &&
-	    (record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY) ||
+	    (run_record_value(ctx, RECORD_IN_CRASH_RECOVERY) ||
 	     watcher_client_query_bool(call, QUERY_SERVER_RECOVERING)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
@@ -373,7 +373,7 @@ static int mysql_notify(struct call *call)
 	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
 		return r;
 	o.server_pid = process_find(call->config);
-	if (!o.server_pid || record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
+	if (!o.server_pid || run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))
 		return 0;
 	r = role_lock_and_load_record(call);
 	context_load_state(ctx);
