@@ -83,7 +83,7 @@ struct daemon {
 	struct server_request *promote_request, *demote_request; /* pending requests */
 
 	/* follower.c */
-	struct target *local_target; /* NULL while the node is the source */
+	struct sync_target *local_target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
 	uint64_t sampled_sequence, confirmed_sequence;

@@ -50,7 +50,7 @@ struct large_files_slot {
 	const char *directory_name;
 	struct large_file *file; /* in transit, or NULL */
 	struct changes pass_paths;
-	struct pass *pass;
+	struct sync_pass *pass;
 };
 
 struct large_files {

@@ -89,7 +89,7 @@ struct sync_target {
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t sequence_at_pass_start;
 
-	struct pass *pass;
+	struct sync_pass *pass;
 	struct pass_options pass_options; /* of the running or last pass */
 	struct pass_result last_result;	  /* its result, without the sets */
 	bool deletions_held;		  /* deletions wait for the administrator */
