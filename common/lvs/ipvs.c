@@ -25,6 +25,7 @@ uint64_t ipvs_server_hash(const struct inet *address, uint16_t port)
 
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_service *service)
 {
+	struct hash_index *lookup = &table->service_hash_index;
 	struct ipvs_service *added = ARRAY_APPEND(table->services, table->service_count);
 
 	if (!added)
@@ -33,15 +34,13 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 	added->servers = NULL;
 	added->server_count = 0;
 	added->server_hash_index = HASH_INDEX_INIT;
-	if (table->service_count <= table->service_hash_index.capacity) {
-		hash_index_add(&table->service_hash_index, ipvs_key_hash(&added->key),
-			       table->service_count - 1);
+	if (table->service_count <= lookup->capacity) {
+		hash_index_add(lookup, ipvs_key_hash(&added->key), table->service_count - 1);
 		return added;
 	}
-	hash_index_allocate(&table->service_hash_index, table->service_count);
-	for (size_t i = table->service_count; table->service_hash_index.capacity && i-- > 0;)
-		hash_index_add(&table->service_hash_index, ipvs_key_hash(&table->services[i].key),
-			       i);
+	hash_index_allocate(lookup, table->service_count);
+	for (size_t i = table->service_count; lookup->capacity && i-- > 0;)
+		hash_index_add(lookup, ipvs_key_hash(&table->services[i].key), i);
 	return added;
 }
 
@@ -63,18 +62,18 @@ static uint64_t ipvs_server_hash_at_index(const struct ipvs_service *service, si
 struct ipvs_server *ipvs_service_add_server(struct ipvs_service *service,
 					    const struct ipvs_server *server)
 {
+	struct hash_index *lookup = &service->server_hash_index;
 	struct ipvs_server *added = ARRAY_APPEND(service->servers, service->server_count);
-	const bool rebuild = service->server_count > service->server_hash_index.capacity;
+	const bool rebuild = service->server_count > lookup->capacity;
 
 	if (!added)
 		return NULL;
 	*added = *server;
 	if (rebuild)
-		hash_index_allocate(&service->server_hash_index, service->server_count);
+		hash_index_allocate(lookup, service->server_count);
 	for (size_t i = rebuild ? 0 : service->server_count - 1;
-	     service->server_hash_index.capacity && i < service->server_count; i++)
-		hash_index_add(&service->server_hash_index, ipvs_server_hash_at_index(service, i),
-			       i);
+	     lookup->capacity && i < service->server_count; i++)
+		hash_index_add(lookup, ipvs_server_hash_at_index(service, i), i);
 	return added;
 }
 

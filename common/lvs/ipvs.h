@@ -34,7 +34,7 @@ struct ipvs_key {
 /* Totals since the server was created, and current rates. */
 struct ipvs_stats {
 	uint64_t connections, bytes_in, bytes_out;
-	uint64_t connections_per_s, bytes_in_per_s, bytes_out_per_s; /* per second */
+	uint64_t connections_per_s, bytes_in_per_s, bytes_out_per_s;
 };
 
 enum ipvs_forward_method {
@@ -57,16 +57,16 @@ struct ipvs_server {
 	uint8_t tunnel_type;		       /* IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE */
 	uint16_t tunnel_port;		       /* GUE: UDP port, host order */
 	uint16_t tunnel_flags;		       /* IP_VS_TUNNEL_ENCAP_FLAG_* */
-	uint32_t active_conns, inactive_conns; /* connections; set by the kernel */
+	uint32_t active_conns, inactive_conns; /* set by the kernel */
 	struct ipvs_stats stats;
 };
 
 struct ipvs_service {
 	struct ipvs_key key;
 	char scheduler[IPVS_NAME_MAX];
-	char persistence_engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
+	char persistence_engine[IPVS_NAME_MAX]; /* "sip" or "" */
 	uint32_t flags;			/* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
-	uint32_t persistence_timeout_s; /* timeout; 0 if not persistent */
+	uint32_t persistence_timeout_s; /* 0 if not persistent */
 	/*
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
@@ -74,13 +74,13 @@ struct ipvs_service {
 	uint32_t persistence_host_mask;
 	struct ipvs_server *servers; /* owned */
 	size_t server_count;
-	struct hash_index server_hash_index; /* index of `servers` by address and port */
+	struct hash_index server_hash_index; /* by address and port */
 };
 
 struct ipvs_table {
 	struct ipvs_service *services; /* owned, with their servers */
 	size_t service_count;
-	struct hash_index service_hash_index; /* index of `services` by key */
+	struct hash_index service_hash_index; /* by key */
 };
 
 #define IPVS_TABLE_INIT ((struct ipvs_table){.services = NULL})
@@ -97,10 +97,10 @@ enum ipvs_sync_role {
 struct ipvs_sync_daemon {
 	enum ipvs_sync_role role;
 	char interface[IPVS_NAME_MAX];
-	uint32_t
-		sync_id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
+	/* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
+	uint32_t sync_id;
 	uint16_t max_packet_size; /* 0: derived from the MTU */
-	struct inet mcast_group;  /* multicast group; family 0 selects the default, 224.0.0.81 */
+	struct inet mcast_group;  /* family 0 selects the default, 224.0.0.81 */
 	uint16_t port;		  /* 0 selects the default, 8848 */
 	uint8_t ttl;		  /* 0 selects the default, 1 */
 };

@@ -163,6 +163,7 @@ static int send_change_batch(struct ipvs *ipvs, struct ipvs_change *changes, siz
 static int explain_change_error(const struct ipvs_change *change, struct fault *fault)
 {
 	const struct ipvs_service *service = change->service;
+	const char *engine = service->persistence_engine;
 	bool with_settings = !change->server && change->command != IPVS_CMD_DEL_SERVICE;
 	char text[IPVS_KEY_TEXT_MAX], server[IPVS_KEY_TEXT_MAX];
 
@@ -170,10 +171,8 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
 	if (with_settings && change->error == -ENOENT)
 		return fault_set(fault, FAULT_INSTALLED, change->error,
 				 "%s: the kernel lacks the IPVS scheduler '%s'%s%s", text,
-				 service->scheduler,
-				 service->persistence_engine[0] ? " or the persistence engine " :
-								  "",
-				 service->persistence_engine);
+				 service->scheduler, engine[0] ? " or the persistence engine " : "",
+				 engine);
 	(void)netlink_fault(fault, change->error);
 	if (change->error == -EINVAL && change->server &&
 	    change->server->address.family != service->key.family)
