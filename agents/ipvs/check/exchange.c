@@ -29,19 +29,24 @@ enum exchange_progress exchange_succeed(struct exchange *exchange)
 	return EXCHANGE_DONE;
 }
 
-enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *kind,
+enum exchange_progress exchange_malformed(struct exchange *exchange, const char *reason)
+{
+	return exchange_finish(exchange, OUTCOME_MALFORMED, "%s", reason);
+}
+
+enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *type,
 				      const struct check_target *target)
 {
-	exchange->check_type = kind;
+	exchange->check_type = type;
 	exchange->target = target;
-	if (kind->state_size && !exchange->private_state) {
-		exchange->private_state = calloc(1, kind->state_size);
+	if (type->state_size && !exchange->private_state) {
+		exchange->private_state = calloc(1, type->state_size);
 		if (!exchange->private_state)
 			return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	}
-	if (!kind->receive)
+	if (!type->receive)
 		return exchange_succeed(exchange);
-	return kind->begin ? kind->begin(exchange) : EXCHANGE_IN_PROGRESS;
+	return type->begin ? type->begin(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress exchange_check_buffers(struct exchange *exchange)
@@ -75,9 +80,9 @@ enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, con
 
 void exchange_on_eof(struct exchange *exchange)
 {
-	const struct check_type *kind = exchange->check_type;
+	const struct check_type *type = exchange->check_type;
 
-	if (kind->transport != TRANSPORT_TCP || kind->receive(exchange, true) != EXCHANGE_DONE)
+	if (type->transport != TRANSPORT_TCP || type->receive(exchange, true) != EXCHANGE_DONE)
 		(void)exchange_finish(exchange, OUTCOME_CLOSED_EARLY,
 				      "the connection closed before the response was complete");
 }

@@ -28,7 +28,7 @@ struct tls_context;
 struct check_target {
 	const struct lb_check *check;
 	const struct check_url *url;	       /* the URL that an HTTP check requests, or NULL */
-	const struct tls_context *tls_context; /* TLS context; NULL if the check does not use TLS */
+	const struct tls_context *tls_context; /* NULL if the check does not use TLS */
 	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
 	struct inet address;	       /* address to connect to */
 	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
@@ -44,8 +44,8 @@ struct exchange {
 	struct buf in;		     /* received and not consumed */
 	struct buf out;		     /* data to send; the caller empties it */
 	struct buf content_to_match; /* the page, file or rows received so far, for the pattern */
-	size_t last_match_attempt_length; /* length of the data at the last match attempt */
-	int stage;			  /* private to the check type: its protocol state */
+	size_t last_match_attempt_length;
+	int stage;	      /* private to the check type: its protocol state */
 	bool wants_reconnect; /* the check type asks to restart on a new TCP connection */
 	/*
 	 * Set by the check type to start TLS once `out` has been sent. After the handshake, its
@@ -53,7 +53,7 @@ struct exchange {
 	 */
 	bool wants_tls;
 	uint16_t data_conn_port; /* the check type asks for a second connection to this port */
-	void *private_state;	 /* private: kind->state_size zeroed bytes, or NULL */
+	void *private_state;	 /* private: check_type->state_size zeroed bytes, or NULL */
 	struct probe_outcome outcome;
 };
 
@@ -78,7 +78,7 @@ enum parse_progress {
  * Starts the exchange on an established connection. Returns EXCHANGE_DONE if the check already has
  * its outcome, for example because it only had to connect.
  */
-enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *kind,
+enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *type,
 				      const struct check_target *target);
 
 /* Processes received bytes: part of a stream, or one datagram. */
@@ -104,6 +104,9 @@ enum exchange_progress exchange_finish(struct exchange *exchange, enum outcome_c
 /* Sets OUTCOME_OK without a reason. Returns EXCHANGE_DONE. */
 enum exchange_progress exchange_succeed(struct exchange *exchange);
 
+/* Sets OUTCOME_MALFORMED. Returns EXCHANGE_DONE. */
+enum exchange_progress exchange_malformed(struct exchange *exchange, const char *reason);
+
 /* Removes length bytes from the front of exchange->in. This moves the rest, so batch the calls. */
 void exchange_consume(struct exchange *exchange, size_t length);
 
@@ -122,10 +125,10 @@ bool exchange_find_line(const struct exchange *exchange, size_t at, size_t *ret_
 enum exchange_progress exchange_match_pattern(struct exchange *exchange, const char *bytes,
 					      size_t length, bool more);
 
-/* Like exchange_match_pattern(), for exchange->content. */
+/* Like exchange_match_pattern(), for exchange->content_to_match. */
 enum exchange_progress exchange_match_content(struct exchange *exchange, bool more);
 
-/* Appends to exchange->content, if there is a pattern. Bytes beyond 256 KiB are dropped. */
+/* Appends to exchange->content_to_match, if there is a pattern. Bytes beyond 256 KiB are dropped. */
 void exchange_add_content(struct exchange *exchange, const char *bytes, size_t length);
 
 /* Returns the value of a hexadecimal digit, or -1. */

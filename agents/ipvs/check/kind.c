@@ -17,8 +17,8 @@ const struct check_type check_type_off = {.name = "off", .transport = TRANSPORT_
 
 const struct check_type *check_type_of(const struct lb_check *check)
 {
-	static const struct check_type *const kinds[] = {
+	static const struct check_type *const types[] = {
 		FOR_EACH_CHECK_KIND(CHECK_TYPE_TABLE_ENTRY)};
 
-	return kinds[check->kind];
+	return types[check->kind];
 }

@@ -26,9 +26,8 @@ enum transport {
 struct check_type {
 	const char *name; /* shown by `quorate-ipvs status --json` */
 	enum transport transport;
-	uint16_t
-		default_port; /* default port if neither the check nor the server has one; 0: none */
-	uint16_t default_tls_port; /* default port with TLS; 0: the same */
+	uint16_t default_port;	   /* if neither the check nor the server has one; 0: none */
+	uint16_t default_tls_port; /* 0: the same as default_port */
 	bool starttls;		   /* TLS is negotiated within the protocol (exchange->wants_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
 	size_t state_size;   /* size of exchange->private_state in bytes */

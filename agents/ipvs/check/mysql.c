@@ -164,7 +164,7 @@ enum mysql_result_stage {
 /* Its parsers return PARSE_COMPLETE after the last packet, PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
 struct mysql_result {
 	enum mysql_result_stage stage;
-	size_t column_count, column_defs_read; /* number of columns, and of definitions received */
+	size_t column_count, column_defs_read;
 	size_t lag_column; /* index of the lag column; column_count + 1 if none */
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
@@ -271,7 +271,7 @@ enum mysql_stage {
 struct mysql_state {
 	struct mysql_greeting greeting;
 	struct mysql_result result;
-	long long lag_s; /* seconds; -1 if not queried */
+	long long lag_s; /* -1 if not queried */
 };
 
 /* Appends the fields that start both the TLS request and the login packet. */
@@ -321,8 +321,7 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (!mysql_parse_greeting(packet, &state->greeting))
-		return exchange_finish(exchange, OUTCOME_MALFORMED,
-				       "the greeting is not from a MySQL server");
+		return exchange_malformed(exchange, "the greeting is not from a MySQL server");
 	if (!exchange->target->check->login)
 		return exchange_succeed(exchange);
 	state->lag_s = -1;
@@ -406,8 +405,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	const char *plugin = mysql_read_nul_string(&reader);
 
 	if (!plugin || reader.bytes_left < MYSQL_SCRAMBLE_SIZE)
-		return exchange_finish(exchange, OUTCOME_MALFORMED,
-				       "malformed authentication response");
+		return exchange_malformed(exchange, "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
 	if (!mysql_add_auth_response(&auth, plugin, exchange->target->check->password,
 				     state->greeting.scramble))
@@ -421,6 +419,7 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 						  const struct mysql_packet *packet)
 {
 	const struct lb_check *check = exchange->target->check;
+	const char *password = lb_check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (packet->bytes[0] == 0x00)
@@ -431,13 +430,11 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (packet->length == 2 && !memcmp(packet->bytes, "\1\3", 2))
 		return EXCHANGE_IN_PROGRESS;
 	if (packet->length != 2 || memcmp(packet->bytes, "\1\4", 2) != 0)
-		return exchange_finish(exchange, OUTCOME_MALFORMED,
-				       "malformed authentication response");
+		return exchange_malformed(exchange, "malformed authentication response");
 	if (!check->tls)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the account's authentication method requires TLS");
-	buf_add(&payload, lb_check_password_or_empty(check),
-		strlen(lb_check_password_or_empty(check)) + 1);
+	buf_add(&payload, password, strlen(password) + 1);
 	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -483,8 +480,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	int r;
 
 	if (!packet->length)
-		return exchange_finish(exchange, OUTCOME_MALFORMED,
-				       "the response is not from a MySQL server");
+		return exchange_malformed(exchange, "the response is not from a MySQL server");
 	if (packet->bytes[0] == 0xff)
 		return mysql_on_error(exchange, packet);
 	if (exchange->stage == MYSQL_STAGE_GREETING)
@@ -498,7 +494,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	else
 		r = mysql_parse_row(&state->result, packet, &exchange->content_to_match);
 	if (r < 0)
-		return exchange_finish(exchange, OUTCOME_MALFORMED, "malformed query result");
+		return exchange_malformed(exchange, "malformed query result");
 	return r == PARSE_COMPLETE ? mysql_evaluate_result(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
@@ -519,8 +515,8 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 		const struct mysql_packet packet = {header[3], header + MYSQL_HEADER_SIZE, length};
 
 		if (length > EXCHANGE_INPUT_BYTES_MAX)
-			return exchange_finish(exchange, OUTCOME_MALFORMED,
-					       "the response is not from a MySQL server");
+			return exchange_malformed(exchange,
+						  "the response is not from a MySQL server");
 		if (exchange->in.length - at - MYSQL_HEADER_SIZE < length)
 			break;
 		at += MYSQL_HEADER_SIZE + length;

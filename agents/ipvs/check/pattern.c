@@ -11,7 +11,7 @@
 #include "base/library.h"
 
 #define PCRE_SONAME "libpcre2-8.so.0"
-#define PATTERN_MATCH_LIMIT 100000 /* match limit; takes about ten milliseconds */
+#define PATTERN_MATCH_LIMIT 100000 /* takes about ten milliseconds */
 #define PATTERN_HEAP_LIMIT_KIB 512
 
 #define PCRE_FUNCTIONS(FUNCTION)                                                                   \

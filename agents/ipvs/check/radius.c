@@ -16,7 +16,7 @@
 #include "ipvs/check/kind.h"
 
 #define RADIUS_HEADER_SIZE 20	     /* bytes: code, id, length, authenticator */
-#define RADIUS_AUTHENTICATOR_SIZE 16 /* bytes of an authenticator */
+#define RADIUS_AUTHENTICATOR_SIZE 16 /* bytes */
 #define RADIUS_PASSWORD_MAX 128	     /* bytes at most */
 
 enum radius_code {

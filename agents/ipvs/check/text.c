@@ -3,7 +3,7 @@
 
 #include "ipvs/check/kind.h"
 
-#define TEXT_MATCH_THROTTLE_MIN_BYTES 4096 /* bytes */
+#define TEXT_MATCH_THROTTLE_MIN_BYTES 4096
 
 static enum exchange_progress text_check_begin(struct exchange *exchange)
 {
