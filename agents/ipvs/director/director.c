@@ -251,6 +251,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 /* Activates d->next_generation once its first health checks have ended or timed out. */
 static void director_activate_next_config(struct director *d)
 {
+	struct config_generation *g = d->next_generation;
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	const bool reloaded = d->active_generation != NULL;
@@ -261,8 +262,7 @@ static void director_activate_next_config(struct director *d)
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
-		r = table_claim_configured_services(&d->table, &d->next_generation->lb_config,
-						    &fault);
+		r = table_claim_configured_services(&d->table, &g->lb_config, &fault);
 	if (r) {
 		generation_free(&d->next_generation);
 		director_on_config_error(d, &fault);
@@ -273,7 +273,7 @@ static void director_activate_next_config(struct director *d)
 	if (!reloaded)
 		r = table_read_from_kernel(&d->table, &kernel, &fault);
 	if (!reloaded && !r)
-		restore_completed_drains(d->active_generation, &kernel);
+		restore_completed_drains(g, &kernel);
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
@@ -283,12 +283,10 @@ static void director_activate_next_config(struct director *d)
 		log_line(
 			&d->log, LOG_INFO,
 			"loaded %zu virtual services with %zu real servers; made %zu changes to the IPVS table",
-			d->active_generation->lb_config.service_count,
-			d->active_generation->plan.server_count, changes);
+			g->lb_config.service_count, g->plan.server_count, changes);
 	director_report_config_load(d, r ? &fault : NULL);
-	if (!r && d->active_generation->lb_config.after_reload_command && reloaded)
-		notify_program_start(&d->notifier,
-				     d->active_generation->lb_config.after_reload_command, NULL);
+	if (!r && g->lb_config.after_reload_command && reloaded)
+		notify_program_start(&d->notifier, g->lb_config.after_reload_command, NULL);
 }
 
 static void director_on_result_change(void *data)
@@ -311,8 +309,9 @@ static void director_on_result_change(void *data)
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {
-	const struct generation_context owner = {d->loop, &d->log, director_on_result_change, d};
+	const struct generation_context context = {d->loop, &d->log, director_on_result_change, d};
 	struct config_generation *next = NULL;
+	long long timeout;
 	int r;
 
 	if (!resolver_fill_addresses(&d->resolver, &d->pending_config) && wait) {
@@ -320,17 +319,14 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 		return 0;
 	}
 	d->has_pending_config = false;
-	r = generation_new(&owner, &d->pending_config, d->active_generation, &next, fault);
+	r = generation_new(&context, &d->pending_config, d->active_generation, &next, fault);
 	lb_config_release(&d->pending_config);
 	if (r)
 		return r;
 	generation_free(&d->next_generation);
 	d->next_generation = next;
-	loop_timer_set(&d->initial_checks_timer,
-		       generation_read_check_results(next) ?
-			       0 :
-			       generation_initial_checks_timeout_ms(next) +
-				       INITIAL_CHECKS_MARGIN_MS);
+	timeout = generation_initial_checks_timeout_ms(next) + INITIAL_CHECKS_MARGIN_MS;
+	loop_timer_set(&d->initial_checks_timer, generation_read_check_results(next) ? 0 : timeout);
 	return 0;
 }
 

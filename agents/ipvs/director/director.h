@@ -23,12 +23,12 @@
 #include "ipvs/director/table.h"
 #include "ocf/call.h"
 
-struct server_request;
+struct control_request;
 
 #define OWNED_SERVICES_PATH_FORMAT "%.500s.table"
 #define DIRECTOR_PATH_MAX 600
 
-typedef void request_handler(struct server_request *request, const char *line, void *director);
+typedef void request_handler(struct control_request *request, const char *line, void *director);
 
 struct director {
 	struct call agent_call;
@@ -36,7 +36,7 @@ struct director {
 	struct loop *loop;
 	struct daemon_ctl daemon_ctl;
 	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
-	struct server *control_server;
+	struct control_server *control_server;
 	request_handler *on_control_request;
 	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
 	bool params_from_run_record; /* reload-agent updates that record */
@@ -47,8 +47,8 @@ struct director {
 	bool has_pending_config;
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
 	struct config_generation *active_generation; /* in effect; NULL during the start */
-	struct server_request *reload_request; /* answered when `next_generation` takes effect */
-	uint64_t config_files_hash;	       /* for autoreload */
+	struct control_request *reload_request; /* answered when `next_generation` takes effect */
+	uint64_t config_files_hash;		/* for autoreload */
 	struct loop_timer initial_checks_timer, tick_timer;
 	unsigned int tick_count;
 
@@ -101,4 +101,4 @@ void director_send_health_report(struct director *d, struct buf *report);
  *	reload		rereads the configuration; replies when it is in effect
  *	drain SERVER [SECONDS], maint SERVER, undrain SERVER	see ipvs/director/overrides.h
  */
-void director_answer_request(struct server_request *request, const char *line, void *director);
+void director_answer_request(struct control_request *request, const char *line, void *director);

@@ -25,18 +25,18 @@ struct notify_program {
 
 static void notify_program_on_exit(int status, bool timed_out, void *data)
 {
-	struct notify_program *notify = data;
-	struct notifier *notifier = notify->notifier;
+	struct notify_program *program = data;
+	struct notifier *notifier = program->notifier;
 
 	if (timed_out)
 		log_line(notifier->log, LOG_WARNING,
-			 "notification program %s timed out after %d ms", notify->name,
+			 "notification program %s timed out after %d ms", program->name,
 			 NOTIFY_TIMEOUT_MS);
 	else if (status)
 		log_line(notifier->log, LOG_WARNING,
-			 "notification program %s failed with status %d", notify->name,
+			 "notification program %s failed with status %d", program->name,
 			 spawn_exit_code(status));
-	free(notify);
+	free(program);
 	if (!--notifier->running_program_count && notifier->stop_loop_when_idle)
 		loop_stop(notifier->loop);
 }
@@ -45,10 +45,10 @@ void notify_program_start(struct notifier *notifier, const char *const *argv,
 			  const char *const *extra_args)
 {
 	static const struct child_ops ops = {.on_exited = notify_program_on_exit};
-	struct child_options plan = {.timeout_ms = NOTIFY_TIMEOUT_MS, .ops = &ops};
+	struct child_options options = {.timeout_ms = NOTIFY_TIMEOUT_MS, .ops = &ops};
 	AUTO_FREE const char **all = NULL;
 	struct fault fault = FAULT_INIT;
-	struct notify_program *notify;
+	struct notify_program *program;
 	size_t count = 0;
 
 	if (!argv || notifier->skip_notifications)
@@ -56,22 +56,22 @@ void notify_program_start(struct notifier *notifier, const char *const *argv,
 	while (argv[count])
 		count++;
 	all = calloc(count + NOTIFY_EXTRA_ARG_COUNT + 1, sizeof(*all));
-	notify = all ? calloc(1, sizeof(*notify)) : NULL;
-	if (!notify)
+	program = all ? calloc(1, sizeof(*program)) : NULL;
+	if (!program)
 		return;
 	memcpy(all, argv, count * sizeof(*all));
 	if (extra_args)
 		memcpy(all + count, extra_args, NOTIFY_EXTRA_ARG_COUNT * sizeof(*all));
-	notify->notifier = notifier;
-	(void)snprintf(notify->name, sizeof(notify->name), "%s", argv[0]);
-	plan.argv = all;
-	plan.data = notify;
-	if (!child_start(notifier->loop, &plan, &notify->child, &fault)) {
+	program->notifier = notifier;
+	(void)snprintf(program->name, sizeof(program->name), "%s", argv[0]);
+	options.argv = all;
+	options.data = program;
+	if (!child_start(notifier->loop, &options, &program->child, &fault)) {
 		notifier->running_program_count++;
 		return;
 	}
 	log_line(notifier->log, LOG_WARNING, "%s", fault.reason);
-	free(notify);
+	free(program);
 }
 
 #define EVENTS_REASON_MAX (OUTCOME_REASON_MAX + 16)
@@ -98,15 +98,13 @@ static void run_notify_programs(struct notifier *notifier, const struct config_g
 		ipvs_key_text(&service->ipvs.key, key),
 		server ? ipvs_server_text(&server->ipvs, address) : "quorum", up ? "up" : "down",
 		reason};
+	const char *const *command;
 
 	if (server)
-		notify_program_start(notifier,
-				     up ? server->notify_up_command : server->notify_down_command,
-				     NULL);
+		command = up ? server->notify_up_command : server->notify_down_command;
 	else
-		notify_program_start(notifier,
-				     up ? service->quorum_up_command : service->quorum_down_command,
-				     NULL);
+		command = up ? service->quorum_up_command : service->quorum_down_command;
+	notify_program_start(notifier, command, NULL);
 	notify_program_start(notifier, g->lb_config.notify_command, words);
 }
 
@@ -150,20 +148,18 @@ void events_report_service_quorum(struct notifier *notifier, const struct config
 
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *service = &g->lb_config.services[i];
+		const bool up = g->service_has_quorum[i];
 
-		if (g->service_has_quorum[i] == before[i])
+		if (up == before[i])
 			continue;
-		log_line(notifier->log, g->service_has_quorum[i] ? LOG_INFO : LOG_WARNING,
+		log_line(notifier->log, up ? LOG_INFO : LOG_WARNING,
 			 "%s: %s its quorum of real servers%s",
-			 ipvs_key_text(&service->ipvs.key, text),
-			 g->service_has_quorum[i] ? "reached" : "lost",
-			 !g->service_has_quorum[i] && service->fallback_count ?
-				 "; using the fallback" :
-				 "");
-		run_notify_programs(notifier, g, service, NULL, g->service_has_quorum[i],
-				    g->service_has_quorum[i] ? "enough servers are alive" :
-				    service->fallback_count  ? "the fallback serves" :
-							       "too few servers are alive");
+			 ipvs_key_text(&service->ipvs.key, text), up ? "reached" : "lost",
+			 !up && service->fallback_count ? "; using the fallback" : "");
+		run_notify_programs(notifier, g, service, NULL, up,
+				    up			    ? "enough servers are alive" :
+				    service->fallback_count ? "the fallback serves" :
+							      "too few servers are alive");
 	}
 }
 

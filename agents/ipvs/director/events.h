@@ -17,7 +17,7 @@ struct server_state;
 struct notifier {
 	struct loop *loop;
 	const struct log *log;
-	bool skip_notifications; /* run nothing: the previous daemon has already notified */
+	bool skip_notifications; /* the previous daemon has already notified */
 	size_t running_program_count;
 	bool stop_loop_when_idle; /* when the last program exits */
 };

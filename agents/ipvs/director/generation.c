@@ -19,28 +19,27 @@
 
 static void on_prober_results(int fd, short events, void *data)
 {
-	const struct config_generation *generation = data;
+	const struct config_generation *g = data;
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	generation->context.on_result_change(generation->context.callback_data);
+	g->context.on_result_change(g->context.callback_data);
 }
 
-static void generation_unwatch_prober(struct config_generation *generation)
+static void generation_unwatch_prober(struct config_generation *g)
 {
-	loop_unwatch(generation->context.loop, generation->prober.pidfd);
-	loop_unwatch(generation->context.loop, generation->prober.change_eventfd);
+	loop_unwatch(g->context.loop, g->prober.pidfd);
+	loop_unwatch(g->context.loop, g->prober.change_eventfd);
 }
 
 /* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
-static void generation_restart_prober(struct config_generation *generation, const char *cause)
+static void generation_restart_prober(struct config_generation *g, const char *cause)
 {
-	(void)generation_read_check_results(generation);
-	generation_unwatch_prober(generation);
-	prober_stop(&generation->prober);
-	log_line(generation->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged",
-		 cause);
-	loop_timer_set(&generation->prober_restart_timer, PROBER_RESTART_DELAY_MS);
+	(void)generation_read_check_results(g);
+	generation_unwatch_prober(g);
+	prober_stop(&g->prober);
+	log_line(g->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged", cause);
+	loop_timer_set(&g->prober_restart_timer, PROBER_RESTART_DELAY_MS);
 }
 
 static void on_prober_exit(int fd, short events, void *data)
@@ -48,34 +47,29 @@ static void on_prober_exit(int fd, short events, void *data)
 	generation_restart_prober(data, "the health check process exited");
 }
 
-static void generation_watch_prober(struct config_generation *generation)
+static void generation_watch_prober(struct config_generation *g)
 {
-	(void)loop_watch(generation->context.loop, generation->prober.pidfd, POLLIN, on_prober_exit,
-			 generation);
-	(void)loop_watch(generation->context.loop, generation->prober.change_eventfd, POLLIN,
-			 on_prober_results, generation);
+	(void)loop_watch(g->context.loop, g->prober.pidfd, POLLIN, on_prober_exit, g);
+	(void)loop_watch(g->context.loop, g->prober.change_eventfd, POLLIN, on_prober_results, g);
 }
 
 static void generation_start_prober(void *data)
 {
-	struct config_generation *generation = data;
+	struct config_generation *g = data;
 	struct fault fault = FAULT_INIT;
 
-	if (prober_start(&generation->plan, generation->check_results, &generation->prober,
-			 &fault)) {
-		generation_restart_prober(generation, fault.reason);
+	if (prober_start(&g->plan, g->check_results, &g->prober, &fault)) {
+		generation_restart_prober(g, fault.reason);
 		return;
 	}
-	memset(generation->seen_change_counts, 0,
-	       generation->plan.check_count * sizeof(*generation->seen_change_counts));
-	generation_watch_prober(generation);
+	memset(g->seen_change_counts, 0, g->plan.check_count * sizeof(*g->seen_change_counts));
+	generation_watch_prober(g);
 }
 
-void generation_restart_hung_prober(struct config_generation *generation)
+void generation_restart_hung_prober(struct config_generation *g)
 {
-	if (generation->prober.results &&
-	    prober_heartbeat_age_ms(&generation->prober) > PROBER_HANG_TIMEOUT_MS)
-		generation_restart_prober(generation, "the health check process hangs");
+	if (g->prober.results && prober_heartbeat_age_ms(&g->prober) > PROBER_HANG_TIMEOUT_MS)
+		generation_restart_prober(g, "the health check process hangs");
 }
 
 static uint64_t generation_server_hash(const struct planned_server *server)
@@ -96,10 +90,10 @@ static bool generation_same_server(const struct planned_server *a, const struct 
 	       ipvs_key_same(&a->service->ipvs.key, &b->service->ipvs.key);
 }
 
-static void generation_inherit_server_states(struct config_generation *generation,
+static void generation_inherit_server_states(struct config_generation *g,
 					     const struct config_generation *before)
 {
-	const struct probe_plan *old = &before->plan, *plan = &generation->plan;
+	const struct probe_plan *old = &before->plan, *plan = &g->plan;
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
 	hash_index_allocate(&lookup, old->server_count);
@@ -112,28 +106,26 @@ static void generation_inherit_server_states(struct config_generation *generatio
 		while (k < old->server_count && !generation_same_server(server, &old->servers[k]))
 			k = hash_index_next(&lookup, k);
 		if (k < old->server_count)
-			generation->server_states[i] = before->server_states[k];
+			g->server_states[i] = before->server_states[k];
 	}
 }
 
-static void generation_inherit_state(struct config_generation *generation,
-				     struct config_generation *before)
+static void generation_inherit_state(struct config_generation *g, struct config_generation *before)
 {
-	for (size_t i = 0; i < generation->plan.check_count; i++) {
+	for (size_t i = 0; i < g->plan.check_count; i++) {
 		const struct planned_check *old =
-			plan_find_check(&before->plan, generation->plan.checks[i].dedup_key);
+			plan_find_check(&before->plan, g->plan.checks[i].dedup_key);
 
 		if (old)
-			generation->check_results[i] =
-				before->check_results[old - before->plan.checks];
+			g->check_results[i] = before->check_results[old - before->plan.checks];
 	}
-	generation_inherit_server_states(generation, before);
-	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
+	generation_inherit_server_states(g, before);
+	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *old =
 			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
-					       &generation->lb_config.services[i].ipvs.key);
+					       &g->lb_config.services[i].ipvs.key);
 
-		generation->service_has_quorum[i] =
+		g->service_has_quorum[i] =
 			old && before->service_has_quorum[old - before->lb_config.services];
 	}
 }
@@ -162,10 +154,10 @@ static int generation_allocate_arrays(struct config_generation *g)
  * Returns whether the previous generation's prober can be kept because it runs exactly the same
  * checks. It cannot if a check uses TLS, because a reload must reread the certificates.
  */
-static bool generation_same_checks(const struct config_generation *generation,
+static bool generation_same_checks(const struct config_generation *g,
 				   const struct config_generation *before)
 {
-	const struct probe_plan *old = &before->plan, *plan = &generation->plan;
+	const struct probe_plan *old = &before->plan, *plan = &g->plan;
 
 	for (size_t i = 0; old->check_count == plan->check_count && i < plan->check_count; i++) {
 		const struct planned_check *a = &old->checks[i], *b = &plan->checks[i];
@@ -209,44 +201,41 @@ void generation_replace(struct config_generation **current, struct config_genera
 	*current = next;
 }
 
-int generation_new(const struct generation_context *owner, struct lb_config *lb_config,
+int generation_new(const struct generation_context *context, struct lb_config *lb_config,
 		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault)
 {
 	CLEANUP(generation_free)
-	struct config_generation *generation = calloc(1, sizeof(*generation));
+	struct config_generation *g = calloc(1, sizeof(*g));
 	int r;
 
-	if (!generation)
+	if (!g)
 		return fault_no_memory(fault);
-	*generation = (struct config_generation){
-		.context = *owner, .lb_config = *lb_config, .prober = PROBER_INIT};
+	*g = (struct config_generation){
+		.context = *context, .lb_config = *lb_config, .prober = PROBER_INIT};
 	*lb_config = LB_CONFIG_INIT;
-	loop_timer_init(&generation->prober_restart_timer, owner->loop, generation_start_prober,
-			generation);
-	r = probe_plan_build(&generation->lb_config, fault, &generation->plan);
+	loop_timer_init(&g->prober_restart_timer, context->loop, generation_start_prober, g);
+	r = probe_plan_build(&g->lb_config, fault, &g->plan);
 	if (!r && before)
-		r = refuse_broken_client_cert(&generation->plan, &before->plan, fault);
+		r = refuse_broken_client_cert(&g->plan, &before->plan, fault);
 	if (r)
 		return r;
-	if (generation_allocate_arrays(generation))
+	if (generation_allocate_arrays(g))
 		return fault_no_memory(fault);
 	if (before)
-		generation_inherit_state(generation, before);
-	generation->inherits_prober = before && generation_same_checks(generation, before);
-	if (!generation->inherits_prober) {
-		r = prober_start(&generation->plan, generation->check_results, &generation->prober,
-				 fault);
+		generation_inherit_state(g, before);
+	g->inherits_prober = before && generation_same_checks(g, before);
+	if (!g->inherits_prober) {
+		r = prober_start(&g->plan, g->check_results, &g->prober, fault);
 		if (r)
 			return r;
-		generation_watch_prober(generation);
+		generation_watch_prober(g);
 	}
-	generation->external_checks = (struct external_checks){
-		owner->loop, owner->on_result_change, .callback_data = owner->callback_data};
-	if (external_checks_start(&generation->external_checks, &generation->plan,
-				  generation->check_results))
+	g->external_checks = (struct external_checks){context->loop, context->on_result_change,
+						      .callback_data = context->callback_data};
+	if (external_checks_start(&g->external_checks, &g->plan, g->check_results))
 		return fault_no_memory(fault);
-	*ret_generation = TAKE_PTR(generation);
+	*ret_generation = TAKE_PTR(g);
 	return 0;
 }
 
@@ -265,43 +254,41 @@ void generation_free(struct config_generation **generation)
 	free(TAKE_PTR(*generation));
 }
 
-static uint32_t check_result_change_count(const struct config_generation *generation, size_t check)
+static uint32_t check_result_change_count(const struct config_generation *g, size_t check)
 {
-	return __atomic_load_n(&generation->prober.results->items[check].change_count,
-			       __ATOMIC_SEQ_CST);
+	return __atomic_load_n(&g->prober.results->items[check].change_count, __ATOMIC_SEQ_CST);
 }
 
-static void generation_read_check_result(struct config_generation *generation, size_t check)
+static void generation_read_check_result(struct config_generation *g, size_t check)
 {
-	const uint32_t changes = check_result_change_count(generation, check);
+	const uint32_t changes = check_result_change_count(g, check);
 
 	/* A result that is being written right now will be reported as changed again. */
-	if (shared_result_read(&generation->prober.results->items[check],
-			       &generation->check_results[check]))
-		generation->seen_change_counts[check] = changes;
+	if (shared_result_read(&g->prober.results->items[check], &g->check_results[check]))
+		g->seen_change_counts[check] = changes;
 }
 
-bool generation_read_check_results(struct config_generation *generation)
+bool generation_read_check_results(struct config_generation *g)
 {
 	bool known = true;
 
-	for (size_t i = 0; i < generation->plan.check_count; i++) {
-		if (generation->prober.results && !generation->plan.checks[i].runs_program)
-			generation_read_check_result(generation, i);
-		known &= generation->check_results[i].state_known;
+	for (size_t i = 0; i < g->plan.check_count; i++) {
+		if (g->prober.results && !g->plan.checks[i].runs_program)
+			generation_read_check_result(g, i);
+		known &= g->check_results[i].state_known;
 	}
 	return known;
 }
 
-bool generation_read_changed_results(struct config_generation *generation, size_t *ret_server)
+bool generation_read_changed_results(struct config_generation *g, size_t *ret_server)
 {
-	const struct probe_plan *plan = &generation->plan;
+	const struct probe_plan *plan = &g->plan;
 	size_t servers = 0;
 
-	for (size_t i = 0; generation->prober.results && i < plan->check_count; i++) {
-		if (check_result_change_count(generation, i) == generation->seen_change_counts[i])
+	for (size_t i = 0; g->prober.results && i < plan->check_count; i++) {
+		if (check_result_change_count(g, i) == g->seen_change_counts[i])
 			continue;
-		generation_read_check_result(generation, i);
+		generation_read_check_result(g, i);
 		/* Beyond one, the exact number of servers does not matter. */
 		for (size_t id = 0; servers < 2 && id < plan->server_count; id++)
 			for (size_t k = 0; k < plan->servers[id].check_count; k++)
@@ -313,27 +300,27 @@ bool generation_read_changed_results(struct config_generation *generation, size_
 	return servers == 1;
 }
 
-long long generation_initial_checks_timeout_ms(const struct config_generation *generation)
+long long generation_initial_checks_timeout_ms(const struct config_generation *g)
 {
 	long long longest = 0;
 
-	for (size_t i = 0; i < generation->plan.check_count; i++) {
-		const struct lb_check *check = generation->plan.checks[i].target.check;
+	for (size_t i = 0; i < g->plan.check_count; i++) {
+		const struct lb_check *check = g->plan.checks[i].target.check;
 		const long long time =
 			check->timeout_ms + (check->needs_rise_at_start ? check->rise - 1 : 0) *
 						    (check->timeout_ms + RECHECK_DELAY_MAX_MS);
 
 		longest = MAX(longest, time);
 	}
-	longest += first_probe_delay_ms((unsigned int)generation->plan.check_count);
+	longest += first_probe_delay_ms((unsigned int)g->plan.check_count);
 	return MIN(longest, INITIAL_CHECKS_TIMEOUT_MS);
 }
 
-bool generation_has_server(const struct config_generation *generation, const struct inet *address,
+bool generation_has_server(const struct config_generation *g, const struct inet *address,
 			   uint16_t port)
 {
-	for (size_t i = 0; i < generation->plan.server_count; i++) {
-		const struct lb_server *server = generation->plan.servers[i].config;
+	for (size_t i = 0; i < g->plan.server_count; i++) {
+		const struct lb_server *server = g->plan.servers[i].config;
 
 		if (inet_same_address(&server->ipvs.address, address) &&
 		    (!port || server->ipvs.port == port))
@@ -342,13 +329,13 @@ bool generation_has_server(const struct config_generation *generation, const str
 	return false;
 }
 
-bool generation_find_server_by_name(const struct config_generation *generation, const char *name,
+bool generation_find_server_by_name(const struct config_generation *g, const char *name,
 				    bool short_name, struct inet *ret_address)
 {
 	const size_t length = strlen(name);
 
-	for (size_t i = 0; i < generation->plan.server_count; i++) {
-		const struct lb_server *server = generation->plan.servers[i].config;
+	for (size_t i = 0; i < g->plan.server_count; i++) {
+		const struct lb_server *server = g->plan.servers[i].config;
 
 		if (!server->host_name || server->unresolved ||
 		    strncmp(server->host_name, name, length) != 0 ||

@@ -38,27 +38,27 @@ static int cluster_node_add_address(struct cluster_node *node, const char *text)
 	return r == -ENOMEM ? r : 0;
 }
 
-static void cluster_nodes_release(struct cluster_nodes *addresses)
+static void cluster_nodes_release(struct cluster_nodes *cluster)
 {
-	for (size_t i = 0; i < addresses->count; i++)
-		inet_list_release(&addresses->nodes[i].addresses);
-	free(addresses->nodes);
-	*addresses = CLUSTER_NODES_INIT;
+	for (size_t i = 0; i < cluster->count; i++)
+		inet_list_release(&cluster->nodes[i].addresses);
+	free(cluster->nodes);
+	*cluster = CLUSTER_NODES_INIT;
 }
 
 /* Resolves host names, which may block. Returns 0, or -errno with the fault set. */
-static int cluster_nodes_read(struct cluster_nodes *addresses, struct fault *fault)
+static int cluster_nodes_read(struct cluster_nodes *cluster, struct fault *fault)
 {
 	AUTO_NODE_LIST struct node_list list = NODE_LIST_INIT;
 	int r = node_list_read(&list, fault);
 
 	if (r)
 		return r;
-	addresses->nodes = calloc(list.count + 1, sizeof(*addresses->nodes));
-	r = addresses->nodes ? 0 : -ENOMEM;
+	cluster->nodes = calloc(list.count + 1, sizeof(*cluster->nodes));
+	r = cluster->nodes ? 0 : -ENOMEM;
 	for (size_t i = 0; !r && i < list.count; i++) {
 		const struct node *from = &list.nodes[i];
-		struct cluster_node *to = &addresses->nodes[addresses->count++];
+		struct cluster_node *to = &cluster->nodes[cluster->count++];
 
 		to->id = from->id;
 		if (from->name[0])
@@ -72,33 +72,33 @@ static int cluster_nodes_read(struct cluster_nodes *addresses, struct fault *fau
 	return r ? fault_no_memory(fault) : 0;
 }
 
-static const struct cluster_node *cluster_nodes_find_by_name(const struct cluster_nodes *addresses,
+static const struct cluster_node *cluster_nodes_find_by_name(const struct cluster_nodes *cluster,
 							     const char *name)
 {
 	long long id;
 
-	for (size_t i = 0; *name && i < addresses->count; i++)
-		if (!strcmp(addresses->nodes[i].name, name))
-			return &addresses->nodes[i];
+	for (size_t i = 0; *name && i < cluster->count; i++)
+		if (!strcmp(cluster->nodes[i].name, name))
+			return &cluster->nodes[i];
 	if (num_parse(name, 1, UINT32_MAX, &id))
 		return NULL;
-	for (size_t i = 0; i < addresses->count; i++)
-		if (addresses->nodes[i].id == id)
-			return &addresses->nodes[i];
+	for (size_t i = 0; i < cluster->count; i++)
+		if (cluster->nodes[i].id == id)
+			return &cluster->nodes[i];
 	return NULL;
 }
 
-const struct cluster_node *node_find_by_address(const struct cluster_nodes *addresses,
+const struct cluster_node *node_find_by_address(const struct cluster_nodes *cluster,
 						const struct lb_config *lb_config,
 						const struct inet *address)
 {
 	for (size_t i = 0; i < lb_config->node_mapping_count; i++)
 		if (inet_same_address(&lb_config->node_mappings[i].server_address, address))
-			return cluster_nodes_find_by_name(addresses,
+			return cluster_nodes_find_by_name(cluster,
 							  lb_config->node_mappings[i].node_name);
-	for (size_t i = 0; i < addresses->count; i++)
-		if (inet_list_find(&addresses->nodes[i].addresses, address))
-			return &addresses->nodes[i];
+	for (size_t i = 0; i < cluster->count; i++)
+		if (inet_list_find(&cluster->nodes[i].addresses, address))
+			return &cluster->nodes[i];
 	return NULL;
 }
 
@@ -120,46 +120,45 @@ static void node_list_job_free(void *data)
 static void node_list_job_done(void *data)
 {
 	struct node_list_job *job = data;
-	struct membership *membership = job->membership;
+	struct membership *m = job->membership;
 
-	membership->node_list_job = NULL;
+	m->node_list_job = NULL;
 	if (job->error) {
-		log_line(membership->log, LOG_DEBUG, "%s", job->fault.reason);
-		loop_timer_set(&membership->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
+		log_line(m->log, LOG_DEBUG, "%s", job->fault.reason);
+		loop_timer_set(&m->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	} else {
-		cluster_nodes_release(&membership->cluster_nodes);
-		membership->cluster_nodes = job->cluster_nodes;
+		cluster_nodes_release(&m->cluster_nodes);
+		m->cluster_nodes = job->cluster_nodes;
 		job->cluster_nodes = CLUSTER_NODES_INIT;
 	}
 	node_list_job_free(job);
-	membership->on_change(membership->callback_data);
+	m->on_change(m->callback_data);
 }
 
 static void membership_read_nodes(void *data)
 {
 	static const struct blocking_job_ops ops = {node_list_job_run, node_list_job_done,
 						    node_list_job_free};
-	struct membership *membership = data;
+	struct membership *m = data;
 	struct node_list_job *job;
 
-	if (membership->node_list_job)
+	if (m->node_list_job)
 		return;
 	job = calloc(1, sizeof(*job));
 	if (job)
-		job->membership = membership;
-	if (!job ||
-	    blocking_job_start(membership->loop, &ops, job, &membership->node_list_job, NULL)) {
+		job->membership = m;
+	if (!job || blocking_job_start(m->loop, &ops, job, &m->node_list_job, NULL)) {
 		free(job);
-		loop_timer_set(&membership->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
+		loop_timer_set(&m->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	}
 }
 
-const char *membership_departed_node(const struct membership *membership,
-				     const struct lb_config *lb_config, const struct inet *address)
+const char *membership_departed_node(const struct membership *m, const struct lb_config *lb_config,
+				     const struct inet *address)
 {
-	const struct quorum_status *view = quorum_status(membership->quorum_client);
+	const struct quorum_status *view = quorum_status(m->quorum_client);
 	const struct cluster_node *node =
-		node_find_by_address(&membership->cluster_nodes, lb_config, address);
+		node_find_by_address(&m->cluster_nodes, lb_config, address);
 
 	/* Without quorum, report no node as missing: this node may be the one that is cut off. */
 	if (!node || !view->connected || !view->quorate)
@@ -185,120 +184,114 @@ enum quorum_state quorum_state_next(enum quorum_state before, const struct quoru
 									   QUORUM_STATE_UNCONFIRMED;
 }
 
-static void membership_update_quorum(struct membership *membership)
+static void membership_update_quorum(struct membership *m)
 {
 	const unsigned int harmless = QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED |
 				      QUORUM_MEMBERS_LEFT;
-	const struct quorum_status *view = quorum_status(membership->quorum_client);
+	const struct quorum_status *view = quorum_status(m->quorum_client);
 	const struct quorum_facts now = {view->connected, view->quorate,
-					 quorum_is_confirmed(membership->quorum_client),
-					 quorum_grace_is_expired(membership->quorum_client)};
-	const enum quorum_state before = membership->quorum_state;
+					 quorum_is_confirmed(m->quorum_client),
+					 quorum_grace_is_expired(m->quorum_client)};
+	const enum quorum_state before = m->quorum_state;
 
-	membership->quorum_state = quorum_state_next(before, &now);
-	if (membership->quorum_state == before)
+	m->quorum_state = quorum_state_next(before, &now);
+	if (m->quorum_state == before)
 		return;
-	if (membership->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(membership->quorum_event_mask & ~harmless,
-					 membership->quorum_loss_reason);
-		log_line(membership->log, LOG_WARNING, "this node lost cluster quorum: %s",
-			 membership->quorum_loss_reason);
+	if (m->quorum_state == QUORUM_STATE_LOST) {
+		(void)quorum_events_text(m->quorum_event_mask & ~harmless, m->quorum_loss_reason);
+		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
+			 m->quorum_loss_reason);
 	}
 	/* QUORUM_STATE_UNCONFIRMED is not logged, so neither is the recovery from it. */
-	if (membership->quorum_state == QUORUM_STATE_HELD && before != QUORUM_STATE_UNCONFIRMED)
-		log_line(membership->log, LOG_INFO, "this node has cluster quorum");
+	if (m->quorum_state == QUORUM_STATE_HELD && before != QUORUM_STATE_UNCONFIRMED)
+		log_line(m->log, LOG_INFO, "this node has cluster quorum");
 }
 
 static void membership_on_quorum_change(unsigned int events, const struct quorum_status *view,
 					void *data)
 {
-	struct membership *membership = data;
+	struct membership *m = data;
 
 	if (events & QUORUM_CONFIRMED)
-		membership->quorum_event_mask = 0;
-	membership->quorum_event_mask |= events;
-	membership_update_quorum(membership);
+		m->quorum_event_mask = 0;
+	m->quorum_event_mask |= events;
+	membership_update_quorum(m);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
-		membership_read_nodes(membership);
-	membership->on_change(membership->callback_data);
+		membership_read_nodes(m);
+	m->on_change(m->callback_data);
 }
 
 static void membership_on_corosync_timeout(void *data)
 {
-	const struct membership *membership = data;
+	const struct membership *m = data;
 
-	if (membership->quorum_state == QUORUM_STATE_STANDALONE)
-		log_line(membership->log, LOG_INFO,
+	if (m->quorum_state == QUORUM_STATE_STANDALONE)
+		log_line(m->log, LOG_INFO,
 			 "corosync is not running; ignoring cluster quorum and membership");
 }
 
 /* Reports ----------------------------------------------------------------------------------- */
 
-void membership_send_health_report(struct membership *membership, const struct buf *report)
+void membership_send_health_report(struct membership *m, const struct buf *report)
 {
-	struct buf *published = &membership->sent_health_report;
+	struct buf *sent = &m->sent_health_report;
 
-	if (buf_error(report) || (report->length == published->length &&
-				  !memcmp(report->data, published->data, report->length)))
+	if (buf_error(report) ||
+	    (report->length == sent->length && !memcmp(report->data, sent->data, report->length)))
 		return;
-	buf_clear(published);
-	if (!peers_send(membership->peers, report->data, report->length))
-		buf_add(published, report->data, report->length);
+	buf_clear(sent);
+	if (!peers_send(m->peers, report->data, report->length))
+		buf_add(sent, report->data, report->length);
 	else /* an empty report withdraws the previous one */
-		(void)peers_send(membership->peers, "", 0);
+		(void)peers_send(m->peers, "", 0);
 }
 
-const struct buf *membership_get_health_reports(const struct membership *membership,
-						size_t *ret_count)
+const struct buf *membership_get_health_reports(const struct membership *m, size_t *ret_count)
 {
-	*ret_count = peers_state(membership->peers) == PEERS_DISCONNECTED ?
-			     0 :
-			     membership->remote_director_count;
-	return membership->remote_health_reports;
+	*ret_count = peers_state(m->peers) == PEERS_DISCONNECTED ? 0 : m->remote_director_count;
+	return m->remote_health_reports;
 }
 
 static void membership_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
-	struct membership *membership = data;
+	struct membership *m = data;
 
-	for (size_t i = 0; i < membership->remote_director_count; i++) {
-		if (membership->remote_directors[i].nodeid != from.nodeid ||
-		    membership->remote_directors[i].pid != from.pid)
+	for (size_t i = 0; i < m->remote_director_count; i++) {
+		if (m->remote_directors[i].nodeid != from.nodeid ||
+		    m->remote_directors[i].pid != from.pid)
 			continue;
-		buf_clear(&membership->remote_health_reports[i]);
-		buf_add(&membership->remote_health_reports[i], bytes, length);
+		buf_clear(&m->remote_health_reports[i]);
+		buf_add(&m->remote_health_reports[i], bytes, length);
 	}
 }
 
-static void membership_forget_health_reports(struct membership *membership)
+static void membership_forget_health_reports(struct membership *m)
 {
-	while (membership->remote_director_count)
-		buf_release(
-			&membership->remote_health_reports[--membership->remote_director_count]);
+	while (m->remote_director_count)
+		buf_release(&m->remote_health_reports[--m->remote_director_count]);
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
 static void membership_on_group_changed(const struct peers_change *changes, size_t change_count,
 					void *data)
 {
-	struct membership *membership = data;
-	AUTO_BUF struct buf own = membership->sent_health_report;
+	struct membership *m = data;
+	AUTO_BUF struct buf own = m->sent_health_report;
 	size_t count;
-	const struct peer *members = peers_members(membership->peers, &count);
+	const struct peer *members = peers_members(m->peers, &count);
 
-	membership_forget_health_reports(membership);
-	for (size_t i = 0; i < count && membership->remote_director_count < COROSYNC_NODES_MAX;
-	     i++) {
-		if (members[i].nodeid == peers_self(membership->peers).nodeid)
+	membership_forget_health_reports(m);
+	for (size_t i = 0; i < count && m->remote_director_count < COROSYNC_NODES_MAX; i++) {
+		if (members[i].nodeid == peers_self(m->peers).nodeid)
 			continue;
-		membership->remote_directors[membership->remote_director_count] = members[i];
-		membership->remote_health_reports[membership->remote_director_count++] = BUF_INIT;
+		m->remote_directors[m->remote_director_count] = members[i];
+		m->remote_health_reports[m->remote_director_count++] = BUF_INIT;
 	}
-	membership->sent_health_report = BUF_INIT;
-	membership_send_health_report(membership, &own);
+	m->sent_health_report = BUF_INIT;
+	membership_send_health_report(m, &own);
 }
 
-int membership_open(struct membership *membership, const char *instance, struct fault *fault)
+int membership_open(struct membership *m, const char *instance, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.on_message = membership_on_message,
 						   .on_members_changed =
@@ -307,29 +300,26 @@ int membership_open(struct membership *membership, const char *instance, struct 
 	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
-	membership->sent_health_report = BUF_INIT;
-	loop_timer_init(&membership->node_list_retry_timer, membership->loop, membership_read_nodes,
-			membership);
-	loop_timer_init(&membership->connect_timer, membership->loop,
-			membership_on_corosync_timeout, membership);
+	m->sent_health_report = BUF_INIT;
+	loop_timer_init(&m->node_list_retry_timer, m->loop, membership_read_nodes, m);
+	loop_timer_init(&m->connect_timer, m->loop, membership_on_corosync_timeout, m);
 	cpg_group_name("ipvs", instance, group);
-	r = peers_open(membership->loop, group, &peers_ops, membership, &membership->peers, fault);
+	r = peers_open(m->loop, group, &peers_ops, m, &m->peers, fault);
 	if (!r)
-		r = quorum_open(membership->loop, membership->peers, &quorum_ops, membership,
-				&membership->quorum_client, fault);
+		r = quorum_open(m->loop, m->peers, &quorum_ops, m, &m->quorum_client, fault);
 	if (!r)
-		loop_timer_set(&membership->connect_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
+		loop_timer_set(&m->connect_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
 	return r;
 }
 
-void membership_close(struct membership *membership)
+void membership_close(struct membership *m)
 {
-	loop_timer_clear(&membership->node_list_retry_timer);
-	loop_timer_clear(&membership->connect_timer);
-	blocking_job_abandon(&membership->node_list_job);
-	quorum_close(&membership->quorum_client);
-	peers_close(&membership->peers);
-	membership_forget_health_reports(membership);
-	buf_release(&membership->sent_health_report);
-	cluster_nodes_release(&membership->cluster_nodes);
+	loop_timer_clear(&m->node_list_retry_timer);
+	loop_timer_clear(&m->connect_timer);
+	blocking_job_abandon(&m->node_list_job);
+	quorum_close(&m->quorum_client);
+	peers_close(&m->peers);
+	membership_forget_health_reports(m);
+	buf_release(&m->sent_health_report);
+	cluster_nodes_release(&m->cluster_nodes);
 }

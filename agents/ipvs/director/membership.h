@@ -66,7 +66,7 @@ struct cluster_nodes {
  * Returns the node that the nodes parameter assigns to the address, otherwise the node that uses
  * the address for Corosync, otherwise NULL.
  */
-const struct cluster_node *node_find_by_address(const struct cluster_nodes *addresses,
+const struct cluster_node *node_find_by_address(const struct cluster_nodes *cluster,
 						const struct lb_config *lb_config,
 						const struct inet *address);
 

@@ -33,7 +33,7 @@ struct server_override {
 	struct inet address;
 	uint16_t port;		 /* 0: all ports */
 	long long created_at;	 /* Unix time */
-	long long drain_limit_s; /* seconds; 0: none */
+	long long drain_limit_s; /* 0: none */
 	/* a quiescent server then stays in the table at weight 0 */
 	bool from_maintenance_file;
 };
@@ -45,7 +45,7 @@ struct server_overrides {
 
 #define OVERRIDES_INIT ((struct server_overrides){.items = NULL})
 #define OVERRIDES_MAX 4096
-#define DRAIN_LIMIT_MAX_S (366LL * 86400) /* seconds */
+#define DRAIN_LIMIT_MAX_S (366LL * 86400)
 
 /*
  * Parses "192.0.2.7", "192.0.2.7:80", "2001:db8::7", "[2001:db8::7]" or "[2001:db8::7]:80". Returns

@@ -144,14 +144,14 @@ static void external_check_start_program(void *data)
 	AUTO_FREE const char **argv = NULL;
 	struct fault fault = FAULT_INIT;
 	struct probe_outcome outcome = OUTCOME_INIT;
-	struct child_options plan = {
+	struct child_options options = {
 		.timeout_ms = program->state.check->timeout_ms, .ops = &ops, .data = program};
 	int r = external_check_build_argv(program->target, &argv);
 
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
-	plan.argv = argv;
+	options.argv = argv;
 	if (!r)
-		r = child_start(program->all_checks->loop, &plan, &program->child, &fault);
+		r = child_start(program->all_checks->loop, &options, &program->child, &fault);
 	if (!r)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",

@@ -17,14 +17,14 @@ struct health_report_header {
 };
 
 struct __attribute__((packed)) health_report_entry {
-	uint64_t service_hash, server_hash; /* hashes, big-endian */
+	uint64_t service_hash, server_hash; /* big-endian */
 	uint8_t state; /* enum service_health for a service, enum reported_health for a server */
 };
 
 #define REPORT_ENTRY_KEY_SIZE offsetof(struct health_report_entry, state)
 
 enum reported_health {
-	SERVER_HEALTH_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
+	SERVER_HEALTH_NOT_REPORTED, /* drained, of weight 0, or changed recently */
 	SERVER_REPORTED_DOWN,
 	SERVER_REPORTED_UP,
 };
@@ -100,14 +100,13 @@ static void health_report_add_service(const struct config_generation *g, size_t 
 				(uint8_t)service_health(service, g->server_availability,
 							g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
+		const struct planned_server *planned = &g->plan.servers[server->id];
 		const enum reported_health health =
 			server_health_to_report(server, &g->server_states[server->id], now);
 
 		if (health != SERVER_HEALTH_NOT_REPORTED)
-			health_report_add_entry(
-				report, hash,
-				health_report_server_hash(&g->plan.servers[server->id]),
-				(uint8_t)health);
+			health_report_add_entry(report, hash, health_report_server_hash(planned),
+						(uint8_t)health);
 	}
 }
 
@@ -121,11 +120,11 @@ static struct health_report_entry make_interface_report_entry(const struct inet 
 					    HEALTH_REPORT_INTERFACE_ENTRY};
 }
 
-void health_report_add_interface(struct buf *links, const struct inet *address, const char *name)
+void health_report_add_interface(struct buf *entries, const struct inet *address, const char *name)
 {
 	const struct health_report_entry entry = make_interface_report_entry(address, name);
 
-	buf_add(links, &entry, sizeof(entry));
+	buf_add(entries, &entry, sizeof(entry));
 }
 
 static size_t health_report_entry_count(const struct buf *report)
@@ -135,7 +134,7 @@ static size_t health_report_entry_count(const struct buf *report)
 }
 
 void health_report_build(const struct config_generation *generation, bool active,
-			 const struct buf *links, long long now, struct buf *report)
+			 const struct buf *interfaces, long long now, struct buf *report)
 {
 	const struct health_report_header header = {.version = HEALTH_REPORT_VERSION,
 						    .role_is_active = active};
@@ -143,7 +142,7 @@ void health_report_build(const struct config_generation *generation, bool active
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
 		health_report_add_service(generation, i, now, report);
-	buf_add(report, links->data, links->length);
+	buf_add(report, interfaces->data, interfaces->length);
 	if (!buf_error(report))
 		qsort(report->data + sizeof(header), health_report_entry_count(report),
 		      sizeof(struct health_report_entry), compare_entry_keys);
@@ -227,7 +226,7 @@ static bool director_outranks(const struct buf *a, const struct buf *b)
 
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count)
 {
-	bool active, ahead = false;
+	bool active, healthier = false;
 
 	if (!health_report_is_valid(own))
 		return false;
@@ -244,7 +243,7 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 			     health_report_header(other)->role_is_active &&
 				     !director_outranks(own, other))
 			return false;
-		ahead |= director_is_healthier(own, other);
+		healthier |= director_is_healthier(own, other);
 	}
-	return ahead;
+	return healthier;
 }

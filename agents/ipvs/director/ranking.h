@@ -3,10 +3,10 @@
  * Decides whether a director deserves a higher promotion score than the others, by comparing the
  * reports that the directors of a resource exchange (ipvs/director/membership.h). No I/O.
  *
- * A director is *ahead* of another if it serves some virtual service better, and has a healthy real
- * server of that service which the other finds down. It *outranks* the other if it also serves no
- * service worse. A drained server counts as neither healthy nor down, so a drain is never a reason
- * to move.
+ * A director is *healthier* than another if it serves some virtual service better, and has a healthy
+ * real server of that service which the other finds down. It *outranks* the other if it also serves
+ * no service worse. A drained server counts as neither healthy nor down, so a drain is never a
+ * reason to move.
  *
  * The directors' health checks are not synchronized, so one always notices a failure or a recovery
  * first. A server's state is therefore reported only after it has lasted for a whole check cycle.
@@ -27,17 +27,17 @@ struct config_generation;
 struct inet;
 
 #define HEALTH_REPORT_VERSION 1
-#define HEALTH_CHECK_CYCLE_MIN_MS 10000 /* minimum duration of a check cycle */
+#define HEALTH_CHECK_CYCLE_MIN_MS 10000
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
- * `links` contains entries from health_report_add_interface(). The caller checks buf_error().
+ * `interfaces` contains entries from health_report_add_interface(). The caller checks buf_error().
  */
 void health_report_build(const struct config_generation *generation, bool active,
-			 const struct buf *links, long long now, struct buf *report);
+			 const struct buf *interfaces, long long now, struct buf *report);
 
 /* Appends an entry which states that this director uses the interface for the virtual address. */
-void health_report_add_interface(struct buf *links, const struct inet *address, const char *name);
+void health_report_add_interface(struct buf *entries, const struct inet *address, const char *name);
 
 /*
  * Returns whether the active director reports that interface for the virtual address. While none is
@@ -47,8 +47,8 @@ bool health_reports_list_interface(const struct buf *others, size_t count,
 				   const struct inet *address, const char *name);
 
 /*
- * Returns whether the director with the report `own` is preferred. It must be ahead of some other
- * director. An active one must not be outranked. A standby must outrank every active one.
+ * Returns whether the director with the report `own` is preferred. It must be healthier than some
+ * other director. An active one must not be outranked. A standby must outrank every active one.
  *
  * `others` has an element for each other director, which may be empty or malformed. Such a
  * director might be the active one, so no standby is preferred then.

@@ -49,12 +49,13 @@ static const char *status_format_age(long long since, char text[32])
 	return text;
 }
 
-static void status_print_server(const struct config_generation *generation, size_t id,
+static void status_print_server(const struct config_generation *g, size_t id,
 				const struct ipvs_table *kernel, struct buf *text)
 {
-	const struct planned_server *server = &generation->plan.servers[id];
-	const struct server_state *state = &generation->server_states[id];
+	const struct planned_server *server = &g->plan.servers[id];
+	const struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
+	const char *host = server->config->host_name;
 	char name[IPVS_KEY_TEXT_MAX], age[32];
 
 	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->is_fallback ? '~' : '-',
@@ -72,61 +73,57 @@ static void status_print_server(const struct config_generation *generation, size
 	else
 		buf_adds(text, " not in the table");
 	buf_addf(text, "  %s%s%s%s%s\n", outcome_code_text(state->check_outcome),
-		 *state->check_reason ? " " : "", state->check_reason,
-		 server->config->host_name ? "  " : "",
-		 server->config->host_name ? server->config->host_name : "");
+		 *state->check_reason ? " " : "", state->check_reason, host ? "  " : "",
+		 host ? host : "");
 }
 
 /* Appends the text report. `kernel` is the kernel's table, for connection counts; it may be empty. */
-static void status_print_text(const struct config_generation *generation,
-			      const struct ipvs_table *kernel, struct buf *text)
+static void status_print_text(const struct config_generation *g, const struct ipvs_table *kernel,
+			      struct buf *text)
 {
-	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
-		const struct lb_service *service = &generation->lb_config.services[i];
+	for (size_t i = 0; i < g->lb_config.service_count; i++) {
+		const struct lb_service *service = &g->lb_config.services[i];
 		char name[IPVS_KEY_TEXT_MAX];
 
 		buf_addf(text, "%s %s%s\n", ipvs_key_text(&service->ipvs.key, name),
-			 service->ipvs.scheduler,
-			 generation->service_has_quorum[i] ? "" : "  no quorum");
+			 service->ipvs.scheduler, g->service_has_quorum[i] ? "" : "  no quorum");
 		for (size_t n = 0; service_server_at(service, n); n++)
-			status_print_server(generation, service_server_at(service, n)->id, kernel,
-					    text);
+			status_print_server(g, service_server_at(service, n)->id, kernel, text);
 	}
 }
 
-static void answer_monitor(const struct director *d, struct server_request *request)
+static void answer_monitor(const struct director *d, struct control_request *request)
 {
 	static const char *const words[] = {
 		[SERVICE_DOWN] = "below",
 		[SERVICE_BELOW_QUORUM] = "few",
 		[SERVICE_ON_FALLBACK] = "fallback",
 	};
-	const struct config_generation *generation = d->active_generation;
+	const struct config_generation *g = d->active_generation;
 	AUTO_BUF struct buf text = BUF_INIT;
 	size_t dead = 0, all = 0;
 	char name[IPVS_KEY_TEXT_MAX];
 
-	buf_addf(&text, "services %zu\n", generation->lb_config.service_count);
-	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
-		const struct lb_service *service = &generation->lb_config.services[i];
-		enum service_health level = service_health(service, generation->server_availability,
-							   generation->service_has_quorum[i]);
+	buf_addf(&text, "services %zu\n", g->lb_config.service_count);
+	for (size_t i = 0; i < g->lb_config.service_count; i++) {
+		const struct lb_service *service = &g->lb_config.services[i];
+		enum service_health level =
+			service_health(service, g->server_availability, g->service_has_quorum[i]);
 
 		if (level != SERVICE_UP)
 			buf_addf(&text, "%s %s\n", words[level],
 				 ipvs_key_text(&service->ipvs.key, name));
 	}
-	for (size_t i = 0; i < generation->plan.server_count; i++) {
-		if (generation->plan.servers[i].is_fallback)
+	for (size_t i = 0; i < g->plan.server_count; i++) {
+		if (g->plan.servers[i].is_fallback)
 			continue;
 		all++;
-		dead += !generation->server_states[i].alive;
-		if (generation->plan.servers[i].config->unresolved)
-			buf_addf(&text, "nameless %s\n",
-				 generation->plan.servers[i].config->host_name);
+		dead += !g->server_states[i].alive;
+		if (g->plan.servers[i].config->unresolved)
+			buf_addf(&text, "nameless %s\n", g->plan.servers[i].config->host_name);
 	}
-	if (generation->plan.certificate_fault.kind)
-		buf_addf(&text, "certificate %s\n", generation->plan.certificate_fault.reason);
+	if (g->plan.certificate_fault.kind)
+		buf_addf(&text, "certificate %s\n", g->plan.certificate_fault.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
@@ -150,11 +147,11 @@ static json_t *status_json_check(const struct planned_check *check,
 			 (json_int_t)result->total_failures);
 }
 
-static json_t *status_json_server(const struct config_generation *generation, size_t id,
+static json_t *status_json_server(const struct config_generation *g, size_t id,
 				  const struct ipvs_table *kernel)
 {
-	const struct planned_server *server = &generation->plan.servers[id];
-	const struct server_state *state = &generation->server_states[id];
+	const struct planned_server *server = &g->plan.servers[id];
+	const struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t rate = entry ? entry->stats.bytes_in_per_s + entry->stats.bytes_out_per_s :
@@ -163,9 +160,8 @@ static json_t *status_json_server(const struct config_generation *generation, si
 
 	for (size_t i = 0; i < server->check_count; i++)
 		(void)json_array_append_new(
-			checks,
-			status_json_check(&generation->plan.checks[server->check_indices[i]],
-					  &generation->check_results[server->check_indices[i]]));
+			checks, status_json_check(&g->plan.checks[server->check_indices[i]],
+						  &g->check_results[server->check_indices[i]]));
 	return json_pack("{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
 			 ipvs_server_text(&server->config->ipvs, name), "name",
 			 server->config->host_name, "fallback", server->is_fallback, "state",
@@ -184,20 +180,19 @@ static json_t *status_json_server(const struct config_generation *generation, si
 			 "checks", checks);
 }
 
-static json_t *status_json_service(const struct config_generation *generation, size_t index,
+static json_t *status_json_service(const struct config_generation *g, size_t index,
 				   const struct ipvs_table *kernel)
 {
-	const struct lb_service *service = &generation->lb_config.services[index];
+	const struct lb_service *service = &g->lb_config.services[index];
 	char name[IPVS_KEY_TEXT_MAX];
 	const struct lb_server *server;
 	json_t *servers = json_array();
 
 	for (size_t n = 0; (server = service_server_at(service, n)); n++)
-		(void)json_array_append_new(servers,
-					    status_json_server(generation, server->id, kernel));
+		(void)json_array_append_new(servers, status_json_server(g, server->id, kernel));
 	return json_pack("{s:s, s:s, s:b, s:o}", "service", ipvs_key_text(&service->ipvs.key, name),
 			 "scheduler", service->ipvs.scheduler, "quorum",
-			 generation->service_has_quorum[index], "servers", servers);
+			 g->service_has_quorum[index], "servers", servers);
 }
 
 /*
@@ -209,13 +204,13 @@ static json_t *status_json_service(const struct config_generation *generation, s
  * "checks": [{"kind", "address", "port", "path", "state", "code", "reason", "took_ms", "probes",
  * "failures"}]}]}]}
  */
-static void status_print_json(const struct config_generation *generation, bool quorum_lost,
+static void status_print_json(const struct config_generation *g, bool quorum_lost,
 			      const struct ipvs_table *kernel, struct buf *text)
 {
 	json_t *services = json_array();
 
-	for (size_t i = 0; i < generation->lb_config.service_count; i++)
-		(void)json_array_append_new(services, status_json_service(generation, i, kernel));
+	for (size_t i = 0; i < g->lb_config.service_count; i++)
+		(void)json_array_append_new(services, status_json_service(g, i, kernel));
 	json_dump_and_free(json_pack("{s:b, s:o}", "cut_off", quorum_lost, "services", services),
 			   JSON_INDENT(1), text);
 }
@@ -335,10 +330,10 @@ static const struct link *vip_interface_by_address(const struct host_network *ne
 }
 
 /*
- * Replaces `links` with the active director's entries for health_report_build(). Keeps the previous ones
+ * Replaces `entries` with the active director's entries for health_report_build(). Keeps the previous ones
  * while this node holds no virtual address, as during a move, and on an error.
  */
-static void update_vip_interface_report(const struct lb_config *lb_config, struct buf *links)
+static void update_vip_interface_report(const struct lb_config *lb_config, struct buf *entries)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
@@ -353,10 +348,10 @@ static void update_vip_interface_report(const struct lb_config *lb_config, struc
 		if (!holder)
 			continue;
 		if (!cleared)
-			buf_release(links);
+			buf_release(entries);
 		cleared = true;
 		if (!vip_interface_by_subnet(&network, address))
-			health_report_add_interface(links, address, holder->name);
+			health_report_add_interface(entries, address, holder->name);
 	}
 }
 
@@ -423,33 +418,33 @@ static bool vip_interfaces_have_carrier(const struct lb_config *lb_config, bool 
 #define REQUEST_WORDS_MAX 4
 #define REQUEST_LINE_MAX 256
 
-static void answer_status(struct director *d, struct server_request *request, bool json)
+static void answer_status(struct director *d, struct control_request *request, bool json)
 {
+	struct config_generation *g = d->active_generation;
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 
 	table_read_for_status(&d->table, &kernel);
-	(void)generation_read_check_results(d->active_generation);
+	(void)generation_read_check_results(g);
 	/* The reason why a server is down may have changed since the last update. */
-	for (size_t i = 0; i < d->active_generation->plan.server_count; i++)
-		server_state_update_reason(&d->active_generation->plan.servers[i],
-					   d->active_generation->check_results,
-					   &d->active_generation->server_states[i]);
+	for (size_t i = 0; i < g->plan.server_count; i++)
+		server_state_update_reason(&g->plan.servers[i], g->check_results,
+					   &g->server_states[i]);
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && standby_is_any_real_server(&d->local_host, &d->active_generation->lb_config))
+	if (!json && standby_is_any_real_server(&d->local_host, &g->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
 	if (json)
-		status_print_json(d->active_generation, director_lacks_quorum(d), &kernel, &text);
+		status_print_json(g, director_lacks_quorum(d), &kernel, &text);
 	else
-		status_print_text(d->active_generation, &kernel, &text);
+		status_print_text(g, &kernel, &text);
 	control_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
 }
 
-static void answer_desired_table(struct director *d, struct server_request *request)
+static void answer_desired_table(struct director *d, struct control_request *request)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
@@ -460,20 +455,20 @@ static void answer_desired_table(struct director *d, struct server_request *requ
 	control_answer(request, buf_error(&text), text.data);
 }
 
-static void answer_is_preferred_director(struct director *d, struct server_request *request)
+static void answer_is_preferred_director(struct director *d, struct control_request *request)
 {
+	const struct lb_config *lb_config = &d->active_generation->lb_config;
 	AUTO_BUF struct buf own = BUF_INIT;
 	size_t count;
 	const struct buf *others = membership_get_health_reports(&d->membership, &count);
 	bool preferred;
 
 	if (count && !d->local_host.is_standby)
-		update_vip_interface_report(&d->active_generation->lb_config,
-					    &d->vip_interface_report);
+		update_vip_interface_report(lb_config, &d->vip_interface_report);
 	director_send_health_report(d, &own);
-	preferred = ranking_prefers_local_node(&own, others, count) &&
-		    vip_interfaces_have_carrier(&d->active_generation->lb_config,
-						!d->local_host.is_standby, others, count);
+	preferred =
+		ranking_prefers_local_node(&own, others, count) &&
+		vip_interfaces_have_carrier(lb_config, !d->local_host.is_standby, others, count);
 	if (preferred && !d->was_preferred_director)
 		log_line(
 			&d->log, LOG_NOTICE,
@@ -482,7 +477,7 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 	control_answer(request, 0, preferred ? "yes" : "no");
 }
 
-static void answer_repair(struct director *d, struct server_request *request)
+static void answer_repair(struct director *d, struct control_request *request)
 {
 	struct fault fault = FAULT_INIT;
 	char text[32];
@@ -493,7 +488,7 @@ static void answer_repair(struct director *d, struct server_request *request)
 	control_answer(request, r, r ? fault.reason : text);
 }
 
-static void answer_reload(struct director *d, struct server_request *request)
+static void answer_reload(struct director *d, struct control_request *request)
 {
 	struct fault fault = FAULT_INIT;
 	int r;
@@ -510,19 +505,18 @@ static void answer_reload(struct director *d, struct server_request *request)
 
 static int set_server_override(struct director *d, char *const *words, struct fault *fault)
 {
+	const struct config_generation *g = d->active_generation;
 	struct server_override override = {.mode = override_mode_parse(words[0]),
 					   .created_at = time(NULL),
-					   .drain_limit_s =
-						   d->active_generation->lb_config.drain_timeout_s};
+					   .drain_limit_s = g->lb_config.drain_timeout_s};
 	int r;
 
 	if (!words[1] || (override_parse_server(words[1], &override.address, &override.port) &&
-			  !generation_find_server_by_name(d->active_generation, words[1], false,
-							  &override.address)))
+			  !generation_find_server_by_name(g, words[1], false, &override.address)))
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
 			"specify a real server as ADDRESS, ADDRESS:PORT or its configured name");
-	if (!generation_has_server(d->active_generation, &override.address, override.port))
+	if (!generation_has_server(g, &override.address, override.port))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no such real server in this resource");
 	if (words[2] && num_parse(words[2], 0, DRAIN_LIMIT_MAX_S, &override.drain_limit_s))
@@ -535,7 +529,7 @@ static int set_server_override(struct director *d, char *const *words, struct fa
 	return r ? r : director_apply_table(d, fault, NULL);
 }
 
-void director_answer_request(struct server_request *request, const char *line, void *director)
+void director_answer_request(struct control_request *request, const char *line, void *director)
 {
 	char copy[REQUEST_LINE_MAX], *words[REQUEST_WORDS_MAX + 1], *rest = NULL;
 	struct director *d = director;

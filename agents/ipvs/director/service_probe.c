@@ -162,7 +162,7 @@ static int service_probe_start_prober(struct service_probe *test, struct fault *
 }
 
 void service_probe_begin(struct service_probe *test, struct loop *loop,
-			 const struct lb_config *lb_config, struct server_request *request)
+			 const struct lb_config *lb_config, struct control_request *request)
 {
 	struct fault fault = FAULT_INIT;
 	int r = 0;

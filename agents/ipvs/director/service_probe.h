@@ -16,7 +16,7 @@
 
 /* Starts zeroed. */
 struct service_probe {
-	struct server_request *control_request; /* NULL while no test is running */
+	struct control_request *control_request; /* NULL while no test is running */
 	struct loop *loop;
 	struct lb_config lb_config; /* one service per request, with itself as the server */
 	struct probe_plan plan;
@@ -26,5 +26,5 @@ struct service_probe {
 
 /* Starts the tests, and answers the request (ipvs/director/director.h) when all have ended. */
 void service_probe_begin(struct service_probe *test, struct loop *loop,
-			 const struct lb_config *lb_config, struct server_request *request);
+			 const struct lb_config *lb_config, struct control_request *request);
 void service_probe_release(struct service_probe *test);

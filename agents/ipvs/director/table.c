@@ -116,9 +116,8 @@ int table_claim_configured_services(struct table_manager *table, const struct lb
 /* A claim is unused once its service is in neither the configuration nor the kernel's table. */
 static int table_drop_unused_claims(struct table_manager *table)
 {
-	const struct ipvs_table *kept = table->configured_services.service_count ?
-						&table->configured_services :
-						&table->desired;
+	const struct ipvs_table *configured = &table->configured_services;
+	const struct ipvs_table *kept = configured->service_count ? configured : &table->desired;
 	int r;
 
 	if (table->owned_services.service_count == kept->service_count)

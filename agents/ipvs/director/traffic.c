@@ -9,8 +9,8 @@
 
 /* The controller of balance=bytraffic ---------------------------------------------------------- */
 
-#define BYTRAFFIC_DECAY_PER_STEP 0.95	      /* decay factor per step */
-#define BYTRAFFIC_MIN_BYTES_TO_ADJUST 16384.0 /* minimum total bytes for an adjustment */
+#define BYTRAFFIC_DECAY_PER_STEP 0.95
+#define BYTRAFFIC_MIN_BYTES_TO_ADJUST 16384.0 /* total of all servers */
 #define BYTRAFFIC_FACTOR_MAX 16.0
 
 static double clamp(double value, double min, double max)
@@ -48,10 +48,9 @@ static bool bytraffic_server_is_active(const struct bytraffic_server *server)
 static void bytraffic_adjust_weight_factor(struct bytraffic_state *b)
 {
 	const double load_ratio = b->expected_bytes > 0 ? b->recent_bytes / b->expected_bytes : 1;
+	const double target = 1 / clamp(load_ratio, 1 / BYTRAFFIC_FACTOR_MAX, BYTRAFFIC_FACTOR_MAX);
 
-	b->weight_factor += (1 / clamp(load_ratio, 1 / BYTRAFFIC_FACTOR_MAX, BYTRAFFIC_FACTOR_MAX) -
-			     b->weight_factor) /
-			    2;
+	b->weight_factor += (target - b->weight_factor) / 2;
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */

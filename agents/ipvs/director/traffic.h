@@ -26,7 +26,7 @@ struct bytraffic_state {
 
 struct bytraffic_server {
 	struct bytraffic_state *state;
-	int configured_weight; /* the configured weight */
+	int configured_weight;
 	bool in_service;       /* up, and not being drained */
 	uint64_t byte_counter; /* current byte counter; a decrease means that it was reset */
 	int adjusted_weight;   /* output: the weight to set in the kernel */

@@ -12,13 +12,13 @@ static long sum_healthy_weights(const struct lb_service *service,
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		const struct server_availability *availability = &available[server->id];
+		const struct server_availability *state = &available[server->id];
 
 		/*
 		 * Use configured weights, so that slow start and balance=bytraffic cannot affect
 		 * quorum.
 		 */
-		if (availability->alive && !availability->omit_from_table && availability->weight)
+		if (state->alive && !state->omit_from_table && state->weight)
 			sum += server->ipvs.weight;
 	}
 	return sum;
@@ -40,10 +40,9 @@ enum service_health service_health(const struct lb_service *service,
 	if (quorum)
 		return SERVICE_UP;
 	for (size_t i = 0; i < service->fallback_count; i++) {
-		const struct server_availability *availability =
-			&available[service->fallbacks[i].id];
+		const struct server_availability *state = &available[service->fallbacks[i].id];
 
-		if (availability->alive && !availability->omit_from_table)
+		if (state->alive && !state->omit_from_table)
 			return SERVICE_ON_FALLBACK;
 	}
 	return !service->withdraw_below_quorum && sum_healthy_weights(service, available) ?
@@ -51,29 +50,27 @@ enum service_health service_health(const struct lb_service *service,
 		       SERVICE_DOWN;
 }
 
-bool wanted_server_entry(const struct lb_server *server,
-			 const struct server_availability *availability,
+bool wanted_server_entry(const struct lb_server *server, const struct server_availability *state,
 			 struct ipvs_server *ret_server)
 {
-	const bool serves = availability->alive && !availability->omit_from_table;
+	const bool serves = state->alive && !state->omit_from_table;
 
-	if (server->unresolved ||
-	    (!serves && (availability->omit_from_table || !server->quiescent)))
+	if (server->unresolved || (!serves && (state->omit_from_table || !server->quiescent)))
 		return false;
 	*ret_server = server->ipvs;
 	if (!serves)
 		ret_server->weight = 0;
-	else if (availability->weight >= 0)
-		ret_server->weight = availability->weight;
+	else if (state->weight >= 0)
+		ret_server->weight = state->weight;
 	return true;
 }
 
 static int wanted_table_add_server(struct ipvs_service *to, const struct lb_server *server,
-				   const struct server_availability *availability)
+				   const struct server_availability *state)
 {
 	struct ipvs_server added;
 
-	if (!wanted_server_entry(server, availability, &added))
+	if (!wanted_server_entry(server, state, &added))
 		return 0;
 	return ipvs_service_add_server(to, &added) ? 0 : -ENOMEM;
 }
@@ -95,14 +92,14 @@ static int wanted_table_add_service(const struct lb_service *service,
 		return -ENOMEM;
 	for (size_t i = 0; !r && i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		struct server_availability availability = available[server->id];
+		struct server_availability state = available[server->id];
 
 		/*
 		 * While the fallback is in use, take the remaining real servers out of service,
 		 * because the full load would overwhelm them.
 		 */
-		availability.alive &= !fallback;
-		r = wanted_table_add_server(to, server, &availability);
+		state.alive &= !fallback;
+		r = wanted_table_add_server(to, server, &state);
 	}
 	for (size_t i = 0; !r && fallback && i < service->fallback_count; i++)
 		if (!ipvs_service_find_server(to, &service->fallbacks[i].ipvs.address,

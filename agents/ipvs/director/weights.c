@@ -10,8 +10,8 @@
 #include "ipvs/prober/plan.h"
 
 /*
- * Sets state_known, alive, outcome and reason. The server is up if its name resolves, its node is
- * in the cluster, and all its checks succeed. The first failure supplies the reason.
+ * Sets state_known, alive, check_outcome and check_reason. The server is up if its name resolves,
+ * its node is in the cluster, and all its checks succeed. The first failure supplies the reason.
  */
 static void combine_check_results(const struct planned_server *server,
 				  const struct check_result *results, struct server_state *state)

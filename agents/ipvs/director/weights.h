@@ -22,7 +22,7 @@ struct server_state {
 	enum outcome_code check_outcome;
 	char check_reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
-	bool drain_complete;  /* set by the caller when the drain is complete */
+	bool drain_complete;  /* set by the caller */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
 	int weight;	      /* effective weight, or -1 for the configured one */
 	struct bytraffic_state bytraffic_state;
@@ -39,8 +39,8 @@ enum server_change {
 };
 
 /*
- * Updates state->outcome and state->reason from the latest results. Changes nothing if those results
- * would also mark the server up or down.
+ * Updates state->check_outcome and state->check_reason from the latest results. Changes nothing if
+ * those results would also mark the server up or down.
  */
 void server_state_update_reason(const struct planned_server *server,
 				const struct check_result *results, struct server_state *state);
