@@ -30,8 +30,8 @@ struct record;
  * a configuration file, which can change later.
  */
 #define RECORD_KEY_IPVS_TIMEOUTS "timeouts"
-#define RECORD_KEY_USES_SYNC_DAEMON                                                                \
-	"sync" /* set while the resource uses the sync daemon of its role */
+/* set while the resource uses the sync daemon of its role */
+#define RECORD_KEY_USES_SYNC_DAEMON "sync"
 
 #define CLAIM_RESOURCE_NAME_MAX 64
 #define SETTING_ANY_VALUE (-1L)
@@ -48,10 +48,10 @@ enum kernel_setting_id {
 };
 
 struct kernel_claim {
-	char resource_name[CLAIM_RESOURCE_NAME_MAX]; /* the resource's name, for messages */
+	char resource_name[CLAIM_RESOURCE_NAME_MAX]; /* for messages */
 	bool role_is_active;
 	bool ignores_quorum;
-	/* required values; SETTING_ANY_VALUE if the resource accepts any value */
+	/* SETTING_ANY_VALUE if the resource accepts any value */
 	long required_settings[KERNEL_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
 	struct ipvs_sync_daemon sync_daemon;

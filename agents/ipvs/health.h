@@ -22,7 +22,7 @@ struct health_facts {
 	const char *daemon_restart_error; /* from this monitor, or NULL */
 	bool daemon_restarted;		  /* this monitor has restarted the daemon */
 	long long seconds_since_restart;  /* or DAEMON_NEVER_RESTARTED */
-	size_t services_in_kernel; /* number of this resource's virtual services in the kernel */
+	size_t services_in_kernel;	  /* counts only this resource's virtual services */
 	size_t table_diff_count;
 	const char *first_table_diff; /* between the kernel's table and the desired one */
 	bool table_repaired;	      /* the daemon has corrected the differences */
@@ -42,7 +42,7 @@ struct health_facts {
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
 	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */
 	long down_server_count, server_count;
-	bool is_probe_action; /* the action is a Pacemaker probe, which must not start a daemon */
+	bool is_probe_action; /* a Pacemaker probe must not start a daemon */
 	bool was_started;     /* the resource's run record shows that it was started */
 	bool role_is_active;  /* the role in the run record is active, not standby */
 };

@@ -16,6 +16,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/line.h"
 #include "cluster/quorum_query.h"
 #include "daemon/control.h"
 #include "daemon/daemon_ctl.h"
@@ -86,13 +87,11 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	char *suffix;
 	int r;
 
-	(void)snprintf(ret_paths->path_prefix, sizeof(ret_paths->path_prefix), "%s",
-		       call->record_path);
+	(void)STR_CONCAT(ret_paths->path_prefix, call->record_path);
 	suffix = strrchr(ret_paths->path_prefix, '.');
 	if (suffix)
 		*suffix = '\0';
-	(void)snprintf(ret_paths->owned_services_file, sizeof(ret_paths->owned_services_file),
-		       "%.590s.table", ret_paths->path_prefix);
+	(void)STR_CONCAT(ret_paths->owned_services_file, ret_paths->path_prefix, ".table");
 	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->path_prefix);
 	return fault_set_errno(&call->fault, r, "cannot use %s for the daemon's files",
 			       ret_paths->path_prefix);
@@ -269,10 +268,10 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 		return r;
 	/* This takes precedence over a conflict between resources, which may last. */
 	nat_forwarding_check(&want, &call->deadline, &findings->kernel_setting_diff);
-	facts->conn_sync_problem = findings->conn_sync_problem[0] ? findings->conn_sync_problem :
-								    NULL;
-	facts->kernel_setting_diff =
-		findings->kernel_setting_diff.kind ? findings->kernel_setting_diff.reason : NULL;
+	if (findings->conn_sync_problem[0])
+		facts->conn_sync_problem = findings->conn_sync_problem;
+	if (findings->kernel_setting_diff.kind)
+		facts->kernel_setting_diff = findings->kernel_setting_diff.reason;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
@@ -302,9 +301,8 @@ static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_r
 	if (repairs->conn_sync_problem[0]) {
 		facts->conn_sync_problem = repairs->conn_sync_problem;
 		facts->conn_sync_restarted = repairs->conn_sync_restarted;
-		facts->conn_sync_restart_error = repairs->conn_sync_restarted ?
-							 NULL :
-							 repairs->conn_sync_restart_error.reason;
+		if (!repairs->conn_sync_restarted)
+			facts->conn_sync_restart_error = repairs->conn_sync_restart_error.reason;
 	}
 }
 
@@ -317,12 +315,10 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	 * Wait for a quarter of the remaining time, or a sixteenth if this daemon process has
 	 * already failed to answer during this action.
 	 */
-	const int divisor = facts->daemon_state == DAEMON_UNRESPONSIVE &&
-					    !findings->repairs.daemon_restarted ?
-				    16 :
-				    4;
-	const struct deadline timeout =
-		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / divisor);
+	const bool hung = facts->daemon_state == DAEMON_UNRESPONSIVE &&
+			  !findings->repairs.daemon_restarted;
+	const struct deadline timeout = deadline_capped(
+		&call->deadline, deadline_left_ms(&call->deadline) / (hung ? 16 : 4));
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long restarted_at;
 	struct fault fault = FAULT_INIT;

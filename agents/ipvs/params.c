@@ -8,8 +8,6 @@
 #include "base/fault.h"
 #include "ipvs/config.h"
 
-#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct ipvs_config, member)
-
 static const char *const protocols[] = {"tcp", "udp", "sctp", NULL};
 static const char *const families[] = {"ipv4", "ipv6", NULL};
 static const char *const balance_modes[] = {"weight", "bytraffic", NULL};
@@ -58,7 +56,7 @@ const struct param ipvs_params[] = {
 		.choices = families),
 	{
 		.name = "config",
-		CONFIG_FIELD(PARAM_PATH, config_file),
+		PARAM_FIELD(PARAM_PATH, struct ipvs_config, config_file),
 		.unique_group = "service",
 		.brief = "keepalived or ldirectord configuration file",
 		.help = "Path of an unmodified keepalived.conf or ldirectord.cf. Its virtual services "

@@ -51,33 +51,31 @@ static void print_keyword_row(const struct keyword_doc *keyword, void *data)
 		[KEYWORD_IGNORED] = "no effect",
 		[KEYWORD_REJECTED] = "refused",
 	};
-	struct keyword_doc_page *keyword_page = data;
+	struct keyword_doc_page *page = data;
 	const char *use = uses[keyword->support], *block = keyword->parent_block;
 
-	if (!keyword_page->previous_block != !block ||
-	    (block && strcmp(block, keyword_page->previous_block)))
-		buf_addf(keyword_page->text,
-			 "\n### %s%s\n\n| keyword | default | note |\n|---|---|---|\n",
+	if (!page->previous_block != !block || (block && strcmp(block, page->previous_block)))
+		buf_addf(page->text, "\n### %s%s\n\n| keyword | default | note |\n|---|---|---|\n",
 			 block ? "In " : "Top level", block ? block : "");
-	keyword_page->previous_block = block;
-	buf_addf(keyword_page->text, "| `%s` | ", keyword->name);
-	print_table_cell(keyword_page->text, keyword->default_text ? keyword->default_text : "");
-	buf_addf(keyword_page->text, " | %s%s", use, *use && keyword->note ? ": " : "");
-	print_table_cell(keyword_page->text, keyword->note ? keyword->note : "");
-	buf_adds(keyword_page->text, " |\n");
+	page->previous_block = block;
+	buf_addf(page->text, "| `%s` | ", keyword->name);
+	print_table_cell(page->text, keyword->default_text ? keyword->default_text : "");
+	buf_addf(page->text, " | %s%s", use, *use && keyword->note ? ": " : "");
+	print_table_cell(page->text, keyword->note ? keyword->note : "");
+	buf_adds(page->text, " |\n");
 }
 
 static int tool_print_keywords(const struct command_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct keyword_doc_page keyword_page = {.text = &text, .previous_block = ""};
+	struct keyword_doc_page page = {.text = &text, .previous_block = ""};
 
 	buf_adds(&text, keyword_doc_intro);
 	buf_adds(&text, "\n## keepalived\n");
-	keepalived_visit_keywords(print_keyword_row, &keyword_page);
-	keyword_page.previous_block = "";
+	keepalived_visit_keywords(print_keyword_row, &page);
+	page.previous_block = "";
 	buf_adds(&text, "\n## ldirectord\n");
-	ldirectord_visit_keywords(print_keyword_row, &keyword_page);
+	ldirectord_visit_keywords(print_keyword_row, &page);
 	return command_print(line, &text);
 }
 
@@ -148,12 +146,12 @@ static int tool_compare_messages(const void *a, const void *b)
  * Prints warnings or errors sorted by file and line. The parsers make several passes, so they
  * report them out of order.
  */
-static void tool_print_messages(const char **notes, size_t count)
+static void tool_print_messages(const char **messages, size_t count)
 {
 	if (count)
-		qsort(notes, count, sizeof(*notes), tool_compare_messages);
+		qsort(messages, count, sizeof(*messages), tool_compare_messages);
 	for (size_t i = 0; i < count; i++)
-		(void)fprintf(stderr, "%s\n", notes[i]);
+		(void)fprintf(stderr, "%s\n", messages[i]);
 }
 
 static int tool_read_config_file(const struct command_line *line, struct lb_config *ret_lb_config)

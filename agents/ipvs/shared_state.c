@@ -166,8 +166,7 @@ static int kernel_settings_check(struct ipvs *ipvs, const struct kernel_claim *o
 		r = kernel_setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->required_settings[i])
 			r = fault_set(fault, FAULT_GENERIC, 1, "%s is %ld and should be %ld",
-				      kernel_settings[i].path ? kernel_settings[i].path :
-								kernel_settings[i].parameter,
+				      kernel_settings[i].path ?: kernel_settings[i].parameter,
 				      value, own->required_settings[i]);
 	}
 	return r;
@@ -231,15 +230,15 @@ static void sync_interface_format_id(const struct ipvs_sync_daemon *sync,
  */
 static bool sync_interface_has_changed(const struct ipvs_sync_daemon *running)
 {
-	char path[PATH_MAX], binding[SYNC_INTERFACE_ID_MAX];
+	char path[PATH_MAX], id[SYNC_INTERFACE_ID_MAX];
 	AUTO_BUF struct buf recorded = BUF_INIT;
 
-	sync_interface_format_id(running, binding);
+	sync_interface_format_id(running, id);
 	if (!file_read(sync_interface_file_path(running->role, path), SYNC_INTERFACE_ID_MAX,
 		       &recorded) &&
 	    recorded.length)
-		return strcmp(recorded.data, binding) != 0;
-	(void)file_replace(path, binding, strlen(binding));
+		return strcmp(recorded.data, id) != 0;
+	(void)file_replace(path, id, strlen(id));
 	return false;
 }
 
@@ -257,16 +256,15 @@ static int sync_daemon_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct 
 static int sync_daemon_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync,
 			     struct fault *fault)
 {
-	char path[PATH_MAX], binding[SYNC_INTERFACE_ID_MAX];
+	char path[PATH_MAX], id[SYNC_INTERFACE_ID_MAX];
 	int r = sync_daemon_stop(ipvs, sync->role, fault);
 
 	/* Read before the start: a change in between then causes a restart, and is not missed. */
-	sync_interface_format_id(sync, binding);
+	sync_interface_format_id(sync, id);
 	if (!r)
 		r = ipvs_sync_start(ipvs, sync, fault);
 	if (!r)
-		(void)file_replace(sync_interface_file_path(sync->role, path), binding,
-				   strlen(binding));
+		(void)file_replace(sync_interface_file_path(sync->role, path), id, strlen(id));
 	return r;
 }
 
@@ -410,6 +408,7 @@ static int sync_daemon_pause(struct ipvs *ipvs, const struct kernel_claim *own,
 static int sync_daemon_check(struct ipvs *ipvs, const struct kernel_claim *own,
 			     char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
 {
+	const struct ipvs_sync_daemon *wanted = &own->sync_daemon;
 	struct ipvs_sync_daemon running = {.interface = ""};
 	int r = 0;
 
@@ -419,17 +418,17 @@ static int sync_daemon_check(struct ipvs *ipvs, const struct kernel_claim *own,
 	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "net.ipv4.vs.backup_only=1 and a backup sync daemon disable IPVS");
-	if (r || text[0] || !own->sync_daemon.interface[0])
+	if (r || text[0] || !wanted->interface[0])
 		return r;
-	r = ipvs_sync_read_settings(ipvs, own->sync_daemon.role, &running, fault);
+	r = ipvs_sync_read_settings(ipvs, wanted->role, &running, fault);
 	if (!r && !sync_daemon_meets_claim(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
-			       ipvs_sync_role_text(own->sync_daemon.role),
-			       own->sync_daemon.interface, own->sync_daemon.sync_id);
+			       ipvs_sync_role_text(wanted->role), wanted->interface,
+			       wanted->sync_id);
 	else if (!r && sync_interface_has_changed(&running))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
-			       own->sync_daemon.interface);
+			       wanted->interface);
 	return r;
 }
 

@@ -91,7 +91,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 	if (!state->probe_started_at)
 		return 0;
 	if (state->running_probe_count && !state->result.alive)
-		return state->running_probe_count < parallel_probes_while_down(state->check) ?
+		return state->running_probe_count < parallel_probes_while_down(check) ?
 			       state->probe_started_at + PROBE_INTERVAL_WHILE_DOWN_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
 	if (state->running_probe_count &&

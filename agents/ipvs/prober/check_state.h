@@ -25,7 +25,7 @@
 
 struct lb_check;
 
-#define RECHECK_DELAY_MAX_MS 500 /* longest delay before a recheck */
+#define RECHECK_DELAY_MAX_MS 500
 #define PROBE_INTERVAL_WHILE_DOWN_MS 10000
 #define PROBE_TIME_NEVER LLONG_MAX
 
@@ -33,13 +33,13 @@ struct lb_check;
 struct check_result {
 	/*
 	 * Whether the server's state has been determined. Until then, the first outcome decides;
-	 * with check->alpha, it takes one failure or check->rise consecutive successes.
+	 * with check->needs_rise_at_start, it takes one failure or check->rise consecutive successes.
 	 */
 	bool state_known;
 	bool alive;
 	bool weight_is_percent;
 	int weight; /* reported by the last successful probe (see struct probe_outcome) */
-	enum outcome_code last_outcome;		     /* outcome of the last probe */
+	enum outcome_code last_outcome;
 	long long changed_at;			     /* time of the last state change */
 	long long probe_ended_at, probe_duration_ns; /* of the last probe */
 	uint64_t probe_count, total_failures;
@@ -81,6 +81,7 @@ long long first_probe_delay_ms(unsigned int index);
 
 /*
  * Returns the delay, in nanoseconds, before probing the index-th check once its state is known. The
- * delays are spread over check->warmup (or the interval), so that checks do not all fire together.
+ * delays are spread over check->stagger_period_ms (or the interval), so that checks do not all fire
+ * together.
  */
 long long check_state_stagger_delay_ns(const struct lb_check *check, unsigned int index);

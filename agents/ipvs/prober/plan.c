@@ -121,9 +121,9 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 			  const struct lb_check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
-	const struct check_type *kind = check_type_of(check);
+	const struct check_type *type = check_type_of(check);
 	const uint16_t default_port =
-		check->tls && kind->default_tls_port ? kind->default_tls_port : kind->default_port;
+		check->tls && type->default_tls_port ? type->default_tls_port : type->default_port;
 	const uint16_t server_port = s->ipvs.port ?: default_port;
 	struct planned_check *added = ARRAY_APPEND(plan->checks, plan->check_count);
 	AUTO_BUF struct buf key = BUF_INIT;
@@ -182,11 +182,11 @@ static int plan_load_pattern_and_tls(struct probe_plan *plan, struct planned_che
 				     struct fault *fault)
 {
 	struct check_target *target = &check->target;
-	const char *receive = target->url ? target->url->body_regex : target->check->reply_pattern;
+	const char *regex = target->url ? target->url->body_regex : target->check->reply_pattern;
 	int r = 0;
 
-	if (receive && *receive && !target->check->payload_is_hex)
-		r = pattern_compile(receive, fault, &check->pattern);
+	if (regex && *regex && !target->check->payload_is_hex)
+		r = pattern_compile(regex, fault, &check->pattern);
 	if (!r && target->check->tls)
 		r = tls_context_new(target->check, &plan->certificate_fault, fault, &check->tls);
 	target->pattern = check->pattern;

@@ -13,11 +13,10 @@
 
 #include "base/deadline.h"
 #include "ipvs/check/kind.h"
-#include "ipvs/prober/check_state.h"
 #include "ipvs/prober/tls.h"
 
-#define PROBE_READ_SIZE 16384	   /* bytes read at a time */
-#define PROBE_READS_BEFORE_YIELD 4 /* maximum reads before other probes get a turn */
+#define PROBE_READ_SIZE 16384 /* bytes read at a time */
+#define PROBE_READS_BEFORE_YIELD 4
 #define PROBE_LOOP_EVENTS_MAX 128
 #define PROBE_LOOP_STALL_THRESHOLD_NS 500000000LL /* a timer this late indicates a stall */
 
@@ -32,9 +31,9 @@ struct probe {
 	struct probe_loop *loop;
 	LIST_ENTRY(probe) link;	    /* in loop->probes, until it is removed */
 	struct probe *next_removed; /* next in loop->removed_probes */
-	struct probe *next_queued;  /* next in the queue of probes that need another turn */
-	bool in_ready_queue;	    /* it is in that queue */
-	bool finished_immediately;  /* the outcome is reported in the next turn */
+	struct probe *next_queued;  /* next in loop->ready_queue: probes that need another turn */
+	bool in_ready_queue;
+	bool finished_immediately; /* the outcome is reported in the next turn */
 	bool in_removed_list;
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;

@@ -195,9 +195,8 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 					      .loop = &loop,
 					      .target = &plan->checks[i].target,
 					      .shared_result = &results->items[i],
-					      .check_index = (unsigned int)i,
-					      .max_parallel_probes =
-						      (size_t)max_parallel_probes(check)};
+					      .check_index = (unsigned int)i};
+		c->max_parallel_probes = (size_t)max_parallel_probes(check);
 		c->running_probes = calloc(c->max_parallel_probes, sizeof(struct probe *));
 		if (!c->running_probes)
 			return;

@@ -54,7 +54,7 @@ static bool kernel_source_address(const struct inet *destination, struct inet *r
 	return true;
 }
 
-const struct inet *source_address_find(struct source_address_cache *addresses,
+const struct inet *source_address_find(struct source_address_cache *cache,
 				       const struct inet *destination, const struct inet *virtual)
 {
 	const struct deadline deadline = deadline_in(SOURCE_ADDRESS_QUERY_TIMEOUT_MS);
@@ -63,12 +63,12 @@ const struct inet *source_address_find(struct source_address_cache *addresses,
 
 	if (!kernel_source_address(destination, &chosen) || inet_same_address(&chosen, destination))
 		return NULL;
-	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_ADDRESS_CACHE_TTL_NS ||
-	    !addr_list_find_next(&addresses->host_addresses, &chosen, 0, NULL)) {
-		addr_list_release(&addresses->host_addresses);
-		addresses->read_at = clock_ns(CLOCK_MONOTONIC);
+	if (clock_ns(CLOCK_MONOTONIC) - cache->read_at > SOURCE_ADDRESS_CACHE_TTL_NS ||
+	    !addr_list_find_next(&cache->host_addresses, &chosen, 0, NULL)) {
+		addr_list_release(&cache->host_addresses);
+		cache->read_at = clock_ns(CLOCK_MONOTONIC);
 		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))
-			(void)addr_list(&netlink, AF_INET6, NULL, &addresses->host_addresses);
+			(void)addr_list(&netlink, AF_INET6, NULL, &cache->host_addresses);
 	}
-	return source_address_choose(&addresses->host_addresses, &chosen, virtual);
+	return source_address_choose(&cache->host_addresses, &chosen, virtual);
 }

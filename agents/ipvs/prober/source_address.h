@@ -29,5 +29,5 @@ const struct inet *source_address_choose(const struct addr_list *list, const str
  * Finds the source address that the kernel would use for `destination`, and returns a better one
  * from source_address_choose(), or NULL.
  */
-const struct inet *source_address_find(struct source_address_cache *addresses,
+const struct inet *source_address_find(struct source_address_cache *cache,
 				       const struct inet *destination, const struct inet *virtual);

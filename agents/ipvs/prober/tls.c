@@ -36,18 +36,18 @@ static int tls_load_ca(const struct tls_context *tls, struct fault *fault)
 /* OpenSSL sends no certificate unless both the certificate and its key were loaded. */
 static int tls_load_client_cert(const struct tls_context *tls, struct fault *fault)
 {
+	const struct libssl_api *libssl = &tls->libssl;
 	const struct client_certificate *client = &tls->health_check->client_cert;
 	const char *key_file = client->key_file ? client->key_file : client->file;
 
 	/* Without a password, OpenSSL would prompt for one on the terminal. */
-	tls->libssl.SSL_CTX_set_default_passwd_cb_userdata(
+	libssl->SSL_CTX_set_default_passwd_cb_userdata(
 		tls->ssl_ctx, (void *)(uintptr_t)(client->password ? client->password : ""));
-	if (tls->libssl.SSL_CTX_use_certificate_chain_file(tls->ssl_ctx, client->file) != 1)
+	if (libssl->SSL_CTX_use_certificate_chain_file(tls->ssl_ctx, client->file) != 1)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "cannot load a PEM client certificate from %s", client->file);
-	if (tls->libssl.SSL_CTX_use_PrivateKey_file(tls->ssl_ctx, key_file, SSL_FILETYPE_PEM) !=
-		    1 ||
-	    tls->libssl.SSL_CTX_check_private_key(tls->ssl_ctx) != 1)
+	if (libssl->SSL_CTX_use_PrivateKey_file(tls->ssl_ctx, key_file, SSL_FILETYPE_PEM) != 1 ||
+	    libssl->SSL_CTX_check_private_key(tls->ssl_ctx) != 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"cannot load the client key from %s: check the file, its password, and that it matches the certificate",
@@ -154,7 +154,7 @@ static int tls_translate_error(const struct tls_session *session, int result)
 int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX])
 {
 	const struct tls_context *tls = session->context;
-	const char *cause = NULL;
+	const char *cause;
 	long verified;
 	int r;
 
