@@ -29,7 +29,7 @@ enum external_check_style {
 	/* the virtual and real addresses and ports are appended as arguments */
 	EXTERNAL_STYLE_LDIRECTORD,
 	EXTERNAL_STYLE_MISC_CHECK, /* keepalived's MISC_CHECK: run as written; exit 0 is healthy */
-	EXTERNAL_STYLE_MISC_DYNAMIC, /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
+	EXTERNAL_STYLE_MISC_DYNAMIC, /* as MISC_CHECK, but exit 2 to 255 is healthy with weight = code - 2 */
 };
 
 /* The certificate that a TLS check presents to the server. */

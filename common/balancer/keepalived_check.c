@@ -435,8 +435,7 @@ const struct block_type smtp_host_block_type = {"SMTP_CHECK host",
 
 static const struct check_defaults {
 	enum check_kind kind;
-	long long retries,
-		retry_delay_ms; /* number of retries; ms between them (0: delay_loop_ms) */
+	long long retries, retry_delay_ms; /* a delay of 0 means delay_loop_ms */
 } check_defaults[CHECK_BLOCK_TYPE_COUNT] = {
 	[BLOCK_HTTP_GET] = {CHECK_HTTP, 1, 3000},
 	[BLOCK_SSL_GET] = {CHECK_HTTP, 1, 3000},

@@ -140,8 +140,7 @@ static void evaluate_host_condition(struct lexer *lexer, const char **line)
 
 struct variable_reference {
 	const char *value;
-	size_t value_length,
-		reference_length; /* lengths of `value` and of the reference that it replaces */
+	size_t value_length, reference_length;
 };
 
 /* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */

@@ -30,7 +30,7 @@ struct keepalived_line {
 struct keepalived_lines {
 	struct keepalived_line *items; /* owned by the configuration */
 	size_t count;
-	const char **autoreload_paths; /* files read, NULL-terminated */
+	const char **autoreload_paths; /* files read and glob directories; NULL-terminated */
 	size_t autoreload_path_count;
 	const char **missing_include_warnings;
 	size_t missing_include_count;

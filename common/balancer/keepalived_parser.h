@@ -29,8 +29,7 @@ struct keyword_def {
 	value_handler *set_value;
 	line_handler *read_line;
 	const struct block_type *child_block; /* instead of a handler: the block that it opens */
-	size_t parser_member_offset, field_offset,
-		field_size; /* the field to set; see TARGET_FIELD */
+	size_t parser_member_offset, field_offset, field_size; /* see TARGET_FIELD */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
@@ -71,9 +70,8 @@ enum check_block_type {
 };
 
 struct inherited_options {
-	long long delay_loop_ms, connect_timeout_ms, delay_before_retry_ms,
-		warmup_ms; /* ms or VALUE_UNSET */
-	long long retry;
+	/* each may be VALUE_UNSET */
+	long long delay_loop_ms, connect_timeout_ms, delay_before_retry_ms, warmup_ms, retry;
 	const char *virtualhost;
 	int alpha, inhibit_on_failure; /* 0, 1 or VALUE_UNSET */
 };
@@ -84,14 +82,13 @@ struct inherited_options {
 
 struct check_block {
 	struct config_reader defined_at;
-	struct lb_check config; /* its timeout may be VALUE_UNSET */
+	struct lb_check config; /* its timeout_ms may be VALUE_UNSET */
 	struct inherited_options inherited;
-	struct lb_check
-		*smtp_hosts; /* SMTP_CHECK's host blocks; only the connection fields are used */
+	struct lb_check *smtp_hosts; /* host blocks; only the connection fields are used */
 	size_t smtp_host_count;
 	long long default_retries;
-	long long default_retry_delay_ms; /* ms before a retry; 0: delay_loop_ms */
-	long long misc_timeout_s;	  /* seconds; 0: the service's delay_loop_ms */
+	long long default_retry_delay_ms; /* 0: delay_loop_ms */
+	long long misc_timeout_s;	  /* 0: the service's delay_loop_ms */
 	bool misc_dynamic;
 	long long min_reply_length;		     /* UDP_CHECK, in bytes */
 	const char *track_file_path, *weight_factor; /* of a FILE_CHECK */
@@ -107,7 +104,7 @@ struct real_server {
 };
 
 struct virtual_server {
-	struct config_reader defined_at; /* position of its first line */
+	struct config_reader defined_at; /* its first line */
 	struct lb_service config;
 	const char *group_name;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */

@@ -485,9 +485,8 @@ static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_
 	if (!strcmp(text, "fwmark")) {
 		if (line->word_count > 2 && *line->words[2])
 			key.family = strcmp(line->words[2], "inet6") ? AF_INET : AF_INET6;
-		return parse_fwmark(p, line->words[1], &key) ?
-			       group_add_service_key(p, group, &key) :
-			       0;
+		valid = parse_fwmark(p, line->words[1], &key);
+		return valid ? group_add_service_key(p, group, &key) : 0;
 	}
 	valid = parse_lenient_address(text, &key.address) &&
 		parse_lenient_port(p, line->words[1], &key.port);
@@ -499,8 +498,7 @@ static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_
 		reader_warn(
 			p->reader,
 			"'%.60s%s%.10s' is ignored: it must be ADDRESS PORT, ADDRESS-END PORT, NET/LENGTH PORT or fwmark N",
-			text, line->word_count > 1 ? " " : "",
-			line->word_count > 1 ? line->words[1] : "");
+			text, line->words[1] ? " " : "", line->words[1] ?: "");
 		return 0;
 	}
 	key.family = key.address.family;
@@ -516,20 +514,18 @@ static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_
 
 int read_server_group(struct keepalived_parser *p, const struct keepalived_line *line)
 {
-	const char *name = line_single_value(p, line);
+	const struct virtual_server_group empty = {.name = line_single_value(p, line)};
 	struct virtual_server_group *group;
 	int r = 0;
 
-	if (!name)
+	if (!empty.name)
 		return -EINVAL;
-	if (pool_grow_array(p->reader->lb_config, &p->server_groups, p->server_group_count,
-			    sizeof(*group)))
+	group = POOL_PUSH(p->reader->lb_config, p->server_groups, p->server_group_count, empty);
+	if (!group)
 		return -ENOMEM;
-	group = &p->server_groups[p->server_group_count++];
-	*group = (struct virtual_server_group){.name = name};
 	if (!line->opens_block)
 		reader_warn(p->reader, "virtual_server_group %.40s is not followed by a block",
-			    name);
+			    group->name);
 	while (!r && line->opens_block) {
 		const struct keepalived_line *entry = parser_next_line(p);
 

@@ -10,7 +10,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdint.h>
 
 #include "balancer/check.h"
 #include "base/attr.h"
@@ -20,7 +19,7 @@
 
 struct lb_server {
 	size_t id; /* unique across all services and fallbacks; < lb_config.server_count */
-	const char *host_name; /* host name if configured by name, otherwise NULL */
+	const char *host_name; /* NULL if configured by address */
 	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
 	struct ipvs_server ipvs;  /* address, port, forwarding, weight, thresholds, tunnel */
@@ -52,9 +51,7 @@ struct lb_service {
 	 * the fallbacks are used if the total weight of healthy servers is below this; at least 1
 	 */
 	int quorum_weight;
-	/*
-	 * quorum is regained at a weight of quorum + hysteresis, and lost below quorum - hysteresis
-	 */
+	/* quorum is regained at quorum_weight + hysteresis, and lost below quorum_weight - hysteresis */
 	int hysteresis;
 	/* remove the service from the kernel while it is below `quorum_weight` and has no fallback */
 	bool withdraw_below_quorum;
@@ -103,7 +100,7 @@ struct lb_config {
 	struct lb_config_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
-	struct pool_chunk *memory_pool;			    /* allocation pool (balancer/pool.h) */
+	struct pool_chunk *memory_pool;			    /* see balancer/pool.h */
 	bool out_of_memory; /* an allocation from the pool has failed */
 	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */
 	const char *maintenance_directory;

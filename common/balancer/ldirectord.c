@@ -26,16 +26,28 @@
 enum option_scope {
 	SCOPE_GLOBAL = 1,  /* a global option, not indented */
 	SCOPE_SERVICE = 2, /* indented below virtual= */
-	SCOPE_ANY_SECTION = 3
+	SCOPE_ANY = SCOPE_GLOBAL | SCOPE_SERVICE
 };
 
 struct ldirectord_parser {
 	struct config_reader *reader;
+	const struct option_def *option; /* of the current line */
 	struct inheritable_options global_options;
 	struct virtual_section section;
 	bool in_virtual_section;
 	struct option_value *nested_configs; /* files named by execute= */
 	size_t nested_config_count;
+};
+
+struct option_def {
+	const char *name;
+	enum option_scope scope;
+	int (*set_value)(struct ldirectord_parser *p, char *value);
+	/* in struct virtual_section for SCOPE_SERVICE, otherwise in struct inheritable_options */
+	size_t field_offset;
+	const char *default_text; /* description of the default, or NULL */
+	/* why the option is ignored or refused, or else the format of its value; may be NULL */
+	const char *note;
 };
 
 #define BLANKS " \t\r"
@@ -48,18 +60,19 @@ static void warn_trailing_text(const struct config_reader *at, const char *name,
 }
 
 /* Parses the first number in text. */
-static int parse_number(const struct config_reader *at, const char *name, const char *text,
-			long min, long max, long *ret_value)
+static int parse_number(const struct ldirectord_parser *p, const char *text, long min, long max,
+			long *ret_value)
 {
 	const char *digits = text + strcspn(text, DIGITS);
 	const size_t length = strspn(digits, DIGITS);
-	const char *number = pool_strndup(at->lb_config, digits, length);
+	const char *number = pool_strndup(p->reader->lb_config, digits, length);
 
 	if (!number)
 		return -ENOMEM;
-	if (reader_parse_number(at, name, length ? number : text, min, max, ret_value))
+	if (reader_parse_number(p->reader, p->option->name, length ? number : text, min, max,
+				ret_value))
 		return -EINVAL;
-	warn_trailing_text(at, name, digits + length);
+	warn_trailing_text(p->reader, p->option->name, digits + length);
 	return 0;
 }
 
@@ -76,110 +89,90 @@ static char *first_word(const struct config_reader *at, const char *name, char *
 /*
  * Extracts the text between the outermost quotes, or all of it if unquoted. Empty text gives NULL.
  */
-static int parse_quoted(const struct config_reader *at, const char *name, char *text,
-			const char **ret_value)
+static int parse_quoted(const struct ldirectord_parser *p, char *text, const char **ret_value)
 {
 	char *end = text + strlen(text);
 
 	if (*text == '"') {
 		end = strrchr(text++, '"');
 		if (end < text)
-			return reader_error(at, "%s: the closing quote is missing", name);
-		warn_trailing_text(at, name, end + 1);
+			return reader_error(p->reader, "%s: the closing quote is missing",
+					    p->option->name);
+		warn_trailing_text(p->reader, p->option->name, end + 1);
 	}
 	*end = '\0';
 	*ret_value = *text ? text : NULL;
 	return 0;
 }
 
-static int parse_boolean(const struct config_reader *at, const char *name, char *text,
-			 bool *ret_value)
+static int parse_boolean(const struct ldirectord_parser *p, char *text, bool *ret_value)
 {
 	static const char *const words[] = {"no", "yes", "false", "true", "off", "on", "0", "1"};
-	const char *word = first_word(at, name, text);
+	const char *word = first_word(p->reader, p->option->name, text);
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcasecmp(word, words[i])) {
 			*ret_value = i % 2;
 			return 0;
 		}
-	return reader_error(at, "%s must be yes or no, not '%.40s'", name, word);
+	return reader_error(p->reader, "%s must be yes or no, not '%.40s'", p->option->name, word);
 }
 
 /* Options -------------------------------------------------------------------------------------- */
 
-struct option_def {
-	const char *name;
-	enum option_scope scope;
-	int (*set_value)(struct ldirectord_parser *p, const struct option_def *option, char *value);
-	/*
-	 * field offset: in struct virtual_section for SCOPE_SERVICE options, otherwise in struct inheritable_options
-	 */
-	size_t field_offset;
-	const char *default_text; /* description of the default, or NULL */
-	/* why the option is ignored or refused, or else the format of its value; may be NULL */
-	const char *note;
-};
-
-static void *option_field(struct ldirectord_parser *p, const struct option_def *option)
+static void *option_field(struct ldirectord_parser *p)
 {
-	if (option->scope == SCOPE_SERVICE)
-		return (char *)&p->section + option->field_offset;
+	if (p->option->scope == SCOPE_SERVICE)
+		return (char *)&p->section + p->option->field_offset;
 	return (char *)(p->in_virtual_section ? &p->section.options : &p->global_options) +
-	       option->field_offset;
+	       p->option->field_offset;
 }
 
-static int set_seconds_option(struct ldirectord_parser *p, const struct option_def *option,
-			      char *value)
+static int set_seconds_option(struct ldirectord_parser *p, char *value)
 {
-	return parse_number(p->reader, option->name, value, 1, 86400, option_field(p, option));
+	return parse_number(p, value, 1, 86400, option_field(p));
 }
 
-static int set_count_option(struct ldirectord_parser *p, const struct option_def *option,
-			    char *value)
+static int set_count_option(struct ldirectord_parser *p, char *value)
 {
-	return parse_number(p->reader, option->name, value, 1, 1000, option_field(p, option));
+	return parse_number(p, value, 1, 1000, option_field(p));
 }
 
-static int set_string_option(struct ldirectord_parser *p, const struct option_def *option,
-			     char *value)
+static int set_string_option(struct ldirectord_parser *p, char *value)
 {
-	struct option_value *field = option_field(p, option);
+	struct option_value *field = option_field(p);
 
 	field->line = p->reader->line;
-	return parse_quoted(p->reader, option->name, value, &field->text);
+	return parse_quoted(p, value, &field->text);
 }
 
-static int set_word_option(struct ldirectord_parser *p, const struct option_def *option,
-			   char *value)
+static int set_word_option(struct ldirectord_parser *p, char *value)
 {
-	struct option_value *field = option_field(p, option);
+	struct option_value *field = option_field(p);
 
 	field->line = p->reader->line;
-	field->text = *first_word(p->reader, option->name, value) ? value : NULL;
+	field->text = *first_word(p->reader, p->option->name, value) ? value : NULL;
 	return 0;
 }
 
-static int set_boolean_option(struct ldirectord_parser *p, const struct option_def *option,
-			      char *value)
+static int set_boolean_option(struct ldirectord_parser *p, char *value)
 {
-	return parse_boolean(p->reader, option->name, value, option_field(p, option));
+	return parse_boolean(p, value, option_field(p));
 }
 
-static int set_autoreload(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_autoreload(struct ldirectord_parser *p, char *value)
 {
-	return parse_boolean(p->reader, option->name, value, &p->reader->lb_config->autoreload);
+	return parse_boolean(p, value, &p->reader->lb_config->autoreload);
 }
 
-static int set_reload_callback(struct ldirectord_parser *p, const struct option_def *option,
-			       char *value)
+static int set_reload_callback(struct ldirectord_parser *p, char *value)
 {
 	struct lb_config *lb_config = p->reader->lb_config;
 	const char *const *command;
 	const char **words = NULL, *text = NULL;
 	size_t count = 0;
 
-	if (parse_quoted(p->reader, option->name, value, &text) ||
+	if (parse_quoted(p, value, &text) ||
 	    reader_parse_command(p->reader, text ? text : "", &command))
 		return -EINVAL;
 	for (; *command; command++)
@@ -191,70 +184,65 @@ static int set_reload_callback(struct ldirectord_parser *p, const struct option_
 	return 0;
 }
 
-static int set_maintenancedir(struct ldirectord_parser *p, const struct option_def *option,
-			      char *value)
+static int set_maintenancedir(struct ldirectord_parser *p, char *value)
 {
 	const char **directory = &p->reader->lb_config->maintenance_directory;
-	int r = parse_quoted(p->reader, option->name, value, directory);
+	int r = parse_quoted(p, value, directory);
 
 	if (!r && *directory && access(*directory, F_OK))
-		reader_warn(p->reader, "%s: directory %.200s does not exist yet", option->name,
+		reader_warn(p->reader, "%s: directory %.200s does not exist yet", p->option->name,
 			    *directory);
 	return r;
 }
 
-static int add_nested_config(struct ldirectord_parser *p, const struct option_def *option,
-			     char *value)
+static int add_nested_config(struct ldirectord_parser *p, char *value)
 {
 	const struct option_value file = {.line = p->reader->line};
-	struct option_value *executed =
+	struct option_value *nested =
 		POOL_PUSH(p->reader->lb_config, p->nested_configs, p->nested_config_count, file);
 
-	if (!executed)
+	if (!nested)
 		return -ENOMEM;
-	return parse_quoted(p->reader, option->name, value, &executed->text);
+	return parse_quoted(p, value, &nested->text);
 }
 
-static int set_fork_option(struct ldirectord_parser *p, const struct option_def *option,
-			   char *value)
+static int set_fork_option(struct ldirectord_parser *p, char *value)
 {
-	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
-	return parse_boolean(p->reader, option->name, value, &p->global_options.fork);
+	reader_warn(p->reader, "%s has no effect: %s", p->option->name, p->option->note);
+	return parse_boolean(p, value, &p->global_options.fork);
 }
 
-static int ignore_option(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int ignore_option(struct ldirectord_parser *p, char *value)
 {
-	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
+	reader_warn(p->reader, "%s has no effect: %s", p->option->name, p->option->note);
 	return 0;
 }
 
-static int reject_option(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int reject_option(struct ldirectord_parser *p, char *value)
 {
-	return reader_error(p->reader, "%s is not supported: %s", option->name, option->note);
+	return reader_error(p->reader, "%s is not supported: %s", p->option->name, p->option->note);
 }
 
-static int add_real_server(struct ldirectord_parser *p, const struct option_def *option,
-			   char *value)
+static int add_real_server(struct ldirectord_parser *p, char *value)
 {
 	struct virtual_section *v = &p->section;
+	struct lb_config *lb_config = p->reader->lb_config;
 	const struct option_value line = {value, p->reader->line};
 
-	return POOL_PUSH(p->reader->lb_config, v->real_servers, v->real_server_count, line) ?
-		       0 :
-		       -ENOMEM;
+	return POOL_PUSH(lb_config, v->real_servers, v->real_server_count, line) ? 0 : -ENOMEM;
 }
 
-static int set_checkport(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_checkport(struct ldirectord_parser *p, char *value)
 {
 	long port = 0;
-	int r = parse_number(p->reader, option->name, value, 1, 65535, &port);
+	int r = parse_number(p, value, 1, 65535, &port);
 
 	p->section.checkport = (uint16_t)port;
 	return r;
 }
 
 /* Accepts only known schedulers, so that a typing error shows before the service is created. */
-static int set_scheduler(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_scheduler(struct ldirectord_parser *p, char *value)
 {
 	struct ipvs_service *service = &p->section.ipvs;
 	const char *const *words = pool_split_words(p->reader->lb_config, value);
@@ -269,11 +257,11 @@ static int set_scheduler(struct ldirectord_parser *p, const struct option_def *o
 	/* Administrators append ipvsadm options here: "mh -b mh-port". */
 	if (words[1] && !strcmp(words[1], "-b") && words[2])
 		return reader_parse_service_flag(p->reader, words[2], service);
-	warn_trailing_text(p->reader, option->name, value + strcspn(value, BLANKS));
+	warn_trailing_text(p->reader, p->option->name, value + strcspn(value, BLANKS));
 	return 0;
 }
 
-static int set_schedflags(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_schedflags(struct ldirectord_parser *p, char *value)
 {
 	const char *flag;
 
@@ -283,9 +271,9 @@ static int set_schedflags(struct ldirectord_parser *p, const struct option_def *
 	return 0;
 }
 
-static int set_persistent(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_persistent(struct ldirectord_parser *p, char *value)
 {
-	const char *word = first_word(p->reader, option->name, value);
+	const char *word = first_word(p->reader, p->option->name, value);
 	long seconds = 0;
 
 	if (reader_parse_number(p->reader, "persistence", word, 0, 2678400, &seconds))
@@ -294,9 +282,9 @@ static int set_persistent(struct ldirectord_parser *p, const struct option_def *
 	return 0;
 }
 
-static int set_netmask(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_netmask(struct ldirectord_parser *p, char *value)
 {
-	const char *word = first_word(p->reader, option->name, value);
+	const char *word = first_word(p->reader, p->option->name, value);
 	struct ipvs_service *service = &p->section.ipvs;
 
 	/*
@@ -307,9 +295,9 @@ static int set_netmask(struct ldirectord_parser *p, const struct option_def *opt
 	return reader_parse_netmask(p->reader, word, service);
 }
 
-static int set_protocol(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_protocol(struct ldirectord_parser *p, char *value)
 {
-	const char *word = first_word(p->reader, option->name, value);
+	const char *word = first_word(p->reader, p->option->name, value);
 	const int protocol = protocol_from_name(word);
 
 	if (!protocol && strcmp(word, "fwm") != 0)
@@ -318,9 +306,9 @@ static int set_protocol(struct ldirectord_parser *p, const struct option_def *op
 	return 0;
 }
 
-static int set_httpmethod(struct ldirectord_parser *p, const struct option_def *option, char *value)
+static int set_httpmethod(struct ldirectord_parser *p, char *value)
 {
-	const char *word = first_word(p->reader, option->name, value);
+	const char *word = first_word(p->reader, p->option->name, value);
 
 	if (strcasecmp(word, "GET") != 0 && strcasecmp(word, "HEAD") != 0)
 		return reader_error(p->reader, "httpmethod must be GET or HEAD, not '%.40s'", word);
@@ -336,43 +324,39 @@ static int set_httpmethod(struct ldirectord_parser *p, const struct option_def *
 #define NOTE_ONLY_A_COMMENT "it is a comment"
 
 static const struct option_def option_table[] = {
-	{"checktimeout", SCOPE_ANY_SECTION, set_seconds_option, INHERITABLE_OFFSET(checktimeout),
+	{"checktimeout", SCOPE_ANY, set_seconds_option, INHERITABLE_OFFSET(checktimeout),
 	 "negotiatetimeout, or 5", "seconds"},
-	{"negotiatetimeout", SCOPE_ANY_SECTION, set_seconds_option,
-	 INHERITABLE_OFFSET(negotiatetimeout), "checktimeout, or 30", "seconds"},
-	{"checkinterval", SCOPE_ANY_SECTION, set_seconds_option, INHERITABLE_OFFSET(checkinterval),
-	 "10", "seconds"},
-	{"checkcount", SCOPE_ANY_SECTION, set_count_option, INHERITABLE_OFFSET(pings_per_check),
-	 "1", "pings per check"},
-	{"failurecount", SCOPE_ANY_SECTION, set_count_option, INHERITABLE_OFFSET(failurecount), "1",
+	{"negotiatetimeout", SCOPE_ANY, set_seconds_option, INHERITABLE_OFFSET(negotiatetimeout),
+	 "checktimeout, or 30", "seconds"},
+	{"checkinterval", SCOPE_ANY, set_seconds_option, INHERITABLE_OFFSET(checkinterval), "10",
+	 "seconds"},
+	{"checkcount", SCOPE_ANY, set_count_option, INHERITABLE_OFFSET(pings_per_check), "1",
+	 "pings per check"},
+	{"failurecount", SCOPE_ANY, set_count_option, INHERITABLE_OFFSET(failurecount), "1", NULL},
+	{"quiescent", SCOPE_ANY, set_boolean_option, INHERITABLE_OFFSET(quiescent), "no", NULL},
+	{"fallback", SCOPE_ANY, set_string_option, INHERITABLE_OFFSET(fallback), NULL, NULL},
+	{"fallback6", SCOPE_ANY, set_string_option, INHERITABLE_OFFSET(fallback6), NULL, NULL},
+	{"fallbackcommand", SCOPE_ANY, set_string_option, INHERITABLE_OFFSET(fallbackcommand), NULL,
 	 NULL},
-	{"quiescent", SCOPE_ANY_SECTION, set_boolean_option, INHERITABLE_OFFSET(quiescent), "no",
-	 NULL},
-	{"fallback", SCOPE_ANY_SECTION, set_string_option, INHERITABLE_OFFSET(fallback), NULL,
-	 NULL},
-	{"fallback6", SCOPE_ANY_SECTION, set_string_option, INHERITABLE_OFFSET(fallback6), NULL,
-	 NULL},
-	{"fallbackcommand", SCOPE_ANY_SECTION, set_string_option,
-	 INHERITABLE_OFFSET(fallbackcommand), NULL, NULL},
 	{"autoreload", SCOPE_GLOBAL, set_autoreload, 0, "no", NULL},
 	{"callback", SCOPE_GLOBAL, set_reload_callback, 0, NULL, NULL},
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
 	{"execute", SCOPE_GLOBAL, add_nested_config, 0, NULL,
 	 "the services of that file are added"},
-	{"cleanstop", SCOPE_ANY_SECTION, ignore_option, 0, "yes", "stop removes the services"},
+	{"cleanstop", SCOPE_ANY, ignore_option, 0, "yes", "stop removes the services"},
 	{"readdquiescent", SCOPE_GLOBAL, ignore_option, 0, "no",
 	 "missing servers are always added back"},
 	{"logfile", SCOPE_GLOBAL, ignore_option, 0, "/var/log/ldirectord.log",
 	 "messages go to the cluster's log"},
 	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_PACEMAKER_SUPERVISES},
 	{"fork", SCOPE_GLOBAL, set_fork_option, 0, "no", "checks always run concurrently"},
-	{"emailalert", SCOPE_ANY_SECTION, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"emailalertfreq", SCOPE_ANY_SECTION, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
-	{"emailalertstatus", SCOPE_ANY_SECTION, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
+	{"emailalert", SCOPE_ANY, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfreq", SCOPE_ANY, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertstatus", SCOPE_ANY, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
 	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"smtp", SCOPE_ANY_SECTION, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"smtp", SCOPE_ANY, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
-	{"connecttimeout", SCOPE_ANY_SECTION, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
+	{"connecttimeout", SCOPE_ANY, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
 	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
@@ -429,7 +413,7 @@ static void visit_option(const struct option_def *option, const char *block, key
 		.note = option->note,
 	};
 
-	if (block && option->scope == SCOPE_ANY_SECTION && option->default_text)
+	if (block && option->scope == SCOPE_ANY && option->default_text)
 		keyword.default_text = "the global value";
 	visit(&keyword, data);
 }
@@ -541,7 +525,8 @@ static int assign_option(struct ldirectord_parser *p, enum parser_pass pass, con
 	if (!(scope & (indented ? SCOPE_SERVICE : SCOPE_GLOBAL)) ||
 	    indented != p->in_virtual_section)
 		return reject_misplaced_option(p, name, scope, indented);
-	return option->set_value(p, option, value);
+	p->option = option;
+	return option->set_value(p, value);
 }
 
 /* Parses "name = value". Only "supervised" needs no value. */
@@ -597,24 +582,24 @@ static int add_autoreload_file(struct lb_config *lb_config, const char *name)
 }
 
 /* Reads the file of an execute= option into `text`, and points `at` to it. */
-static int read_nested_config(struct config_reader *at, const struct option_value *executed,
+static int read_nested_config(struct config_reader *at, const struct option_value *nested,
 			      struct buf *text)
 {
 	static const char *const directories[] = {"/etc/ha.d/", "/etc/ha.d/conf/", ""};
 	char path[512];
 
-	at->line = executed->line;
-	if (!executed->text)
+	at->line = nested->line;
+	if (!nested->text)
 		return reader_error(at, "execute needs the name of a configuration file");
 	for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
-		(void)snprintf(path, sizeof(path), "%s%s", directories[i], executed->text);
+		(void)snprintf(path, sizeof(path), "%s%s", directories[i], nested->text);
 		if (file_read_text(path, NESTED_CONFIG_SIZE_MAX, text))
 			continue;
 		at->file = pool_strdup(at->lb_config, path);
 		return at->file ? 0 : -ENOMEM;
 	}
 	return reader_error(at, "execute: cannot find file %.200s, also searched in /etc/ha.d",
-			    executed->text);
+			    nested->text);
 }
 
 static int parse_file(struct config_reader *at, const char *text)

@@ -18,9 +18,9 @@
 #define HTTP_PREFIX "http://"
 #define BLANKS " \t"
 #define BLANKS_AND_COMMA " \t,"
-#define RANGE_SERVERS_MAX 4096 /* maximum number of servers in an address range */
+#define RANGE_SERVERS_MAX 4096 /* in a range of addresses or host names */
 #define WEIGHT_MAX 65535
-#define DNS_PORT 53 /* the DNS port, whose protocol defaults to udp */
+#define DNS_PORT 53 /* its protocol defaults to udp */
 #define SHELL_PATH "/bin/sh"
 
 /* Health checks, with ldirectord's defaults ---------------------------------------------------- */
@@ -61,12 +61,11 @@ static const struct known_protocol {
  */
 static const struct known_protocol *find_protocol(const struct virtual_section *v)
 {
+	const char *name = v->checked_protocol.text;
 	const uint16_t port = v->ipvs.key.port;
 
 	for (size_t i = 0; i < ARRAY_SIZE(protocols); i++)
-		if (v->checked_protocol.text ?
-			    !strcmp(v->checked_protocol.text, protocols[i].name) :
-			    port && port == protocols[i].port)
+		if (name ? !strcmp(name, protocols[i].name) : port && port == protocols[i].port)
 			return &protocols[i];
 	return NULL;
 }
@@ -401,7 +400,7 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 				    const char *end)
 {
 	struct lb_config *lb_config = real->defined_at.lb_config;
-	const char *second = end - 1, *first = text;
+	const char *second = end - 1, *first, *request = NULL, *answer = NULL;
 
 	while (second > text && !(*second == '"' && strchr(BLANKS_AND_COMMA, second[-1])))
 		second--;
@@ -415,13 +414,11 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 		reader_warn(
 			&real->defined_at,
 			"this server's request and answer are used, although ldirectord ignores them if the request starts with /");
-	return set_check_request(
-		real->section, &real->defined_at,
-		first - text > 1 ? pool_strndup(lb_config, text + 1, (size_t)(first - text - 1)) :
-				   NULL,
-		end - second > 1 ? pool_strndup(lb_config, second + 1, (size_t)(end - second - 1)) :
-				   NULL,
-		&real->check);
+	if (first - text > 1)
+		request = pool_strndup(lb_config, text + 1, (size_t)(first - text - 1));
+	if (end - second > 1)
+		answer = pool_strndup(lb_config, second + 1, (size_t)(end - second - 1));
+	return set_check_request(real->section, &real->defined_at, request, answer, &real->check);
 }
 
 /* Parses "l:5" or "u:10", optionally in angle brackets as in ldirectord's manual. */
@@ -445,6 +442,7 @@ static bool parse_threshold(const char *word, struct ipvs_server *server)
 /* Parses the thresholds and the weight. ldirectord takes the first number as the weight. */
 static int parse_weight_and_thresholds(struct real_server_line *real, const char *const *words)
 {
+	const struct config_reader *at = &real->defined_at;
 	struct ipvs_server *s = &real->server.ipvs;
 	bool has_weight = false;
 
@@ -454,29 +452,27 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 		if (parse_threshold(*words, s))
 			continue;
 		if (!has_weight && isdigit((unsigned char)*words[0])) {
-			if (reader_parse_number(&real->defined_at, "a weight", *words, 0,
-						WEIGHT_MAX, &weight))
+			if (reader_parse_number(at, "a weight", *words, 0, WEIGHT_MAX, &weight))
 				return -EINVAL;
 			s->weight = (int)weight;
 			has_weight = true;
 		} else if (has_weight || !words[1] || !isdigit((unsigned char)*words[1])) {
 			return reader_error(
-				&real->defined_at,
+				at,
 				"unexpected '%.60s': %s may be followed by a weight, l:NUMBER and u:NUMBER",
 				*words, "gate, masq or ipip");
 		} else if (strcmp(*words, "-w") != 0) {
-			reader_warn(&real->defined_at, "'%.60s' before the weight is ignored",
-				    *words);
+			reader_warn(at, "'%.60s' before the weight is ignored", *words);
 		}
 	}
 	/* The kernel rejects a lower threshold above the upper one, even if that is 0 (unlimited). */
 	if (s->lower_threshold <= s->upper_threshold)
 		return 0;
 	if (s->upper_threshold)
-		return reader_error(&real->defined_at,
+		return reader_error(at,
 				    "the lower threshold l:%u is above the upper threshold u:%u",
 				    s->lower_threshold, s->upper_threshold);
-	reader_warn(&real->defined_at, "l:%u has no effect without u:", s->lower_threshold);
+	reader_warn(at, "l:%u has no effect without u:", s->lower_threshold);
 	s->lower_threshold = 0;
 	return 0;
 }
@@ -509,21 +505,19 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 /* As in ldirectord, the last definition of a duplicate server wins. */
 static int add_server(struct real_server_line *real)
 {
+	const struct config_reader *at = &real->defined_at;
 	struct lb_service *service = real->service;
-	struct lb_server *entry = reader_find_server(&real->defined_at, service, service->servers,
+	struct lb_server *entry = reader_find_server(at, service, service->servers,
 						     service->server_count, &real->server);
 
 	if (entry)
-		reader_warn(&real->defined_at,
-			    "duplicate real server: this line replaces the earlier one");
+		reader_warn(at, "duplicate real server: this line replaces the earlier one");
 	else
-		entry = reader_add_server(&real->defined_at, service, false);
+		entry = reader_add_server(at, service, false);
 	if (!entry)
 		return -ENOMEM;
 	*entry = real->server;
-	return real->check.kind == CHECK_ON ?
-		       0 :
-		       reader_add_check(&real->defined_at, entry, &real->check);
+	return real->check.kind == CHECK_ON ? 0 : reader_add_check(at, entry, &real->check);
 }
 
 static bool lookup_ipv4(const char *host, struct inet *ret_address)
@@ -809,9 +803,8 @@ static int configure_fallback(const struct virtual_section *v,
 {
 	const bool ipv6 = v->ipvs.key.family == AF_INET6;
 	const struct option_value *own = ipv6 ? &v->options.fallback6 : &v->options.fallback;
-	const struct option_value *fallback = own->text ? own :
-					      ipv6	? &global->fallback6 :
-							  &global->fallback;
+	const struct option_value *inherited = ipv6 ? &global->fallback6 : &global->fallback;
+	const struct option_value *fallback = own->text ? own : inherited;
 	const struct option_value *command = v->options.fallbackcommand.text ?
 						     &v->options.fallbackcommand :
 						     &global->fallbackcommand;

@@ -75,9 +75,9 @@ void reader_warn(const struct config_reader *reader, const char *format, ...)
 
 int reader_continue_after_error(const struct config_reader *reader, int r)
 {
-	const size_t problems = reader->lb_config->error_count;
+	const size_t errors = reader->lb_config->error_count;
 
-	return r == -EINVAL && problems && problems < READER_ERRORS_MAX ? 0 : r;
+	return r == -EINVAL && errors && errors < READER_ERRORS_MAX ? 0 : r;
 }
 
 /* Values --------------------------------------------------------------------------------------- */
@@ -323,11 +323,10 @@ struct lb_check default_health_check(enum check_kind kind)
 int reader_add_check(const struct config_reader *reader, struct lb_server *server,
 		     const struct lb_check *check)
 {
-	struct lb_check *copy = pool_memdup(reader->lb_config, check, sizeof(*check));
+	struct lb_config *config = reader->lb_config;
+	struct lb_check *copy = pool_memdup(config, check, sizeof(*check));
 
-	return copy && POOL_PUSH(reader->lb_config, server->checks, server->check_count, copy) ?
-		       0 :
-		       -ENOMEM;
+	return copy && POOL_PUSH(config, server->checks, server->check_count, copy) ? 0 : -ENOMEM;
 }
 
 /* Returns the server's port in the kernel's table. Without NAT, packets keep the service's port. */
@@ -557,7 +556,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 int reader_finish_config(const struct config_reader *reader)
 {
 	struct lb_config *lb_config = reader->lb_config;
-	const size_t problems = lb_config->error_count;
+	const size_t errors = lb_config->error_count;
 
 	lb_config->server_count = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
@@ -567,7 +566,7 @@ int reader_finish_config(const struct config_reader *reader)
 
 		at.file = service->file;
 		at.line = service->line;
-		if (!service_has_error(lb_config, service, problems))
+		if (!service_has_error(lb_config, service, errors))
 			r = finish_service_config(&at, service);
 		if (reader_continue_after_error(&at, r))
 			return r;

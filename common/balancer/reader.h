@@ -22,8 +22,7 @@ struct config_reader {
 	int line;
 	const char *param_name;
 	struct fault *fault;
-	const char *
-		keepalived_config_id; /* host name for keepalived's @ conditions; NULL means this host */
+	const char *keepalived_config_id; /* host name for @ conditions; NULL means this host */
 };
 
 int reader_error(const struct config_reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
