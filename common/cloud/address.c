@@ -85,7 +85,7 @@ void address_set_template_vars(struct cloud *cloud, const struct inet *ip)
 		*c = *c == '.' || *c == ':' ? '-' : *c;
 }
 
-/* Sets {ip_id} to the next ID of a list, such as the next route table. Returns false at the end. */
+/* Sets {ip_id} to the next route table of the list. Returns false at the end. */
 static bool address_next_route_table(struct cloud *cloud, const char **route_tables)
 {
 	const size_t blanks = strspn(*route_tables, ", "),
@@ -103,15 +103,14 @@ int address_resolve_id(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const char *id = cloud->config->ip_id;
+	char *to = api->ip_id_lists_route_tables ? cloud->route_table_ids : cloud->variables.ip_id;
 	AUTO_BUF struct buf default_id = BUF_INIT;
 	int r;
 
 	if (!id && api->default_ip_id &&
 	    !template_expand(&cloud->variables, api->default_ip_id, &default_id))
 		id = default_id.data;
-	if (id && template_var_set(api->ip_id_lists_route_tables ? cloud->route_table_ids :
-								   cloud->variables.ip_id,
-				   id))
+	if (id && template_var_set(to, id))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "ip_id is too long");
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
 	if (r || id || !api->find_ip_id.method)
@@ -160,16 +159,15 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 					 enum address_owner owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name,
-		   *wanted = cloud->config->private_ip;
+	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name;
+	const char *wanted = cloud->config->private_ip, *status = api->assignment_status_field;
 	char target[TEMPLATE_VAR_SIZE];
 
 	if (response_field_equals(cloud, response, api->traffic_blocked_field, "true"))
 		(void)set_traffic_problem(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
-	else if (response_field_equals(cloud, response, api->assignment_status_field,
-				       api->failed_status))
+	else if (response_field_equals(cloud, response, status, api->failed_status))
 		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s reports the state %s for address %s", title,
 					  api->failed_status, ip);
@@ -178,8 +176,7 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s is translated to %.50s, not to private_ip %.50s", ip,
 					  target, wanted);
-	else if (response_field_equals(cloud, response, api->assignment_status_field,
-				       api->pending_status))
+	else if (response_field_equals(cloud, response, status, api->pending_status))
 		(void)set_traffic_problem(cloud, TRAFFIC_PENDING,
 					  "%s reports the state %s for address %s", title,
 					  api->pending_status, ip);
@@ -245,6 +242,7 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 			      enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
+	const char *required_field = api->read_response_required_field;
 
 	for (int omissions = 0;;) {
 		char server[TEMPLATE_VAR_SIZE];
@@ -264,11 +262,9 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 					 cloud->variables.ip, server);
 		if (address_is_in_response(cloud, response))
 			return address_parse_response(cloud, response, true, fault, ret_owner);
-		if (api->unlisted_is_unassigned &&
-		    json_at(response, api->read_response_required_field))
+		if (api->unlisted_is_unassigned && json_at(response, required_field))
 			return address_parse_response(cloud, response, false, fault, ret_owner);
-		omissions += api->read_response_required_field &&
-			     json_at(response, api->read_response_required_field) != NULL;
+		omissions += required_field && json_at(response, required_field) != NULL;
 		if (omissions > STALE_READ_RETRIES)
 			return address_not_found_error(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
@@ -308,7 +304,7 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 
 /* The state of an assign or unassign request that may have to be repeated. */
 struct address_change {
-	long long sent_at_ns; /* CLOCK_MONOTONIC ns when last sent or accepted; 0: send it now */
+	long long sent_at_ns; /* CLOCK_MONOTONIC, when last sent or accepted; 0: send it now */
 	unsigned int busy_response_count;
 	bool operation_failed; /* the last request was accepted, but its operation failed */
 	struct fault last_error;
@@ -462,9 +458,9 @@ static const struct cloud_request *choose_assign_request(const struct cloud *clo
 {
 	const struct cloud_address_api *api = cloud->address_api;
 
-	return api->assign_to_private_ip.method && *cloud->variables.private_ip ?
-		       &api->assign_to_private_ip :
-	       api->create_route.method && !cloud->api_lists_address ? &api->create_route :
+	if (api->assign_to_private_ip.method && *cloud->variables.private_ip)
+		return &api->assign_to_private_ip;
+	return api->create_route.method && !cloud->api_lists_address ? &api->create_route :
 								       &api->assign;
 }
 
@@ -665,28 +661,28 @@ enum metadata_ip_presence address_find_in_metadata_once(struct cloud *cloud,
 							const struct metadata_query *query)
 {
 	const int saved_retry_ms = cloud->metadata_retry_limit_ms;
-	enum metadata_ip_presence response;
+	enum metadata_ip_presence presence;
 
 	cloud->metadata_retry_limit_ms = 0;
-	response = address_find_in_metadata(cloud, query);
+	presence = address_find_in_metadata(cloud, query);
 	cloud->metadata_retry_limit_ms = saved_retry_ms;
-	return response;
+	return presence;
 }
 
 static enum metadata_ip_presence query_metadata_during_unassign(struct cloud *cloud)
 {
-	const struct cloud_address_api *api = cloud->address_api;
+	const struct metadata_query *query = &cloud->address_api->release_metadata_query;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at_ns = outer->at_ns +
 						FINAL_METADATA_QUERY_TIMEOUT_MS * NS_PER_MS};
-	enum metadata_ip_presence response;
+	enum metadata_ip_presence presence;
 
+	if (!query->path)
+		query = &cloud->address_api->ip_metadata_query;
 	cloud->deadline = &limit;
-	response = address_find_in_metadata_once(cloud, api->release_metadata_query.path ?
-								&api->release_metadata_query :
-								&api->ip_metadata_query);
+	presence = address_find_in_metadata_once(cloud, query);
 	cloud->deadline = outer;
-	return response;
+	return presence;
 }
 
 bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presence metadata,

@@ -77,12 +77,36 @@ static long long api_rate_limit_wait_ms(const struct cloud *cloud,
 	return API_RATE_LIMIT_DELAY_MS;
 }
 
+/* Appends the base URL of a service (NULL: the default). Returns 0, or -ENOENT if the catalog lacks it. */
+static int api_append_base_url(struct cloud *cloud, const char *service, struct fault *fault,
+			       struct buf *url)
+{
+	const char *missing = NULL;
+	int r;
+
+	if (cloud->provider->append_service_url)
+		return cloud->provider->append_service_url(cloud, service, fault, url);
+	if (cloud->config->api_url) {
+		buf_adds(url, cloud->config->api_url);
+		url_trim_suffix(url, "/");
+		return buf_error(url);
+	}
+	if (cloud->provider->domain_of_region)
+		(void)template_var_set(cloud->variables.api_domain,
+				       cloud->provider->domain_of_region(cloud->variables.region));
+	r = template_expand_escaped(&cloud->variables, cloud->provider->base_url,
+				    TEMPLATE_ESCAPE_URL, url, &missing);
+	if (r == -ENODATA)
+		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must be given", missing);
+	return r;
+}
+
 static int api_build_request(struct cloud *cloud, const struct cloud_request *request,
 			     struct buf *url, struct buf *body, struct fault *fault)
 {
 	const bool form = cloud->provider->uses_form_encoding;
 	const char *missing = NULL;
-	int r = append_api_base_url(cloud, request->service, fault, url);
+	int r = api_append_base_url(cloud, request->service, fault, url);
 
 	if (!r)
 		r = template_expand_escaped(&cloud->variables, request->path, TEMPLATE_ESCAPE_URL,

@@ -382,26 +382,3 @@ void url_trim_suffix(struct buf *url, const char *suffix)
 		url->data[url->length] = '\0';
 	}
 }
-
-int append_api_base_url(struct cloud *cloud, const char *service, struct fault *fault,
-			struct buf *url)
-{
-	const char *missing = NULL;
-	int r;
-
-	if (cloud->provider->append_service_url)
-		return cloud->provider->append_service_url(cloud, service, fault, url);
-	if (cloud->config->api_url) {
-		buf_adds(url, cloud->config->api_url);
-		url_trim_suffix(url, "/");
-		return buf_error(url);
-	}
-	if (cloud->provider->domain_of_region)
-		(void)template_var_set(cloud->variables.api_domain,
-				       cloud->provider->domain_of_region(cloud->variables.region));
-	r = template_expand_escaped(&cloud->variables, cloud->provider->base_url,
-				    TEMPLATE_ESCAPE_URL, url, &missing);
-	if (r == -ENODATA)
-		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must be given", missing);
-	return r;
-}

@@ -35,13 +35,6 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 			 struct buf *header, struct buf *signature);
 
 /*
- * Appends the base URL of a service (NULL: the default). Returns 0, or -ENOENT if the service catalog lacks
- * it.
- */
-int append_api_base_url(struct cloud *cloud, const char *service, struct fault *fault,
-			struct buf *url);
-
-/*
  * An OAuth 2.0 login (RFC 6749).
  * Posts the form and wipes it. Returns 0 with cloud->session_token set and cached; -EACCES with the server's
  * reason if the login is refused; -EINVAL if the URL is not https; or -errno.

@@ -37,6 +37,8 @@
 	"/subscriptions/{project}/resourceGroups/{group}/providers/Microsoft.Compute/"             \
 	"virtualMachines"
 #define COMPUTE_API_VERSION "api-version=2024-07-01"
+#define VM_LIST_PATH RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION
+#define VM_PATH(action) RESOURCE_GROUP_VMS_PATH "/{server}" action "?" COMPUTE_API_VERSION
 #define NETWORK_API_PATH                                                                           \
 	"/subscriptions/{project}/resourceGroups/{group}/providers/Microsoft.Network/"
 #define NETWORK_API_VERSION "api-version=2024-05-01"
@@ -314,8 +316,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 /* Finds the IP configuration that gets the address: the one with private_ip, or the primary one. */
 static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 {
-	static const struct cloud_request machine = {"GET", .path = RESOURCE_GROUP_VMS_PATH
-							    "/{server}?" COMPUTE_API_VERSION};
+	static const struct cloud_request machine = {"GET", .path = VM_PATH("")};
 	const char *wanted = cloud->config->private_ip;
 	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL, *interface = NULL;
@@ -512,18 +513,15 @@ static const struct cloud_address_api azure_floating_api = {
 static const struct cloud_power_api azure_power_api = {
 	.id_format = CLOUD_SERVER_ID_IS_NAME,
 	.names_ignore_case = true,
-	.list_servers = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.next_page_request = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION
-								     "&$skiptoken={page_token}"},
+	.list_servers = {"GET", .path = VM_LIST_PATH},
+	.next_page_request = {"GET", .path = VM_LIST_PATH "&$skiptoken={page_token}"},
 	.list_items_field = "value",
 	.next_page_field = "nextLink",
 	.id_field = "name",
 	.name_field = "name",
-	.check_login = {"GET", .path = RESOURCE_GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.read_status = {"GET", .path = RESOURCE_GROUP_VMS_PATH
-			       "/{server}/instanceView?" COMPUTE_API_VERSION},
-	.power_on = {"POST", .path = RESOURCE_GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
-		     .ok_statuses = {200, 202}},
+	.check_login = {"GET", .path = VM_LIST_PATH},
+	.read_status = {"GET", .path = VM_PATH("/instanceView")},
+	.power_on = {"POST", .path = VM_PATH("/start"), .ok_statuses = {200, 202}},
 	.power_off = {"POST",
 		      .path = RESOURCE_GROUP_VMS_PATH
 		      "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
@@ -533,10 +531,7 @@ static const struct cloud_power_api azure_power_api = {
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
 	.stop_reason_field = "statuses[code=HibernationState/*].code",
-	.leave_paused_state = {"POST",
-			       .path = RESOURCE_GROUP_VMS_PATH
-			       "/{server}/deallocate?" COMPUTE_API_VERSION,
-			       .ok_statuses = {200, 202}},
+	.leave_paused_state = {"POST", .path = VM_PATH("/deallocate"), .ok_statuses = {200, 202}},
 	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
 	.busy_field = "statuses[code=ProvisioningState/updating].code",
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */

@@ -48,8 +48,7 @@ enum cloud_traffic_state {
 struct ip_release_progress {
 	bool request_sent;     /* the provider may have received an unassign request */
 	bool request_accepted; /* it has accepted one */
-	long long
-		last_success_as_of_unassign; /* cloud->last_api_success_at right after the last one */
+	long long last_success_as_of_unassign; /* last_api_success_at right after the last one */
 	bool request_had_no_effect; /* an accepted request has failed, or had to be repeated */
 	bool was_in_metadata;	    /* before, the metadata service listed the address */
 	bool still_in_metadata;	    /* so did its latest response after the request */
@@ -65,10 +64,9 @@ struct cloud {
 	char route_table_ids[TEMPLATE_VAR_SIZE]; /* for ip_id_lists_route_tables */
 	struct http_session *http;		 /* opened with the first request to the API */
 	struct secret credentials;
-	json_t *openrc_settings; /* OpenStack: the settings in `credentials`; owned */
-	struct http_options
-		http_options; /* the configured ones, with the CA file of `openrc_settings` */
-	struct secret session_token;		  /* a login's token, or AWS's session token */
+	json_t *openrc_settings;	  /* OpenStack: the settings in `credentials`; owned */
+	struct http_options http_options; /* as configured, with the CA file of the openrc */
+	struct secret session_token;	  /* a login's token, or AWS's session token */
 	struct secret aws_secret_key, aws_key_id; /* AWS */
 	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
 	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
@@ -80,11 +78,10 @@ struct cloud {
 	bool api_lists_address;	      /* as of the last read, with or without an owner */
 	bool acquiring_address;	      /* the address is being read in order to move it here */
 	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
-	bool login_already_retried; /* a rejected login has already been discarded once */
-	long long latency_ms;	    /* how many milliseconds the API's last response took */
-	long long
-		last_api_success_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
-	bool address_is_locked;	     /* the last read showed an operation on the address */
+	bool login_already_retried;    /* a rejected login has already been discarded once */
+	long long latency_ms;	       /* of the API's last response */
+	long long last_api_success_at; /* CLOCK_MONOTONIC ns */
+	bool address_is_locked;	       /* the last read showed an operation on the address */
 	struct ip_release_progress ip_release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);

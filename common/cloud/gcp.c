@@ -29,14 +29,17 @@
 
 #define PROJECT_PATH "/projects/{project}"
 #define INSTANCE_METADATA_PATH "/computeMetadata/v1/instance"
+#define NIC_METADATA_PATH INSTANCE_METADATA_PATH "/network-interfaces/{nic_index}"
 #define THIS_INSTANCE_TEMPLATE "{zone}/instances/{server}"
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
+#define OWNER_PATH PROJECT_PATH "/zones/{owner}"
+#define ZONE_OPERATION_PATH PROJECT_PATH "/zones/{operation_zone}/operations/{operation_id}"
 #define NIC_JSON_PATH "networkInterfaces[name={nic}]"
 #define NICS_MAX 16
 #define ADDRESS_JSON_PATH "items[address={ip}]"
 #define GOOGLE_OAUTH_SCOPE "https://www.googleapis.com/auth/compute"
-#define GOOGLE_JWT_LIFETIME_S 3600 /* lifetime of the assertion: Google's maximum */
+#define GOOGLE_JWT_LIFETIME_S 3600				 /* Google's maximum */
 #define GOOGLE_JWT_HEADER "eyJhbGciOiJSUzI1NiIsInR5cCI6IkpXVCJ9" /* {"alg":"RS256","typ":"JWT"} */
 #define GOOGLE_SIGNATURE_MAX 1024				 /* bytes: a key of 8192 bits */
 #define GCP_PAGES_MAX 1000
@@ -48,7 +51,7 @@
 #define API_BASE_URL "https://www.googleapis.com/compute/v1"
 #define NETWORK_URL API_BASE_URL "/projects/{network_project}/global/networks/{network}"
 #define ROUTES_PATH "/projects/{network_project}/global/routes"
-#define DEFAULT_ROUTE_PRIORITY 1000 /* default priority of a route; a lower number wins */
+#define DEFAULT_ROUTE_PRIORITY 1000 /* a lower number wins */
 #define ROUTE_NAME_LENGTH_MAX 63
 
 static const struct cloud_error_rule error_rules[] = {
@@ -244,15 +247,14 @@ static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **
 /* Sets {nic_index} to the interface with the configured MAC address, or to the first one. */
 static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 {
-	static const struct metadata_query query = {.path = INSTANCE_METADATA_PATH
-						    "/network-interfaces/{nic_index}/mac"};
+	static const struct metadata_query query = {.path = NIC_METADATA_PATH "/mac"};
 	struct template_vars *v = &cloud->variables;
 	char mac[TEMPLATE_VAR_SIZE];
 
-	for (int slot = 0; cloud->config->mac && slot < NICS_MAX; slot++) {
+	for (int i = 0; cloud->config->mac && i < NICS_MAX; i++) {
 		int r;
 
-		(void)snprintf(v->nic_index, sizeof(v->nic_index), "%d", slot);
+		(void)snprintf(v->nic_index, sizeof(v->nic_index), "%d", i);
 		r = metadata_get(cloud, &query, fault, mac);
 		if (r == -ENOENT)
 			break;
@@ -317,7 +319,7 @@ static int gcp_change_external_ip(struct cloud *cloud, bool assign, struct fault
 
 	if (assign)
 		return api_request(cloud, &cloud->address_api->assign, fault, ret_json);
-	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &holder);
+	r = gcp_get(cloud, OWNER_PATH, fault, &holder);
 	if (r < 0)
 		return r;
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
@@ -363,8 +365,7 @@ static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, stru
  */
 static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, const json_t *nic)
 {
-	const char *wanted = cloud->config->subnet_range_name ? cloud->config->subnet_range_name :
-								"";
+	const char *wanted = cloud->config->subnet_range_name ?: "";
 	const char *subnet = gcp_json_string(nic, "subnetwork");
 	struct template_vars *v = &cloud->variables;
 	char range[TEMPLATE_VAR_SIZE];
@@ -427,9 +428,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 {
 	struct template_vars *v = &cloud->variables;
 	struct cloud_request update = {
-		"PATCH",
-		.path = PROJECT_PATH
-		"/zones/{owner}/updateNetworkInterface?networkInterface={owner_nic}",
+		"PATCH", .path = OWNER_PATH "/updateNetworkInterface?networkInterface={owner_nic}",
 		.body_is_literal = true};
 	AUTO_JSON json_t *instance = NULL, *interface = NULL;
 	AUTO_FREE char *text = NULL;
@@ -442,7 +441,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 			       v->server);
 	if (assign || !cloud->acquiring_address)
 		memcpy(v->owner_nic, v->nic, sizeof(v->owner_nic));
-	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &instance);
+	r = gcp_get(cloud, OWNER_PATH, fault, &instance);
 	if (r)
 		return r;
 	(void)snprintf(path, sizeof(path), "networkInterfaces[name=%.40s]", v->owner_nic);
@@ -464,8 +463,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.postprocess_read_response = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias_range,
-	.poll_operation = {"GET", .path = PROJECT_PATH
-				  "/zones/{operation_zone}/operations/{operation_id}"},
+	.poll_operation = {"GET", .path = ZONE_OPERATION_PATH},
 	.address_field = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
 	.assign_property_field = NIC_JSON_PATH ".network",
 	.read_response_required_field = "kind",
@@ -474,8 +472,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.owner_prefix = "/zones/",
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
-	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
-			      "/network-interfaces/{nic_index}/?recursive=true",
+	.ip_metadata_query = {.path = NIC_METADATA_PATH "/?recursive=true",
 			      .json_path = "ipAliases[={ip_cidr}]"},
 };
 
@@ -656,9 +653,7 @@ static const struct cloud_address_api gcp_route_api = {
 	.unlisted_is_unassigned = true,
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
-	.vpc_metadata_query = {.path = INSTANCE_METADATA_PATH
-			       "/network-interfaces/{nic_index}/network",
-			       .value_prefix = "/networks/"},
+	.vpc_metadata_query = {.path = NIC_METADATA_PATH "/network", .value_prefix = "/networks/"},
 	.default_interface = "eth0",
 };
 
@@ -699,23 +694,21 @@ static const struct cloud_address_api gcp_floating_api = {
 			.error_message =
 				"{ip} would replace {found_value} on this server; remove that address, because an interface can have only one",
 		},
-	.unassign = {"POST", .path = PROJECT_PATH
-			     "/zones/{owner}/deleteAccessConfig"
+	.unassign = {"POST", .path = OWNER_PATH
+			     "/deleteAccessConfig"
 			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
 	.read_address_hook = gcp_fetch_address,
 	.postprocess_read_response = gcp_check_attachable,
 	.change_assignment = gcp_change_external_ip,
 	.assign_property_field = ADDRESS_JSON_PATH ".networkTier",
-	.poll_operation = {"GET", .path = PROJECT_PATH
-				  "/zones/{operation_zone}/operations/{operation_id}"},
+	.poll_operation = {"GET", .path = ZONE_OPERATION_PATH},
 	.address_field = ADDRESS_JSON_PATH ".address",
 	.read_response_required_field = "kind",
 	.owner_field = ADDRESS_JSON_PATH ".users[0]",
 	.owner_prefix = "/zones/",
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
-	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
-			      "/network-interfaces/{nic_index}/access-configs/0/external-ip"},
+	.ip_metadata_query = {.path = NIC_METADATA_PATH "/access-configs/0/external-ip"},
 	.expected_metadata_value = "{ip}",
 };
 

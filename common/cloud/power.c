@@ -80,11 +80,11 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 }
 
 /* Returns whether the missing server could be among those that `list_including_unreachable` shows without a name. */
-static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
+static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *scan)
 {
-	return walk->plug_to_prove_absent &&
-	       walk->request == &cloud->provider->power_api->list_including_unreachable &&
-	       !plug_is_server_id(cloud, walk->plug_to_prove_absent);
+	return scan->plug_to_prove_absent &&
+	       scan->request == &cloud->provider->power_api->list_including_unreachable &&
+	       !plug_is_server_id(cloud, scan->plug_to_prove_absent);
 }
 
 /*
@@ -92,7 +92,7 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
  * list_items_field matches every element of an array.
  */
 static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response,
-				     struct server_scan *walk)
+				     struct server_scan *scan)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	const char *star = strstr(api->list_items_field, "[*]");
@@ -112,31 +112,31 @@ static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response
 				cloud_json_text_at(cloud, item, api->name_field, name);
 
 			if (!cloud_json_text_at(cloud, item, api->id_field, id) || !*id) {
-				walk->has_unidentified_server = true;
+				scan->has_unidentified_server = true;
 				continue;
 			}
-			if (!item_name && scan_needs_server_names(cloud, walk))
-				walk->has_unidentified_server = true;
+			if (!item_name && scan_needs_server_names(cloud, scan))
+				scan->has_unidentified_server = true;
 			if (!count)
-				(void)snprintf(walk->first_id_on_page, TEMPLATE_VAR_SIZE, "%s", id);
-			walk->on_server(id, item_name && *item_name ? item_name : id,
-					power_parse_state(cloud, item), walk->on_server_data);
+				(void)snprintf(scan->first_id_on_page, TEMPLATE_VAR_SIZE, "%s", id);
+			scan->on_server(id, item_name && *item_name ? item_name : id,
+					power_parse_state(cloud, item), scan->on_server_data);
 		}
 	}
 	return count;
 }
 
 /* Sets {page_token} to the next page. Returns 1, 0 after the last page, or -errno. */
-static int server_scan_next_page(struct cloud *cloud, struct server_scan *walk,
+static int server_scan_next_page(struct cloud *cloud, struct server_scan *scan,
 				 const json_t *response, size_t items, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	char next[24];
 
-	if (walk->request != &api->find_by_name && api->next_page_request.method)
-		walk->request = &api->next_page_request;
-	if (!strstr(walk->request->path, "{page_token}") &&
-	    !(walk->request->body && strstr(walk->request->body, "{page_token}")))
+	if (scan->request != &api->find_by_name && api->next_page_request.method)
+		scan->request = &api->next_page_request;
+	if (!strstr(scan->request->path, "{page_token}") &&
+	    !(scan->request->body && strstr(scan->request->body, "{page_token}")))
 		return 0;
 	if (api->next_page_field)
 		return page_token_advance(cloud, response, api->next_page_field, fault);
@@ -147,37 +147,37 @@ static int server_scan_next_page(struct cloud *cloud, struct server_scan *walk,
 	return template_set_page_token(&cloud->variables, next) ? -EMSGSIZE : 1;
 }
 
-static int server_scan_read_page(struct cloud *cloud, struct server_scan *walk, int page,
+static int server_scan_read_page(struct cloud *cloud, struct server_scan *scan, int page,
 				 struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
 	char previous_first[TEMPLATE_VAR_SIZE], total[TEMPLATE_VAR_SIZE];
-	const bool needs_names = scan_needs_server_names(cloud, walk);
+	const bool needs_names = scan_needs_server_names(cloud, scan);
 	size_t items;
-	int r = api_request_until_valid(cloud, walk->request,
+	int r = api_request_until_valid(cloud, scan->request,
 					api->list_response_required_field ?: api->list_items_field,
 					"the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
 	if (r == API_NOT_FOUND && page && !api->next_page_field &&
-	    (!walk->plug_to_prove_absent || api->list_total_field)) {
+	    (!scan->plug_to_prove_absent || api->list_total_field)) {
 		*fault = FAULT_INIT;
 		return 0;
 	}
 	if (r)
 		return r < 0 ? r : -EIO;
-	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first_id_on_page);
-	items = server_scan_visit_page(cloud, response, walk);
-	walk->listed_count += (long long)items;
+	(void)snprintf(previous_first, sizeof(previous_first), "%s", scan->first_id_on_page);
+	items = server_scan_visit_page(cloud, response, scan);
+	scan->listed_count += (long long)items;
 	if (!page && cloud_json_text_at(cloud, response, api->list_total_field, total))
-		(void)num_parse(total, 0, LLONG_MAX, &walk->reported_total);
-	if (items && !strcmp(previous_first, walk->first_id_on_page))
+		(void)num_parse(total, 0, LLONG_MAX, &scan->reported_total);
+	if (items && !strcmp(previous_first, scan->first_id_on_page))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot list all servers: the API returned the same page twice",
 			cloud->provider->display_name);
-	r = server_scan_next_page(cloud, walk, response, items, fault);
+	r = server_scan_next_page(cloud, scan, response, items, fault);
 	if (r > 0 && needs_names)
 		return fault_set(
 			fault, FAULT_GENERIC, -E2BIG,
@@ -187,7 +187,7 @@ static int server_scan_read_page(struct cloud *cloud, struct server_scan *walk, 
 }
 
 /* Reads all pages for one {server_kind}. Fails if a list that must prove a server's absence is incomplete. */
-static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, struct fault *fault)
+static int scan_servers_of_kind(struct cloud *cloud, struct server_scan scan, struct fault *fault)
 {
 	const char *title = cloud->provider->display_name;
 	int r = 1;
@@ -195,32 +195,32 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 	(void)template_set_page_token(&cloud->variables,
 				      cloud->provider->power_api->first_page_token);
 	for (int page = 0; r > 0 && page < SERVER_LIST_PAGES_MAX; page++)
-		r = server_scan_read_page(cloud, &walk, page, fault);
+		r = server_scan_read_page(cloud, &scan, page, fault);
 	if (r > 0)
 		return fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "%s: the list of servers has too many pages", title);
 	if (r)
 		return r;
-	if (walk.plug_to_prove_absent && walk.has_unidentified_server)
+	if (scan.plug_to_prove_absent && scan.has_unidentified_server)
 		return fault_set(
 			fault, FAULT_GENERIC, -EIO,
 			"%s lists a server without identifying it; a part of the cloud may be unreachable",
 			title);
-	if (walk.plug_to_prove_absent && walk.listed_count < walk.reported_total)
+	if (scan.plug_to_prove_absent && scan.listed_count < scan.reported_total)
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s lists only %lld of %lld servers",
-				 title, walk.listed_count, walk.reported_total);
+				 title, scan.listed_count, scan.reported_total);
 	return 0;
 }
 
 /* Calls `on_server` for each server that the request lists, across all server kinds and pages. */
-static int server_scan(struct cloud *cloud, const struct server_scan *walk, struct fault *fault)
+static int server_scan(struct cloud *cloud, const struct server_scan *scan, struct fault *fault)
 {
 	const char *const *kind = cloud->provider->power_api->server_kinds;
 	int r;
 
 	do {
 		(void)template_var_set(cloud->variables.server_kind, kind ? *kind : "");
-		r = scan_servers_of_kind(cloud, *walk, fault);
+		r = scan_servers_of_kind(cloud, *scan, fault);
 	} while (!r && kind && *++kind);
 	return r;
 }
@@ -229,13 +229,12 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 		       listed_server_fn callback, void *data)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
-	const struct server_scan walk = {missing && api->list_including_unreachable.method ?
-						 &api->list_including_unreachable :
-						 &api->list_servers,
-					 .on_server = callback, .on_server_data = data,
-					 .plug_to_prove_absent = missing};
+	struct server_scan scan = {&api->list_servers, .on_server = callback,
+				   .on_server_data = data, .plug_to_prove_absent = missing};
 
-	return server_scan(cloud, &walk, fault);
+	if (missing && api->list_including_unreachable.method)
+		scan.request = &api->list_including_unreachable;
+	return server_scan(cloud, &scan, fault);
 }
 
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
@@ -308,10 +307,10 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 	struct server_match match = {.wanted_name = cloud->variables.server_name,
 				     .name_may_be_id = by_id,
 				     .ignore_case = api->names_ignore_case};
-	const struct server_scan walk = {by_id ? &api->list_servers : &api->find_by_name,
+	const struct server_scan scan = {by_id ? &api->list_servers : &api->find_by_name,
 					 .on_server = match_listed_server,
 					 .on_server_data = &match};
-	int r = server_scan(cloud, &walk, fault);
+	int r = server_scan(cloud, &scan, fault);
 
 	if (r)
 		return r;
@@ -342,7 +341,7 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 	return power_find_server(cloud, is_id, fault, ret_state);
 }
 
-enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *action,
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *operation,
 				       struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
@@ -353,10 +352,10 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
-	if (!action->can_be_polled)
+	if (!operation->can_be_polled)
 		return API_PROGRESS_UNKNOWN;
-	memcpy(v->operation_id, action->id, sizeof(v->operation_id));
-	memcpy(v->operation_url, action->status_url, sizeof(v->operation_url));
+	memcpy(v->operation_id, operation->id, sizeof(v->operation_id));
+	memcpy(v->operation_url, operation->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
 	if (!api_request(cloud, &cloud->provider->power_api->poll_operation, &ignored, &response))
 		progress = api_operation_progress(cloud, response, fault);
@@ -365,7 +364,7 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 }
 
 int power_request_state(struct cloud *cloud, enum power_state wanted,
-			struct power_operation *ret_action, struct fault *fault)
+			struct power_operation *ret_operation, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
@@ -375,12 +374,12 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	const char *state =
 		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
 
-	ret_action->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
-	ret_action->can_be_polled = !r && api->poll_operation.method &&
-				    api_save_operation_id(cloud, response);
-	memcpy(ret_action->id, cloud->variables.operation_id, sizeof(ret_action->id));
-	memcpy(ret_action->status_url, cloud->variables.operation_url,
-	       sizeof(ret_action->status_url));
+	ret_operation->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
+	ret_operation->can_be_polled = !r && api->poll_operation.method &&
+				       api_save_operation_id(cloud, response);
+	memcpy(ret_operation->id, cloud->variables.operation_id, sizeof(ret_operation->id));
+	memcpy(ret_operation->status_url, cloud->variables.operation_url,
+	       sizeof(ret_operation->status_url));
 	return r == API_NOT_FOUND ? API_OUTCOME_UNKNOWN : r;
 }
 

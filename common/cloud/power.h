@@ -42,7 +42,7 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 /* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_OUTCOME_UNKNOWN with the fault set; or -errno. */
 int power_request_state(struct cloud *cloud, enum power_state wanted,
-			struct power_operation *ret_action, struct fault *fault);
+			struct power_operation *ret_operation, struct fault *fault);
 
 /*
  * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
@@ -51,7 +51,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 int power_leave_paused_state(struct cloud *cloud, struct fault *fault);
 
 /* Polls the operation briefly. The fault is set only for API_PROGRESS_FAILED. */
-enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *action,
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *operation,
 				       struct fault *fault);
 
 /*

@@ -29,11 +29,11 @@ struct cloud_request {
 	const char *body;
 	bool body_is_literal;	  /* send the body without substituting variables */
 	int ok_statuses[4];	  /* successful HTTP statuses, ending with 0; default: only 200 */
-	const char *extra_header; /* an extra header, or NULL; variables are JSON-escaped */
+	const char *extra_header; /* or NULL; variables are JSON-escaped */
 };
 
 enum cloud_error_class {
-	CLOUD_ERR_TRANSIENT, /* a transient error: back off and retry */
+	CLOUD_ERR_TRANSIENT, /* back off and retry */
 	CLOUD_ERR_BUSY,	     /* another operation is in progress: wait and read the state again */
 	CLOUD_ERR_RATE_LIMITED,	 /* too many requests: obey Retry-After or the limit's reset */
 	CLOUD_ERR_NOT_FOUND,	 /* the object does not exist */
@@ -68,7 +68,7 @@ struct assign_precondition {
 	struct cloud_request request; /* reads the value; without this request there is no check */
 	const char *json_path;	   /* JSON path of the value; if it is absent, the check passes */
 	const char *expected;	   /* the value that passes the check */
-	const char *error_message; /* the error message; {found_value} is the value */
+	const char *error_message; /* {found_value} is the value */
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
 	const char *nic_exists_field; /* if it is absent, this server has no {nic}; or NULL */
 	bool check_even_if_assigned;  /* also checked if the address is already assigned here */
@@ -78,14 +78,12 @@ struct assign_precondition {
 struct cloud_address_api {
 	struct cloud_request find_ip_id; /* looks up {ip_id} by {ip}; may be paged */
 	const char *ip_id_field; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
-	const char
-		*ip_id_response_required_field; /* JSON path that every valid response contains */
-	const char *first_page_token;		/* initial {page_token}; NULL means "" */
+	const char *ip_id_response_required_field; /* present in every valid response */
+	const char *first_page_token;		   /* initial {page_token}; NULL means "" */
 	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
 	struct cloud_request next_page_request; /* if `find_ip_id` cannot request later pages */
-	const char
-		*default_ip_id; /* default {ip_id} if there is no `find_ip_id` request, or NULL */
-	bool ip_id_lists_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
+	const char *default_ip_id;     /* {ip_id} if there is no `find_ip_id` request, or NULL */
+	bool ip_id_lists_route_tables; /* each of them must lead to this server */
 
 	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
@@ -139,8 +137,8 @@ struct cloud_address_api {
 	bool unlisted_is_unassigned;
 	/* names the server whose primary, and thus immovable, address this is; or NULL */
 	const char *primary_ip_owner_field;
-	const char *owner_field;	    /* path of the owner; null or "" means unassigned */
-	const char *owner_if_assigned_here; /* the owner if it is this server; NULL: "{server}" */
+	const char *owner_field;	    /* null or "" means unassigned */
+	const char *owner_if_assigned_here; /* a template; NULL: "{server}" */
 	const char *owner_prefix;	    /* the owner's name follows this prefix, or NULL */
 	const char *address_locked_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
@@ -189,8 +187,8 @@ struct cloud_metadata_api {
 enum cloud_server_id_format {
 	CLOUD_SERVER_ID_NUMERIC,
 	CLOUD_SERVER_ID_UUID,
-	CLOUD_SERVER_ID_AWS,	 /* "i-" and hexadecimal digits */
-	CLOUD_SERVER_ID_IS_NAME, /* the name is the ID */
+	CLOUD_SERVER_ID_AWS, /* "i-" and hexadecimal digits */
+	CLOUD_SERVER_ID_IS_NAME,
 };
 
 /* The parameter that limits which servers the requests see. */
@@ -223,8 +221,7 @@ struct cloud_power_api {
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
 	 */
 	bool off_is_idempotent;
-	const char *
-		server_object_field; /* within the response to `read_status`; NULL: the whole response */
+	const char *server_object_field; /* in the response to `read_status`; NULL: all of it */
 	const char *state_field; /* path of the state within a server, there and in a list */
 	const char *off_response_state_field;		  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
@@ -289,9 +286,8 @@ struct cloud_provider {
 	const struct cloud_address_api *floating_api, *private_ip_api, *route_api; /* or NULL */
 	const struct cloud_power_api *power_api;
 	struct cloud_fence_agent fence_agent;
-	const char *operation_id_field, *operation_state_field,
-		*operation_error_field;	  /* in a response */
-	const char *operation_zone_field; /* path of the URL of an action's zone, or NULL */
+	const char *operation_id_field, *operation_state_field, *operation_error_field;
+	const char *operation_zone_field; /* path of the URL of an operation's zone, or NULL */
 	const char *operation_url_header; /* replaces operation_id_field */
 	/* States of an operation. With any other state its outcome is unknown. */
 	const char *const *operation_running_states, *const *operation_done_states,

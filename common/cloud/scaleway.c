@@ -11,8 +11,8 @@
 #define ZONE_PATH "/instance/v1/zones/{zone}"
 
 static const struct cloud_error_rule error_rules[] = {
-	{0, "invalid_request_error",
-	 CLOUD_ERR_MAYBE_APPLIED}, /* "server is being stopped or rebooted" */
+	/* "server is being stopped or rebooted" */
+	{0, "invalid_request_error", CLOUD_ERR_MAYBE_APPLIED},
 	{0, "transient_state", CLOUD_ERR_BUSY},
 	{0, "locked", CLOUD_ERR_BUSY},
 	{0, "resource_locked", CLOUD_ERR_BUSY},

@@ -21,19 +21,17 @@ struct template_vars {
 	char nic_index[TEMPLATE_VAR_SIZE]; /* index of {nic} in the metadata service */
 	/* project that owns {network}; differs from {project} in a shared VPC */
 	char network_project[TEMPLATE_VAR_SIZE];
-	char subnet[TEMPLATE_VAR_SIZE];	    /* subnet of {nic} */
-	char api_domain[TEMPLATE_VAR_SIZE]; /* domain of the API in {region} */
-	char audience[TEMPLATE_VAR_SIZE];   /* the API that a token is requested for */
-	char identity_client_id
-		[TEMPLATE_VAR_SIZE]; /* the managed identity that a token is requested for */
+	char subnet[TEMPLATE_VAR_SIZE];		    /* subnet of {nic} */
+	char api_domain[TEMPLATE_VAR_SIZE];	    /* domain of the API in {region} */
+	char audience[TEMPLATE_VAR_SIZE];	    /* the API that a token is requested for */
+	char identity_client_id[TEMPLATE_VAR_SIZE]; /* the managed identity to get a token for */
 	/*
 	 * A provider-specific property that an assignment depends on, such as the address's region
 	 * or network tier.
 	 */
 	char assign_property[TEMPLATE_VAR_SIZE];
 	char owner_nic[TEMPLATE_VAR_SIZE]; /* the interface of {owner} that holds the address */
-	char operation_zone
-		[TEMPLATE_VAR_SIZE]; /* zone in which the operation {operation_id} runs */
+	char operation_zone[TEMPLATE_VAR_SIZE]; /* zone in which {operation_id} runs */
 	/* URL-encoded path and query for polling the status of the last operation */
 	char operation_url[OPERATION_URL_SIZE];
 	char private_ip[TEMPLATE_VAR_SIZE]; /* a permanent address of {nic} */

@@ -6,8 +6,7 @@
 static const struct cloud_error_rule error_rules[] = {
 	{409, NULL, CLOUD_ERR_BUSY},
 	{400, "*currently locked", CLOUD_ERR_BUSY},
-	{400, NULL,
-	 CLOUD_ERR_MAYBE_APPLIED}, /* "already attached", even while a detach is in progress */
+	{400, NULL, CLOUD_ERR_MAYBE_APPLIED}, /* "already attached", even during a detach */
 	{0, NULL, CLOUD_ERR_TRANSIENT},
 };
 

@@ -55,11 +55,11 @@ struct http_transfer {
 	CURL *curl_handle;     /* NULL: this slot is free */
 	uint64_t request_hash; /* the same for all copies of a request */
 	bool is_write;
-	bool duplicate_was_answered; /* another copy was answered; this one is only left to finish */
+	bool duplicate_was_answered; /* so this copy is only left to finish */
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
 	bool has_socket;
 	bool is_finished;
-	CURLcode curl_result;		 /* the result, once it is done */
+	CURLcode curl_result;		 /* valid once is_finished is set */
 	long long started_at;		 /* clock_ns(CLOCK_MONOTONIC) when it was started */
 	struct deadline caller_deadline; /* of the call that started it */
 	struct curl_slist *headers;
@@ -486,9 +486,9 @@ static uint64_t http_request_hash(const struct http_request *request)
 	return hash_add_text(hash, request->body_varies_on_retry ? NULL : request->body);
 }
 
-static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
+static bool http_is_same_request(const struct http_transfer *t, uint64_t hash)
 {
-	return t->curl_handle && t->request_hash == key && !t->duplicate_was_answered;
+	return t->curl_handle && t->request_hash == hash && !t->duplicate_was_answered;
 }
 
 /*
@@ -497,16 +497,16 @@ static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
  * request remains.
  */
 static bool http_drop_stale_transfers(struct http_session *http, const struct http_request *request,
-				      uint64_t key, const struct deadline *deadline)
+				      uint64_t hash, const struct deadline *deadline)
 {
 	bool repeated = false;
 
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (t->is_write ? request->is_write && t->request_hash != key :
+		if (t->is_write ? request->is_write && t->request_hash != hash :
 				  t->caller_deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
-		repeated = repeated || http_is_same_request(t, key);
+		repeated = repeated || http_is_same_request(t, hash);
 	}
 	return repeated;
 }
@@ -548,7 +548,7 @@ static struct http_transfer *http_start_transfer(struct http_session *http,
  * Advances all transfers without blocking. Returns a copy of the request that has a response, or else
  * `current` if that has failed, or else NULL. Other transfers that have ended are dropped.
  */
-static struct http_transfer *http_poll_transfers(struct http_session *http, uint64_t key,
+static struct http_transfer *http_poll_transfers(struct http_session *http, uint64_t hash,
 						 struct http_transfer *current)
 {
 	const CURLMsg *message;
@@ -564,7 +564,7 @@ static struct http_transfer *http_poll_transfers(struct http_session *http, uint
 			}
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (t->is_finished && t->curl_result == CURLE_OK && http_is_same_request(t, key))
+		if (t->is_finished && t->curl_result == CURLE_OK && http_is_same_request(t, hash))
 			return t;
 		if (t->is_finished && t != current)
 			http_drop_transfer(http, t);
@@ -611,14 +611,14 @@ static struct http_transfer *http_wait_for_response(struct http_session *http,
 static void http_accept_response(struct http_session *http, struct http_transfer *ended,
 				 struct http_response *ret_response)
 {
-	const uint64_t key = ended->request_hash;
+	const uint64_t hash = ended->request_hash;
 
 	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / NS_PER_MS;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (!http_is_same_request(t, key))
+		if (!http_is_same_request(t, hash))
 			continue;
 		t->duplicate_was_answered = true;
 		if (t->is_finished || !t->is_write)
@@ -630,8 +630,8 @@ int http_send_request(struct http_session *http, const struct http_request *requ
 		      const struct deadline *deadline, struct fault *fault,
 		      struct http_response *ret_response)
 {
-	const uint64_t key = http_request_hash(request);
-	const bool repeated = http_drop_stale_transfers(http, request, key, deadline);
+	const uint64_t hash = http_request_hash(request);
+	const bool repeated = http_drop_stale_transfers(http, request, hash, deadline);
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	struct http_transfer *t;
 	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
@@ -642,7 +642,7 @@ int http_send_request(struct http_session *http, const struct http_request *requ
 		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				 "%s %.*s: no time left to send the request", request->method,
 				 (int)strcspn(request->url, "?"), request->url);
-	t = repeated ? http_poll_transfers(http, key, NULL) : NULL;
+	t = repeated ? http_poll_transfers(http, hash, NULL) : NULL;
 	if (!t) {
 		t = http_start_transfer(http, request, deadline, repeated);
 		if (!t)

@@ -63,7 +63,7 @@ struct http_response {
 
 #define HTTP_RESPONSE_INIT ((struct http_response){.headers = BUF_INIT, .body = BUF_INIT})
 
-struct http_session; /* a session */
+struct http_session;
 
 int http_open(const struct http_options *options, struct fault *fault,
 	      struct http_session **ret_http);
