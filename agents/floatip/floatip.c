@@ -260,20 +260,18 @@ static void floatip_load_server_ids(struct floatip_session *f, const struct call
 static void floatip_save_server_ids(const struct floatip_session *f, struct call *call)
 {
 	const struct template_vars *v = &f->cloud.variables;
+	const struct cloud_config *c = &f->cloud_config;
 
-	if (*v->network_project && !f->cloud_config.vpc_host_project)
+	if (*v->network_project && !c->vpc_host_project)
 		call_store_in_record(call, "network_project", v->network_project);
 	if (record_get(&call->run_record, "server") || !*v->server)
 		return;
-	call_store_in_record(call, "mac",
-			     f->cloud_config.mac && !strcmp(f->cloud_config.mac, v->mac) ? v->mac :
-											   NULL);
+	call_store_in_record(call, "mac", c->mac && !strcmp(c->mac, v->mac) ? v->mac : NULL);
 	call_store_in_record(call, "nic", *v->nic ? v->nic : NULL);
 	call_store_in_record(call, "zone", *v->zone ? v->zone : NULL);
 	call_store_in_record(call, "region", *v->region ? v->region : NULL);
 	call_store_in_record(call, "network", *v->network ? v->network : NULL);
-	call_store_in_record(call, "project",
-			     *v->project && !f->cloud_config.project ? v->project : NULL);
+	call_store_in_record(call, "project", *v->project && !c->project ? v->project : NULL);
 	call_store_in_record(call, "server", v->server);
 }
 
@@ -480,19 +478,17 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
-static enum role_state role_state_of_assigned_ip(const struct floatip_session *f, struct call *call)
+static enum role_state role_state_of_assigned_ip(const struct cloud *cloud, struct call *call)
 {
-	const struct cloud *cloud = &f->cloud;
+	const struct cloud_address_api *api = cloud->address_api;
 
 	/*
 	 * For start and promote, ROLE_FAILED makes floatip_activate() run, which waits for the
 	 * assignment, repairs it or fails.
 	 */
 	if (action_is_either(call, "start", "promote"))
-		return cloud->traffic_state == TRAFFIC_OK &&
-				       !cloud->address_api->verify_assignment ?
-			       ROLE_ACTIVE :
-			       ROLE_FAILED;
+		return cloud->traffic_state == TRAFFIC_OK && !api->verify_assignment ? ROLE_ACTIVE :
+										       ROLE_FAILED;
 	if (cloud->traffic_state < TRAFFIC_NEEDS_REASSIGN)
 		return ROLE_ACTIVE;
 	call->fault = cloud->traffic_problem;
@@ -500,10 +496,9 @@ static enum role_state role_state_of_assigned_ip(const struct floatip_session *f
 	 * Report "degraded" where a restart would not help: it does not lift a provider's block,
 	 * and a failed update at Azure leaves the previous configuration in effect.
 	 */
-	return cloud->traffic_state == TRAFFIC_BLOCKED ||
-			       cloud->address_api->shows_change_before_applied ?
-		       ROLE_DEGRADED :
-		       ROLE_FAILED;
+	if (cloud->traffic_state == TRAFFIC_BLOCKED || api->shows_change_before_applied)
+		return ROLE_DEGRADED;
+	return ROLE_FAILED;
 }
 
 static int owner_unknown_error(struct call *call)
@@ -540,7 +535,7 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 		return owner_unknown_error(call);
 	r = floatip_decide_role_state(&observed, ret_state);
 	if (observed.api_result == HEALTH_API_ASSIGNED_HERE)
-		*ret_state = role_state_of_assigned_ip(&f, call);
+		*ret_state = role_state_of_assigned_ip(&f.cloud, call);
 	return r == HEALTH_IP_OWNER_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 

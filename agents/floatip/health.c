@@ -2,12 +2,12 @@
 
 #include "floatip/health.h"
 
-bool health_needs_api_query(const struct health_observation *observed, long long interval)
+bool health_needs_api_query(const struct health_observation *observed, long long interval_ms)
 {
 	if (observed->metadata_result != METADATA_INCONCLUSIVE &&
 	    (observed->metadata_result == METADATA_LISTS_IP) != observed->was_assigned_here)
 		return true;
-	return observed->api_response_age_ms < 0 || observed->api_response_age_ms >= interval;
+	return observed->api_response_age_ms < 0 || observed->api_response_age_ms >= interval_ms;
 }
 
 bool health_expects_assigned_here(const struct health_observation *observed)

@@ -21,7 +21,7 @@ struct health_observation {
 	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
-	long long api_response_age_ms; /* of the API; -1 if there was none */
+	long long api_response_age_ms; /* -1 if there was no response */
 	long long api_grace_ms;
 };
 
@@ -29,7 +29,7 @@ struct health_observation {
  * Returns whether to query the API: its last response is older than the interval, or the metadata service
  * contradicts it.
  */
-bool health_needs_api_query(const struct health_observation *observed, long long interval);
+bool health_needs_api_query(const struct health_observation *observed, long long interval_ms);
 
 /*
  * Returns whether the address is expected to be assigned to this server, according to the metadata

@@ -10,6 +10,7 @@
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct floatip_config, member)
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct floatip_config, member)
+#define CLOUD_PARAM(kind, member) .name = #member, CONFIG_FIELD(kind, cloud.member)
 
 #define ALIAS_PARAM(other, current)                                                                \
 	{                                                                                          \
@@ -74,8 +75,7 @@ const struct param floatip_params[] = {
 		.help = "The default is derived from the address, for example quorate-10-0-0-7.",
 	},
 	{
-		.name = "vpc_network",
-		CONFIG_FIELD(PARAM_STRING, cloud.vpc_network),
+		CLOUD_PARAM(PARAM_STRING, vpc_network),
 		.brief = "network of the Google Cloud route",
 		.help = "The name of a VPC network that the server is attached to. The default is the "
 			"network of its interface. The host project of a shared VPC is detected.",
@@ -88,15 +88,13 @@ const struct param floatip_params[] = {
 			"default is the primary range.",
 	},
 	{
-		.name = "ip_id",
-		CONFIG_FIELD(PARAM_STRING, cloud.ip_id),
+		CLOUD_PARAM(PARAM_STRING, ip_id),
 		.brief = "ID of the address",
 		.help = "The provider's ID for the address, if its API needs one. By default the agent "
 			"searches the account's addresses.",
 	},
 	{
-		.name = "token_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.token_file),
+		CLOUD_PARAM(PARAM_SECRET_FILE, token_file),
 		.brief = "file with the API credentials",
 		.help = "A file owned by root, mode 0600. It contains the API token on its first line; "
 			"for AWS, the lines aws_access_key_id=... and aws_secret_access_key=...; for "
@@ -105,8 +103,7 @@ const struct param floatip_params[] = {
 			"use the instance's own identity.",
 	},
 	{
-		.name = "token",
-		CONFIG_FIELD(PARAM_STRING, cloud.token),
+		CLOUD_PARAM(PARAM_STRING, token),
 		.secret = true,
 		.brief = "the API token itself",
 		.help = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
@@ -119,36 +116,31 @@ const struct param floatip_params[] = {
 		.help = "By default it is read from the metadata service.",
 	},
 	{
-		.name = "nic",
-		CONFIG_FIELD(PARAM_STRING, cloud.nic),
+		CLOUD_PARAM(PARAM_STRING, nic),
 		.brief = "cloud interface that gets the address",
 		.help = "The provider's name for it: a network interface at AWS or Azure, nic0 or nic1 "
 			"at Google Cloud, a port at OpenStack, a MAC address at UpCloud. The default is "
 			"the one that the parameter interface names, or else the primary one.",
 	},
 	{
-		.name = "private_ip",
-		CONFIG_FIELD(PARAM_STRING, cloud.private_ip),
+		CLOUD_PARAM(PARAM_STRING, private_ip),
 		.brief = "private address that the floating IP is translated to",
 		.help = "An address of the network interface at AWS, Azure or OpenStack. The default is "
 			"its primary address. Each private address can have one floating IP, so a "
 			"second resource on the same node needs another private_ip.",
 	},
 	{
-		.name = "zone",
-		CONFIG_FIELD(PARAM_STRING, cloud.zone),
+		CLOUD_PARAM(PARAM_STRING, zone),
 		.brief = "zone",
 		.help = "The zone of the server. By default it is read from the metadata service.",
 	},
 	{
-		.name = "region",
-		CONFIG_FIELD(PARAM_STRING, cloud.region),
+		CLOUD_PARAM(PARAM_STRING, region),
 		.brief = "region",
 		.help = "The region of the address. By default it is read from the metadata service.",
 	},
 	{
-		.name = "project",
-		CONFIG_FIELD(PARAM_STRING, cloud.project),
+		CLOUD_PARAM(PARAM_STRING, project),
 		.brief = "project",
 		.help = "The Google Cloud project of the servers, or the Azure subscription ID.",
 	},
@@ -160,8 +152,7 @@ const struct param floatip_params[] = {
 			"address.",
 	},
 	{
-		.name = "api_url",
-		CONFIG_FIELD(PARAM_STRING, cloud.api_url),
+		CLOUD_PARAM(PARAM_STRING, api_url),
 		.brief = "base URL of the API",
 		.help = "Overrides the provider's endpoint, for example in a private or sovereign "
 			"cloud.",
@@ -198,8 +189,7 @@ const struct param floatip_params[] = {
 			"[default], or else the first one.",
 	},
 	{
-		.name = "metadata_host",
-		CONFIG_FIELD(PARAM_STRING, cloud.metadata_host),
+		CLOUD_PARAM(PARAM_STRING, metadata_host),
 		.brief = "address of the metadata service",
 		.help = "Overrides the provider's IP address, with an optional :port.",
 	},

@@ -22,10 +22,9 @@
 #include "ocf/call.h"
 
 #define SESSION_PLUGS_MAX 32
-#define LOCAL_POWER_STATE_TIMEOUT_MS                                                               \
-	5000			      /* for reading this node's state, beyond the API's latency */
-#define PLUG_LOOKUP_TIMEOUT_MS 5000   /* the same for resolving the names of the other nodes */
-#define REGION_SEARCH_TIMEOUT_MS 5000 /* for a search of the other regions */
+#define LOCAL_POWER_STATE_TIMEOUT_MS 5000 /* beyond the API's latency */
+#define PLUG_LOOKUP_TIMEOUT_MS 5000	  /* the same for resolving the names of the other nodes */
+#define REGION_SEARCH_TIMEOUT_MS 5000	  /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define FENCING_DELAY_IF_SELF_BUSY_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
@@ -37,7 +36,7 @@ struct local_instance {
 	char id[TEMPLATE_VAR_SIZE]; /* "" if unknown */
 	/* The rest is read only if the provider's IDs are names. */
 	char location[TEMPLATE_VAR_SIZE], project[TEMPLATE_VAR_SIZE];
-	bool outside_configured_project;  /* it is in another project than the configured one */
+	bool outside_configured_project;
 	bool outside_configured_location; /* it is in another project, zone or resource group */
 };
 
@@ -107,16 +106,14 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 	const struct cloud_config *c = cloud->config;
 	/* Google Cloud also accepts a project's number, which cannot be compared with its ID. */
 	const bool is_number = c->project && !c->project[strspn(c->project, "0123456789")];
+	const char *location = api->list_scope == CLOUD_SCOPE_ZONE ? c->zone : c->resource_group;
 	int r = metadata_get(cloud, &api->own_location_query, fault, self->location);
 
 	if ((!r || r == -ENOENT) && !is_number)
 		r = metadata_get(cloud, &api->own_project_query, fault, self->project);
 	self->outside_configured_project = metadata_differs_from_param(self->project, c->project);
-	self->outside_configured_location =
-		self->outside_configured_project ||
-		metadata_differs_from_param(self->location, api->list_scope == CLOUD_SCOPE_ZONE ?
-								    c->zone :
-								    c->resource_group);
+	self->outside_configured_location = self->outside_configured_project ||
+					    metadata_differs_from_param(self->location, location);
 	return r == -ENOENT ? 0 : r;
 }
 
@@ -446,6 +443,7 @@ static bool local_node_may_fence(struct fence *fence)
 static int session_set_power(struct fence *fence, const char *name, enum fence_state wanted)
 {
 	struct session *session = fence->agent_session;
+	struct cloud *cloud = &session->cloud;
 	struct session_plug *plug = session_find_plug(session, name);
 	int r = API_BUSY;
 
@@ -460,13 +458,13 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 		return FENCE_BUSY;
 	plug->requested_state = wanted;
 	plug->operation_done = false;
-	(void)template_var_set(session->cloud.variables.server, plug->server_id);
+	(void)template_var_set(cloud->variables.server, plug->server_id);
 	if (wanted == FENCE_ON || local_node_may_fence(fence))
 		r = wanted == FENCE_OFF && plug->is_paused ?
-			    power_leave_paused_state(&session->cloud, &fence->fault) :
+			    power_leave_paused_state(cloud, &fence->fault) :
 			    0;
 	if (!r)
-		r = power_request_state(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
+		r = power_request_state(cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
 					&plug->last_operation, &fence->fault);
 	plug->request_accepted = plug->request_accepted || !r;
 	/*
@@ -477,11 +475,10 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	fence->operation_may_be_pending =
 		r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
 		(!r && plug->last_operation.server_not_off_yet) ||
-		(r == API_BUSY && !session->cloud.provider->power_api->busy_field);
+		(r == API_BUSY && !cloud->provider->power_api->busy_field);
 	if (r == API_BUSY) {
-		const long long gap = session->cloud.provider->power_api->min_change_interval_ms;
-		const long long wait =
-			cloud_busy_backoff_ms(&session->cloud, plug->busy_refusals++);
+		const long long gap = cloud->provider->power_api->min_change_interval_ms;
+		const long long wait = cloud_busy_backoff_ms(cloud, plug->busy_refusals++);
 
 		plug->retry_at = deadline_in(
 			plug->busy_refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);

@@ -12,6 +12,7 @@
 #include "ocf/params.h"
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct fence_cloud_config, member)
+#define CLOUD_PARAM(kind, member) .name = #member, CONFIG_FIELD(kind, cloud.member)
 #define TOKEN_FILE_DEFAULT_HELP                                                                    \
 	"A regular file owned by root, mode 0600, with the API token on its first line."
 
@@ -28,8 +29,7 @@ const struct param fence_cloud_params[] = {
 		.help = "Each provider also has its own agent, which does not need this parameter.",
 	},
 	{
-		.name = "token_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.token_file),
+		CLOUD_PARAM(PARAM_SECRET_FILE, token_file),
 		.brief = "file with the credentials",
 		.help = "A regular file owned by root, mode 0600. It contains the API token on its first "
 			"line; for AWS, the lines aws_access_key_id=... and aws_secret_access_key=...; for "
@@ -38,8 +38,7 @@ const struct param fence_cloud_params[] = {
 			"use the instance's own identity.",
 	},
 	{
-		.name = "token",
-		CONFIG_FIELD(PARAM_STRING, cloud.token),
+		CLOUD_PARAM(PARAM_STRING, token),
 		.secret = true,
 		.brief = "the credentials themselves",
 		.help = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
@@ -53,22 +52,19 @@ const struct param fence_cloud_params[] = {
 			"[default], or else the first one.",
 	},
 	{
-		.name = "zone",
-		CONFIG_FIELD(PARAM_STRING, cloud.zone),
+		CLOUD_PARAM(PARAM_STRING, zone),
 		.short_option = 'z',
 		.brief = "zone of the servers",
 		.help = "The zone's name in the provider's API. Use one device per zone.",
 	},
 	{
-		.name = "region",
-		CONFIG_FIELD(PARAM_STRING, cloud.region),
+		CLOUD_PARAM(PARAM_STRING, region),
 		.short_option = 'r',
 		.brief = "region of the servers",
 		.help = "The region's name in the provider's API.",
 	},
 	{
-		.name = "project",
-		CONFIG_FIELD(PARAM_STRING, cloud.project),
+		CLOUD_PARAM(PARAM_STRING, project),
 		.brief = "project of the servers",
 		.help = "The Google Cloud project ID, or the Azure subscription ID.",
 	},
@@ -79,8 +75,7 @@ const struct param fence_cloud_params[] = {
 		.help = "The name of the Azure resource group.",
 	},
 	{
-		.name = "api_url",
-		CONFIG_FIELD(PARAM_STRING, cloud.api_url),
+		CLOUD_PARAM(PARAM_STRING, api_url),
 		.brief = "base URL of the API",
 		.help = "Overrides the provider's endpoint, for example in a sovereign cloud. Plain HTTP "
 			"is accepted only for the local host.",
@@ -107,8 +102,7 @@ const struct param fence_cloud_params[] = {
 			"Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.",
 	},
 	{
-		.name = "metadata_host",
-		CONFIG_FIELD(PARAM_STRING, cloud.metadata_host),
+		CLOUD_PARAM(PARAM_STRING, metadata_host),
 		.brief = "address of the metadata service",
 		.help = "Overrides the provider's IP address, with an optional :port. The service supplies "
 			"this node's own server ID and the instance's credentials.",

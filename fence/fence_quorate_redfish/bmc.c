@@ -290,9 +290,8 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFIS
 			bmc_logout(bmc);
 			continue;
 		}
-		if (r == -EACCES &&
-		    bmc->login_failed_temporarily) /* this BMC accepts only sessions */
-			bmc_logout(bmc);
+		if (r == -EACCES && bmc->login_failed_temporarily)
+			bmc_logout(bmc); /* this BMC accepts only sessions */
 		else if (r)
 			return r;
 		else if (json_scalar_text_at(json, "PowerState", power, REDFISH_ENUM_TEXT_MAX) &&
@@ -310,9 +309,8 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFIS
 static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response *response,
 				    struct fault *fault)
 {
-	const long status = response->status >= 400 && response_says_not_ready(response) ?
-				    503 :
-				    response->status;
+	const bool not_ready = response->status >= 400 && response_says_not_ready(response);
+	const long status = not_ready ? 503 : response->status;
 	const long seconds = http_retry_after_s(response, time(NULL));
 
 	bmc->any_reset_accepted = bmc->any_reset_accepted || (status >= 200 && status < 300);

@@ -23,23 +23,22 @@ struct bmc {
 	/* a name or an address, optionally with ":port"; brackets around IPv6 are optional */
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
-	bool is_logged_in; /* logged in, and the system is found */
-	bool login_failed_temporarily; /* basic authentication is used only because the login failed temporarily */
-	bool reset_is_queued; /* the last reset was accepted as a task */
+	bool is_logged_in;	       /* logged in, and the system is found */
+	bool login_failed_temporarily; /* if set, basic authentication is used only because of that */
+	bool reset_is_queued;	       /* the last reset was accepted as a task */
 	/*
 	 * The last reset was refused as not ready, and none was accepted before. HTTP 409
 	 * does not count, because it may mean "already off".
 	 */
 	bool refused_as_not_ready;
-	bool any_reset_accepted; /* an earlier reset was accepted, which explains a later refusal */
+	bool any_reset_accepted;   /* this explains a later refusal */
 	struct deadline retry_at;  /* no reset is sent before this time */
 	struct fault last_refusal; /* the response that set retry_at */
 	struct redfish_session session;
 	char system_uri[CONNECTION_URI_MAX];
-	char system_uuid[40]; /* of the system; "" if unknown */
+	char system_uuid[40]; /* "" if unknown */
 	char reset_uri[CONNECTION_URI_MAX];
-	char allowed_reset_types
-		[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
+	char allowed_reset_types[BMC_RESET_TYPES_SIZE]; /* " On ForceOff "; "" if unknown */
 };
 
 /* Prepares the connection without sending a request. The password is borrowed. Returns 0 or -errno. */

@@ -83,7 +83,7 @@ int connection_sleep(const struct connection *connection, long long milliseconds
 int connection_parse_uri(const struct connection *connection, const char *text,
 			 char uri[CONNECTION_URI_MAX])
 {
-	static const char default_port[] = ":443"; /* the default port, which a URL may omit */
+	static const char default_port[] = ":443"; /* a URL may omit it */
 	size_t base = strlen(connection->base_url);
 
 	if (strncmp(text, connection->base_url, base) && base > strlen(default_port) &&
@@ -228,11 +228,10 @@ static long long connection_retry_delay_ms(struct connection *connection,
 	if (response->status == 404 || response->status == 410)
 		return -ENOENT;
 	/* iLO reports a state that will pass as InvalidOperationForSystemState. */
-	return response->status == 408 || response->status == 409 || response->status >= 500 ||
-			       seconds >= 0 ||
-			       strstr(response->body.data, "InvalidOperationForSystemState") ?
-		       wait :
-		       -EIO;
+	if (response->status == 408 || response->status == 409 || response->status >= 500 ||
+	    seconds >= 0 || strstr(response->body.data, "InvalidOperationForSystemState"))
+		return wait;
+	return -EIO;
 }
 
 int connection_get_json(struct connection *connection, const char *uri, struct fault *fault,
@@ -304,24 +303,24 @@ static bool session_file_path(const struct connection *connection, const char *n
 			call_run_directory(), hash_text(connection->base_url), name) < PATH_MAX;
 }
 
-void session_file_save(struct redfish_session *logout, const struct connection *connection)
+void session_file_save(struct redfish_session *session, const struct connection *connection)
 {
 	AUTO_CLOSE int fd = -1;
 	char name[48];
 
 	(void)snprintf(name, sizeof(name), "%d-%lld", (int)getpid(), clock_ns(CLOCK_MONOTONIC));
-	if (*logout->session_uri && connection->session_token.text &&
+	if (*session->session_uri && connection->session_token.text &&
 	    !file_ensure_directory(call_run_directory()) &&
-	    session_file_path(connection, name, logout->file_path))
-		fd = open(logout->file_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	    session_file_path(connection, name, session->file_path))
+		fd = open(session->file_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0) {
-		*logout->file_path = '\0';
+		*session->file_path = '\0';
 		return;
 	}
 	if (!flock(fd, LOCK_EX)) /* lock first: other calls skip the file while it is empty */
-		(void)dprintf(fd, "uri=%s\ntoken=%s\n", logout->session_uri,
+		(void)dprintf(fd, "uri=%s\ntoken=%s\n", session->session_uri,
 			      connection->session_token.text);
-	logout->lock_fd = TAKE_FD(fd);
+	session->lock_fd = TAKE_FD(fd);
 }
 
 /* Returns whether the BMC gave a final response. 401 and 404 mean that the session has expired. */
@@ -343,21 +342,21 @@ static bool logout_send(const struct connection *connection, const char *uri,
 	}
 }
 
-void redfish_logout(struct redfish_session *logout, struct connection *connection)
+void redfish_logout(struct redfish_session *session, struct connection *connection)
 {
 	/* A slow BMC gets the request, but the result of the action does not wait for its response. */
 	const bool slow = http_latency_ms(connection->http) > LOGOUT_TIMEOUT_MS;
 	const struct deadline deadline =
 		deadline_in(slow ? SLOW_BMC_LOGOUT_TIMEOUT_MS : LOGOUT_TIMEOUT_MS);
-	const bool closed = !*logout->session_uri ||
-			    logout_send(connection, logout->session_uri, &deadline, LOGOUT_TRIES) ||
-			    slow;
+	const bool closed =
+		!*session->session_uri ||
+		logout_send(connection, session->session_uri, &deadline, LOGOUT_TRIES) || slow;
 
-	if (*logout->file_path && closed)
-		(void)unlink(logout->file_path);
-	if (*logout->file_path)
-		(void)close(logout->lock_fd);
-	*logout->session_uri = *logout->file_path = '\0';
+	if (*session->file_path && closed)
+		(void)unlink(session->file_path);
+	if (*session->file_path)
+		(void)close(session->lock_fd);
+	*session->session_uri = *session->file_path = '\0';
 	secret_wipe(&connection->session_token);
 }
 

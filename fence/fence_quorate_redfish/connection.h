@@ -84,13 +84,13 @@ void session_uri_from_login(const struct http_response *response, const char *se
 			    char uri[CONNECTION_URI_MAX]);
 
 /* Writes the session's URI and the connection's token to a locked file in the run directory. */
-void session_file_save(struct redfish_session *logout, const struct connection *connection);
+void session_file_save(struct redfish_session *session, const struct connection *connection);
 
 /*
  * Closes the session, if one is open. If the BMC does not respond, the session's file stays for the
  * next call.
  */
-void redfish_logout(struct redfish_session *logout, struct connection *connection);
+void redfish_logout(struct redfish_session *session, struct connection *connection);
 
 /* Closes the sessions that earlier calls have left on this BMC. */
 void logout_abandoned_sessions(const struct connection *connection);
