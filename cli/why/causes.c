@@ -20,13 +20,13 @@
 #define FIX_SIMULATIONS_MAX 8
 
 /* Reports the devices whose own operations have failed. */
-static void append_failed_fence_devices(const struct cluster_snapshot *evidence,
+static void append_failed_fence_devices(const struct cluster_snapshot *snapshot,
 					struct findings *findings)
 {
-	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
+	CIB_EACH_PRIMITIVE(primitive, snapshot->cib) {
 		const char *id = primitive->id;
 		const xmlNode *failure = primitive->is_fence_device ?
-						 state_last_failure(&evidence->state, id, NULL) :
+						 state_last_failure(&snapshot->state, id, NULL) :
 						 NULL;
 
 		if (!failure)
@@ -42,13 +42,13 @@ static void append_failed_fence_devices(const struct cluster_snapshot *evidence,
 }
 
 /* Offers to declare the node powered off, unless something suggests that it is running. */
-static void suggest_manual_fencing(const struct cluster_snapshot *evidence, const char *node,
+static void suggest_manual_fencing(const struct cluster_snapshot *snapshot, const char *node,
 				   struct findings *findings)
 {
-	if (xml_attr_is_true(state_find_node(&evidence->state, node), "online")) {
+	if (xml_attr_is_true(state_find_node(&snapshot->state, node), "online")) {
 		findings_append_text(findings, "; %s is still running as a member of the cluster",
 				     node);
-	} else if (snapshot_lacks_quorum(evidence)) {
+	} else if (snapshot_lacks_quorum(snapshot)) {
 		findings_append_text(
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
@@ -64,10 +64,10 @@ static void suggest_manual_fencing(const struct cluster_snapshot *evidence, cons
 	}
 }
 
-void append_fencing_advice(const struct cluster_snapshot *evidence, const char *node,
+void append_fencing_advice(const struct cluster_snapshot *snapshot, const char *node,
 			   struct findings *findings)
 {
-	const json_t *failure = fencing_find_failure(evidence->fencing_failures, node, false);
+	const json_t *failure = fencing_find_failure(snapshot->fencing_failures, node, false);
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
@@ -78,19 +78,19 @@ void append_fencing_advice(const struct cluster_snapshot *evidence, const char *
 			"stonith_admin --list %s   # the devices that can fence it; repair or add one first",
 			node);
 	}
-	append_failed_fence_devices(evidence, findings);
-	if (!cib_any_fence_device(evidence->cib) &&
-	    !cib_parse_bool(cib_option(evidence->cib, "have-watchdog"), false)) {
+	append_failed_fence_devices(snapshot, findings);
+	if (!cib_any_fence_device(snapshot->cib) &&
+	    !cib_parse_bool(cib_option(snapshot->cib, "have-watchdog"), false)) {
 		findings_append_text(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
 	}
 	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
-	if (failure && !snapshot_lacks_quorum(evidence))
+	if (failure && !snapshot_lacks_quorum(snapshot))
 		findings_add_fix(findings,
 				 "stonith_admin --%s %s   # tries again, after the repair",
 				 json_member_equals(failure, "action", "off") ? "fence" : "reboot",
 				 node);
-	suggest_manual_fencing(evidence, node, findings);
+	suggest_manual_fencing(snapshot, node, findings);
 }
 
 static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
@@ -158,6 +158,7 @@ static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 /* A failed instance that is still recorded as active: its recovery is under way, or blocked. */
 static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 {
+	struct findings *findings = diagnosis->findings;
 	const xmlNode *action = scheduled_start_or_promote(diagnosis);
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
@@ -167,24 +168,18 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		    (diagnosis->is_about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		failure = state_last_failure(diagnosis->state, diagnosis->rsc_id, instance->node);
-		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->rsc_id,
-			     instance->node);
+		findings_add(findings, "%s failed on %s", diagnosis->rsc_id, instance->node);
 		if (failure)
-			findings_append_text(diagnosis->findings, " (%s: %s)",
+			findings_append_text(findings, " (%s: %s)",
 					     xml_attr_or_empty(failure, "task"),
 					     state_failure_reason(failure));
 		if (xml_attr_is_true(instance->element, "blocked") || !instance->managed)
 			findings_append_text(
-				diagnosis->findings,
-				"; recovery is blocked until the failure is cleaned up");
+				findings, "; recovery is blocked until the failure is cleaned up");
 		else if (action)
-			findings_append_text(diagnosis->findings,
-					     "; Pacemaker is recovering it on %s",
+			findings_append_text(findings, "; Pacemaker is recovering it on %s",
 					     schedule_action_node(action));
-		findings_add_fix_of_kind(
-			diagnosis->findings, FIX_CLEANUP_FAILURE,
-			"crm_resource --cleanup --resource %s   # after fixing the cause",
-			diagnosis->rsc_id);
+		fixes_add_cleanup(last_finding_fixes(findings), "cleanup", diagnosis->rsc_id);
 		return true;
 	}
 	return false;
@@ -201,12 +196,12 @@ bool diagnose_failed_or_unclean(const struct diagnosis *diagnosis)
 
 bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 {
-	const struct cluster_snapshot *evidence = diagnosis->snapshot;
+	const struct cluster_snapshot *snapshot = diagnosis->snapshot;
 	const bool promotable = diagnosis->resource->promotable;
 	struct findings *findings = diagnosis->findings;
 	size_t count = 0;
 
-	if (!resource_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
+	if (!resource_is_multiply_active(&snapshot->state, snapshot->cib, diagnosis->resource))
 		return false;
 	findings->current_rule = "multiple-active";
 	findings_add(findings, "%s is %s on", diagnosis->rsc_id,
@@ -228,6 +223,7 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 
 static bool diagnose_starting(const struct diagnosis *diagnosis)
 {
+	struct findings *findings = diagnosis->findings;
 	const xmlNode *action = scheduled_start_or_promote(diagnosis);
 	const struct instance_state *pending = NULL;
 	const json_t *unfencing = fencing_find_failure(diagnosis->snapshot->fencing_failures,
@@ -238,22 +234,21 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 		if (instance->node && word_is_in(instance->role, "Starting Promoting Migrating"))
 			pending = instance;
 	if (pending)
-		findings_add(diagnosis->findings, "%s has an operation in progress on %s (%s)",
+		findings_add(findings, "%s has an operation in progress on %s (%s)",
 			     diagnosis->rsc_id, pending->node, pending->role);
 	else if (action)
-		findings_add(diagnosis->findings, "%s is scheduled to %s on %s%s",
-			     diagnosis->rsc_id, diagnosis->start_or_promote_verb,
-			     schedule_action_node(action),
+		findings_add(findings, "%s is scheduled to %s on %s%s", diagnosis->rsc_id,
+			     diagnosis->start_or_promote_verb, schedule_action_node(action),
 			     diagnosis->state->dc ? "" : ", once the cluster has elected a DC");
 	else
 		return false;
 	if (!pending && unfencing) {
-		findings_append_text(diagnosis->findings, "; on that node, %s",
+		findings_append_text(findings, "; on that node, %s",
 				     fencing_describe_failure(unfencing, &text));
-		findings_add_fix(diagnosis->findings, "stonith_admin --history %s --verbose",
+		findings_add_fix(findings, "stonith_admin --history %s --verbose",
 				 schedule_action_node(action));
 	}
-	findings_add_fix(diagnosis->findings, "crm_resource --wait");
+	findings_add_fix(findings, "crm_resource --wait");
 	return true;
 }
 
@@ -381,8 +376,7 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 struct queued_dependency {
 	const struct resource_state *resource;
 	const struct resource_state *first_hop_resource; /* the one that leads to it */
-	const struct dependency
-		*first_hop_link; /* to that dependency; NULL within a bundle's replica */
+	const struct dependency *first_hop_link; /* to that one; NULL within a bundle's replica */
 };
 
 struct dependency_search {
@@ -392,24 +386,23 @@ struct dependency_search {
 	bool *is_queued; /* by resource */
 };
 
-static const struct dependency_status *examine_dependency(const struct cluster_snapshot *evidence,
+static const struct dependency_status *examine_dependency(const struct cluster_snapshot *snapshot,
 							  const struct resource_state *resource)
 {
 	struct dependency_status *result =
-		&evidence->dependency_cache[resource - evidence->state.resources];
+		&snapshot->dependency_cache[resource - snapshot->state.resources];
 	AUTO_FINDINGS struct findings scratch = FINDINGS_INIT;
-	const struct diagnosis diagnosis = diagnosis_prepare(evidence, resource, &scratch);
+	const struct diagnosis diagnosis = diagnosis_prepare(snapshot, resource, &scratch);
 
 	if (result->is_cached)
 		return result;
 	result->is_cached = true;
 	result->will_run = resource->running ||
-			   schedule_find_start_or_promote(&evidence->schedule, resource->id, false);
+			   schedule_find_start_or_promote(&snapshot->schedule, resource->id, false);
 	result->will_be_promoted =
 		resource->promoted ||
-		schedule_find_start_or_promote(&evidence->schedule, resource->id, true);
-	result->has_own_inactive_cause = !resource_is_serving(resource) &&
-					 diagnose_direct_cause(&diagnosis);
+		schedule_find_start_or_promote(&snapshot->schedule, resource->id, true);
+	result->has_own_cause = !resource_is_serving(resource) && diagnose_direct_cause(&diagnosis);
 	return result;
 }
 
@@ -455,33 +448,29 @@ static int bundle_start_order(const struct cib *cib, const xmlNode *instance)
 static bool queue_dependencies(struct dependency_search *search,
 			       const struct queued_dependency *from)
 {
-	const struct cluster_snapshot *evidence = search->snapshot;
-	const struct diagnosis diagnosis = diagnosis_prepare(evidence, from->resource, NULL);
+	const struct cluster_snapshot *snapshot = search->snapshot;
+	const struct diagnosis diagnosis = diagnosis_prepare(snapshot, from->resource, NULL);
+	const struct cib *cib = snapshot->cib;
 	const xmlNode *own = from->resource->instances->element;
+	const bool in_replica = xml_has_tag(own->parent, "replica");
 	bool waits = false;
 
-	XML_EACH(part,
-		 xml_has_tag(own->parent, "replica") && !diagnosis.is_about_promotion ?
-			 own->parent :
-			 NULL,
-		 "resource")
-		if (bundle_start_order(evidence->cib, part) <
-		    bundle_start_order(evidence->cib, own))
+	XML_EACH(part, in_replica && !diagnosis.is_about_promotion ? own->parent : NULL, "resource")
+		if (bundle_start_order(cib, part) < bundle_start_order(cib, own))
 			waits |=
 				queue_dependency(search, from, xml_attr_or_empty(part, "id"), NULL);
 	for (const xmlNode *up = diagnosis.rsc_element; cib_element_is_resource(up);
 	     up = up->parent) {
 		const struct dependency *link = NULL;
 
-		while ((link = dependencies_next(&evidence->dependencies,
+		while ((link = dependencies_next(&snapshot->dependencies,
 						 xml_attr_or_empty(up, "id"), link))) {
-			const xmlNode *primary = cib_element(evidence->cib, link->prerequisite);
+			const xmlNode *top = cib_element(cib, link->prerequisite);
 
 			if (!link->mandatory ||
 			    link->dependent_promoted != diagnosis.is_about_promotion)
 				continue;
-			for (const xmlNode *node = primary; node;
-			     node = xml_next_in_tree(primary, node))
+			for (const xmlNode *node = top; node; node = xml_next_in_tree(top, node))
 				if (xml_has_tag(node, "primitive"))
 					waits |= queue_dependency(
 						search, from, xml_attr_or_empty(node, "id"), link);
@@ -493,8 +482,8 @@ static bool queue_dependencies(struct dependency_search *search,
 static void report_blocking_dependency(const struct diagnosis *diagnosis,
 				       const struct queued_dependency *root)
 {
-	const xmlNode *source = root->first_hop_link ? root->first_hop_link->constraint_or_group :
-						       NULL;
+	const struct dependency *link = root->first_hop_link;
+	const xmlNode *source = link ? link->constraint_or_group : NULL;
 	const bool colocation = xml_has_tag(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
@@ -523,21 +512,20 @@ static void report_blocking_dependency(const struct diagnosis *diagnosis,
 static bool diagnose_dependency(const struct diagnosis *diagnosis)
 {
 	const struct cluster_state *state = diagnosis->state;
-	AUTO_FREE struct queued_dependency *steps = xcalloc(state->resource_count, sizeof(*steps));
-	AUTO_FREE bool *seen = xcalloc(state->resource_count, sizeof(*seen));
-	struct dependency_search search = {diagnosis->snapshot, steps, 0, seen};
+	AUTO_FREE struct queued_dependency *queue = xcalloc(state->resource_count, sizeof(*queue));
+	AUTO_FREE bool *is_queued = xcalloc(state->resource_count, sizeof(*is_queued));
+	struct dependency_search search = {diagnosis->snapshot, queue, 0, is_queued};
 
 	if (deadline_passed(diagnosis->snapshot->deadline))
 		return false;
-	seen[diagnosis->resource - state->resources] = true;
+	is_queued[diagnosis->resource - state->resources] = true;
 	(void)queue_dependencies(
 		&search, &(const struct queued_dependency){.resource = diagnosis->resource});
 	for (size_t i = 0; i < search.queue_length; i++) {
-		if (!examine_dependency(search.snapshot, steps[i].resource)
-			     ->has_own_inactive_cause &&
-		    queue_dependencies(&search, &steps[i]))
+		if (!examine_dependency(search.snapshot, queue[i].resource)->has_own_cause &&
+		    queue_dependencies(&search, &queue[i]))
 			continue;
-		report_blocking_dependency(diagnosis, &steps[i]);
+		report_blocking_dependency(diagnosis, &queue[i]);
 		return true;
 	}
 	return false;
@@ -545,8 +533,8 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 
 void diagnose_first_cause(const struct diagnosis *diagnosis)
 {
-	const xmlNode *blocked =
-		schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id);
+	const char *id = diagnosis->rsc_id;
+	const xmlNode *blocked = schedule_find_blocked_action(diagnosis->schedule, id);
 	struct findings *findings = diagnosis->findings;
 
 	if (diagnose_direct_cause(diagnosis) || diagnose_dependency(diagnosis) ||
@@ -554,13 +542,12 @@ void diagnose_first_cause(const struct diagnosis *diagnosis)
 		return;
 	if (xml_get_attr(blocked, "reason")) {
 		findings->current_rule = "blocked";
-		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->rsc_id, diagnosis->start_or_promote_verb,
-			     xml_attr_or_empty(blocked, "action"), schedule_action_node(blocked),
-			     xml_get_attr(blocked, "reason"));
+		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)", id,
+			     diagnosis->start_or_promote_verb, xml_attr_or_empty(blocked, "action"),
+			     schedule_action_node(blocked), xml_get_attr(blocked, "reason"));
 	} else {
 		findings->current_rule = "unexplained";
-		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->rsc_id,
+		findings_add(findings, "%s is not %s; cannot determine why%s", id,
 			     diagnosis->is_about_promotion ? "promoted" : "running",
 			     diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ?
 				     " without Pacemaker's scheduler" :
@@ -581,7 +568,7 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
 	CLEANUP(cluster_snapshot_release)
-	struct cluster_snapshot evidence = {.cib = &cib, .deadline = diagnosis->snapshot->deadline};
+	struct cluster_snapshot snapshot = {.cib = &cib, .deadline = diagnosis->snapshot->deadline};
 	AUTO_FINDINGS struct findings next = {.use_crmsh = diagnosis->findings->use_crmsh};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct blocking_settings blockers = {.count = 0};
@@ -592,22 +579,22 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 		return fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "too many separate causes keep the resource inactive");
 	print_cib_after_fix(diagnosis, &text);
-	r = schedule_simulate(&text, evidence.deadline, fault, &evidence.schedule);
-	if (r || (schedule_find_start_or_promote(&evidence.schedule, diagnosis->rsc_id,
+	r = schedule_simulate(&text, snapshot.deadline, fault, &snapshot.schedule);
+	if (r || (schedule_find_start_or_promote(&snapshot.schedule, diagnosis->rsc_id,
 						 diagnosis->is_about_promotion) &&
-		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->rsc_id)))
+		  !schedule_is_deadlocked(&snapshot.schedule, diagnosis->rsc_id)))
 		return r;
 	r = cib_parse(text.data, text.length, fault, &cib);
 	if (!r)
-		r = cluster_snapshot_read(&evidence, fault);
+		r = cluster_snapshot_read(&snapshot, fault);
 	if (r)
 		return r;
-	if (!state_find_resource(&evidence.state, diagnosis->rsc_id))
+	if (!state_find_resource(&snapshot.state, diagnosis->rsc_id))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "Pacemaker would create no instance of it");
 
 	after_fix = diagnosis_prepare(
-		&evidence, state_find_resource(&evidence.state, diagnosis->rsc_id), &next);
+		&snapshot, state_find_resource(&snapshot.state, diagnosis->rsc_id), &next);
 	after_fix.blockers = &blockers;
 	diagnose_first_cause(&after_fix);
 	findings_append_text(diagnosis->findings, ". After that is fixed, %s",

@@ -10,65 +10,65 @@
 #include "cli/daemons.h"
 #include "cli/memory.h"
 
-int cluster_snapshot_read(struct cluster_snapshot *evidence, struct fault *fault)
+int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault)
 {
-	const struct cib *cib = evidence->cib;
+	const struct cib *cib = snapshot->cib;
+	struct cluster_state *state = &snapshot->state;
 	const bool tools = cib->tool_support != CIB_TOOLS_UNAVAILABLE;
-	int r = tools ? state_read(cib, evidence->deadline, fault, &evidence->state) :
-			state_from_saved_cib(cib, fault, &evidence->state);
+	int r = tools ? state_read(cib, snapshot->deadline, fault, state) :
+			state_from_saved_cib(cib, fault, state);
 
-	if (!r && tools && !evidence->schedule.simulate_output) {
+	if (!r && tools && !snapshot->schedule.simulate_output) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		xml_print(cib->root, NULL, NULL, &text);
-		r = schedule_simulate(&text, evidence->deadline, fault, &evidence->schedule);
+		r = schedule_simulate(&text, snapshot->deadline, fault, &snapshot->schedule);
 	}
 	if (r)
 		return r;
-	evidence->dependency_cache =
-		xcalloc(evidence->state.resource_count + 1, sizeof(*evidence->dependency_cache));
-	evidence->schedule_without_utilization =
-		xcalloc(1, sizeof(*evidence->schedule_without_utilization));
-	dependencies_read(cib, &evidence->dependencies);
-	xml_index_build(state_section(&evidence->state, "bans"), "ban", "resource",
-			&evidence->bans);
-	xml_index_build(state_section(&evidence->state, "node_history"), "resource_history", "id",
-			&evidence->fail_counts);
-	xml_index_build(cib->status, "lrm_resource", "id", &evidence->op_histories);
+	snapshot->dependency_cache =
+		xcalloc(state->resource_count + 1, sizeof(*snapshot->dependency_cache));
+	snapshot->schedule_without_utilization =
+		xcalloc(1, sizeof(*snapshot->schedule_without_utilization));
+	dependencies_read(cib, &snapshot->dependencies);
+	xml_index_build(state_section(state, "bans"), "ban", "resource", &snapshot->bans);
+	xml_index_build(state_section(state, "node_history"), "resource_history", "id",
+			&snapshot->fail_counts);
+	xml_index_build(cib->status, "lrm_resource", "id", &snapshot->op_histories);
 	/* crm_mon does not mark a bundle as promotable, and state_from_saved_cib() marks nothing. */
-	for (size_t i = 0; i < evidence->state.resource_count; i++) {
+	for (size_t i = 0; i < state->resource_count; i++) {
 		const struct cib_resource *primitive =
-			cib_find_primitive(cib, evidence->state.resources[i].id);
+			cib_find_primitive(cib, state->resources[i].id);
 
 		if (primitive && (!tools || xml_has_tag(primitive->element->parent, "bundle")))
-			evidence->state.resources[i].promotable = primitive->promotable;
+			state->resources[i].promotable = primitive->promotable;
 	}
 	return 0;
 }
 
-void cluster_snapshot_release(struct cluster_snapshot *evidence)
+void cluster_snapshot_release(struct cluster_snapshot *snapshot)
 {
-	state_release(&evidence->state);
-	schedule_release(&evidence->schedule);
-	dependencies_release(&evidence->dependencies);
-	xml_index_release(&evidence->bans);
-	xml_index_release(&evidence->fail_counts);
-	xml_index_release(&evidence->op_histories);
-	if (evidence->schedule_without_utilization)
-		schedule_release(evidence->schedule_without_utilization);
-	free(evidence->schedule_without_utilization);
-	free(evidence->dependency_cache);
+	state_release(&snapshot->state);
+	schedule_release(&snapshot->schedule);
+	dependencies_release(&snapshot->dependencies);
+	xml_index_release(&snapshot->bans);
+	xml_index_release(&snapshot->fail_counts);
+	xml_index_release(&snapshot->op_histories);
+	if (snapshot->schedule_without_utilization)
+		schedule_release(snapshot->schedule_without_utilization);
+	free(snapshot->schedule_without_utilization);
+	free(snapshot->dependency_cache);
 }
 
 /*
  * crm_mon reports quorum only if there is a DC; the scheduler goes by the CIB's attribute, which a
  * configuration that has never run lacks.
  */
-bool snapshot_lacks_quorum(const struct cluster_snapshot *evidence)
+bool snapshot_lacks_quorum(const struct cluster_snapshot *snapshot)
 {
-	return !cib_parse_bool(xml_get_attr(evidence->cib->root, "have-quorum"),
-			       evidence->cib->tool_support == CIB_TOOLS_UNAVAILABLE) &&
-	       !xml_attr_equals(evidence->state.cluster_options, "no-quorum-policy", "ignore");
+	return !cib_parse_bool(xml_get_attr(snapshot->cib->root, "have-quorum"),
+			       snapshot->cib->tool_support == CIB_TOOLS_UNAVAILABLE) &&
+	       !xml_attr_equals(snapshot->state.cluster_options, "no-quorum-policy", "ignore");
 }
 
 void blocking_settings_add(struct blocking_settings *settings, const xmlNode *element)
@@ -77,21 +77,21 @@ void blocking_settings_add(struct blocking_settings *settings, const xmlNode *el
 		settings->items[settings->count++] = element;
 }
 
-struct diagnosis diagnosis_prepare(const struct cluster_snapshot *evidence,
+struct diagnosis diagnosis_prepare(const struct cluster_snapshot *snapshot,
 				   const struct resource_state *resource, struct findings *findings)
 {
-	const struct cib_resource *primitive = cib_find_primitive(evidence->cib, resource->id);
+	const struct cib_resource *primitive = cib_find_primitive(snapshot->cib, resource->id);
 	const xmlNode *bundle = xml_find_self_or_ancestor(resource->instances->element, "bundle");
 
 	return (struct diagnosis){
-		.snapshot = evidence,
-		.cib = evidence->cib,
-		.state = &evidence->state,
-		.schedule = &evidence->schedule,
+		.snapshot = snapshot,
+		.cib = snapshot->cib,
+		.state = &snapshot->state,
+		.schedule = &snapshot->schedule,
 		.resource = resource,
 		.rsc_id = resource->id,
 		.rsc_element = primitive ? primitive->element :
-					   cib_element(evidence->cib, xml_get_attr(bundle, "id")),
+					   cib_element(snapshot->cib, xml_get_attr(bundle, "id")),
 		.is_about_promotion = resource->running,
 		.start_or_promote_verb = resource->running ? "be promoted" : "start",
 		.findings = findings,
@@ -137,4 +137,10 @@ bool suggest_status_command(const struct diagnosis *diagnosis)
 							"quorate-%s status %s",
 				 daemon_agent_short_name(agent), diagnosis->rsc_id);
 	return agent != DAEMON_NONE;
+}
+
+void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource)
+{
+	fixes_add(fixes, FIX_CLEANUP_FAILURE,
+		  "crm_resource --%s --resource %s   # after fixing the cause", option, resource);
 }

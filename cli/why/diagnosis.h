@@ -29,14 +29,14 @@ struct cluster_snapshot {
 };
 
 /*
- * Fills in the rest of the evidence. The caller must set `cib` and `deadline`, and may set
+ * Fills in the rest of the snapshot. The caller must set `cib` and `deadline`, and may set
  * `schedule`. Returns 0, or -errno with the fault set. Call cluster_snapshot_release() in either case.
  */
-int cluster_snapshot_read(struct cluster_snapshot *evidence, struct fault *fault);
-void cluster_snapshot_release(struct cluster_snapshot *evidence);
+int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault);
+void cluster_snapshot_release(struct cluster_snapshot *snapshot);
 
 /* Returns whether the partition needs quorum to start and to fence, and does not have it. */
-bool snapshot_lacks_quorum(const struct cluster_snapshot *evidence);
+bool snapshot_lacks_quorum(const struct cluster_snapshot *snapshot);
 
 /* The options, node attributes and constraints that a suggested fix removes. */
 struct blocking_settings {
@@ -53,7 +53,7 @@ struct inactive_reason {
 	const char *rule_name; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
-	const char *excluded_node;	 /* the excluded node */
+	const char *excluded_node;
 	const xmlNode *blocking_setting; /* the CIB element that the fix removes, or NULL */
 };
 
@@ -64,12 +64,12 @@ struct dependency_status {
 	bool is_cached;
 	/* whether the resource is, or is about to be, started or promoted */
 	bool will_run, will_be_promoted;
-	bool has_own_inactive_cause;
+	bool has_own_cause; /* it is not serving, for a reason other than a dependency */
 };
 
 struct diagnosis {
 	const struct cluster_snapshot *snapshot;
-	/* shortcuts into the evidence */
+	/* shortcuts into the snapshot */
 	const struct cib *cib;
 	const struct cluster_state *state;
 	const struct scheduler_result *schedule;
@@ -84,7 +84,7 @@ struct diagnosis {
 	struct blocking_settings *blockers;
 };
 
-struct diagnosis diagnosis_prepare(const struct cluster_snapshot *evidence,
+struct diagnosis diagnosis_prepare(const struct cluster_snapshot *snapshot,
 				   const struct resource_state *resource,
 				   struct findings *findings);
 
@@ -100,6 +100,9 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 /* Suggests the status command of the resource's agent, if it has one. Returns whether it does. */
 bool suggest_status_command(const struct diagnosis *diagnosis);
 
+/* Adds the command that clears a resource's failure. `option` is "cleanup", or "refresh" for a probe. */
+void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource);
+
 /* Adds exactly one finding: the first cause that applies, or that none can be determined. */
 void diagnose_first_cause(const struct diagnosis *diagnosis);
 
@@ -110,7 +113,7 @@ void diagnose_first_cause(const struct diagnosis *diagnosis);
 void simulate_suggested_fix(const struct diagnosis *diagnosis);
 
 /* Adds to the last finding why the node has not been fenced, and what to do about it. */
-void append_fencing_advice(const struct cluster_snapshot *evidence, const char *node,
+void append_fencing_advice(const struct cluster_snapshot *snapshot, const char *node,
 			   struct findings *findings);
 
 /* Applies if an instance has failed or is on an unclean node. */

@@ -94,10 +94,10 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_r
 
 static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
 {
+	const struct xml_index *fail_counts = &diagnosis->snapshot->fail_counts;
 	const xmlNode *history;
 
-	for (size_t at = 0;
-	     (history = xml_index_next(&diagnosis->snapshot->fail_counts, diagnosis->rsc_id, &at));)
+	for (size_t at = 0; (history = xml_index_next(fail_counts, diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(history->parent, "name", node))
 			break;
 	return history;
@@ -127,9 +127,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 		buf_adds(&exclusion->text, "fail count is INFINITY");
 	if (failure)
 		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure));
-	fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
-		  "crm_resource --cleanup --resource %s   # after fixing the cause",
-		  diagnosis->rsc_id);
+	fixes_add_cleanup(&exclusion->fixes, "cleanup", diagnosis->rsc_id);
 	return true;
 }
 
@@ -162,22 +160,20 @@ const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
 				     struct inactive_reason *exclusion)
 {
+	const struct xml_index *histories = &diagnosis->snapshot->op_histories;
+	const char *id = diagnosis->rsc_id, *node = exclusion->excluded_node;
 	const xmlNode *probe = NULL, *history;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->snapshot->op_histories,
-								diagnosis->rsc_id, &at));)
+	for (size_t at = 0; !probe && (history = xml_index_next(histories, id, &at));)
 		if (xml_attr_equals(xml_find_self_or_ancestor(history, "node_state"), "uname",
-				    exclusion->excluded_node))
+				    node))
 			probe = find_hard_probe_failure(history);
-	if (!probe || schedule_node_score(diagnosis->schedule, diagnosis->rsc_id,
-					  exclusion->excluded_node) >= 0)
+	if (!probe || schedule_node_score(diagnosis->schedule, id, node) >= 0)
 		return false;
 	exclusion->rule_name = "failed";
 	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
-	fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
-		  "crm_resource --refresh --resource %s   # after fixing the cause",
-		  diagnosis->rsc_id);
+	fixes_add_cleanup(&exclusion->fixes, "refresh", id);
 	return true;
 }
 
@@ -220,7 +216,7 @@ static bool collect_node_exclusions(const struct diagnosis *diagnosis, struct in
 		    !excluded_by_failure(diagnosis, &reason) &&
 		    !excluded_by_failed_probe(diagnosis, &reason))
 			continue;
-		all->rule_name = reason.rule_name ? reason.rule_name : all->rule_name;
+		all->rule_name = reason.rule_name ?: all->rule_name;
 		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.excluded_node,
 			 reason.text.data);
 		blocking_settings_add(settings, reason.blocking_setting);
@@ -268,6 +264,7 @@ static bool explain_missing_instance(const struct diagnosis *diagnosis, const xm
 void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *reported,
 				struct buf *notes)
 {
+	const char *id = diagnosis->rsc_id;
 	size_t stopped = 0, explained = 0;
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
@@ -288,19 +285,17 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 			continue;
 		if (reason.rule_name) {
 			diagnosis->findings->current_rule = reason.rule_name;
-			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->rsc_id,
-				     text.data);
+			findings_add(diagnosis->findings, "%s is stopped on%s", id, text.data);
 			fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		} else if (diagnosis->resource->running) {
-			buf_addf(notes, "%s is stopped on%s.\n", diagnosis->rsc_id, text.data);
+			buf_addf(notes, "%s is stopped on%s.\n", id, text.data);
 		}
 	}
 	if (stopped > explained && diagnosis->resource->running)
 		buf_addf(
 			notes,
 			"%s has %zu stopped instance%s that no node's state, ban or failure explains; check clone-max and the constraints with crm_simulate --live-check --show-scores.\n",
-			diagnosis->rsc_id, stopped - explained,
-			stopped - explained == 1 ? "" : "s");
+			id, stopped - explained, stopped - explained == 1 ? "" : "s");
 }
 
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
@@ -324,6 +319,8 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 
 bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 {
+	struct findings *findings = diagnosis->findings;
+
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "name");
 		const xmlNode *failure =
@@ -332,14 +329,11 @@ bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 		if (cib_parse_score(xml_get_attr(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		findings_add(
-			diagnosis->findings,
+			findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
 			diagnosis->rsc_id, diagnosis->start_or_promote_verb, name,
 			state_failure_reason(failure));
-		findings_add_fix_of_kind(
-			diagnosis->findings, FIX_CLEANUP_FAILURE,
-			"crm_resource --cleanup --resource %s   # after fixing the cause",
-			diagnosis->rsc_id);
+		fixes_add_cleanup(last_finding_fixes(findings), "cleanup", diagnosis->rsc_id);
 		return true;
 	}
 	return false;

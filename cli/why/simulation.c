@@ -65,8 +65,7 @@ static bool is_always_in_scope(const xmlNode *element)
 	       xml_get_attr(element, "rsc-pattern");
 }
 
-static struct simulation_scope simulation_scope_of_resource(const struct cib *cib,
-							    const xmlNode *resource)
+static struct simulation_scope scope_of_resource(const struct cib *cib, const xmlNode *resource)
 {
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
@@ -128,7 +127,7 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
 }
 
 /*
- * A trial finds out by simulation which elements of the CIB keep a resource from starting or being promoted.
+ * A blocker search finds out by simulation which elements of the CIB keep a resource from starting or being promoted.
  * The scheduler prints only final scores, which do not identify the constraint that produced them.
  */
 
@@ -151,17 +150,18 @@ struct blocker_search {
 	struct simulation_scope scope;
 	const xmlNode **suspects; /* owned */
 	size_t suspect_count;
-	struct hash_index suspect_index; /* over the suspects */
-	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the obstacles */
+	struct hash_index suspect_index;
+	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the blockers */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings blockers;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
 	bool has_ordering_loop;
 };
 
-static bool constraint_names_resource(const struct blocker_search *trial, const xmlNode *constraint)
+static bool constraint_names_resource(const struct blocker_search *search,
+				      const xmlNode *constraint)
 {
-	const xmlNode *resource = trial->diagnosis->rsc_element;
+	const xmlNode *resource = search->diagnosis->rsc_element;
 
 	XML_EACH_IN_TREE(reference, constraint)
 		if (resource_or_ancestor_has_id(resource, xml_attr_or_empty(reference, "id")))
@@ -185,9 +185,9 @@ static int rank_nvpair_as_blocker(const xmlNode *pair)
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
-static bool history_records_failure(const struct blocker_search *trial, const xmlNode *history)
+static bool history_records_failure(const struct blocker_search *search, const xmlNode *history)
 {
-	const struct cluster_state *state = trial->diagnosis->state;
+	const struct cluster_state *state = search->diagnosis->state;
 	const char *node = xml_get_attr(xml_find_self_or_ancestor(history, "node_state"), "uname");
 	const char *id = xml_attr_or_empty(history, "id");
 
@@ -199,16 +199,16 @@ static bool history_records_failure(const struct blocker_search *trial, const xm
 	return true;
 }
 
-static int rank_suspected_blocker(const struct blocker_search *trial, const xmlNode *element)
+static int rank_suspected_blocker(const struct blocker_search *search, const xmlNode *element)
 {
 	if (xml_has_tag(element, "rsc_location"))
 		return fix_kind_of_deletion(element) <= FIX_OTHER ?
 			       (int)fix_kind_of_deletion(element) :
 			       BLOCKER_RANK_LOCATION;
 	if (xml_has_tag(element->parent, "constraints"))
-		return constraint_names_resource(trial, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
-								   BLOCKER_RANK_OTHER_CONSTRAINT;
-	if (xml_has_tag(element, "lrm_resource") && history_records_failure(trial, element))
+		return constraint_names_resource(search, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
+								    BLOCKER_RANK_OTHER_CONSTRAINT;
+	if (xml_has_tag(element, "lrm_resource") && history_records_failure(search, element))
 		return FIX_CLEANUP_FAILURE;
 	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) : BLOCKER_RANK_NONE;
 }
@@ -220,109 +220,109 @@ static uint64_t hash_element(const xmlNode *element)
 	return hash_update(HASH_SEED, &address, sizeof(address));
 }
 
-static bool is_in_simulation_scope(const struct blocker_search *trial, const xmlNode *element)
+static bool is_in_simulation_scope(const struct blocker_search *search, const xmlNode *element)
 {
 	for (; element; element = element->parent)
-		if (scope_excludes(&trial->scope, element))
+		if (scope_excludes(&search->scope, element))
 			return false;
 	return true;
 }
 
 /* Sorts the suspects by rank, and keeps the order of the document within a rank. */
-static void collect_suspected_blockers(struct blocker_search *trial)
+static void collect_suspected_blockers(struct blocker_search *search)
 {
 	AUTO_FREE const xmlNode **unsorted = NULL;
 	size_t count = 0;
 
-	XML_EACH_IN_TREE(element, trial->diagnosis->cib->root)
-		if (rank_suspected_blocker(trial, element) != BLOCKER_RANK_NONE &&
-		    is_in_simulation_scope(trial, element))
+	XML_EACH_IN_TREE(element, search->diagnosis->cib->root)
+		if (rank_suspected_blocker(search, element) != BLOCKER_RANK_NONE &&
+		    is_in_simulation_scope(search, element))
 			ARRAY_PUSH(unsorted, count, element);
 	for (int rank = 0; rank < BLOCKER_RANK_NONE; rank++)
 		for (size_t i = 0; i < count; i++)
-			if (rank_suspected_blocker(trial, unsorted[i]) == rank)
-				ARRAY_PUSH(trial->suspects, trial->suspect_count, unsorted[i]);
-	hash_index_allocate(&trial->suspect_index, trial->suspect_count);
-	for (size_t i = 0; i < trial->suspect_count; i++)
-		hash_index_add(&trial->suspect_index, hash_element(trial->suspects[i]), i);
+			if (rank_suspected_blocker(search, unsorted[i]) == rank)
+				ARRAY_PUSH(search->suspects, search->suspect_count, unsorted[i]);
+	hash_index_allocate(&search->suspect_index, search->suspect_count);
+	for (size_t i = 0; i < search->suspect_count; i++)
+		hash_index_add(&search->suspect_index, hash_element(search->suspects[i]), i);
 }
 
 static bool simulation_omits_element(const xmlNode *element, const void *context)
 {
-	const struct blocker_search *trial = context;
+	const struct blocker_search *search = context;
 	/* A reference must go together with its target. */
-	const xmlNode *target = cib_resolve_id_ref(trial->diagnosis->cib, element);
+	const xmlNode *target = cib_resolve_id_ref(search->diagnosis->cib, element);
 
-	for (size_t i = 0; i < trial->blockers.count; i++)
-		if (target == trial->blockers.items[i])
+	for (size_t i = 0; i < search->blockers.count; i++)
+		if (target == search->blockers.items[i])
 			return true;
-	for (size_t i = hash_index_first(&trial->suspect_index, hash_element(target));
-	     i < trial->suspect_count; i = hash_index_next(&trial->suspect_index, i))
-		if (target == trial->suspects[i])
-			return i < trial->omitted_suspect_count;
-	return scope_excludes(&trial->scope, element);
+	for (size_t i = hash_index_first(&search->suspect_index, hash_element(target));
+	     i < search->suspect_count; i = hash_index_next(&search->suspect_index, i))
+		if (target == search->suspects[i])
+			return i < search->omitted_suspect_count;
+	return scope_excludes(&search->scope, element);
 }
 
 void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 {
-	struct blocker_search trial = {.diagnosis = diagnosis, .blockers = *diagnosis->blockers};
+	struct blocker_search search = {.diagnosis = diagnosis, .blockers = *diagnosis->blockers};
 
-	trial.scope = simulation_scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
+	search.scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
 	/* Without a scope, everything is printed. */
-	if (scope_uses_utilization(&trial.scope))
-		scope_release(&trial.scope);
-	xml_print(diagnosis->cib->root, simulation_omits_element, &trial, text);
-	scope_release(&trial.scope);
+	if (scope_uses_utilization(&search.scope))
+		scope_release(&search.scope);
+	xml_print(diagnosis->cib->root, simulation_omits_element, &search, text);
+	scope_release(&search.scope);
 }
 
-static bool simulation_succeeded(const struct blocker_search *trial,
+static bool simulation_succeeded(const struct blocker_search *search,
 				 const struct scheduler_result *schedule)
 {
-	const struct diagnosis *diagnosis = trial->diagnosis;
+	const struct diagnosis *diagnosis = search->diagnosis;
 
 	return schedule_find_start_or_promote(schedule, diagnosis->rsc_id,
 					      diagnosis->is_about_promotion) &&
-	       !(trial->has_ordering_loop ? schedule->deadlocked_count :
-					    schedule_is_deadlocked(schedule, diagnosis->rsc_id));
+	       !(search->has_ordering_loop ? schedule->deadlocked_count :
+					     schedule_is_deadlocked(schedule, diagnosis->rsc_id));
 }
 
-static bool simulate_without_suspects(struct blocker_search *trial, size_t omitted,
+static bool simulate_without_suspects(struct blocker_search *search, size_t omitted,
 				      struct scheduler_result *schedule)
 {
-	const struct cluster_snapshot *evidence = trial->diagnosis->snapshot;
+	const struct cluster_snapshot *snapshot = search->diagnosis->snapshot;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (deadline_passed(evidence->deadline))
+	if (deadline_passed(snapshot->deadline))
 		return false;
-	trial->omitted_suspect_count = omitted;
-	xml_print(evidence->cib->root, simulation_omits_element, trial, &text);
-	return !schedule_simulate(&text, evidence->deadline, NULL, schedule) &&
-	       simulation_succeeded(trial, schedule);
+	search->omitted_suspect_count = omitted;
+	xml_print(snapshot->cib->root, simulation_omits_element, search, &text);
+	return !schedule_simulate(&text, snapshot->deadline, NULL, schedule) &&
+	       simulation_succeeded(search, schedule);
 }
 
-static bool activates_without_suspects(struct blocker_search *trial, size_t omitted)
+static bool activates_without_suspects(struct blocker_search *search, size_t omitted)
 {
 	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 
-	return simulate_without_suspects(trial, omitted, &schedule);
+	return simulate_without_suspects(search, omitted, &schedule);
 }
 
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
-static bool is_blocked_by_utilization(struct blocker_search *trial)
+static bool is_blocked_by_utilization(struct blocker_search *search)
 {
-	const xmlNode *strategy = cib_nondefault_placement_nvpair(trial->diagnosis->cib);
+	const xmlNode *strategy = cib_nondefault_placement_nvpair(search->diagnosis->cib);
 	struct scheduler_result *last_schedule =
-		trial->diagnosis->snapshot->schedule_without_utilization;
+		search->diagnosis->snapshot->schedule_without_utilization;
 
 	if (!strategy)
 		return false;
-	trial->blockers = (struct blocking_settings){{strategy}, 1};
-	if (simulation_succeeded(trial, last_schedule))
+	search->blockers = (struct blocking_settings){{strategy}, 1};
+	if (simulation_succeeded(search, last_schedule))
 		return true;
 	schedule_release(last_schedule);
-	if (simulate_without_suspects(trial, 0, last_schedule))
+	if (simulate_without_suspects(search, 0, last_schedule))
 		return true;
-	trial->blockers.count = 0;
+	search->blockers.count = 0;
 	return false;
 }
 
@@ -330,11 +330,11 @@ static bool is_blocked_by_utilization(struct blocker_search *trial)
  * Returns the shortest prefix of the suspects, from 1 to limit, whose omission activates the resource,
  * or 0. Short prefixes are the likeliest, so the length doubles before it is bisected.
  */
-static size_t count_suspects_to_omit(struct blocker_search *trial, size_t limit)
+static size_t count_suspects_to_omit(struct blocker_search *search, size_t limit)
 {
 	size_t failing = 0, working = 1;
 
-	while (working <= limit && !activates_without_suspects(trial, working)) {
+	while (working <= limit && !activates_without_suspects(search, working)) {
 		failing = working;
 		working = working < limit && working * 2 > limit ? limit : working * 2;
 	}
@@ -343,7 +343,7 @@ static size_t count_suspects_to_omit(struct blocker_search *trial, size_t limit)
 	while (working - failing > 1) {
 		const size_t middle = failing + (working - failing) / 2;
 
-		if (activates_without_suspects(trial, middle))
+		if (activates_without_suspects(search, middle))
 			working = middle;
 		else
 			failing = middle;
@@ -351,45 +351,46 @@ static size_t count_suspects_to_omit(struct blocker_search *trial, size_t limit)
 	return working;
 }
 
-static void blocker_search_release(struct blocker_search *trial)
+static void blocker_search_release(struct blocker_search *search)
 {
-	scope_release(&trial->scope);
-	hash_index_release(&trial->suspect_index);
-	free(trial->suspects);
+	scope_release(&search->scope);
+	hash_index_release(&search->suspect_index);
+	free(search->suspects);
 }
 
 /*
- * Stores in trial->obstacles a set of elements without which the scheduler activates the resource. It
+ * Stores in search->blockers a set of elements without which the scheduler activates the resource. It
  * returns false if there is no such set, or if the deadline passes.
  */
-static bool blocker_search_run(struct blocker_search *trial)
+static bool blocker_search_run(struct blocker_search *search)
 {
-	const struct diagnosis *diagnosis = trial->diagnosis;
+	const struct diagnosis *diagnosis = search->diagnosis;
 
 	if (diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ||
 	    deadline_passed(diagnosis->snapshot->deadline))
 		return false;
-	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
-	trial->scope = simulation_scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
-	if (is_blocked_by_utilization(trial))
+	search->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
+	search->scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
+	if (is_blocked_by_utilization(search))
 		return true;
 	/*
 	 * If the resource starts once the elements outside its scope are omitted, those elements do
 	 * matter, so search the whole CIB.
 	 */
-	if (activates_without_suspects(trial, 0))
-		scope_release(&trial->scope);
-	collect_suspected_blockers(trial);
+	if (activates_without_suspects(search, 0))
+		scope_release(&search->scope);
+	collect_suspected_blockers(search);
 	/*
-	 * The last suspect of the shortest sufficient prefix is an obstacle. Any further
-	 * obstacles are among the suspects before it.
+	 * The last suspect of the shortest sufficient prefix is a blocker. Any further
+	 * blockers are among the suspects before it.
 	 */
-	for (size_t limit = trial->suspect_count; trial->blockers.count < REPORTED_BLOCKERS_MAX;) {
-		limit = count_suspects_to_omit(trial, limit);
+	for (size_t limit = search->suspect_count;
+	     search->blockers.count < REPORTED_BLOCKERS_MAX;) {
+		limit = count_suspects_to_omit(search, limit);
 		if (!limit)
 			return false;
-		blocking_settings_add(&trial->blockers, trial->suspects[--limit]);
-		if (activates_without_suspects(trial, 0))
+		blocking_settings_add(&search->blockers, search->suspects[--limit]);
+		if (activates_without_suspects(search, 0))
 			return !deadline_passed(diagnosis->snapshot->deadline);
 	}
 	return false;
@@ -446,9 +447,7 @@ static void describe_blocking_failure(const struct diagnosis *diagnosis, const x
 			 state_failure_reason(failure));
 	else if (probe)
 		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
-	fixes_add(&to->fixes, FIX_CLEANUP_FAILURE,
-		  "crm_resource --%s --resource %s   # after fixing the cause",
-		  probe ? "refresh" : "cleanup", id.data);
+	fixes_add_cleanup(&to->fixes, probe ? "refresh" : "cleanup", id.data);
 }
 
 static void describe_blocking_option(const struct diagnosis *diagnosis, const xmlNode *pair,
@@ -523,7 +522,7 @@ static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *e
 	}
 }
 
-/* An obstacle on one node usually matters only because a colocation rules out the other nodes. */
+/* A blocker on one node usually matters only because a colocation rules out the other nodes. */
 static void describe_colocations(const struct diagnosis *diagnosis)
 {
 	size_t count = 0;
@@ -548,28 +547,29 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 
 bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 {
+	struct findings *findings = diagnosis->findings;
 	AUTO_BUF struct buf described = BUF_INIT;
-	CLEANUP(blocker_search_release) struct blocker_search trial = {.diagnosis = diagnosis};
+	CLEANUP(blocker_search_release) struct blocker_search search = {.diagnosis = diagnosis};
 
-	if (!blocker_search_run(&trial))
+	if (!blocker_search_run(&search))
 		return false;
-	for (size_t i = trial.blockers.count; i--;) {
+	for (size_t i = search.blockers.count; i--;) {
 		CLEANUP(inactive_reason_release) struct inactive_reason reason = {.text = BUF_INIT};
 
-		describe_blocker(diagnosis, trial.blockers.items[i], &reason);
+		describe_blocker(diagnosis, search.blockers.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
-			diagnosis->findings->current_rule = reason.rule_name;
-			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->rsc_id,
+			findings->current_rule = reason.rule_name;
+			findings_add(findings, "%s cannot %s", diagnosis->rsc_id,
 				     diagnosis->start_or_promote_verb);
 		}
-		findings_append_text(diagnosis->findings, "%s %s", described.length ? ";" : ":",
+		findings_append_text(findings, "%s %s", described.length ? ";" : ":",
 				     reason.text.data);
-		fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
+		fixes_merge(last_finding_fixes(findings), &reason.fixes);
 		buf_adds(&described, reason.text.data);
 	}
-	if (word_is_in(diagnosis->findings->current_rule, "failed no-node"))
+	if (word_is_in(findings->current_rule, "failed no-node"))
 		describe_colocations(diagnosis);
 	append_excluded_nodes(diagnosis);
 	return true;

@@ -48,6 +48,7 @@ static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnos
 static void explain_active_resource(const struct diagnosis *diagnosis,
 				    struct explanation *explanation)
 {
+	struct findings *stopping = &explanation->stopping_findings;
 	const bool promotable = diagnosis->resource->promotable;
 	const xmlNode *stop = find_stop_of_last_instance(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
@@ -64,15 +65,13 @@ static void explain_active_resource(const struct diagnosis *diagnosis,
 		buf_addf(&explanation->informational_text, "%s.\n", where.data);
 		return;
 	}
-	explanation->stopping_findings.current_rule = "stopping";
-	explanation->stopping_findings.current_resource = diagnosis->findings->current_resource;
-	findings_add(&explanation->stopping_findings, "%s, but Pacemaker is about to %s it",
-		     where.data, xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
+	stopping->current_rule = "stopping";
+	stopping->current_resource = diagnosis->findings->current_resource;
+	findings_add(stopping, "%s, but Pacemaker is about to %s it", where.data,
+		     xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
 	if (xml_get_attr(stop, "reason"))
-		findings_append_text(&explanation->stopping_findings, " (%s)",
-				     xml_get_attr(stop, "reason"));
-	findings_add_fix(&explanation->stopping_findings, "crm_resource --wait && quorate why %s",
-			 diagnosis->rsc_id);
+		findings_append_text(stopping, " (%s)", xml_get_attr(stop, "reason"));
+	findings_add_fix(stopping, "crm_resource --wait && quorate why %s", diagnosis->rsc_id);
 }
 
 /* The state of a clone as a whole says nothing about its individual instances. */
@@ -102,7 +101,7 @@ static void explain_inactive_resource(struct diagnosis diagnosis, struct explana
 
 	diagnosis.blockers = &settings;
 	diagnose_first_cause(&diagnosis);
-	if (!settings.count || diagnosis.snapshot->cib->tool_support == CIB_TOOLS_UNAVAILABLE)
+	if (!settings.count || diagnosis.cib->tool_support == CIB_TOOLS_UNAVAILABLE)
 		return;
 	if (explanation->verified_fix_count++ < VERIFIED_FIXES_MAX)
 		simulate_suggested_fix(&diagnosis);
@@ -166,13 +165,13 @@ static void explain_daemon_problems(const struct diagnosis *diagnosis,
 }
 
 /* crm_mon lists no instance of a resource that the scheduler ignores as invalid. */
-static size_t explain_ignored_resources(const struct cluster_snapshot *evidence, const char *name,
+static size_t explain_ignored_resources(const struct cluster_snapshot *snapshot, const char *name,
 					struct findings *findings)
 {
 	size_t count = 0;
 
-	CIB_EACH_PRIMITIVE(resource, evidence->cib) {
-		if (state_find_resource(&evidence->state, resource->id) ||
+	CIB_EACH_PRIMITIVE(resource, snapshot->cib) {
+		if (state_find_resource(&snapshot->state, resource->id) ||
 		    (name && !resource_or_ancestor_has_id(resource->element, name)))
 			continue;
 		count++;
@@ -186,14 +185,14 @@ static size_t explain_ignored_resources(const struct cluster_snapshot *evidence,
 }
 
 /* The fencing history is not part of the CIB. Returns NULL if it cannot be read. */
-static json_t *read_fencing_history(const struct cluster_snapshot *evidence)
+static json_t *read_fencing_history(const struct cluster_snapshot *snapshot)
 {
 	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
 
-	if (!state_fencing_enabled(&evidence->state) ||
-	    state_read(NULL, evidence->deadline, NULL, &live))
+	if (!state_fencing_enabled(&snapshot->state) ||
+	    state_read(NULL, snapshot->deadline, NULL, &live))
 		return NULL;
-	return fencing_read_failures(&live, evidence->deadline);
+	return fencing_read_failures(&live, snapshot->deadline);
 }
 
 static bool findings_contain_text(const struct findings *findings, const char *text)
@@ -204,20 +203,20 @@ static bool findings_contain_text(const struct findings *findings, const char *t
 	return false;
 }
 
-static void explain_unclean_node(const struct cluster_snapshot *evidence, const char *node,
+static void explain_unclean_node(const struct cluster_snapshot *snapshot, const char *node,
 				 struct findings *findings)
 {
 	findings->current_rule = "fencing-pending";
 	findings_add(findings,
 		     "%s is unclean, and resources cannot be recovered until it is fenced", node);
-	append_fencing_advice(evidence, node, findings);
+	append_fencing_advice(snapshot, node, findings);
 }
 
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
-static void explain_failed_fencing(const struct cluster_snapshot *evidence,
+static void explain_failed_fencing(const struct cluster_snapshot *snapshot,
 				   struct explanation *explanation)
 {
-	JSON_EACH(failure, evidence->fencing_failures) {
+	JSON_EACH(failure, snapshot->fencing_failures) {
 		const char *node = json_string_or_empty(failure, "node");
 		AUTO_BUF struct buf text = BUF_INIT;
 
@@ -225,18 +224,18 @@ static void explain_failed_fencing(const struct cluster_snapshot *evidence,
 		if (json_get_bool(failure, "blocking") &&
 		    !findings_contain_text(&explanation->findings, text.data) &&
 		    !findings_contain_text(&explanation->instance_findings, text.data))
-			explain_unclean_node(evidence, node, &explanation->findings);
+			explain_unclean_node(snapshot, node, &explanation->findings);
 	}
 }
 
 /* All resources may be running in a cluster that could not recover any of them. */
-static void explain_blocked_recovery(const struct cluster_snapshot *evidence,
+static void explain_blocked_recovery(const struct cluster_snapshot *snapshot,
 				     struct findings *findings)
 {
-	XML_EACH(node, state_section(&evidence->state, "nodes"), "node")
+	XML_EACH(node, state_section(&snapshot->state, "nodes"), "node")
 		if (xml_attr_is_true(node, "unclean") && xml_attr_equals(node, "type", "member"))
-			explain_unclean_node(evidence, xml_attr_or_empty(node, "name"), findings);
-	if (findings->count || !evidence->state.dc || !snapshot_lacks_quorum(evidence))
+			explain_unclean_node(snapshot, xml_attr_or_empty(node, "name"), findings);
+	if (findings->count || !snapshot->state.dc || !snapshot_lacks_quorum(snapshot))
 		return;
 	findings->current_rule = "no-quorum";
 	findings_add(findings,
@@ -244,13 +243,13 @@ static void explain_blocked_recovery(const struct cluster_snapshot *evidence,
 	findings_add_fix(findings, "corosync-quorumtool -s");
 }
 
-static void explain_stale_state(struct cluster_snapshot *evidence, struct findings *findings)
+static void explain_stale_state(struct cluster_snapshot *snapshot, struct findings *findings)
 {
-	state_detect_staleness(&evidence->state, evidence->deadline);
-	if (!evidence->state.stale_reason)
+	state_detect_staleness(&snapshot->state, snapshot->deadline);
+	if (!snapshot->state.stale_reason)
 		return;
 	findings->current_rule = "cannot-determine";
-	findings_add(findings, "%s", evidence->state.stale_reason);
+	findings_add(findings, "%s", snapshot->state.stale_reason);
 	findings_add_fix(findings, "quorate status   # on another node");
 }
 
@@ -266,10 +265,10 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 			"Pacemaker's tools are not installed or cannot read this CIB, so only its settings and recorded results were used. Not examined: pending actions, rules, scores, anti-colocation, tickets, utilization, stopped clone instances, and whether a fix is sufficient.",
 	};
 	CLEANUP(cluster_snapshot_release)
-	struct cluster_snapshot evidence = {.cib = cib, .deadline = deadline};
+	struct cluster_snapshot snapshot = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
-	const int r = cluster_snapshot_read(&evidence, fault);
-	AUTO_JSON json_t *fencing = !r && daemons ? read_fencing_history(&evidence) : NULL;
+	const int r = cluster_snapshot_read(&snapshot, fault);
+	AUTO_JSON json_t *fencing = !r && daemons ? read_fencing_history(&snapshot) : NULL;
 	size_t count = 0;
 
 	if (r) {
@@ -277,12 +276,12 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		return r;
 	}
 	findings->skipped_checks_note = not_examined[cib->tool_support];
-	evidence.fencing_failures = fencing;
+	snapshot.fencing_failures = fencing;
 	if (daemons)
-		explain_stale_state(&evidence, findings);
-	for (size_t i = 0; i < evidence.state.resource_count; i++) {
+		explain_stale_state(&snapshot, findings);
+	for (size_t i = 0; i < snapshot.state.resource_count; i++) {
 		const struct diagnosis diagnosis =
-			diagnosis_prepare(&evidence, &evidence.state.resources[i], findings);
+			diagnosis_prepare(&snapshot, &snapshot.state.resources[i], findings);
 
 		if (!diagnosis.rsc_element ||
 		    (name && !is_instance_of(name, diagnosis.rsc_id) &&
@@ -294,11 +293,11 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 			explain_daemon_problems(&diagnosis, daemons,
 						&explanation->informational_text);
 	}
-	count += explain_ignored_resources(&evidence, name, findings);
+	count += explain_ignored_resources(&snapshot, name, findings);
 	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
-	explain_failed_fencing(&evidence, explanation);
+	explain_failed_fencing(&snapshot, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
-		explain_blocked_recovery(&evidence, findings);
+		explain_blocked_recovery(&snapshot, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
 	return buf_error(&explanation->informational_text) ? fault_no_memory(fault) : 0;
