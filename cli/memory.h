@@ -3,7 +3,7 @@
  * Allocation that cannot fail. quorate is short-lived, so it exits when memory runs out; main() makes
  * jansson do the same. A struct buf still records its own error.
  *
- * The switchover's guard must survive a shortage. The code that it calls, which reads the CIB and the
+ * The switchover's constraint remover must survive a shortage. The code that it calls, which reads the CIB and the
  * cluster state, therefore returns -ENOMEM instead.
  */
 #pragma once

@@ -102,7 +102,7 @@ static int check_replica_in_sync(const struct move *move, enum agent_with_daemon
 static int check_promotion_allowed(const struct move *move, const char *id, const char *node,
 				   struct fault *fault)
 {
-	const struct cluster_state *state = &move->cluster_before->state;
+	const struct cluster_state *state = &move->before->state;
 	const char *from = first_serving_node(state, id),
 		   *score = promotion_score_on(state, id, node);
 	const struct instance_state *standby = NULL;
@@ -133,7 +133,7 @@ static int check_promotion_allowed(const struct move *move, const char *id, cons
 static int check_dependent_promotions(const struct move *move,
 				      const struct cluster_state *predicted, struct fault *fault)
 {
-	const struct cib *cib = &move->cluster_before->cib;
+	const struct cib *cib = &move->before->cib;
 	const char *stopped = find_stopped_resource(move, predicted);
 	int r = 0;
 
@@ -146,8 +146,8 @@ static int check_dependent_promotions(const struct move *move,
 
 		if (cib->primitives[i].promotable &&
 		    !move_includes_primitive(move, &cib->primitives[i]) && to &&
-		    first_serving_node(&move->cluster_before->state, id) &&
-		    !is_serving_on(&move->cluster_before->state, id, to))
+		    first_serving_node(&move->before->state, id) &&
+		    !is_serving_on(&move->before->state, id, to))
 			r = check_promotion_allowed(move, id, to, fault);
 	}
 	return r;
@@ -161,7 +161,7 @@ static int simulate_move_to_candidate(const struct move *move,
 	const struct placement_change add = {constraint->xml.data, {MOVE_CONSTRAINT_ID, without}};
 	const struct placement_change remove = {NULL, {MOVE_CONSTRAINT_ID, NULL}};
 	AUTO_PLACEMENT struct placement moved = PLACEMENT_INIT;
-	int r = placement_simulate(move->cluster_before, &add, fault, &moved);
+	int r = placement_simulate(move->before, &add, fault, &moved);
 
 	if (r)
 		return r;
@@ -179,7 +179,7 @@ static bool refers_to_moved_resource(const struct move *move, const xmlNode *con
 {
 	const char *id = xml_get_attr(constraint, key);
 
-	return id && !strcmp(cib_top_resource_id(&move->cluster_before->cib, id), move->resource);
+	return id && !strcmp(cib_top_resource_id(&move->before->cib, id), move->resource);
 }
 
 /*
@@ -191,7 +191,7 @@ static const char *find_blocking_constraint(const struct move *move,
 {
 	size_t tested = 0;
 
-	XML_EACH(suspect, cib_section(&move->cluster_before->cib, "constraints"), NULL) {
+	XML_EACH(suspect, cib_section(&move->before->cib, "constraints"), NULL) {
 		AUTO_PLACEMENT struct placement end = PLACEMENT_INIT;
 		int r;
 
@@ -213,21 +213,21 @@ static const char *find_blocking_constraint(const struct move *move,
 static int explain_rejected_move(const struct move *move, const struct move_constraint *constraint,
 				 int result, struct fault *fault)
 {
-	const char *obstacle = find_blocking_constraint(move, constraint, result);
+	const char *blocker = find_blocking_constraint(move, constraint, result);
 
-	if (result == RESOURCE_NOT_MOVED && obstacle)
+	if (result == RESOURCE_NOT_MOVED && blocker)
 		return candidate_reject(
 			fault, "constraint %s prevents the move; change or remove it first",
-			obstacle);
+			blocker);
 	if (result == RESOURCE_NOT_MOVED)
 		return candidate_reject(
 			fault,
 			"Pacemaker would not place the resource on that node; check fail counts and scores with crm_simulate --live-check --show-scores");
-	if (obstacle)
+	if (blocker)
 		return candidate_reject(
 			fault,
 			"constraint %s would move it away again; remove that, or set a higher resource-stickiness",
-			obstacle);
+			blocker);
 	return candidate_reject(
 		fault, "Pacemaker would move it away again; set a higher resource-stickiness");
 }
@@ -235,8 +235,8 @@ static int explain_rejected_move(const struct move *move, const struct move_cons
 int check_switchover_candidate(const struct move *move, struct move_constraint *constraint,
 			       struct fault *fault, struct placement *ret_predicted)
 {
-	const xmlNode *node = state_find_node(&move->cluster_before->state, move->to);
-	const struct cib *cib = &move->cluster_before->cib;
+	const xmlNode *node = state_find_node(&move->before->state, move->to);
+	const struct cib *cib = &move->before->cib;
 	int r = 0;
 
 	if (!node)
@@ -260,16 +260,16 @@ static long total_promotion_score(const struct move *move, const char *node)
 {
 	long score = 0;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->before->cib)
 		if (move_includes_primitive(move, primitive))
-			score += cib_parse_score(promotion_score_on(&move->cluster_before->state,
-								    primitive->id, node));
+			score += cib_parse_score(
+				promotion_score_on(&move->before->state, primitive->id, node));
 	return score;
 }
 
 const char **candidate_nodes_by_score(const struct move *move)
 {
-	const xmlNode *section = state_section(&move->cluster_before->state, "nodes");
+	const xmlNode *section = state_section(&move->before->state, "nodes");
 	const char **nodes = xcalloc(xmlChildElementCount((xmlNode *)section) + 1, sizeof(*nodes));
 	size_t count = 0;
 

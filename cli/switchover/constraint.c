@@ -24,8 +24,8 @@
 #define REMOVER_EXIT_POLL_NS 50000000L
 /* A request of the dead command to create the constraint may still take effect for this long. */
 #define CONSTRAINT_CREATE_WAIT_MS 6000
-#define CONSTRAINT_EXTENSION_MAX_MS                                                                \
-	3600000 /* how long an unfinished move may postpone the expiry */
+/* how long an unfinished move may postpone the expiry */
+#define CONSTRAINT_EXTENSION_MAX_MS 3600000
 #define CONSTRAINT_REMOVE_ATTEMPTS_MAX 3
 #define CONSTRAINT_REMOVE_RETRY_MS 2000
 
@@ -52,7 +52,7 @@ void constraint_build(struct move_constraint *constraint, const struct move *mov
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
 		 MOVE_CONSTRAINT_ID, move->resource, rule->data);
 	if (move->promotable)
-		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->cluster_before->cib));
+		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->before->cib));
 	buf_addf(
 		xml,
 		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
@@ -123,7 +123,7 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 	const char *expiry;
-	const xmlNode *earlier = constraint_find_rule(&move->cluster_before->cib, &expiry);
+	const xmlNode *earlier = constraint_find_rule(&move->before->cib, &expiry);
 	int r = 0;
 
 	if (expiry && is_expired(expiry))
@@ -163,19 +163,19 @@ void constraint_free(struct move_constraint *constraint)
 }
 
 /*
- * The guard finishes a switchover if the command cannot: after a signal, a timeout or an error, or
+ * The remover finishes a switchover if the command cannot: after a signal, a timeout or an error, or
  * when it is killed.
  *
  * Between the stop or demotion on the old node and the arrival on the new one, only the constraint tells
- * Pacemaker where the resource belongs. Without it, any node could be chosen. The guard therefore keeps
+ * Pacemaker where the resource belongs. Without it, any node could be chosen. The remover therefore keeps
  * the constraint until the move no longer depends on it or has failed, and only then removes it.
  */
 
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
 static bool constraint_keep_if_needed(const struct move *move, struct move_constraint *constraint,
 				      const struct deadline *creation,
-				      const struct deadline *renewal,
-				      struct move_failure_detector *watch)
+				      const struct deadline *extension,
+				      struct move_failure_detector *detector)
 {
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 
@@ -185,20 +185,20 @@ static bool constraint_keep_if_needed(const struct move *move, struct move_const
 		return !deadline_passed(creation);
 	if (move_started_on_target(move, &now.state))
 		return move_would_reach_target(move, &now, MOVE_CONSTRAINT_ID, NULL) != 1;
-	if (!deadline_passed(renewal))
+	if (!deadline_passed(extension))
 		constraint_extend_expiry(constraint);
-	return move_has_failed(move, &now, watch, NULL) != 1;
+	return move_has_failed(move, &now, detector, NULL) != 1;
 }
 
 /* Returns 0 once the constraint is removed, or -errno. */
 static int remove_constraint_after_move(const struct move *move, struct move_constraint *constraint)
 {
 	const struct deadline creation = deadline_in(CONSTRAINT_CREATE_WAIT_MS);
-	const struct deadline renewal = deadline_in(CONSTRAINT_EXTENSION_MAX_MS);
-	struct move_failure_detector watch = MOVE_FAILURE_DETECTOR_INIT;
+	const struct deadline extension = deadline_in(CONSTRAINT_EXTENSION_MAX_MS);
+	struct move_failure_detector detector = MOVE_FAILURE_DETECTOR_INIT;
 	int r = -EAGAIN;
 
-	while (constraint_keep_if_needed(move, constraint, &creation, &renewal, &watch) &&
+	while (constraint_keep_if_needed(move, constraint, &creation, &extension, &detector) &&
 	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < CONSTRAINT_REMOVE_ATTEMPTS_MAX; attempt++) {
@@ -208,7 +208,7 @@ static int remove_constraint_after_move(const struct move *move, struct move_con
 	return r;
 }
 
-/* Leaves the terminal, reports that to the command, and waits. One byte from the command dismisses it. */
+/* Leaves the terminal, reports that to the command, and waits. One byte from the command cancels it. */
 static int constraint_remover_main(const struct move *move, struct move_constraint *constraint,
 				   int command)
 {
@@ -222,7 +222,7 @@ static int constraint_remover_main(const struct move *move, struct move_constrai
 	return read(command, &byte, 1) == 1 ? 0 : remove_constraint_after_move(move, constraint);
 }
 
-static int constraint_remover_fork(struct constraint_remover *guard, const struct move *move,
+static int constraint_remover_fork(struct constraint_remover *remover, const struct move *move,
 				   struct move_constraint *constraint)
 {
 	int ends[2], r;
@@ -230,47 +230,47 @@ static int constraint_remover_fork(struct constraint_remover *guard, const struc
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
 		return -errno;
-	guard->socket = ends[0];
-	guard->pid = fork();
-	r = guard->pid < 0 ? -errno : 0;
-	if (!guard->pid) {
+	remover->socket = ends[0];
+	remover->pid = fork();
+	r = remover->pid < 0 ? -errno : 0;
+	if (!remover->pid) {
 		(void)close(ends[0]);
 		_exit(constraint_remover_main(move, constraint, ends[1]) != 0);
 	}
 	(void)close(ends[1]);
-	/* Until it answers, a SIGKILL for this process group would end the guard as well. */
-	return r ? r : read(guard->socket, &byte, 1) == 1 ? 0 : -ECHILD;
+	/* Until it answers, a SIGKILL for this process group would end the remover as well. */
+	return r ? r : read(remover->socket, &byte, 1) == 1 ? 0 : -ECHILD;
 }
 
-int constraint_remover_start(struct constraint_remover *guard, const struct move *move,
+int constraint_remover_start(struct constraint_remover *remover, const struct move *move,
 			     struct move_constraint *constraint, struct fault *fault)
 {
 	return fault_set_errno(
-		fault, constraint_remover_fork(guard, move, constraint),
+		fault, constraint_remover_fork(remover, move, constraint),
 		"cannot start the process that removes the temporary constraint if this command is killed");
 }
 
-void constraint_remover_cancel(struct constraint_remover *guard)
+void constraint_remover_cancel(struct constraint_remover *remover)
 {
-	if (send(guard->socket, "", 1, MSG_NOSIGNAL) == 1)
-		(void)waitpid(guard->pid, NULL, 0);
+	if (send(remover->socket, "", 1, MSG_NOSIGNAL) == 1)
+		(void)waitpid(remover->pid, NULL, 0);
 }
 
-bool constraint_remover_await(struct constraint_remover *guard, const sigset_t *interrupts,
+bool constraint_remover_await(struct constraint_remover *remover, const sigset_t *interrupts,
 			      const struct deadline *deadline)
 {
 	const struct timespec pause = {.tv_nsec = REMOVER_EXIT_POLL_NS};
 	int status = -1;
 
-	constraint_remover_activate(guard);
-	while (!waitpid(guard->pid, &status, WNOHANG))
+	constraint_remover_activate(remover);
+	while (!waitpid(remover->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void constraint_remover_activate(struct constraint_remover *guard)
+void constraint_remover_activate(struct constraint_remover *remover)
 {
-	cleanup_close(&guard->socket);
-	guard->socket = -1;
+	cleanup_close(&remover->socket);
+	remover->socket = -1;
 }

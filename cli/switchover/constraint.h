@@ -3,7 +3,7 @@
  * The temporary location constraint that drives a switchover, quorate-switchover.
  *
  * It prefers the destination and bans no node, so Pacemaker can still recover the resource
- * anywhere. Three mechanisms end it: the command removes it; a guard process removes it if the
+ * anywhere. Three mechanisms end it: the command removes it; a background process removes it if the
  * command cannot; and its rule expires if the node crashes.
  */
 #pragma once
@@ -44,28 +44,29 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 int constraint_remove(const char *rule, struct fault *fault);
 void constraint_free(struct move_constraint *constraint);
 
+/* That background process, which the manual calls the guard. */
 struct constraint_remover {
 	pid_t pid;
-	int socket; /* the guard takes over when this is closed */
+	int socket; /* the remover takes over when this is closed */
 };
 
 #define CONSTRAINT_REMOVER_INIT ((struct constraint_remover){0, -1})
 
-/* Starts the guard, before the constraint is created. Returns 0, or -errno with the fault set. */
-int constraint_remover_start(struct constraint_remover *guard, const struct move *move,
+/* Starts the remover, before the constraint is created. Returns 0, or -errno with the fault set. */
+int constraint_remover_start(struct constraint_remover *remover, const struct move *move,
 			     struct move_constraint *constraint, struct fault *fault);
 
-/* Ends the guard, because the command has removed the constraint. */
-void constraint_remover_cancel(struct constraint_remover *guard);
+/* Ends the remover, because the command has removed the constraint. */
+void constraint_remover_cancel(struct constraint_remover *remover);
 
 /*
- * Lets the guard take over, and waits for it until the deadline or one of the blocked signals. Returns
+ * Lets the remover take over, and waits for it until the deadline or one of the blocked signals. Returns
  * whether it has removed the constraint.
  */
-bool constraint_remover_await(struct constraint_remover *guard, const sigset_t *interrupts,
+bool constraint_remover_await(struct constraint_remover *remover, const sigset_t *interrupts,
 			      const struct deadline *deadline);
 
-/* A guard that has not been dismissed takes over. */
-void constraint_remover_activate(struct constraint_remover *guard);
+/* A remover that has not been cancelled takes over. */
+void constraint_remover_activate(struct constraint_remover *remover);
 
 #define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_activate)

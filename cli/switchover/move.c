@@ -103,9 +103,9 @@ static bool change_omits_constraint(const xmlNode *node, const void *context)
 {
 	const struct placement_change *change = context;
 
-	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_constraint_ids); i++)
-		if (change->omitted_constraint_ids[i] && xml_has_tag(node->parent, "constraints") &&
-		    xml_attr_equals(node, "id", change->omitted_constraint_ids[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_ids); i++)
+		if (change->omitted_ids[i] && xml_has_tag(node->parent, "constraints") &&
+		    xml_attr_equals(node, "id", change->omitted_ids[i]))
 			return true;
 	return false;
 }
@@ -170,12 +170,12 @@ void placement_release(struct placement *placement)
 bool move_includes_primitive(const struct move *move, const struct cib_resource *primitive)
 {
 	return resource_or_ancestor_has_id(primitive->element, move->resource) &&
-	       first_serving_node(&move->cluster_before->state, primitive->id);
+	       first_serving_node(&move->before->state, primitive->id);
 }
 
 bool move_has_arrived(const struct move *move, const struct cluster_state *state)
 {
-	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->before->cib)
 		if (move_includes_primitive(move, primitive) &&
 		    !is_serving_on(state, primitive->id, move->to))
 			return false;
@@ -184,7 +184,7 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
 
 const char *find_stopped_resource(const struct move *move, const struct cluster_state *state)
 {
-	const struct cluster_state *start = &move->cluster_before->state;
+	const struct cluster_state *start = &move->before->state;
 
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
@@ -211,10 +211,10 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 {
 	bool begun = false;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib) {
+	CIB_EACH_PRIMITIVE(primitive, &move->before->cib) {
 		if (primitive->promotable &&
 		    serving_instance_count(state, primitive->id) <
-			    serving_instance_count(&move->cluster_before->state, primitive->id))
+			    serving_instance_count(&move->before->state, primitive->id))
 			return false;
 		begun |= move_includes_primitive(move, primitive) &&
 			 is_assigned_to_target(move, state, primitive->id);
@@ -231,7 +231,7 @@ int move_would_reach_target(const struct move *move, const struct placement *now
 
 	if (r)
 		return r;
-	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->before->cib)
 		if (move_includes_primitive(move, primitive) &&
 		    !is_assigned_to_target(move, &next.state, primitive->id))
 			return 0;
@@ -239,18 +239,18 @@ int move_would_reach_target(const struct move *move, const struct placement *now
 }
 
 int move_has_failed(const struct move *move, const struct placement *now,
-		    struct move_failure_detector *watch, struct fault *fault)
+		    struct move_failure_detector *detector, struct fault *fault)
 {
 	int r;
 
-	if (!deadline_passed(&watch->next_simulation))
+	if (!deadline_passed(&detector->next_simulation))
 		return 0;
 	r = move_would_reach_target(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	watch->failures_in_a_row = r ? 0 : watch->failures_in_a_row + 1;
-	watch->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return watch->failures_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
+	detector->failures_in_a_row = r ? 0 : detector->failures_in_a_row + 1;
+	detector->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
+	return detector->failures_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
 }
 
 static int check_cluster_allows_move(const struct cluster_state *state, struct fault *fault)
@@ -273,7 +273,7 @@ static int check_cluster_allows_move(const struct cluster_state *state, struct f
 static int check_primitive_is_movable(struct move *move, const struct cib_resource *primitive,
 				      struct fault *fault)
 {
-	const struct cluster_state *state = &move->cluster_before->state;
+	const struct cluster_state *state = &move->before->state;
 
 	if (primitive->clone && !primitive->promotable)
 		return fault_set(
@@ -309,10 +309,10 @@ static int check_primitive_is_movable(struct move *move, const struct cib_resour
 static int refuse_move_between_primaries(const struct move *move,
 					 const struct cib_resource *database, struct fault *fault)
 {
-	const struct cib *cib = &move->cluster_before->cib;
+	const struct cib *cib = &move->before->cib;
 
 	if (!resource_has_agent(database, "ocf:quorate:mysql") || !database->promotable ||
-	    serving_instance_count(&move->cluster_before->state, database->id) < 2)
+	    serving_instance_count(&move->before->state, database->id) < 2)
 		return 0;
 	XML_EACH(c, cib_section(cib, "constraints"), "rsc_colocation") {
 		const char *id = xml_get_attr(c, "rsc"), *with = xml_get_attr(c, "with-rsc");
@@ -330,10 +330,9 @@ static int refuse_move_between_primaries(const struct move *move,
 
 int move_resolve_resource(struct move *move, const char *id, struct fault *fault)
 {
-	const struct cib *cib = &move->cluster_before->cib;
-	const struct resource_state *instance =
-		state_find_resource(&move->cluster_before->state, id);
-	const xmlNode *element = cib_element(cib, instance ? instance->id : id);
+	const struct cib *cib = &move->before->cib;
+	const struct resource_state *resource = state_find_resource(&move->before->state, id);
+	const xmlNode *element = cib_element(cib, resource ? resource->id : id);
 	int r;
 
 	if (!cib_element_is_resource(element))
@@ -341,7 +340,7 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
 	move->resource = cib_top_resource_id(cib, xml_get_attr(element, "id"));
 	if (xml_has_tag(cib_element(cib, move->resource), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
-	r = check_cluster_allows_move(&move->cluster_before->state, fault);
+	r = check_cluster_allows_move(&move->before->state, fault);
 	for (size_t i = 0; !r && i < cib->primitive_count; i++)
 		if (resource_or_ancestor_has_id(cib->primitives[i].element, move->resource))
 			r = check_primitive_is_movable(move, &cib->primitives[i], fault);

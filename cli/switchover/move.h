@@ -23,8 +23,8 @@ struct placement {
 int placement_read(struct fault *fault, struct placement *ret_placement);
 
 struct placement_change {
-	const char *added_constraint_xml;      /* XML of a constraint to add, or NULL */
-	const char *omitted_constraint_ids[2]; /* ids of constraints to omit, or NULL */
+	const char *added_constraint_xml; /* or NULL */
+	const char *omitted_ids[2];	  /* of constraints, or NULL */
 };
 
 /*
@@ -53,8 +53,8 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 			       const char *node);
 
 struct move {
-	const struct placement *cluster_before; /* the cluster before the move; owns the strings */
-	const char *resource;			/* id of the top-level resource */
+	const struct placement *before; /* the cluster before the move; owns the strings */
+	const char *resource;		/* id of the top-level resource */
 	bool promotable;
 	const char *from, *to; /* nodes; to is NULL until one is chosen */
 	long long timeout_ms, max_lag_ms;
@@ -100,7 +100,7 @@ int move_would_reach_target(const struct move *move, const struct placement *now
 
 struct move_failure_detector {
 	struct deadline next_simulation;
-	int failures_in_a_row; /* consecutive simulations that rejected the destination */
+	int failures_in_a_row; /* simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000
@@ -112,7 +112,7 @@ struct move_failure_detector {
  * destination despite the constraint, otherwise 0, or -errno with the fault set.
  */
 int move_has_failed(const struct move *move, const struct placement *now,
-		    struct move_failure_detector *watch, struct fault *fault);
+		    struct move_failure_detector *detector, struct fault *fault);
 
 /*
  * candidate.c checks move->to. Returns 0 with the constraint built and the predicted placement, -EPERM with the reason

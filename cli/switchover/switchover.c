@@ -21,7 +21,7 @@
 
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define MOVE_VERIFY_TIMEOUT_MS 30000
-/* how long the command waits for the guard after a signal, and after a timeout or an error */
+/* how long the command waits for the remover after a signal, and after a timeout or an error */
 #define SIGNAL_CLEANUP_TIMEOUT_MS 30000
 #define ERROR_CLEANUP_TIMEOUT_MS 10000
 
@@ -40,13 +40,12 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct move_constraint constraint;
-	struct placement initial_placement, predicted_placement,
-		last_placement; /* the snapshot precedes the move */
+	struct placement initial, predicted, latest; /* initial precedes the move */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
 	long long start_time_ms; /* clock_ms(CLOCK_MONOTONIC) */
-	long long duration_ms;	 /* milliseconds until the resource served on the destination */
+	long long duration_ms;	 /* until the resource served on the destination */
 	enum switchover_result result;
 	json_t *json_report; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
 };
@@ -54,9 +53,9 @@ struct switchover {
 static void switchover_release(struct switchover *s)
 {
 	constraint_free(&s->constraint);
-	placement_release(&s->initial_placement);
-	placement_release(&s->predicted_placement);
-	placement_release(&s->last_placement);
+	placement_release(&s->initial);
+	placement_release(&s->predicted);
+	placement_release(&s->latest);
 	json_release(&s->json_report);
 }
 
@@ -82,7 +81,7 @@ static void report_add_or_print(const struct switchover *s, const char *list, js
 static void report_plan(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cluster_state *start = &move->cluster_before->state;
+	const struct cluster_state *start = &move->before->state;
 
 	if (!s->json_report)
 		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
@@ -90,7 +89,7 @@ static void report_plan(struct switchover *s)
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
 		const char *from = first_serving_node(start, id),
-			   *to = first_serving_node(&s->predicted_placement.state, id);
+			   *to = first_serving_node(&s->predicted.state, id);
 		const char *action = start->resources[i].promotable ? "promote" : "move";
 
 		if (from && to && serving_instance_count(start, id) == 1 && strcmp(from, to) != 0)
@@ -147,7 +146,7 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 }
 
 /*
- * Pauses, then reads the cluster state into s->last_placement. Returns 0; -EINTR after a signal;
+ * Pauses, then reads the cluster state into s->latest. Returns 0; -EINTR after a signal;
  * -ETIMEDOUT with `timeout_reason` in the message after the deadline; or another -errno.
  */
 static int poll_cluster(struct switchover *s, const char *timeout_reason)
@@ -155,7 +154,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * NS_PER_MS};
 	const int number = sigtimedwait(&s->interrupt_signals, NULL, &pause);
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
-	struct placement previous = s->last_placement;
+	struct placement previous = s->latest;
 	int r;
 
 	if (number > 0)
@@ -168,8 +167,8 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	r = placement_read(&s->fault, &now);
 	if (r)
 		return r;
-	report_role_changes(s, previous.state.root ? &previous : &s->initial_placement, &now);
-	s->last_placement = now;
+	report_role_changes(s, previous.state.root ? &previous : &s->initial, &now);
+	s->latest = now;
 	now = previous;
 	return 0;
 }
@@ -177,15 +176,15 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 static int explain_failed_move(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cib *cib = &move->cluster_before->cib;
+	const struct cib *cib = &move->before->cib;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	for (size_t i = 0; !reason.length && i < cib->primitive_count; i++) {
 		const char *id = cib->primitives[i].id;
 		/* A failed stop or demotion on the old node also blocks the move. */
 		const xmlNode *failure =
-			state_last_failure(&s->last_placement.state, id, move->to) ?:
-				state_last_failure(&s->last_placement.state, id, move->from);
+			state_last_failure(&s->latest.state, id, move->to) ?:
+				state_last_failure(&s->latest.state, id, move->from);
 
 		if (failure && move_includes_primitive(move, &cib->primitives[i]))
 			buf_addf(&reason, " (%s on %s: %s)", xml_attr_or_empty(failure, "op_key"),
@@ -198,16 +197,16 @@ static int explain_failed_move(struct switchover *s)
 
 static int await_move_to_target(struct switchover *s)
 {
-	struct move_failure_detector watch = MOVE_FAILURE_DETECTOR_INIT;
+	struct move_failure_detector detector = MOVE_FAILURE_DETECTOR_INIT;
 	int r = 0;
 
 	while (!r) {
 		r = poll_cluster(s, "the move is not complete");
-		if (r || move_has_arrived(&s->move, &s->last_placement.state)) {
+		if (r || move_has_arrived(&s->move, &s->latest.state)) {
 			s->duration_ms = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 			return r;
 		}
-		r = move_has_failed(&s->move, &s->last_placement, &watch, &s->fault);
+		r = move_has_failed(&s->move, &s->latest, &detector, &s->fault);
 	}
 	return r < 0 ? r : explain_failed_move(s);
 }
@@ -220,13 +219,13 @@ static int await_move_to_target(struct switchover *s)
 static int await_stable_placement(struct switchover *s)
 {
 	for (;;) {
-		const char *stopped = find_stopped_resource(&s->move, &s->last_placement.state);
+		const char *stopped = find_stopped_resource(&s->move, &s->latest.state);
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
-		if (!stopped && move_has_arrived(&s->move, &s->last_placement.state))
-			r = move_would_reach_target(&s->move, &s->last_placement,
-						    MOVE_CONSTRAINT_ID, &s->fault);
+		if (!stopped && move_has_arrived(&s->move, &s->latest.state))
+			r = move_would_reach_target(&s->move, &s->latest, MOVE_CONSTRAINT_ID,
+						    &s->fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -262,8 +261,8 @@ static void block_signals(struct switchover *s)
 	(void)sigprocmask(SIG_BLOCK, &blocked, NULL);
 }
 
-/* Leaves a move of unknown outcome to the guard. A short one still ends before the command does. */
-static void await_background_move(const struct switchover *s, struct constraint_remover *guard,
+/* Leaves a move of unknown outcome to the remover. A short one still ends before the command does. */
+static void await_background_move(const struct switchover *s, struct constraint_remover *remover,
 				  int error)
 {
 	const struct deadline deadline =
@@ -274,7 +273,7 @@ static void await_background_move(const struct switchover *s, struct constraint_
 		stderr,
 		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
 		to);
-	if (!constraint_remover_await(guard, &s->interrupt_signals, &deadline))
+	if (!constraint_remover_await(remover, &s->interrupt_signals, &deadline))
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
@@ -283,31 +282,31 @@ static void await_background_move(const struct switchover *s, struct constraint_
 
 /*
  * Creates the constraint, waits for the move, removes the constraint and verifies that the resource stays.
- * After SIGINT, SIGTERM, SIGHUP, SIGQUIT, a timeout or an error, the guard finishes the move. These signals
+ * After SIGINT, SIGTERM, SIGHUP, SIGQUIT, a timeout or an error, the remover finishes the move. These signals
  * remain blocked afterwards. Returns 0, or -errno with the fault set.
  */
 static int move_resource(struct switchover *s)
 {
-	AUTO_CONSTRAINT_REMOVER struct constraint_remover guard = CONSTRAINT_REMOVER_INIT;
+	AUTO_CONSTRAINT_REMOVER struct constraint_remover remover = CONSTRAINT_REMOVER_INIT;
 	struct fault removal = FAULT_INIT;
 	int r, removed;
 
 	s->deadline = deadline_in(s->move.timeout_ms);
 	s->start_time_ms = clock_ms(CLOCK_MONOTONIC);
 	block_signals(s);
-	r = constraint_remover_start(&guard, &s->move, &s->constraint, &s->fault);
+	r = constraint_remover_start(&remover, &s->move, &s->constraint, &s->fault);
 	if (r)
 		return r;
 	r = constraint_create(&s->constraint, &s->move, &s->fault);
 	if (r == -EBUSY)
-		constraint_remover_cancel(&guard);
+		constraint_remover_cancel(&remover);
 	if (r)
 		return r;
 	r = await_move_to_target(s);
 	if (!r)
 		r = await_stable_placement(s);
 	if (r && r != -ECANCELED) {
-		await_background_move(s, &guard, r);
+		await_background_move(s, &remover, r);
 		return r;
 	}
 	removed = constraint_remove(s->constraint.rule_id.data, &removal);
@@ -318,7 +317,7 @@ static int move_resource(struct switchover *s)
 				 "cannot remove constraint %s, which will expire: %s",
 				 MOVE_CONSTRAINT_ID, removal.reason);
 	}
-	constraint_remover_cancel(&guard);
+	constraint_remover_cancel(&remover);
 	s->deadline = deadline_in(MOVE_VERIFY_TIMEOUT_MS);
 	if (!r)
 		r = poll_cluster(s, "cannot verify the result");
@@ -348,15 +347,14 @@ static int choose_destination(struct switchover *s)
 
 	for (const char **node = nodes; *node; node++) {
 		move->to = *node;
-		r = check_switchover_candidate(move, &s->constraint, &s->fault,
-					       &s->predicted_placement);
+		r = check_switchover_candidate(move, &s->constraint, &s->fault, &s->predicted);
 		if (r != -EPERM)
 			return r;
 		report_add_or_print(s, "skipped",
 				    json_pack("{s:o, s:o}", "node", json_sanitized_string(*node),
 					      "reason", json_sanitized_string(s->fault.reason)),
 				    "Skipping %s: %s\n", *node, s->fault.reason);
-		placement_release(&s->predicted_placement);
+		placement_release(&s->predicted);
 	}
 	move->to = NULL;
 	return fault_set(&s->fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
@@ -365,7 +363,7 @@ static int choose_destination(struct switchover *s)
 /* Warns about long writes on every database whose primary moves, also through a colocation. */
 static void warn_about_long_writes(struct switchover *s)
 {
-	const struct cluster_state *start = &s->initial_placement.state;
+	const struct cluster_state *start = &s->initial.state;
 
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id, *from = first_serving_node(start, id);
@@ -374,7 +372,7 @@ static void warn_about_long_writes(struct switchover *s)
 		double seconds;
 
 		if (!start->resources[i].promotable || !from ||
-		    is_serving_on(&s->predicted_placement.state, id, from) ||
+		    is_serving_on(&s->predicted.state, id, from) ||
 		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
 			continue;
 		seconds = json_get_number(node_report_by_name(status, from), "longest_write");
@@ -398,17 +396,16 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	 * Report another switchover first: it may be the reason why the resource is not active
 	 * anywhere.
 	 */
-	if (move->resource && check_no_other_switchover(&move->cluster_before->cib, &s->fault))
+	if (move->resource && check_no_other_switchover(&move->before->cib, &s->fault))
 		return -EBUSY;
 	if (r)
 		return r;
 	move->to = command_option_value(line, "to");
-	if (move->to && move_has_arrived(move, &move->cluster_before->state)) {
+	if (move->to && move_has_arrived(move, &move->before->state)) {
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
-	r = move->to ? check_switchover_candidate(move, &s->constraint, &s->fault,
-						  &s->predicted_placement) :
+	r = move->to ? check_switchover_candidate(move, &s->constraint, &s->fault, &s->predicted) :
 		       choose_destination(s);
 	if (r)
 		return r;
@@ -466,7 +463,7 @@ static int switchover_report_result(const struct command_line *line, const struc
 			    to ? " to " : "", to ? to : "", error);
 }
 
-/* After memory_exhausted(), the switchover has failed; the guard finishes a move that has begun. */
+/* After memory_exhausted(), the switchover has failed; the remover finishes a move that has begun. */
 static void switchover_on_exit(int status, void *unused)
 {
 	if (status == CLI_EXIT_CLUSTER_UNREADABLE)
@@ -489,13 +486,13 @@ static int switchover_run(const struct command_line *line)
 	if (command_has_option(line, "json"))
 		s.json_report = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
 					  "steps");
-	r = placement_read(&s.fault, &s.initial_placement);
+	r = placement_read(&s.fault, &s.initial);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
 				   s.fault.kind ? s.fault.reason : strerror(-r));
 		return CLI_EXIT_CLUSTER_UNREADABLE;
 	}
-	s.move.cluster_before = &s.initial_placement;
+	s.move.before = &s.initial;
 	(void)on_exit(switchover_on_exit, NULL);
 	return switchover_report_result(line, &s, switchover_perform(&s, line));
 }
