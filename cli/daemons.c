@@ -193,19 +193,19 @@ static json_t *query_daemon_health(const struct instance_state *instance,
 	return exit_if_alloc_failed(status);
 }
 
-void daemon_statuses_query(struct daemon_statuses *reports, const struct resource_state *resource,
+void daemon_statuses_query(struct daemon_statuses *statuses, const struct resource_state *resource,
 			   const struct deadline *deadline)
 {
 	STATE_EACH_INSTANCE(instance, resource) {
 		const enum agent_with_daemon agent = daemon_agent_of(instance->agent);
 
 		if (!instance->running || agent == DAEMON_NONE ||
-		    json_object_get(reports->by_instance_id, instance->id))
+		    json_object_get(statuses->by_instance_id, instance->id))
 			continue;
-		if (!*reports->local_node)
-			local_node_name(deadline, reports->local_node);
-		if (!strcmp(instance->node, reports->local_node))
-			json_put(reports->by_instance_id, instance->id,
+		if (!*statuses->local_node)
+			local_node_name(deadline, statuses->local_node);
+		if (!strcmp(instance->node, statuses->local_node))
+			json_put(statuses->by_instance_id, instance->id,
 				 query_daemon_health(instance, agent));
 	}
 }
@@ -223,7 +223,7 @@ const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *nod
 	return node_report_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
-#define append_health_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
+#define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
 /* The local mysql or rsync daemon collects the reports of all nodes. */
 static void add_replication_problems(const struct resource_state *resource, const char *id,
@@ -235,24 +235,24 @@ static void add_replication_problems(const struct resource_state *resource, cons
 
 	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
 	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))
-		append_health_problem(problems, "quorum is not confirmed on this node");
+		add_problem(problems, "quorum is not confirmed on this node");
 	STATE_EACH_INSTANCE(instance, reports ? resource : NULL)
 		if (instance->running && !strcmp(instance->id, id) &&
 		    !node_report_by_id_or_name(status, xml_child(instance->element, "node")))
-			append_health_problem(problems, "no status report from %s", instance->node);
+			add_problem(problems, "no status report from %s", instance->node);
 	JSON_EACH(report, reports) {
 		const char *node = json_string_or_empty(report, "node");
 
 		if (json_get_number(report, "errant") > 0)
-			append_health_problem(problems, "errant transactions on %s", node);
+			add_problem(problems, "errant transactions on %s", node);
 		if (*json_string_or_empty(report, "problem"))
-			append_health_problem(problems, "%s: %s", node,
-					      json_string_or_empty(report, "problem"));
+			add_problem(problems, "%s: %s", node,
+				    json_string_or_empty(report, "problem"));
 		if (json_get_bool(report, "stale"))
-			append_health_problem(problems, "not responding on %s", node);
+			add_problem(problems, "not responding on %s", node);
 		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
 			 !daemon_status_is_replicating(agent, status, report))
-			append_health_problem(problems, "not replicating on %s", node);
+			add_problem(problems, "not replicating on %s", node);
 	}
 }
 
@@ -268,11 +268,11 @@ static bool has_enough_live_servers(const json_t *service)
 static void add_balancer_problems(const json_t *status, json_t *problems)
 {
 	if (json_get_bool(status, "cut_off"))
-		append_health_problem(problems, "this node cannot reach any real server");
+		add_problem(problems, "this node cannot reach any real server");
 	JSON_EACH(service, json_object_get(status, "services"))
 		if (!has_enough_live_servers(service))
-			append_health_problem(problems, "too few real servers for %s",
-					      json_string_or_empty(service, "service"));
+			add_problem(problems, "too few real servers for %s",
+				    json_string_or_empty(service, "service"));
 }
 
 json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
@@ -282,16 +282,15 @@ json_t *daemon_health_problems(const struct resource_state *resource, const char
 	json_t *problems = json_array();
 
 	if (json_is_string(status))
-		append_health_problem(problems, "cannot determine its state on this node: %s",
-				      json_string_value(status));
+		add_problem(problems, "cannot determine its state on this node: %s",
+			    json_string_value(status));
 	if (agent == DAEMON_IPVS)
 		add_balancer_problems(status, problems);
 	else
 		add_replication_problems(resource, id, agent, status, problems);
 	if (agent == DAEMON_MYSQL && *json_string_or_empty(status, "error"))
-		append_health_problem(problems, "local server: %s",
-				      json_string_or_empty(status, "error"));
+		add_problem(problems, "local server: %s", json_string_or_empty(status, "error"));
 	if (agent == DAEMON_MYSQL && json_get_bool(status, "fenced"))
-		append_health_problem(problems, "writes are blocked on this node");
+		add_problem(problems, "writes are blocked on this node");
 	return problems;
 }

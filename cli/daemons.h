@@ -60,11 +60,11 @@ bool real_server_is_available(const json_t *server);
 struct daemon_statuses {
 	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. Borrowed. */
 	json_t *by_instance_id;
-	char local_node[256]; /* the local node; "" until it is needed */
+	char local_node[256]; /* "" until it is needed */
 };
 
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
-void daemon_statuses_query(struct daemon_statuses *reports, const struct resource_state *resource,
+void daemon_statuses_query(struct daemon_statuses *statuses, const struct resource_state *resource,
 			   const struct deadline *deadline);
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */

@@ -429,10 +429,9 @@ int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *
 	if (r)
 		return r;
 	cib.root = xmlDocGetRootElement(cib.document);
-	cib.configuration = xml_has_tag(cib.root, "cib") ? xml_child(cib.root, "configuration") :
-							   NULL;
+	cib.configuration = xml_child(cib.root, "configuration");
 	cib.status = xml_child(cib.root, "status");
-	if (!cib.configuration)
+	if (!xml_has_tag(cib.root, "cib") || !cib.configuration)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,
 			"cannot parse the CIB: expected <cib> with a <configuration> element");

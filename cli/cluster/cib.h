@@ -37,7 +37,7 @@ enum cib_tool_support {
 struct cib {
 	xmlDoc *document;
 	const xmlNode *root, *configuration, *status; /* status may be NULL */
-	struct cib_resource *primitives;	      /* the primitives; owned */
+	struct cib_resource *primitives;	      /* owned */
 	size_t primitive_count;
 	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;

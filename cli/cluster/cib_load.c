@@ -19,9 +19,8 @@
 /*
  * The size of the largest cluster that quorate examines. The time that Pacemaker's tools need grows with the
  * square of most of these numbers, and a few bytes such as clone-max=1000000 can make them enormous.
+ * docs/command.md and quorate(8) state these numbers.
  */
-
-/* docs/command.md and quorate(8) state these numbers. */
 #define CIB_NODES_MAX 1000
 #define RESOURCE_INSTANCES_MAX 8000
 #define INSTANCES_PER_RESOURCE_MAX 1000
@@ -47,8 +46,7 @@ struct size_limit {
 
 struct cib_size {
 	const struct cib *cib;
-	long long
-		*tag_member_counts; /* by cib_element_index(): the resources of a tag or template */
+	long long *member_counts; /* of each tag or template, by cib_element_index() */
 	long long elements, nodes, instances, max_instances_per_resource, expanded_constraints,
 		status_entries;
 };
@@ -109,22 +107,23 @@ static void count_status_entries(struct cib_size *size)
 
 static long long tag_member_count(const struct cib_size *size, const char *id)
 {
-	return MAX(size->tag_member_counts[cib_element_index(size->cib, id)], 1);
+	return MAX(size->member_counts[cib_element_index(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
 static long long count_expanded_constraints(const struct cib_size *size, const xmlNode *constraint)
 {
 	const char *dependent = xml_attr_or(constraint, "rsc", xml_get_attr(constraint, "then"));
-	const char *primary =
+	const char *prerequisite =
 		xml_attr_or(constraint, "with-rsc", xml_get_attr(constraint, "first"));
-	long long pairs = tag_member_count(size, dependent) * tag_member_count(size, primary),
+	long long pairs = tag_member_count(size, dependent) * tag_member_count(size, prerequisite),
 		  previous = 0;
 
 	if (xml_get_attr(constraint, "rsc-pattern"))
 		pairs = size->instances;
 	XML_EACH(reference, constraint, "resource_set") {
 		const xmlNode *set = cib_resolve_id_ref(size->cib, reference);
+		const char *score = xml_attr_or(set, "score", xml_get_attr(constraint, "score"));
 		long long members = 0;
 
 		XML_EACH(member, set, "resource_ref")
@@ -132,9 +131,7 @@ static long long count_expanded_constraints(const struct cib_size *size, const x
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
-		    (xml_has_tag(constraint, "rsc_colocation") &&
-		     cib_parse_score(xml_attr_or(set, "score", xml_get_attr(constraint, "score"))) <
-			     0))
+		    (xml_has_tag(constraint, "rsc_colocation") && cib_parse_score(score) < 0))
 			pairs += members * members / 2;
 		previous = members;
 		if (members > EXPANDED_CONSTRAINTS_MAX || pairs > EXPANDED_CONSTRAINTS_MAX)
@@ -143,8 +140,7 @@ static long long count_expanded_constraints(const struct cib_size *size, const x
 	return pairs;
 }
 
-static int check_limits_not_exceeded(const struct size_limit *limits, size_t count,
-				     struct fault *fault)
+static int check_size_limits(const struct size_limit *limits, size_t count, struct fault *fault)
 {
 	for (size_t i = 0; i < count; i++)
 		if (limits[i].actual > limits[i].max)
@@ -193,7 +189,7 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 			{starts_with(tag, "<!ENTITY"), 0, "entity declarations"},
 		};
 
-		r = check_limits_not_exceeded(limits, ARRAY_SIZE(limits), fault);
+		r = check_size_limits(limits, ARRAY_SIZE(limits), fault);
 		if (tag[1] == '/')
 			depth--;
 		else if (tag[1] != '!' && tag[1] != '?' && end[-1] != '/')
@@ -219,25 +215,25 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 		{size->elements, XML_ELEMENTS_MAX, "configuration elements"},
 	};
 
-	return check_limits_not_exceeded(limits, ARRAY_SIZE(limits), fault);
+	return check_size_limits(limits, ARRAY_SIZE(limits), fault);
 }
 
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
 static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
-	AUTO_FREE long long *tagged_counts = calloc(cib->element_count + 1, sizeof(long long));
-	struct cib_size size = {.cib = cib, .tag_member_counts = tagged_counts};
+	AUTO_FREE long long *counts = calloc(cib->element_count + 1, sizeof(long long));
+	const xmlNode *nodes = cib_section(cib, "nodes");
+	struct cib_size size = {.cib = cib, .member_counts = counts};
 	long long remote = 0;
 
-	if (!tagged_counts)
+	if (!counts)
 		return fault_no_memory(fault);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		size.elements++;
 		if (xml_has_tag(element, "obj_ref"))
-			tagged_counts[cib_element_index(cib,
-							xml_get_attr(element->parent, "id"))]++;
+			counts[cib_element_index(cib, xml_get_attr(element->parent, "id"))]++;
 		if (xml_get_attr(element, "template"))
-			tagged_counts[cib_element_index(cib, xml_get_attr(element, "template"))]++;
+			counts[cib_element_index(cib, xml_get_attr(element, "template"))]++;
 		if (xml_has_tag(element, "bundle"))
 			remote += bundle_replicas(element);
 		else if (xml_attr_equals(element, "name", "remote-node") ||
@@ -245,11 +241,10 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 			  xml_attr_equals(element, "type", "remote")))
 			remote++;
 	}
-	tagged_counts[cib->element_count] = 0;
-	XML_EACH(node, cib_section(cib, "nodes"), "node")
+	counts[cib->element_count] = 0;
+	XML_EACH(node, nodes, "node")
 		size.nodes += !xml_attr_equals(node, "type", "remote");
-	size.nodes = MAX(MAX(size.nodes + remote,
-			     (long long)xml_count_in_tree(cib_section(cib, "nodes"), "node")),
+	size.nodes = MAX(MAX(size.nodes + remote, (long long)xml_count_in_tree(nodes, "node")),
 			 (long long)xml_count_in_tree(cib->status, "node_state"));
 	count_resource_instances(&size);
 	count_status_entries(&size);

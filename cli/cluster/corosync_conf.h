@@ -39,8 +39,7 @@ long long corosync_total_votes(const struct record *settings);
 struct corosync_timeouts {
 	long long token_ms, consensus_ms; /* effective values, including token_coefficient */
 	long long failure_detection_ms;	  /* their sum: the time until a node failure is detected */
-	long long
-		qdevice_sync_ms; /* how long a quorum device may take to vote; 0 without a device */
+	long long qdevice_sync_ms;	  /* time limit for a quorum device's vote; 0 without one */
 };
 
 struct corosync_timeouts corosync_effective_timeouts(const struct record *settings);

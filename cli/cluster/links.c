@@ -45,18 +45,18 @@ static bool is_promoted_or_promote(const char *role)
 }
 
 /*
- * Adds the links between two sides of a constraint. `set` is the primary's resource set, whose
+ * Adds the dependencies between two sides of a constraint. `set` is the prerequisite's resource set, whose
  * options override the constraint's; it may be NULL.
  */
-static void dependencies_add(const struct cib *cib, struct dependencies *links,
+static void dependencies_add(const struct cib *cib, struct dependencies *list,
 			     const xmlNode *source, const xmlNode *set,
-			     struct constraint_side dependent, struct constraint_side primary)
+			     struct constraint_side dependent, struct constraint_side prerequisite)
 {
 	const char *kind = xml_attr_or(set, "kind", xml_get_attr(source, "kind"));
 	struct dependency link = {
 		.constraint_or_group = source,
 		.dependent_promoted = is_promoted_or_promote(dependent.role_or_action),
-		.prerequisite_promoted = is_promoted_or_promote(primary.role_or_action),
+		.prerequisite_promoted = is_promoted_or_promote(prerequisite.role_or_action),
 		.score = cib_parse_score(
 			xml_attr_or(set, "score", xml_attr_or(source, "score", "INFINITY"))),
 	};
@@ -67,14 +67,14 @@ static void dependencies_add(const struct cib *cib, struct dependencies *links,
 		link.mandatory = (kind ? !strcmp(kind, "Mandatory") : link.score != 0) &&
 				 cib_parse_bool(xml_get_attr(set, "require-all"), true) &&
 				 is_start_or_promote(dependent.role_or_action) &&
-				 is_start_or_promote(primary.role_or_action);
+				 is_start_or_promote(prerequisite.role_or_action);
 	while ((link.dependent = next_referenced_resource(cib, dependent.id, &one)))
 		for (const xmlNode *other = NULL;
-		     (link.prerequisite = next_referenced_resource(cib, primary.id, &other));)
-			ARRAY_PUSH(links->items, links->count, link);
+		     (link.prerequisite = next_referenced_resource(cib, prerequisite.id, &other));)
+			ARRAY_PUSH(list->items, list->count, link);
 }
 
-static struct constraint_side side_of_resource_ref(const xmlNode *reference)
+static struct constraint_side side_of_ref(const xmlNode *reference)
 {
 	const xmlNode *set = reference->parent;
 
@@ -88,27 +88,26 @@ static bool resource_set_is_sequential(const xmlNode *set)
 }
 
 /*
- * Links two resource sets. In a sequential set, only the first member depends on the other set, and
+ * Relates two resource sets. In a sequential set, only the first member depends on the other set, and
  * only the last member is depended on.
  */
-static void dependencies_add_set_pair(const struct cib *cib, struct dependencies *links,
+static void dependencies_add_set_pair(const struct cib *cib, struct dependencies *list,
 				      const xmlNode *source, const xmlNode *dependents,
-				      const xmlNode *primaries)
+				      const xmlNode *prerequisites)
 {
 	XML_EACH(dependent, dependents, "resource_ref") {
-		XML_EACH(primary, primaries, "resource_ref")
-			if (!resource_set_is_sequential(primaries) ||
-			    !xml_next_sibling(primary, "resource_ref"))
-				dependencies_add(cib, links, source, primaries,
-						 side_of_resource_ref(dependent),
-						 side_of_resource_ref(primary));
+		XML_EACH(prerequisite, prerequisites, "resource_ref")
+			if (!resource_set_is_sequential(prerequisites) ||
+			    !xml_next_sibling(prerequisite, "resource_ref"))
+				dependencies_add(cib, list, source, prerequisites,
+						 side_of_ref(dependent), side_of_ref(prerequisite));
 		if (resource_set_is_sequential(dependents))
 			break;
 	}
 }
 
-static void dependencies_add_resource_sets(const struct cib *cib, struct dependencies *links,
-					   const xmlNode *source)
+static void dependencies_add_sets(const struct cib *cib, struct dependencies *list,
+				  const xmlNode *source)
 {
 	const xmlNode *previous = NULL;
 
@@ -117,42 +116,42 @@ static void dependencies_add_resource_sets(const struct cib *cib, struct depende
 
 		XML_EACH(member, resource_set_is_sequential(set) ? set : NULL, "resource_ref")
 			if (xml_next_sibling(member, "resource_ref"))
-				dependencies_add(cib, links, source, set,
-						 side_of_resource_ref(
-							 xml_next_sibling(member, "resource_ref")),
-						 side_of_resource_ref(member));
+				dependencies_add(
+					cib, list, source, set,
+					side_of_ref(xml_next_sibling(member, "resource_ref")),
+					side_of_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
 		if (xml_has_tag(source, "rsc_order"))
-			dependencies_add_set_pair(cib, links, source, set, previous);
+			dependencies_add_set_pair(cib, list, source, set, previous);
 		else
-			dependencies_add_set_pair(cib, links, source, previous, set);
+			dependencies_add_set_pair(cib, list, source, previous, set);
 		previous = set;
 	}
 }
 
-static void dependencies_add_constraint(const struct cib *cib, struct dependencies *links,
+static void dependencies_add_constraint(const struct cib *cib, struct dependencies *list,
 					const xmlNode *source)
 {
 	const char *action = xml_get_attr(source, "first-action");
 
 	if (xml_has_tag(source, "rsc_order"))
 		dependencies_add(
-			cib, links, source, NULL,
+			cib, list, source, NULL,
 			(struct constraint_side){xml_get_attr(source, "then"),
 						 xml_attr_or(source, "then-action", action)},
 			(struct constraint_side){xml_get_attr(source, "first"), action});
 	else if (xml_has_tag(source, "rsc_colocation"))
-		dependencies_add(cib, links, source, NULL,
+		dependencies_add(cib, list, source, NULL,
 				 (struct constraint_side){xml_get_attr(source, "rsc"),
 							  xml_get_attr(source, "rsc-role")},
 				 (struct constraint_side){xml_get_attr(source, "with-rsc"),
 							  xml_get_attr(source, "with-rsc-role")});
 	else
 		return;
-	dependencies_add_resource_sets(cib, links, source);
+	dependencies_add_sets(cib, list, source);
 }
 
-void dependencies_read(const struct cib *cib, struct dependencies *links)
+void dependencies_read(const struct cib *cib, struct dependencies *list)
 {
 	for (size_t i = 1; i < cib->primitive_count; i++) {
 		const struct cib_resource *member = &cib->primitives[i];
@@ -161,31 +160,31 @@ void dependencies_read(const struct cib *cib, struct dependencies *links)
 		if (group && group == member[-1].group &&
 		    (cib_parse_bool(cib_own_meta_attr(cib, group, "ordered"), true) ||
 		     cib_parse_bool(cib_own_meta_attr(cib, group, "collocated"), true)))
-			dependencies_add(cib, links, group, NULL,
+			dependencies_add(cib, list, group, NULL,
 					 (struct constraint_side){member->id, NULL},
 					 (struct constraint_side){member[-1].id, NULL});
 	}
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		dependencies_add_constraint(cib, links, constraint);
-	hash_index_allocate(&links->by_dependent, links->count);
-	for (size_t i = links->count; i--;)
-		hash_index_add(&links->by_dependent, hash_text(links->items[i].dependent), i);
+		dependencies_add_constraint(cib, list, constraint);
+	hash_index_allocate(&list->by_dependent, list->count);
+	for (size_t i = list->count; i--;)
+		hash_index_add(&list->by_dependent, hash_text(list->items[i].dependent), i);
 }
 
-void dependencies_release(struct dependencies *links)
+void dependencies_release(struct dependencies *list)
 {
-	free(links->items);
-	hash_index_release(&links->by_dependent);
-	*links = DEPENDENCIES_INIT;
+	free(list->items);
+	hash_index_release(&list->by_dependent);
+	*list = DEPENDENCIES_INIT;
 }
 
-const struct dependency *dependencies_next(const struct dependencies *links, const char *dependent,
+const struct dependency *dependencies_next(const struct dependencies *list, const char *dependent,
 					   const struct dependency *after)
 {
-	size_t i = after ? hash_index_next(&links->by_dependent, (size_t)(after - links->items)) :
-			   hash_index_first(&links->by_dependent, hash_text(dependent));
+	size_t i = after ? hash_index_next(&list->by_dependent, (size_t)(after - list->items)) :
+			   hash_index_first(&list->by_dependent, hash_text(dependent));
 
-	while (i < links->count && strcmp(links->items[i].dependent, dependent) != 0)
-		i = hash_index_next(&links->by_dependent, i);
-	return i < links->count ? &links->items[i] : NULL;
+	while (i < list->count && strcmp(list->items[i].dependent, dependent) != 0)
+		i = hash_index_next(&list->by_dependent, i);
+	return i < list->count ? &list->items[i] : NULL;
 }

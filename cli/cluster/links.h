@@ -9,14 +9,13 @@
 
 #include "cli/cluster/cib.h"
 
-/* The dependent is ordered after the primary, or placed relative to it. */
+/* The dependent is ordered after the prerequisite, or placed relative to it. */
 struct dependency {
 	const xmlNode *constraint_or_group; /* <rsc_order>, <rsc_colocation> or <group> */
 	const char *dependent, *prerequisite;
-	bool dependent_promoted,
-		prerequisite_promoted; /* the link applies to that role or action */
-	long score;		       /* of a colocation */
-	bool mandatory;		       /* the dependent cannot be active unless the primary is */
+	bool dependent_promoted, prerequisite_promoted; /* it applies to that role or action */
+	long score;					/* of a colocation */
+	bool mandatory; /* the dependent cannot be active unless the prerequisite is */
 };
 
 struct dependencies {
@@ -27,9 +26,9 @@ struct dependencies {
 
 #define DEPENDENCIES_INIT ((struct dependencies){.items = NULL})
 
-void dependencies_read(const struct cib *cib, struct dependencies *links);
-void dependencies_release(struct dependencies *links);
+void dependencies_read(const struct cib *cib, struct dependencies *list);
+void dependencies_release(struct dependencies *list);
 
-/* Returns the first link with that dependent after the given one (NULL: from the start), or NULL. */
-const struct dependency *dependencies_next(const struct dependencies *links, const char *dependent,
+/* Returns the first dependency with that dependent after the given one (NULL: from the start), or NULL. */
+const struct dependency *dependencies_next(const struct dependencies *list, const char *dependent,
 					   const struct dependency *after);

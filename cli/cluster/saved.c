@@ -146,10 +146,10 @@ static void crm_mon_add_history(const struct crm_mon_document *to, const char *n
 
 	/* An operation in progress has the call-id -1. A failure shares its call-id with an earlier success. */
 	XML_EACH(operation, resource ? history : NULL, "lrm_rsc_op") {
-		const long later =
-			xml_attr_number(operation, "call-id") - xml_attr_number(last, "call-id");
+		const long call = xml_attr_number(operation, "call-id");
+		const long later = call - xml_attr_number(last, "call-id");
 
-		if (xml_attr_number(operation, "call-id") < 0)
+		if (call < 0)
 			continue;
 		if (operation_has_failed(operation))
 			crm_mon_add_failure(to, resource->id, node, operation);

@@ -82,8 +82,7 @@ static void schedule_find_deadlocked(struct scheduler_result *schedule)
 
 		if (actions[i].pending_inputs && resource &&
 		    word_is_in(xml_attr_or_empty(action, "operation"), "start promote"))
-			ARRAY_PUSH(schedule->deadlocked_resource_ids, schedule->deadlocked_count,
-				   resource);
+			ARRAY_PUSH(schedule->deadlocked_ids, schedule->deadlocked_count, resource);
 	}
 }
 
@@ -129,7 +128,7 @@ int schedule_simulate(const struct buf *cib, const struct deadline *deadline, st
 
 void schedule_release(struct scheduler_result *schedule)
 {
-	free(schedule->deadlocked_resource_ids);
+	free(schedule->deadlocked_ids);
 	xml_index_release(&schedule->actions);
 	xml_index_release(&schedule->scores);
 	xml_release(&schedule->simulate_output);
@@ -173,7 +172,7 @@ const char *schedule_action_node(const xmlNode *action)
 bool schedule_is_deadlocked(const struct scheduler_result *schedule, const char *resource)
 {
 	for (size_t i = 0; i < schedule->deadlocked_count; i++)
-		if (is_instance_of(schedule->deadlocked_resource_ids[i], resource))
+		if (is_instance_of(schedule->deadlocked_ids[i], resource))
 			return true;
 	return false;
 }

@@ -182,11 +182,11 @@ static bool failed_resource_is_promotable(const xmlNode *failure)
 /* A monitor also fails if it finds a healthy instance in the wrong role: exit code 0 or 8. */
 static const char *describe_exit_status(const xmlNode *failure)
 {
-	if (xml_attr_equals(failure, "task", "monitor") &&
-	    xml_attr_equals(failure, "exitcode", "8"))
+	const bool monitor = xml_attr_equals(failure, "task", "monitor");
+
+	if (monitor && xml_attr_equals(failure, "exitcode", "8"))
 		return "was unexpectedly running promoted";
-	if (xml_attr_equals(failure, "task", "monitor") &&
-	    xml_attr_equals(failure, "exitcode", "0"))
+	if (monitor && xml_attr_equals(failure, "exitcode", "0"))
 		return failed_resource_is_promotable(failure) ?
 			       "was unexpectedly running unpromoted" :
 			       "was unexpectedly running";
@@ -207,11 +207,12 @@ const char *state_failure_reason(const xmlNode *failure)
 static struct instance_state instance_state_from_xml(const struct cluster_state *state,
 						     const xmlNode *element)
 {
+	const char *role = xml_attr_or(element, "role", "Stopped");
 	struct instance_state instance = {
 		.element = element,
 		.id = xml_attr_or_empty(element, "id"),
 		.agent = xml_attr_or_empty(element, "resource_agent"),
-		.role = xml_attr_or(element, "role", "Stopped"),
+		.role = role,
 		.node = xml_get_attr(xml_child(element, "node"), "name"),
 		.pending_op = xml_get_attr(element, "pending"),
 		.failed = xml_attr_is_true(element, "failed"),
@@ -227,12 +228,10 @@ static struct instance_state instance_state_from_xml(const struct cluster_state 
 	/* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
 	instance.running &=
 		!instance.failed &&
-		word_is_in(instance.role,
-			   "Started Promoted Unpromoted Master Slave Promoting Demoting");
-	instance.promoted = instance.running && role_is_promoted(instance.role);
+		word_is_in(role, "Started Promoted Unpromoted Master Slave Promoting Demoting");
+	instance.promoted = instance.running && role_is_promoted(role);
 	/* crm_mon does not mark a bundle as promotable. */
-	instance.promotable |= role_is_promoted(instance.role) ||
-			       word_is_in(instance.role, "Unpromoted Slave");
+	instance.promotable |= role_is_promoted(role) || word_is_in(role, "Unpromoted Slave");
 	return instance;
 }
 
@@ -262,9 +261,8 @@ static int state_build_index(struct cluster_state *state)
 	}
 	for (size_t i = state->instance_count; i--;) {
 		struct instance_state *instance = &state->instances[i];
-		struct resource_state *resource =
-			&state->resources[state_find_resource(state, instance->id) -
-					  state->resources];
+		const ptrdiff_t index = state_find_resource(state, instance->id) - state->resources;
+		struct resource_state *resource = &state->resources[index];
 
 		instance->next = resource->instances;
 		resource->instances = instance;
@@ -294,11 +292,10 @@ int state_parse(const char *text, size_t length, struct fault *fault,
 	state.dc = xml_get_attr(dc, "name");
 	state.has_quorum = xml_attr_is_true(dc, "with_quorum");
 	XML_EACH(failure, state_section(&state, "failures"), "failure") {
+		const char *escaped = xml_attr_or_empty(failure, "exitreason");
 		AUTO_BUF struct buf reason = BUF_INIT;
 
-		xml_set_attr(failure, "exitreason",
-			     unescape_xml_entities(xml_attr_or_empty(failure, "exitreason"),
-						   &reason));
+		xml_set_attr(failure, "exitreason", unescape_xml_entities(escaped, &reason));
 	}
 	if (state_build_index(&state))
 		return fault_no_memory(fault);

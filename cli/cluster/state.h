@@ -35,9 +35,9 @@ struct resource_state {
 
 struct cluster_state {
 	xmlDoc *document;
-	const xmlNode *root;		/* <pacemaker-result>; NULL until the state has been read */
-	const xmlNode *cluster_options; /* <cluster_options> */
-	const char *dc;			/* NULL if there is none */
+	const xmlNode *root; /* <pacemaker-result>; NULL until the state has been read */
+	const xmlNode *cluster_options;
+	const char *dc;		  /* NULL if there is none */
 	const char *stale_reason; /* NULL unless state_detect_staleness() finds it out of date */
 	bool has_quorum;
 	struct instance_state *instances; /* owned, in crm_mon's order */

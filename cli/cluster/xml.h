@@ -25,11 +25,9 @@ void xml_release(xmlDoc **document);
 
 #define AUTO_XML CLEANUP(xml_release)
 
-/* If the attribute is missing, xml_get_attr() returns NULL and xml_attr_or() returns `fallback`. */
+/* Return the attribute's value; NULL, `fallback` and "" respectively if it is missing. */
 const char *xml_get_attr(const xmlNode *node, const char *name);
 const char *xml_attr_or(const xmlNode *node, const char *name, const char *fallback);
-
-/* Returns the attribute's value, or "" if it is missing. */
 const char *xml_attr_or_empty(const xmlNode *node, const char *name);
 
 bool xml_has_tag(const xmlNode *node, const char *name);

@@ -34,7 +34,7 @@
 #define MYSQL_UPGRADE_INFO_SIZE_MAX 256
 #define FULL_COPY_ERROR_PREFIX "failed a full copy cannot be installed: "
 
-#define KERNEL_MODULE_LIST_SIZE_MAX (16U << 20) /* bytes of a module list */
+#define KERNEL_MODULE_LIST_SIZE_MAX (16U << 20) /* bytes */
 #define HOST_QUERY_TIMEOUT_MS 30000		/* for all programs that are queried */
 
 /* needrestart's configuration is a Perl program, so only Perl can evaluate it. Prints the units that would be restarted. */
@@ -176,13 +176,12 @@ static const char *extract_version(char *text)
 /* mariadb-install-db and mariadb-upgrade record their version in the data directory. MariaDB 11.0 renamed the file. */
 static bool database_read_upgrade_info(const char *datadir, struct buf *info)
 {
+	const size_t limit = MYSQL_UPGRADE_INFO_SIZE_MAX;
 	AUTO_CLOSE int directory = -1;
 
 	return !untrusted_dir_open(datadir, &directory) &&
-	       (!untrusted_dir_read_file(directory, "mariadb_upgrade_info",
-					 MYSQL_UPGRADE_INFO_SIZE_MAX, info) ||
-		!untrusted_dir_read_file(directory, "mysql_upgrade_info",
-					 MYSQL_UPGRADE_INFO_SIZE_MAX, info));
+	       (!untrusted_dir_read_file(directory, "mariadb_upgrade_info", limit, info) ||
+		!untrusted_dir_read_file(directory, "mysql_upgrade_info", limit, info));
 }
 
 /* MySQL upgrades its data directory at startup, so only MariaDB is recorded. */

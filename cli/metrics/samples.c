@@ -150,8 +150,8 @@ static void add_daemon_sample(const struct daemon_sampler *s, const char *name, 
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
-static void add_sample_from_json(const struct daemon_sampler *s, const char *name,
-				 const json_t *object, const char *key, const char *help)
+static void add_json_sample(const struct daemon_sampler *s, const char *name, const json_t *object,
+			    const char *key, const char *help)
 {
 	const json_t *value = json_object_get(object, key);
 
@@ -184,8 +184,8 @@ static double count_in_sync_replicas(const struct daemon_sampler *s)
 static void add_mysql_server_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	if (json_member_equals(local, "role", "writer")) {
-		add_sample_from_json(s, "mysql_waiting_commits", local, "waiting",
-				     "Commits on the primary that wait for an acknowledgement.");
+		add_json_sample(s, "mysql_waiting_commits", local, "waiting",
+				"Commits on the primary that wait for an acknowledgement.");
 	} else {
 		add_daemon_sample(
 			s, "mysql_replicating",
@@ -194,13 +194,13 @@ static void add_mysql_server_samples(const struct daemon_sampler *s, const json_
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
 		if (!primary_report_is_stale(s))
-			add_sample_from_json(s, "mysql_replication_lag_seconds", local, "lag",
-					     "Replication lag of this replica.");
+			add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
+					"Replication lag of this replica.");
 	}
-	add_sample_from_json(s, "mysql_transactions_total", local, "transactions",
-			     "Transactions that this server has written or received.");
-	add_sample_from_json(s, "mysql_errant_transactions", local, "errant",
-			     "Transactions on this server that the primary lacks.");
+	add_json_sample(s, "mysql_transactions_total", local, "transactions",
+			"Transactions that this server has written or received.");
+	add_json_sample(s, "mysql_errant_transactions", local, "errant",
+			"Transactions on this server that the primary lacks.");
 }
 
 static void add_mysql_samples(const struct daemon_sampler *s, const json_t *local)
@@ -215,19 +215,19 @@ static void add_mysql_samples(const struct daemon_sampler *s, const json_t *loca
 			  "Whether the local server responds and is the primary.");
 	add_daemon_sample(s, "mysql_in_sync_replicas", count_in_sync_replicas(s),
 			  "Replicas that are replicating and in the in-sync set.");
-	add_sample_from_json(s, "mysql_writes_fenced", s->status, "fenced",
-			     "Whether writes were stopped on this node after a loss of quorum.");
-	add_sample_from_json(s, "mysql_epoch", s->status, "epoch",
-			     "The replication epoch, which each promotion increments.");
+	add_json_sample(s, "mysql_writes_fenced", s->status, "fenced",
+			"Whether writes were stopped on this node after a loss of quorum.");
+	add_json_sample(s, "mysql_epoch", s->status, "epoch",
+			"The replication epoch, which each promotion increments.");
 	if (up)
 		add_mysql_server_samples(s, local);
-	add_sample_from_json(s, "mysql_copy_wanted", local, "copying",
-			     "Whether this node waits for a full copy or receives one.");
-	add_sample_from_json(s, "mysql_copy_done_bytes", copy, "done",
-			     "Progress of the current phase of the full copy.");
+	add_json_sample(s, "mysql_copy_wanted", local, "copying",
+			"Whether this node waits for a full copy or receives one.");
+	add_json_sample(s, "mysql_copy_done_bytes", copy, "done",
+			"Progress of the current phase of the full copy.");
 	if (json_get_number(copy, "total") > 0)
-		add_sample_from_json(s, "mysql_copy_size_bytes", copy, "total",
-				     "Estimated size of the current phase of the full copy.");
+		add_json_sample(s, "mysql_copy_size_bytes", copy, "total",
+				"Estimated size of the current phase of the full copy.");
 }
 
 static void add_rsync_samples(const struct daemon_sampler *s, const json_t *local)
@@ -241,25 +241,25 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 			  "Whether this node is the source and accepts connections.");
 	add_daemon_sample(s, "rsync_in_sync_replicas", count_in_sync_replicas(s),
 			  "Targets that follow the source and have a complete copy.");
-	add_sample_from_json(s, "rsync_deletions_held", s->status, "held",
-			     "Whether deletions wait for the administrator.");
-	add_sample_from_json(
+	add_json_sample(s, "rsync_deletions_held", s->status, "held",
+			"Whether deletions wait for the administrator.");
+	add_json_sample(
 		s, "rsync_directory_rejected", s->status, "sick",
 		"Whether the safety checks reject the local directory until `quorate rsync accept`.");
-	add_sample_from_json(s, "rsync_pending_paths", local, "pending",
-			     "Changed paths that have not been replicated yet.");
+	add_json_sample(s, "rsync_pending_paths", local, "pending",
+			"Changed paths that have not been replicated yet.");
 	if (source)
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
 			  "Whether this target follows the source and has a complete copy.");
 	if (primary_node_report(DAEMON_RSYNC, s->status) && !primary_report_is_stale(s))
-		add_sample_from_json(s, "rsync_replication_lag_seconds", local, "lag",
-				     "Time since this target last matched the source.");
-	add_sample_from_json(s, "rsync_pass_done_paths", pass, "done",
-			     "Paths that the running pass has processed.");
+		add_json_sample(s, "rsync_replication_lag_seconds", local, "lag",
+				"Time since this target last matched the source.");
+	add_json_sample(s, "rsync_pass_done_paths", pass, "done",
+			"Paths that the running pass has processed.");
 	if (json_get_number(pass, "total") > 0)
-		add_sample_from_json(s, "rsync_pass_size_paths", pass, "total",
-				     "Estimated number of paths in the running pass.");
+		add_json_sample(s, "rsync_pass_size_paths", pass, "total",
+				"Estimated number of paths in the running pass.");
 }
 
 /* Returns whether the server can receive new connections. */

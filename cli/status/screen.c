@@ -202,10 +202,10 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 	return text->data;
 }
 
-void screen_print(const json_t *summary, bool colours, struct buf *text)
+void screen_print(const json_t *summary, bool use_colours, struct buf *text)
 {
 	const bool quorum = json_get_bool(summary, "quorum");
-	struct status_screen screen = {text, colours, "Quorum"};
+	struct status_screen screen = {text, use_colours, "Quorum"};
 
 	print_status_row(&screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"),
 			 !quorum);

@@ -23,4 +23,4 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 			     const json_t *item, struct buf *text);
 
 /* With colours, problems are printed in red. */
-void screen_print(const json_t *summary, bool colours, struct buf *text);
+void screen_print(const json_t *summary, bool use_colours, struct buf *text);

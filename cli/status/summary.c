@@ -42,12 +42,12 @@ struct resource_row {
 	const struct cib_resource *primitive; /* NULL for an orphan or a bundle's own resource */
 	const char *id, *agent;
 	const json_t *daemon_status; /* see status_input */
-	json_t *status_notes;
+	json_t *notes;		     /* "conditions" in the summary */
 	bool healthy;
 };
 
 PRINTF_LIKE(3, 4)
-static void row_add_status_note(struct resource_row *entry, bool healthy, const char *format, ...)
+static void row_add_note(struct resource_row *row, bool healthy, const char *format, ...)
 {
 	va_list arguments;
 	AUTO_JSON json_t *text = NULL;
@@ -55,11 +55,11 @@ static void row_add_status_note(struct resource_row *entry, bool healthy, const 
 	va_start(arguments, format);
 	text = json_vsprintf(format, arguments);
 	va_end(arguments);
-	entry->healthy &= healthy;
-	JSON_EACH(condition, entry->status_notes)
-		if (json_equal(text, condition))
+	row->healthy &= healthy;
+	JSON_EACH(note, row->notes)
+		if (json_equal(text, note))
 			return;
-	json_append(entry->status_notes, json_incref(text));
+	json_append(row->notes, json_incref(text));
 }
 
 static bool role_is_unpromoted(const char *role)
@@ -67,13 +67,13 @@ static bool role_is_unpromoted(const char *role)
 	return word_is_in(role, "Unpromoted Slave");
 }
 
-/* Returns the nodes on which the entry is active in a role that passes the test (NULL: any). */
-static json_t *active_nodes(const struct resource_row *entry, bool (*test)(const char *role))
+/* Returns the nodes on which the row is active in a role that passes the test (NULL: any). */
+static json_t *active_nodes(const struct resource_row *row, bool (*test)(const char *role))
 {
 	json_t *list = json_array();
 
-	STATE_EACH_INSTANCE(instance, entry->resource)
-		if (!strcmp(instance->id, entry->id) &&
+	STATE_EACH_INSTANCE(instance, row->resource)
+		if (!strcmp(instance->id, row->id) &&
 		    xml_attr_is_true(instance->element, "active") &&
 		    (!test || test(instance->role)))
 			XML_EACH(node, instance->element, "node")
@@ -81,47 +81,47 @@ static json_t *active_nodes(const struct resource_row *entry, bool (*test)(const
 	return list;
 }
 
-static bool row_is_promotable(const struct resource_row *entry)
+static bool row_is_promotable(const struct resource_row *row)
 {
-	return entry->resource->promotable || (entry->primitive && entry->primitive->promotable);
+	return row->resource->promotable || (row->primitive && row->primitive->promotable);
 }
 
 /* Returns the node on which the resource is active, or promoted if it is promotable; or null. */
-static json_t *serving_node(const struct resource_row *entry)
+static json_t *serving_node(const struct resource_row *row)
 {
 	AUTO_JSON json_t *nodes =
-		active_nodes(entry, row_is_promotable(entry) ? role_is_promoted : NULL);
+		active_nodes(row, row_is_promotable(row) ? role_is_promoted : NULL);
 
 	return json_incref(json_array_get(nodes, 0)) ?: json_null();
 }
 
-static const char *row_resource_parameter(const struct resource_row *entry, const char *name)
+static const char *row_parameter(const struct resource_row *row, const char *name)
 {
-	if (!entry->primitive)
+	if (!row->primitive)
 		return "";
-	return cib_parameter(entry->input->cib, entry->primitive, name) ?: "";
+	return cib_parameter(row->input->cib, row->primitive, name) ?: "";
 }
 
 /* Returns a number that the resource's daemon publishes as a node attribute, or null. */
-static json_t *row_node_attr_number(const struct resource_row *entry, const char *node,
+static json_t *row_node_attr_number(const struct resource_row *row, const char *node,
 				    const char *suffix)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 	const char *value;
 	long long number;
 
-	buf_addf(&name, "%s%s", entry->id, suffix);
-	value = state_node_attr(entry->input->state, node, name.data);
-	if (!value || !state_node_is_online(entry->input->state, node) ||
+	buf_addf(&name, "%s%s", row->id, suffix);
+	value = state_node_attr(row->input->state, node, name.data);
+	if (!value || !state_node_is_online(row->input->state, node) ||
 	    num_parse(value, 0, LLONG_MAX, &number))
 		return json_null();
 	return json_integer(number);
 }
 
-static json_t *summarize_vip_resource(struct resource_row *entry)
+static json_t *summarize_vip_resource(struct resource_row *row)
 {
-	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "ip",
-			 row_resource_parameter(entry, "ip"), "node", serving_node(entry));
+	return json_pack("{s:s, s:s, s:o}", "resource", row->id, "ip", row_parameter(row, "ip"),
+			 "node", serving_node(row));
 }
 
 /* Counts a service's real servers and lists those that are down. */
@@ -147,44 +147,44 @@ static json_t *summarize_ipvs_service(const json_t *service)
 			 (int)count, "dead", dead);
 }
 
-static json_t *summarize_ipvs_resource(struct resource_row *entry)
+static json_t *summarize_ipvs_resource(struct resource_row *row)
 {
 	json_t *list = json_array();
 
-	JSON_EACH(service, json_object_get(entry->daemon_status, "services"))
+	JSON_EACH(service, json_object_get(row->daemon_status, "services"))
 		json_append(list, summarize_ipvs_service(service));
-	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
-			 "standbys", active_nodes(entry, role_is_unpromoted), "services", list);
+	return json_pack("{s:s, s:o, s:o, s:o}", "resource", row->id, "node", serving_node(row),
+			 "standbys", active_nodes(row, role_is_unpromoted), "services", list);
 }
 
 /*
  * A hung daemon leaves its node attributes unchanged, so they never prove that a copy is in sync. They are
  * the only source of the lag on a node that runs no daemon.
  */
-static json_t *summarize_rsync_target(const struct resource_row *entry, const char *node)
+static json_t *summarize_rsync_target(const struct resource_row *row, const char *node)
 {
-	const json_t *report = node_report_by_id_or_name(
-		entry->daemon_status, state_find_node(entry->input->state, node));
+	const json_t *report = node_report_by_id_or_name(row->daemon_status,
+							 state_find_node(row->input->state, node));
 	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
 
-	if (!entry->daemon_status)
+	if (!row->daemon_status)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
-				 row_node_attr_number(entry, node, "-lag"), "pending",
-				 row_node_attr_number(entry, node, "-pending"), "in_sync");
+				 row_node_attr_number(row, node, "-lag"), "pending",
+				 row_node_attr_number(row, node, "-pending"), "in_sync");
 	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
 			 json_object_get(current, "lag"), "pending",
 			 json_object_get(current, "pending"), "in_sync",
 			 current ? json_boolean(!daemon_status_replica_problem(
-					   DAEMON_RSYNC, entry->daemon_status, current)) :
+					   DAEMON_RSYNC, row->daemon_status, current)) :
 				   json_null());
 }
 
 /* Returns the nodes' reports of paths that are not replicated, or NULL if there are none. */
-static json_t *row_unreplicated_paths(const struct resource_row *entry)
+static json_t *row_unreplicated_paths(const struct resource_row *row)
 {
 	AUTO_JSON json_t *omissions = json_array();
 
-	JSON_EACH(report, json_object_get(entry->daemon_status, "nodes")) {
+	JSON_EACH(report, json_object_get(row->daemon_status, "nodes")) {
 		const char *paths =
 			skip_prefix(json_string_or_empty(report, "error"), "not replicated: ");
 
@@ -196,28 +196,28 @@ static json_t *row_unreplicated_paths(const struct resource_row *entry)
 	return json_array_size(omissions) ? TAKE_PTR(omissions) : NULL;
 }
 
-static json_t *summarize_rsync_resource(struct resource_row *entry)
+static json_t *summarize_rsync_resource(struct resource_row *row)
 {
-	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
+	AUTO_JSON json_t *nodes = active_nodes(row, role_is_unpromoted);
 	json_t *copies = json_array();
 
 	JSON_EACH(node, nodes)
-		json_append(copies, summarize_rsync_target(entry, json_string_value(node)));
-	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", entry->id, "directory",
-			 row_resource_parameter(entry, "directory"), "node", serving_node(entry),
-			 "copies", copies, "omitted", row_unreplicated_paths(entry));
+		json_append(copies, summarize_rsync_target(row, json_string_value(node)));
+	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", row->id, "directory",
+			 row_parameter(row, "directory"), "node", serving_node(row), "copies",
+			 copies, "omitted", row_unreplicated_paths(row));
 }
 
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */
-static json_t *summarize_mysql_resource(struct resource_row *entry)
+static json_t *summarize_mysql_resource(struct resource_row *row)
 {
-	const char *copy = json_string_or_empty(entry->daemon_status, "copy");
-	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
+	const char *copy = json_string_or_empty(row->daemon_status, "copy");
+	AUTO_JSON json_t *nodes = active_nodes(row, role_is_unpromoted);
 	json_t *replicas = json_array();
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
-		const json_t *report = node_report_by_name(entry->daemon_status, node);
+		const json_t *report = node_report_by_name(row->daemon_status, node);
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
@@ -226,26 +226,26 @@ static json_t *summarize_mysql_resource(struct resource_row *entry)
 						json_object_get(report, "in_sync")));
 	}
 	if (*copy)
-		row_add_status_note(entry, true, "copy: %s", copy);
-	return json_pack("{s:s, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
+		row_add_note(row, true, "copy: %s", copy);
+	return json_pack("{s:s, s:o, s:o}", "resource", row->id, "node", serving_node(row),
 			 "replicas", replicas);
 }
 
-static json_t *summarize_fence_device(struct resource_row *entry)
+static json_t *summarize_fence_device(struct resource_row *row)
 {
-	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "agent", entry->agent, "node",
-			 serving_node(entry));
+	return json_pack("{s:s, s:s, s:o}", "resource", row->id, "agent", row->agent, "node",
+			 serving_node(row));
 }
 
-static json_t *summarize_other_resource(struct resource_row *entry)
+static json_t *summarize_other_resource(struct resource_row *row)
 {
-	return json_pack("{s:s, s:s}", "resource", entry->id, "agent", entry->agent);
+	return json_pack("{s:s, s:s}", "resource", row->id, "agent", row->agent);
 }
 
 /* The first prefix that matches the agent's name applies. */
 static const struct resource_kind {
 	const char *agent_prefix, *json_path;
-	json_t *(*summarize)(struct resource_row *entry);
+	json_t *(*summarize)(struct resource_row *row);
 } resource_kinds[] = {
 	{"ocf:quorate:vip", "addresses", summarize_vip_resource},
 	{"ocf:quorate:floatip", "addresses", summarize_vip_resource},
@@ -257,9 +257,9 @@ static const struct resource_kind {
 	{"", "others", summarize_other_resource},
 };
 
-static void add_instance_status_notes(struct resource_row *entry,
-				      const struct instance_state *instance)
+static void add_instance_notes(struct resource_row *row, const struct instance_state *instance)
 {
+	const struct cluster_state *state = row->input->state;
 	const xmlNode *element = instance->element;
 	AUTO_BUF struct buf nodes = BUF_INIT;
 	const char *node;
@@ -268,69 +268,64 @@ static void add_instance_status_notes(struct resource_row *entry,
 		const char *name = xml_attr_or_empty(on, "name");
 
 		buf_addf(&nodes, "%s%s", nodes.length ? " " : "", name);
-		if (!state_node_is_online(entry->input->state, name))
-			row_add_status_note(
-				entry, false, "%s is %s", name,
-				state_node_status(state_find_node(entry->input->state, name)));
+		if (!state_node_is_online(state, name))
+			row_add_note(row, false, "%s is %s", name,
+				     state_node_status(state_find_node(state, name)));
 	}
 	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
-		row_add_status_note(entry, false, "failed on %s", node);
+		row_add_note(row, false, "failed on %s", node);
 	if (xml_attr_is_true(element, "failure_ignored"))
-		row_add_status_note(entry, false, "failure ignored on %s", node);
+		row_add_note(row, false, "failure ignored on %s", node);
 	if (xml_attr_is_true(element, "blocked"))
-		row_add_status_note(entry, false, "blocked");
+		row_add_note(row, false, "blocked");
 	else if (!instance->managed)
-		row_add_status_note(entry, false, "%s",
-				    xml_attr_is_true(element, "maintenance") ? "maintenance" :
-									       "unmanaged");
+		row_add_note(row, false, "%s",
+			     xml_attr_is_true(element, "maintenance") ? "maintenance" :
+									"unmanaged");
 	if (instance->orphaned && instance->node)
-		row_add_status_note(entry, false, "orphaned on %s", node);
+		row_add_note(row, false, "orphaned on %s", node);
 	if (cib_parse_score(xml_get_attr(element, "nodes_running_on")) > 1)
-		row_add_status_note(entry, false, "active on more than one node");
+		row_add_note(row, false, "active on more than one node");
 	if (xml_get_attr(element, "locked_to"))
-		row_add_status_note(entry, false, "locked to %s",
-				    xml_get_attr(element, "locked_to"));
+		row_add_note(row, false, "locked to %s", xml_get_attr(element, "locked_to"));
 	if (instance->pending_op || (strstr(instance->role, "ing") && instance->node))
-		row_add_status_note(entry, true, "%s on %s",
-				    instance->pending_op ? instance->pending_op : instance->role,
-				    node);
+		row_add_note(row, true, "%s on %s", instance->pending_op ?: instance->role, node);
 }
 
-/* Adds the conditions of all instances. Returns whether the entry is disabled. */
-static bool add_resource_status_notes(struct resource_row *entry)
+/* Adds the notes of all instances. Returns whether the row is disabled. */
+static bool add_resource_notes(struct resource_row *row)
 {
 	AUTO_JSON json_t *problems =
-		daemon_health_problems(entry->resource, entry->id, entry->daemon_status);
+		daemon_health_problems(row->resource, row->id, row->daemon_status);
 	const char *role = NULL;
 	size_t count = 0, stopped = 0;
 	bool running = false, disabled;
 
-	STATE_EACH_INSTANCE(instance, entry->resource) {
-		if (strcmp(instance->id, entry->id) != 0 || (instance->orphaned && !instance->node))
+	STATE_EACH_INSTANCE(instance, row->resource) {
+		if (strcmp(instance->id, row->id) != 0 || (instance->orphaned && !instance->node))
 			continue;
-		add_instance_status_notes(entry, instance);
+		add_instance_notes(row, instance);
 		role = xml_attr_or(instance->element, "target_role", role);
 		running |= instance->running;
 		stopped += !instance->node;
 		count++;
 	}
-	if (!role && entry->primitive)
-		role = cib_meta_attr(entry->input->cib, entry->primitive, "target-role");
+	if (!role && row->primitive)
+		role = cib_meta_attr(row->input->cib, row->primitive, "target-role");
 	disabled = !count || (role && !strcasecmp(role, "Stopped"));
 	if (disabled && running)
-		row_add_status_note(entry, true, "disabled");
+		row_add_note(row, true, "disabled");
 	if (stopped && stopped < count)
-		row_add_status_note(entry, true, "%zu of %zu instances stopped", stopped, count);
-	if (!disabled && running && row_is_promotable(entry) && !entry->resource->promoted)
-		row_add_status_note(entry, false, "not promoted");
-	if (row_is_promotable(entry) &&
-	    resource_is_multiply_active(entry->input->state, entry->input->cib, entry->resource))
-		row_add_status_note(entry, false,
-				    "promoted on more nodes than promoted-max allows");
+		row_add_note(row, true, "%zu of %zu instances stopped", stopped, count);
+	if (!disabled && running && row_is_promotable(row) && !row->resource->promoted)
+		row_add_note(row, false, "not promoted");
+	if (row_is_promotable(row) &&
+	    resource_is_multiply_active(row->input->state, row->input->cib, row->resource))
+		row_add_note(row, false, "promoted on more nodes than promoted-max allows");
 	JSON_EACH(problem, problems)
-		row_add_status_note(entry, false, "%s", json_string_value(problem));
-	entry->healthy &= running || disabled;
+		row_add_note(row, false, "%s", json_string_value(problem));
+	row->healthy &= running || disabled;
 	return disabled;
 }
 
@@ -338,29 +333,29 @@ static void summary_add_resource(struct status_summary *summary, const struct in
 {
 	const struct status_input *input = summary->input;
 	const struct resource_state *resource = state_find_resource(input->state, first->id);
-	struct resource_row entry = {
+	struct resource_row row = {
 		.input = input,
 		.resource = resource,
 		.primitive = cib_find_primitive(input->cib, resource->id),
 		.id = first->id,
 		.agent = first->agent,
 		.daemon_status = json_object_get(input->daemon_statuses, first->id),
-		.status_notes = json_array(),
+		.notes = json_array(),
 		.healthy = true,
 	};
-	const bool disabled = add_resource_status_notes(&entry);
+	const bool disabled = add_resource_notes(&row);
 	size_t kind = 0;
 	json_t *item;
 
-	while (!starts_with(entry.agent, resource_kinds[kind].agent_prefix))
+	while (!starts_with(row.agent, resource_kinds[kind].agent_prefix))
 		kind++;
-	item = resource_kinds[kind].summarize(&entry);
-	json_put(item, "nodes", active_nodes(&entry, NULL));
+	item = resource_kinds[kind].summarize(&row);
+	json_put(item, "nodes", active_nodes(&row, NULL));
 	json_put(item, "promoted",
-		 row_is_promotable(&entry) ? active_nodes(&entry, role_is_promoted) : json_null());
+		 row_is_promotable(&row) ? active_nodes(&row, role_is_promoted) : json_null());
 	json_put(item, "disabled", json_boolean(disabled));
-	json_put(item, "conditions", entry.status_notes);
-	summary_add_item(summary, resource_kinds[kind].json_path, entry.healthy, item);
+	json_put(item, "conditions", row.notes);
+	summary_add_item(summary, resource_kinds[kind].json_path, row.healthy, item);
 }
 
 /* Notices are abnormal states that crm_mon shows outside its lists of nodes, resources and failures. */

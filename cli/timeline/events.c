@@ -20,8 +20,8 @@
 #define TIMESTAMP_UNIX_DIGITS 10
 
 #define FENCE_ERROR_AGE_MAX_MS 60000
-#define FALLBACK_FENCE_ERROR_PREFIX                                                                \
-	"the agent " /* precedes the result of an agent that printed no error */
+/* precedes the result of an agent that printed no error */
+#define FALLBACK_FENCE_ERROR_PREFIX "the agent "
 
 /* Adds a fraction of a second of any length. Returns the text after it. */
 static const char *timestamp_parse_fraction(const char *text, struct timestamp *stamp)
@@ -132,29 +132,29 @@ const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_
  * the private node attribute fencing-error, whose changes every node logs.
  */
 
-static struct fence_agent_error *fence_error_find(struct fence_agent_errors *outputs,
+static struct fence_agent_error *fence_error_find(struct fence_agent_errors *errors,
 						  const struct fence_error_source *source)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++)
-		if (!strcmp(outputs->items[i].event.error_source.pid, source->pid) &&
-		    !strcmp(outputs->items[i].event.error_source.node, source->node))
-			return &outputs->items[i];
+	for (size_t i = 0; i < ARRAY_SIZE(errors->items); i++)
+		if (!strcmp(errors->items[i].event.error_source.pid, source->pid) &&
+		    !strcmp(errors->items[i].event.error_source.node, source->node))
+			return &errors->items[i];
 	return NULL;
 }
 
 /* Replaces the oldest entry if the process is not known yet. */
-static struct fence_agent_error *fence_error_find_or_add(struct fence_agent_errors *outputs,
+static struct fence_agent_error *fence_error_find_or_add(struct fence_agent_errors *errors,
 							 const struct event *event)
 {
-	struct fence_agent_error *output = fence_error_find(outputs, &event->error_source);
+	struct fence_agent_error *entry = fence_error_find(errors, &event->error_source);
 
-	if (!output) {
-		output = &outputs->items[outputs->next_ring_index++ % ARRAY_SIZE(outputs->items)];
-		*output = (struct fence_agent_error){.event = *event};
-		*output->event.node_or_reason = '\0';
+	if (!entry) {
+		entry = &errors->items[errors->next_ring_index++ % ARRAY_SIZE(errors->items)];
+		*entry = (struct fence_agent_error){.event = *event};
+		*entry->event.node_or_reason = '\0';
 	}
-	output->event.timestamp = event->timestamp;
-	return output;
+	entry->event.timestamp = event->timestamp;
+	return entry;
 }
 
 /* Copies the text up to the last occurrence of a phrase, or else up to the end of the line. */
@@ -171,35 +171,34 @@ static void copy_until_last_match(const char *text, const char *end, char to[EVE
  * "fence_ipmilan[7] stderr: [ TEXT ]". A stock agent states the cause in its first line that is marked
  * "ERROR:". Without such a mark, the last line counts.
  */
-static bool parse_fence_agent_stderr(struct fence_agent_errors *outputs, const char *line,
+static bool parse_fence_agent_stderr(struct fence_agent_errors *errors, const char *line,
 				     struct event *event)
 {
 	static const char marker[] = "] stderr: [ ";
 	const char *text = strstr(line, marker), *start = text, *error_marker;
-	struct fence_agent_error *output;
+	struct fence_error_source *source = &event->error_source;
+	char *reason = event->node_or_reason;
+	struct fence_agent_error *entry;
 
 	while (start && start > line && start[-1] != ' ' && start[-1] != '\t')
 		start--;
-	if (!start || sscanf(start, "%63[^[][%11[0-9]]", event->error_source.agent,
-			     event->error_source.pid) != 2)
+	if (!start || sscanf(start, "%63[^[][%11[0-9]]", source->agent, source->pid) != 2)
 		return false;
 	text += strlen(marker);
 	error_marker = text_after(text, "ERROR: ");
-	copy_until_last_match(error_marker ?: text, " ]", event->node_or_reason);
-	output = fence_error_find_or_add(outputs, event);
+	copy_until_last_match(error_marker ?: text, " ]", reason);
+	entry = fence_error_find_or_add(errors, event);
 	/* Stock agents warn about the options that Pacemaker adds, whether or not they fail. */
-	if (!output->has_error_prefix &&
-	    event->node_or_reason[strspn(event->node_or_reason, " ]")] &&
-	    !strstr(event->node_or_reason, "Ignoring unknown option")) {
-		memcpy(output->event.node_or_reason, event->node_or_reason,
-		       sizeof(event->node_or_reason));
-		output->has_error_prefix = error_marker;
+	if (!entry->has_error_prefix && reason[strspn(reason, " ]")] &&
+	    !strstr(reason, "Ignoring unknown option")) {
+		memcpy(entry->event.node_or_reason, reason, EVENT_DETAIL_MAX);
+		entry->has_error_prefix = error_marker;
 	}
 	return true;
 }
 
 /* "Setting fencing-error[n1]: OLD -> v1 fence_hetzner[7] n3: TEXT | from n1 ..."; "*" is no target. */
-static bool parse_fence_error_attr(struct fence_agent_errors *outputs, const char *line,
+static bool parse_fence_error_attr(struct fence_agent_errors *errors, const char *line,
 				   struct event *event)
 {
 	const char *name = strstr(line, "Setting fencing-error["),
@@ -216,19 +215,19 @@ static bool parse_fence_error_attr(struct fence_agent_errors *outputs, const cha
 			      event->node_or_reason);
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
-	*fence_error_find_or_add(outputs, event) = (struct fence_agent_error){
+	*fence_error_find_or_add(errors, event) = (struct fence_agent_error){
 		.event = *event, .event_emitted = event->kind == EVENT_FENCE_DEVICE_ERROR};
 	return true;
 }
 
 /* "Operation 'off' [7] targeting n3 using power returned 1", or "... could not be executed: REASON" */
-static bool parse_fence_agent_result(struct fence_agent_errors *outputs, const char *line,
+static bool parse_fence_agent_result(struct fence_agent_errors *errors, const char *line,
 				     struct event *event)
 {
 	static const char unfinished[] = "could not be executed: ";
 	const char *rest = strstr(line, "Operation '");
 	struct fence_error_source *source = &event->error_source;
-	struct fence_agent_error *output;
+	struct fence_agent_error *entry;
 	char action[16], result[EVENT_DETAIL_MAX];
 	int start = 0;
 
@@ -240,20 +239,19 @@ static bool parse_fence_agent_result(struct fence_agent_errors *outputs, const c
 	    !word_is_in(action, "off reboot"))
 		return false;
 	rest += start;
-	output = *source->pid ? fence_error_find(outputs, source) : NULL;
-	if (output) {
-		output->event_emitted = true;
-		memcpy(source->agent, output->event.error_source.agent, sizeof(source->agent));
-		memcpy(event->node_or_reason, output->event.node_or_reason,
-		       sizeof(event->node_or_reason));
+	entry = *source->pid ? fence_error_find(errors, source) : NULL;
+	if (entry) {
+		entry->event_emitted = true;
+		memcpy(source->agent, entry->event.error_source.agent, sizeof(source->agent));
+		memcpy(event->node_or_reason, entry->event.node_or_reason, EVENT_DETAIL_MAX);
 	}
 	if (starts_with(rest, unfinished)) {
 		copy_until_last_match(rest + strlen(unfinished), " | ", result);
-		(void)STR_CONCAT(event->node_or_reason, result, output ? ": " : "",
-				 output ? output->event.node_or_reason : "");
+		(void)STR_CONCAT(event->node_or_reason, result, entry ? ": " : "",
+				 entry ? entry->event.node_or_reason : "");
 	} else if (!starts_with(rest, "returned ") || rest[strlen("returned ")] == '0') {
 		return true;
-	} else if (!output || !*event->node_or_reason) {
+	} else if (!entry || !*event->node_or_reason) {
 		copy_until_last_match(rest, " | ", result);
 		(void)STR_CONCAT(event->node_or_reason, FALLBACK_FENCE_ERROR_PREFIX, result);
 	}
@@ -275,10 +273,10 @@ static bool fill_fence_error_text(const char *line, struct event *error)
 		return false;
 	(void)STR_CONCAT(prefix, " ", error->error_source.device, "[", error->error_source.pid,
 			 "] [ ");
-	text = strstr(line, prefix);
+	text = text_after(line, prefix);
 	if (!text)
 		return false;
-	copy_until_last_match(text + strlen(prefix), " ]", error->node_or_reason);
+	copy_until_last_match(text, " ]", error->node_or_reason);
 	line_sanitize(error->node_or_reason);
 	return true;
 }
@@ -287,16 +285,16 @@ static bool fill_fence_error_text(const char *line, struct event *error)
  * Reads a line from its host name on. Returns whether it concerns a fence agent. If it also completes an
  * error, the event's kind becomes EVENT_FENCE_DEVICE_ERROR.
  */
-static bool fence_error_parse_line(struct fence_agent_errors *outputs, const char *line,
+static bool fence_error_parse_line(struct fence_agent_errors *errors, const char *line,
 				   struct event *event)
 {
 	struct event found = *event;
 
 	if ((!strstr(line, "pacemaker-fenced") && !strstr(line, "fencing-error")) ||
 	    sscanf(line, "%127s", found.error_source.node) != 1 ||
-	    (!parse_fence_error_attr(outputs, line, &found) &&
-	     !parse_fence_agent_stderr(outputs, line, &found) &&
-	     !parse_fence_agent_result(outputs, line, &found)))
+	    (!parse_fence_error_attr(errors, line, &found) &&
+	     !parse_fence_agent_stderr(errors, line, &found) &&
+	     !parse_fence_agent_result(errors, line, &found)))
 		return false;
 	*event = found;
 	return true;
@@ -306,18 +304,18 @@ static bool fence_error_parse_line(struct fence_agent_errors *outputs, const cha
  * Takes one recent error that belongs to no target, such as that of a failed `list`. It explains why
  * Pacemaker found no device for the attempt that failed. Returns false if there is none.
  */
-static bool pop_untargeted_fence_error(struct fence_agent_errors *outputs,
+static bool pop_untargeted_fence_error(struct fence_agent_errors *errors,
 				       const struct event *failure, struct event *ret_error)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
-		struct fence_agent_error *output = &outputs->items[i];
+	for (size_t i = 0; i < ARRAY_SIZE(errors->items); i++) {
+		struct fence_agent_error *entry = &errors->items[i];
 
-		if (output->event_emitted || !*output->event.node_or_reason ||
-		    llabs(failure->timestamp.local_time_ms -
-			  output->event.timestamp.local_time_ms) > FENCE_ERROR_AGE_MAX_MS)
+		if (entry->event_emitted || !*entry->event.node_or_reason ||
+		    llabs(failure->timestamp.local_time_ms - entry->event.timestamp.local_time_ms) >
+			    FENCE_ERROR_AGE_MAX_MS)
 			continue;
-		output->event_emitted = true;
-		*ret_error = output->event;
+		entry->event_emitted = true;
+		*ret_error = entry->event;
 		ret_error->kind = EVENT_FENCE_DEVICE_ERROR;
 		ret_error->timestamp = failure->timestamp;
 		memcpy(ret_error->subject, failure->subject, sizeof(failure->subject));

@@ -36,8 +36,8 @@ const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_
 
 /* Events with equal timestamps are sorted in this order. */
 enum event_kind {
-	/* The subject is a node. */
-	EVENT_SHUTDOWN_REQUESTED, /* the node requested an orderly shutdown */
+	/* The subject is a node. "Detail" means node_or_reason. */
+	EVENT_SHUTDOWN_REQUESTED, /* an orderly one */
 	EVENT_NODE_LOST,	  /* the node left the cluster membership */
 	EVENT_NO_QUORUM,	  /* the node lost quorum */
 	EVENT_NODE_UNCLEAN,	  /* the scheduler decided to fence it; detail: the reason */

@@ -100,8 +100,7 @@ static bool failover_merge_repeated_step(struct failover *failover, const struct
 			continue;
 		if (error && !*step->error_source.device) {
 			step->error_source = event->error_source;
-			memcpy(step->node_or_reason, event->node_or_reason,
-			       sizeof(step->node_or_reason));
+			memcpy(step->node_or_reason, event->node_or_reason, EVENT_DETAIL_MAX);
 		}
 		return true;
 	}
@@ -272,15 +271,15 @@ static void track_node_membership(struct failover_search *search, const char *na
 /* Returns the failover with the most recent activity, or NULL. */
 static struct failover *current_failover(const struct failover_search *search)
 {
-	struct failovers *failovers = search->failovers;
-	struct failover *current = failovers->count ? &failovers->items[failovers->count - 1] :
-						      NULL;
+	const size_t count = search->failovers->count;
+	struct failover *current = count ? &search->failovers->items[count - 1] : NULL;
 
-	for (size_t i = 0; current && i < search->member_count; i++)
-		if (search->members[i].membership == MEMBERSHIP_FAILED &&
-		    failovers->items[search->members[i].failover_index].last_step_at_ms >
-			    current->last_step_at_ms)
-			current = &failovers->items[search->members[i].failover_index];
+	for (size_t i = 0; current && i < search->member_count; i++) {
+		struct failover *latest = member_latest_failover(search, &search->members[i]);
+
+		if (latest && latest->last_step_at_ms > current->last_step_at_ms)
+			current = latest;
+	}
 	return current;
 }
 

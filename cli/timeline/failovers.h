@@ -14,12 +14,11 @@ struct failover {
 	struct event first_event; /* its subject is the failed node */
 	struct event steps[FAILOVER_STEPS_MAX];
 	size_t step_count;
-	long long last_step_at_ms; /* time of the latest step, or of first_event */
-	long long
-		unrelated_failure_at_ms; /* of an unrelated resource after the latest step, or 0 */
+	long long last_step_at_ms;	   /* time of the latest step, or of first_event */
+	long long unrelated_failure_at_ms; /* of a resource after the latest step, or 0 */
 	bool has_dc_log; /* the logs show the DC's transitions, and therefore when they end */
 	bool node_lost; /* the node left the membership; false if it was fenced while still a member */
-	bool awaits_fencing;  /* the cluster waits for fencing */
+	bool awaits_fencing;
 	bool controller_idle; /* the controller became idle after the latest step */
 	bool node_rejoined;
 	bool steps_truncated; /* there were more than FAILOVER_STEPS_MAX steps */
@@ -28,7 +27,7 @@ struct failover {
 struct failovers {
 	struct failover *items; /* owned; oldest first */
 	size_t count;
-	size_t planned_shutdown_count; /* number of planned shutdowns, which are not failovers */
+	size_t planned_shutdown_count; /* these are not failovers */
 };
 
 #define FAILOVERS_INIT ((struct failovers){.items = NULL})

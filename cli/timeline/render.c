@@ -20,7 +20,7 @@
 /* How each kind of step is presented. */
 static const struct failover_step_format {
 	const char *json_event_name, *json_subject_key, *json_detail_key;
-	const char *text_after_subject; /* between the subject and the detail */
+	const char *text_after_subject; /* and before the detail */
 	const char *colour;		/* NULL: black */
 } failover_step_formats[] = {
 	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, " lost quorum", NULL},
@@ -52,14 +52,14 @@ void describe_failover_step(const struct event *step, struct buf *text)
 
 static json_t *step_to_json(const struct event *step, long long start)
 {
-	const char *detail = failover_step_formats[step->kind].json_detail_key;
+	const struct failover_step_format *format = &failover_step_formats[step->kind];
 	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->time_ms - start),
-				 "event", failover_step_formats[step->kind].json_event_name,
-				 failover_step_formats[step->kind].json_subject_key,
+				 "event", format->json_event_name, format->json_subject_key,
 				 json_sanitized_string(step->subject));
 
-	if (detail)
-		json_put(json, detail, json_sanitized_string(step->node_or_reason));
+	if (format->json_detail_key)
+		json_put(json, format->json_detail_key,
+			 json_sanitized_string(step->node_or_reason));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
 		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
 		json_put(json, "by", json_sanitized_string(step->error_source.node));
@@ -69,17 +69,16 @@ static json_t *step_to_json(const struct event *step, long long start)
 
 static json_t *failover_to_json(const struct failover *failover)
 {
+	const struct event *first = &failover->first_event;
 	json_t *steps = json_array();
 
 	for (size_t i = 0; i < failover->step_count; i++)
-		json_append(steps,
-			    step_to_json(&failover->steps[i], failover->first_event.time_ms));
+		json_append(steps, step_to_json(&failover->steps[i], first->time_ms));
 	return json_pack("{s:o, s:I, s:b, s:b, s:b, s:s?, s:o}", "node",
-			 json_sanitized_string(failover->first_event.subject), "time_ms",
-			 (json_int_t)failover->first_event.time_ms, "lost", failover->node_lost,
-			 "unfenced", failover->awaits_fencing, "truncated",
-			 failover->steps_truncated, "remark", incomplete_recovery_remark(failover),
-			 "steps", steps);
+			 json_sanitized_string(first->subject), "time_ms",
+			 (json_int_t)first->time_ms, "lost", failover->node_lost, "unfenced",
+			 failover->awaits_fencing, "truncated", failover->steps_truncated, "remark",
+			 incomplete_recovery_remark(failover), "steps", steps);
 }
 
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
@@ -101,7 +100,7 @@ struct chart {
 	int current_row;
 };
 
-static void svg_set_int_attribute(xmlNode *node, const char *name, long long value)
+static void svg_set_int(xmlNode *node, const char *name, long long value)
 {
 	char text[24];
 
@@ -113,8 +112,8 @@ static void chart_draw_text(const struct chart *chart, long long x, const char *
 {
 	xmlNode *node = xmlNewTextChild(chart->svg_root, NULL, BAD_CAST "text", BAD_CAST text);
 
-	svg_set_int_attribute(node, "x", x);
-	svg_set_int_attribute(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
+	svg_set_int(node, "x", x);
+	svg_set_int(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
 }
 
 /* Times are milliseconds since the loss was detected; `last` is the right edge of the chart. */
@@ -129,10 +128,10 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 
 	describe_failover_step(step, &label);
 	chart_draw_text(chart, CHART_LABEL_X, label.data);
-	svg_set_int_attribute(bar, "x", CHART_BARS_X + left);
-	svg_set_int_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
-	svg_set_int_attribute(bar, "width", right > left ? right - left : 1);
-	svg_set_int_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
+	svg_set_int(bar, "x", CHART_BARS_X + left);
+	svg_set_int(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
+	svg_set_int(bar, "width", right > left ? right - left : 1);
+	svg_set_int(bar, "height", CHART_ROW_HEIGHT - 8);
 	xml_set_attr(bar, "fill", failover_step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
@@ -140,10 +139,9 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 
 static void chart_draw_failover(struct chart *chart, const struct failover *failover)
 {
+	const size_t count = failover->step_count;
 	const long long start = failover->first_event.time_ms;
-	const long long last = failover->step_count ?
-				       failover->steps[failover->step_count - 1].time_ms - start :
-				       0;
+	const long long last = count ? failover->steps[count - 1].time_ms - start : 0;
 	const char *remark = incomplete_recovery_remark(failover);
 	AUTO_BUF struct buf title = BUF_INIT;
 	long long before = 0;
@@ -151,7 +149,7 @@ static void chart_draw_failover(struct chart *chart, const struct failover *fail
 	failover_title(failover, &title);
 	chart_draw_text(chart, CHART_LABEL_X, title.data);
 	chart->current_row++;
-	for (size_t i = 0; i < failover->step_count; i++) {
+	for (size_t i = 0; i < count; i++) {
 		const long long at = failover->steps[i].time_ms - start;
 
 		chart_draw_step(chart, &failover->steps[i], before, at, last > 0 ? last : 1);
@@ -177,12 +175,11 @@ int chart_draw(const struct failovers *failovers, size_t max_count, struct buf *
 		(void)xmlDocSetRootElement(document, chart.svg_root);
 		xml_set_attr(chart.svg_root, "xmlns", "http://www.w3.org/2000/svg");
 		xml_set_attr(chart.svg_root, "font-family", "sans-serif");
-		svg_set_int_attribute(chart.svg_root, "font-size", 13);
+		svg_set_int(chart.svg_root, "font-size", 13);
 		for (size_t i = first; i < failovers->count; i++)
 			chart_draw_failover(&chart, &failovers->items[i]);
-		svg_set_int_attribute(chart.svg_root, "width", CHART_WIDTH);
-		svg_set_int_attribute(chart.svg_root, "height",
-				      chart.current_row * CHART_ROW_HEIGHT);
+		svg_set_int(chart.svg_root, "width", CHART_WIDTH);
+		svg_set_int(chart.svg_root, "height", chart.current_row * CHART_ROW_HEIGHT);
 		xmlDocDumpFormatMemory(document, &text, &length, 1);
 	}
 	if (text)
