@@ -28,52 +28,52 @@ struct xml_builder {
 };
 
 #define DESCRIPTION_COLUMNS 78
-#define XML_ATTRIBUTE_LIST(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define XML_ATTRS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static const xmlChar *validate_utf8(struct xml_builder *document, const char *text)
+static const xmlChar *validate_utf8(struct xml_builder *builder, const char *text)
 {
-	if (text && !xmlCheckUTF8((const xmlChar *)text) && !document->error)
-		document->error = fault_set(document->fault, FAULT_CONFIGURED, -EILSEQ,
-					    "invalid UTF-8 in text: %s", text);
+	if (text && !xmlCheckUTF8((const xmlChar *)text) && !builder->error)
+		builder->error = fault_set(builder->fault, FAULT_CONFIGURED, -EILSEQ,
+					   "invalid UTF-8 in text: %s", text);
 	return (const xmlChar *)text;
 }
 
-/* Adds XML_ATTRIBUTE_LIST(NAME, VALUE, ...), except those whose value is NULL. */
-static void add_xml_attributes(struct xml_builder *document, xmlNodePtr node,
+/* Adds XML_ATTRS(NAME, VALUE, ...), except those whose value is NULL. */
+static void add_xml_attributes(struct xml_builder *builder, xmlNodePtr node,
 			       const char *const *pairs)
 {
 	for (; pairs && *pairs; pairs += 2)
-		if (validate_utf8(document, pairs[1]) && !document->error &&
+		if (validate_utf8(builder, pairs[1]) && !builder->error &&
 		    !xmlNewProp(node, (const xmlChar *)pairs[0], (const xmlChar *)pairs[1]))
-			document->error = -ENOMEM;
+			builder->error = -ENOMEM;
 }
 
 /* Adds a child element; text and attributes may be NULL. Returns the element, or NULL after an error. */
-static xmlNodePtr add_xml_element(struct xml_builder *document, xmlNodePtr parent, const char *name,
+static xmlNodePtr add_xml_element(struct xml_builder *builder, xmlNodePtr parent, const char *name,
 				  const char *text, const char *const *attributes)
 {
-	const xmlChar *content = validate_utf8(document, text);
+	const xmlChar *content = validate_utf8(builder, text);
 	xmlNodePtr node;
 
-	if (document->error)
+	if (builder->error)
 		return NULL;
 	node = xmlNewTextChild(parent, NULL, (const xmlChar *)name, content);
 	if (!node)
-		document->error = -ENOMEM;
-	add_xml_attributes(document, node, attributes);
+		builder->error = -ENOMEM;
+	add_xml_attributes(builder, node, attributes);
 	return node;
 }
 
 /* Adds an element with wrapped text, because crmsh prints a longdesc unchanged. */
-static void add_description_element(struct xml_builder *document, xmlNodePtr parent,
+static void add_description_element(struct xml_builder *builder, xmlNodePtr parent,
 				    const char *name, const char *text)
 {
 	AUTO_BUF struct buf lines = BUF_INIT;
 
 	usage_wrap(&lines, text, 0, DESCRIPTION_COLUMNS);
-	document->error = document->error ?: buf_error(&lines);
-	add_xml_element(document, parent, name, lines.data,
-			XML_ATTRIBUTE_LIST("lang", document->agent->fence_ops ? NULL : "en"));
+	builder->error = builder->error ?: buf_error(&lines);
+	add_xml_element(builder, parent, name, lines.data,
+			XML_ATTRS("lang", builder->agent->fence_ops ? NULL : "en"));
 }
 
 static int serialize_xml(xmlNodePtr root, const char *prolog, struct buf *xml)
@@ -101,7 +101,7 @@ static int serialize_xml(xmlNodePtr root, const char *prolog, struct buf *xml)
 static const char doctype[] =
 	"<!DOCTYPE resource-agent SYSTEM \"/usr/lib/ocf/lib/quorate/resource-agent.dtd\">\n";
 
-static void add_deprecated_element(struct xml_builder *document, xmlNodePtr parent,
+static void add_deprecated_element(struct xml_builder *builder, xmlNodePtr parent,
 				   const struct param *param)
 {
 	AUTO_BUF struct buf why = BUF_INIT;
@@ -109,17 +109,17 @@ static void add_deprecated_element(struct xml_builder *document, xmlNodePtr pare
 
 	if (param->support == PARAM_SUPPORTED)
 		return;
-	node = add_xml_element(document, parent, "deprecated", NULL, NULL);
+	node = add_xml_element(builder, parent, "deprecated", NULL, NULL);
 	describe_deprecation(param, &why);
 	if (param->support == PARAM_ALIAS)
-		add_xml_element(document, node, "replaced-with", NULL,
-				XML_ATTRIBUTE_LIST("name", param->alias_or_reason));
+		add_xml_element(builder, node, "replaced-with", NULL,
+				XML_ATTRS("name", param->alias_or_reason));
 	else
-		add_description_element(document, node, "desc", why.data);
+		add_description_element(builder, node, "desc", why.data);
 }
 
 /* Adds <content>. An alias has the type and the choices of its target. */
-static void add_content_element(struct xml_builder *document, xmlNodePtr parent,
+static void add_content_element(struct xml_builder *builder, xmlNodePtr parent,
 				const struct param *target, const char *default_value)
 {
 	const char *type = "string";
@@ -131,54 +131,52 @@ static void add_content_element(struct xml_builder *document, xmlNodePtr parent,
 		type = "boolean";
 	else if (target->type == PARAM_CHOICE)
 		type = "select";
-	else if (target->type == PARAM_DURATION && document->agent->fence_ops)
+	else if (target->type == PARAM_DURATION && builder->agent->fence_ops)
 		type = "second";
-	node = add_xml_element(document, parent, "content", NULL,
-			       XML_ATTRIBUTE_LIST("type", type, "default", default_value));
+	node = add_xml_element(builder, parent, "content", NULL,
+			       XML_ATTRS("type", type, "default", default_value));
 	for (const char *const *choice = target->choices; choice && *choice; choice++)
-		add_xml_element(document, node, "option", NULL,
-				XML_ATTRIBUTE_LIST("value", *choice));
+		add_xml_element(builder, node, "option", NULL, XML_ATTRS("value", *choice));
 }
 
-static void add_ocf_parameter(struct xml_builder *document, xmlNodePtr parent,
+static void add_ocf_parameter(struct xml_builder *builder, xmlNodePtr parent,
 			      const struct param *param)
 {
-	const struct param *target = resolve_alias(document->agent, param);
+	const struct param *target = resolve_alias(builder->agent, param);
 	AUTO_BUF struct buf text = BUF_INIT;
 	xmlNodePtr node = add_xml_element(
-		document, parent, "parameter", NULL,
-		XML_ATTRIBUTE_LIST("name", param->name, "unique-group", param->unique_group,
-				   "unique", param->unique_group ? "1" : "0", "required",
-				   param->required ? "1" : "0", "reloadable",
-				   target->reloadable ? "1" : "0"));
+		builder, parent, "parameter", NULL,
+		XML_ATTRS("name", param->name, "unique-group", param->unique_group, "unique",
+			  param->unique_group ? "1" : "0", "required", param->required ? "1" : "0",
+			  "reloadable", target->reloadable ? "1" : "0"));
 
-	add_deprecated_element(document, node, param);
-	describe_longdesc(document->agent, param, &text);
-	document->error = document->error ?: buf_error(&text);
-	add_description_element(document, node, "longdesc", text.data);
-	add_description_element(document, node, "shortdesc", describe_shortdesc(param));
-	add_content_element(document, node, target, param->default_value);
+	add_deprecated_element(builder, node, param);
+	describe_longdesc(builder->agent, param, &text);
+	builder->error = builder->error ?: buf_error(&text);
+	add_description_element(builder, node, "longdesc", text.data);
+	add_description_element(builder, node, "shortdesc", describe_shortdesc(param));
+	add_content_element(builder, node, target, param->default_value);
 }
 
-static void add_resource_agent(struct xml_builder *document, xmlNodePtr root)
+static void add_resource_agent(struct xml_builder *builder, xmlNodePtr root)
 {
-	const struct agent *a = document->agent;
+	const struct agent *a = builder->agent;
 	xmlNodePtr list;
 
-	add_xml_attributes(document, root,
-			   XML_ATTRIBUTE_LIST("name", a->name, "version", VERSION_PLACEHOLDER));
-	add_xml_element(document, root, "version", "1.1", NULL);
-	add_description_element(document, root, "longdesc", a->help);
-	add_description_element(document, root, "shortdesc", a->brief);
-	list = add_xml_element(document, root, "parameters", NULL, NULL);
+	add_xml_attributes(builder, root,
+			   XML_ATTRS("name", a->name, "version", VERSION_PLACEHOLDER));
+	add_xml_element(builder, root, "version", "1.1", NULL);
+	add_description_element(builder, root, "longdesc", a->help);
+	add_description_element(builder, root, "shortdesc", a->brief);
+	list = add_xml_element(builder, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
-		add_ocf_parameter(document, list, p);
-	list = add_xml_element(document, root, "actions", NULL, NULL);
+		add_ocf_parameter(builder, list, p);
+	list = add_xml_element(builder, root, "actions", NULL, NULL);
 	for (const struct action *action = a->actions; action->name; action++)
-		add_xml_element(document, list, "action", NULL,
-				XML_ATTRIBUTE_LIST("name", action->name, "timeout", action->timeout,
-						   "interval", action->interval, "role",
-						   action->role, "depth", action->depth));
+		add_xml_element(builder, list, "action", NULL,
+				XML_ATTRS("name", action->name, "timeout", action->timeout,
+					  "interval", action->interval, "role", action->role,
+					  "depth", action->depth));
 }
 
 /* Returns the first alias of a parameter, or NULL. "obsoletes" can name only one. */
@@ -190,33 +188,33 @@ static const char *first_alias(const struct agent *agent, const struct param *pa
 	return NULL;
 }
 
-static void add_fence_parameter(struct xml_builder *document, xmlNodePtr parent,
+static void add_fence_parameter(struct xml_builder *builder, xmlNodePtr parent,
 				const struct param *param)
 {
-	const struct param *target = resolve_alias(document->agent, param);
+	const struct param *target = resolve_alias(builder->agent, param);
 	AUTO_BUF struct buf words = BUF_INIT;
-	xmlNodePtr node = add_xml_element(
-		document, parent, "parameter", NULL,
-		XML_ATTRIBUTE_LIST("name", param->name, "unique", "0", "required",
-				   param->required ? "1" : "0", "deprecated",
-				   param->support != PARAM_SUPPORTED ? "1" : NULL, "obsoletes",
-				   first_alias(document->agent, param)));
+	xmlNodePtr node =
+		add_xml_element(builder, parent, "parameter", NULL,
+				XML_ATTRS("name", param->name, "unique", "0", "required",
+					  param->required ? "1" : "0", "deprecated",
+					  param->support != PARAM_SUPPORTED ? "1" : NULL,
+					  "obsoletes", first_alias(builder->agent, param)));
 	char option[128];
 
 	fence_format_option(target, option);
-	add_xml_element(document, node, "getopt", NULL, XML_ATTRIBUTE_LIST("mixed", option));
-	add_content_element(document, node, target, target->default_value);
+	add_xml_element(builder, node, "getopt", NULL, XML_ATTRS("mixed", option));
+	add_content_element(builder, node, target, target->default_value);
 	/* This format has no longdesc, so shortdesc contains the whole description. */
 	if (target->support == PARAM_SUPPORTED)
 		buf_addf(&words, "%c%s. %s", toupper((unsigned char)*target->brief),
 			 target->brief + 1, target->help);
 	else
 		describe_deprecation(target, &words);
-	add_xml_element(document, node, "shortdesc", words.data, XML_ATTRIBUTE_LIST("lang", "en"));
+	add_xml_element(builder, node, "shortdesc", words.data, XML_ATTRS("lang", "en"));
 }
 
 /* Sorts alphabetically, with the names fence_quorate_* last. */
-static int compare_fence_agent_names(const char *one, const char *two)
+static int compare_fence_names(const char *one, const char *two)
 {
 	const int difference =
 		(strstr(one, "_quorate_") != NULL) - (strstr(two, "_quorate_") != NULL);
@@ -225,64 +223,60 @@ static int compare_fence_agent_names(const char *one, const char *two)
 }
 
 /* Finds the variant that sorts next after name. Returns false if there is none. */
-static bool next_agent_variant_by_name(const struct agent *agent, const char *name,
-				       struct agent_variant *ret_next)
+static bool next_variant_by_name(const struct agent *agent, const char *name,
+				 struct agent_variant *ret_next)
 {
 	struct agent_variant variant;
 	bool found = false;
 
 	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++) {
-		if (compare_fence_agent_names(variant.agent.name, name) <= 0 ||
-		    (found &&
-		     compare_fence_agent_names(variant.agent.name, ret_next->agent.name) >= 0))
+		if (compare_fence_names(variant.agent.name, name) <= 0 ||
+		    (found && compare_fence_names(variant.agent.name, ret_next->agent.name) >= 0))
 			continue;
 		found = agent->get_variant(n, ret_next);
 	}
 	return found;
 }
 
-static void add_fence_agent(struct xml_builder *document, xmlNodePtr root)
+static void add_fence_agent(struct xml_builder *builder, xmlNodePtr root)
 {
-	const struct agent *a = document->agent;
+	const struct agent *a = builder->agent;
 	struct agent_variant link;
 	const char *action;
 	xmlNodePtr list;
 
-	add_xml_attributes(document, root,
-			   XML_ATTRIBUTE_LIST("name", a->name, "shortdesc", a->brief));
-	for (const char *name = ""; next_agent_variant_by_name(a, name, &link);
-	     name = link.agent.name)
-		add_xml_element(document, root, "symlink", NULL,
-				XML_ATTRIBUTE_LIST("name", link.agent.name, "shortdesc",
-						   link.agent.brief));
-	add_description_element(document, root, "longdesc", a->help);
-	add_xml_element(document, root, "vendor-url", a->vendor_url, NULL);
-	list = add_xml_element(document, root, "parameters", NULL, NULL);
+	add_xml_attributes(builder, root, XML_ATTRS("name", a->name, "shortdesc", a->brief));
+	for (const char *name = ""; next_variant_by_name(a, name, &link); name = link.agent.name)
+		add_xml_element(builder, root, "symlink", NULL,
+				XML_ATTRS("name", link.agent.name, "shortdesc", link.agent.brief));
+	add_description_element(builder, root, "longdesc", a->help);
+	add_xml_element(builder, root, "vendor-url", a->vendor_url, NULL);
+	list = add_xml_element(builder, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
-		add_fence_parameter(document, list, p);
-	list = add_xml_element(document, root, "actions", NULL, NULL);
+		add_fence_parameter(builder, list, p);
+	list = add_xml_element(builder, root, "actions", NULL, NULL);
 	for (size_t n = 0; (action = fence_action_name(a->fence_ops, n)); n++)
-		add_xml_element(document, list, "action", NULL,
-				XML_ATTRIBUTE_LIST("name", action, "automatic",
-						   strcmp(action, "on") ? NULL : "0"));
+		add_xml_element(builder, list, "action", NULL,
+				XML_ATTRS("name", action, "automatic",
+					  strcmp(action, "on") ? NULL : "0"));
 }
 
 int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fault)
 {
-	struct xml_builder document = {.agent = agent, .fault = fault};
+	struct xml_builder builder = {.agent = agent, .fault = fault};
 	xmlDocPtr tree = xmlNewDoc((const xmlChar *)"1.0");
 	xmlNodePtr root =
 		tree ? xmlNewDocNode(tree, NULL, (const xmlChar *)"resource-agent", NULL) : NULL;
 
 	xmlDocSetRootElement(tree, root);
 	if (!root)
-		document.error = -ENOMEM;
+		builder.error = -ENOMEM;
 	else if (agent->fence_ops)
-		add_fence_agent(&document, root);
+		add_fence_agent(&builder, root);
 	else
-		add_resource_agent(&document, root);
-	if (!document.error)
-		document.error = serialize_xml(root, agent->fence_ops ? "" : doctype, xml);
+		add_resource_agent(&builder, root);
+	if (!builder.error)
+		builder.error = serialize_xml(root, agent->fence_ops ? "" : doctype, xml);
 	xmlFreeDoc(tree);
-	return document.error;
+	return builder.error;
 }

@@ -15,23 +15,21 @@
 #include "ocf/params.h"
 #include "render.h"
 
-static int agent_table_error(struct fault *fault, const char *what, const char *name,
-			     const char *why)
+static int table_error(struct fault *fault, const char *what, const char *name, const char *why)
 {
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s %s: %s", what, name, why);
 }
 
-static bool is_valid_shortdesc(const char *text)
+static const char *description_error(const char *brief, const char *help)
 {
-	return text && *text && !strchr(".\n", text[strlen(text) - 1]);
+	if (!brief || !*brief || strchr(".\n", brief[strlen(brief) - 1]))
+		return ".brief must be a phrase without a full stop";
+	if (!help || !*help || !strchr(".!?", help[strlen(help) - 1]))
+		return ".help must consist of complete sentences";
+	return NULL;
 }
 
-static bool is_valid_longdesc(const char *text)
-{
-	return text && *text && strchr(".!?", text[strlen(text) - 1]);
-}
-
-static bool is_valid_agent_or_param_name(const char *name, bool allow_hyphens)
+static bool is_valid_identifier(const char *name, bool allow_hyphens)
 {
 	return strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_-") == strlen(name) &&
 	       strspn(name, "0123456789_-") == 0 && (allow_hyphens || !strchr(name, '-'));
@@ -39,12 +37,12 @@ static bool is_valid_agent_or_param_name(const char *name, bool allow_hyphens)
 
 static const char *supported_param_error(const struct agent *agent, const struct param *p)
 {
+	const char *why = description_error(p->brief, p->help);
+
 	if (p->alias_or_reason)
 		return ".alias_or_reason is only for deprecated parameters";
-	if (!is_valid_shortdesc(p->brief))
-		return ".brief must be a phrase without a full stop";
-	if (!is_valid_longdesc(p->help))
-		return ".help must consist of complete sentences";
+	if (why)
+		return why;
 	if (p->required && p->default_value)
 		return "a required parameter cannot have a default";
 	if (p->type == PARAM_CHOICE && (!p->choices || !p->choices[0]))
@@ -81,20 +79,19 @@ static bool short_option_is_taken(const struct agent *agent, const struct param 
 static int agent_table_check_params(const struct agent *agent, struct fault *fault)
 {
 	if (!agent->params->name)
-		return agent_table_error(fault, "agent", agent->name, "no parameters are defined");
+		return table_error(fault, "agent", agent->name, "no parameters are defined");
 	for (const struct param *p = agent->params; p->name; p++) {
 		const char *why = p->support == PARAM_SUPPORTED ? supported_param_error(agent, p) :
 								  deprecated_param_error(agent, p);
 
 		if (short_option_is_taken(agent, p))
 			why = "duplicate short option";
-		if (!is_valid_agent_or_param_name(p->name,
-						  agent->fence_ops && p->support == PARAM_ALIAS))
+		if (!is_valid_identifier(p->name, agent->fence_ops && p->support == PARAM_ALIAS))
 			why = "use only lowercase letters, digits and underscores";
 		if (params_find(agent, p->name) != p)
 			why = "duplicate name";
 		if (why)
-			return agent_table_error(fault, "parameter", p->name, why);
+			return table_error(fault, "parameter", p->name, why);
 	}
 	return 0;
 }
@@ -138,14 +135,13 @@ static int agent_table_check_promotable(const struct agent *agent, struct fault 
 		promoted = promoted || (a->role && !strcmp(a->role, "Promoted"));
 	}
 	if (!plain)
-		return agent_table_error(fault, "action", "monitor",
-					 "a monitor without a role is required");
+		return table_error(fault, "action", "monitor",
+				   "a monitor without a role is required");
 	if (promote != demote)
-		return agent_table_error(fault, "agent", agent->name,
-					 "define both promote and demote");
+		return table_error(fault, "agent", agent->name, "define both promote and demote");
 	if (promote != promoted)
-		return agent_table_error(fault, "action", "monitor",
-					 "define both promote and a monitor for the Promoted role");
+		return table_error(fault, "action", "monitor",
+				   "define both promote and a monitor for the Promoted role");
 	return 0;
 }
 
@@ -161,12 +157,11 @@ static int agent_table_check_actions(const struct agent *agent, struct fault *fa
 			if (same_name_and_interval(a, b))
 				why = "two rows have the same interval";
 		if (why)
-			return agent_table_error(fault, "action", a->name, why);
+			return table_error(fault, "action", a->name, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!agent_find_action(agent, needed[i]))
-			return agent_table_error(fault, "action", needed[i],
-						 "this action is required");
+			return table_error(fault, "action", needed[i], "this action is required");
 	return agent_table_check_promotable(agent, fault);
 }
 
@@ -189,7 +184,7 @@ static int agent_table_check_example(const struct agent *agent, struct fault *fa
 	int r;
 
 	if (!agent->example_params)
-		return agent_table_error(fault, "agent", agent->name, ".example_params is missing");
+		return table_error(fault, "agent", agent->name, ".example_params is missing");
 	if (wordexp(agent->example_params, &words, WRDE_NOCMD | WRDE_UNDEF))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "example: expected NAME=VALUE words");
@@ -201,7 +196,7 @@ static int agent_table_check_example(const struct agent *agent, struct fault *fa
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "example: expected NAME=VALUE words");
 		if (!params_find(agent, name))
-			return agent_table_error(fault, "example", name, "no such parameter");
+			return table_error(fault, "example", name, "no such parameter");
 	}
 	r = params_read(agent, example_param_value, &words, &config, fault);
 	params_release(agent, config);
@@ -210,20 +205,17 @@ static int agent_table_check_example(const struct agent *agent, struct fault *fa
 
 int agent_table_check(const struct agent *agent, struct fault *fault)
 {
+	const char *why = description_error(agent->brief, agent->help);
 	int r;
 
-	if (!agent->name || !is_valid_agent_or_param_name(agent->name, false))
-		return agent_table_error(fault, "agent", "name",
-					 "use only lowercase letters, digits and underscores");
-	if (!is_valid_shortdesc(agent->brief))
-		return agent_table_error(fault, "agent", agent->name,
-					 ".brief must be a phrase without a full stop");
-	if (!is_valid_longdesc(agent->help))
-		return agent_table_error(fault, "agent", agent->name,
-					 ".help must consist of complete sentences");
+	if (!agent->name || !is_valid_identifier(agent->name, false))
+		return table_error(fault, "agent", "name",
+				   "use only lowercase letters, digits and underscores");
+	if (why)
+		return table_error(fault, "agent", agent->name, why);
 	r = agent_table_check_params(agent, fault);
 	if (!r && agent->fence_ops && !agent->vendor_url)
-		r = agent_table_error(fault, "agent", agent->name, ".vendor_url is missing");
+		r = table_error(fault, "agent", agent->name, ".vendor_url is missing");
 	if (!r && !agent->fence_ops)
 		r = agent_table_check_actions(agent, fault);
 	if (!r)
