@@ -104,16 +104,15 @@ static void cold_start_print_cib(const struct cib *cib, const struct proposed_or
 }
 
 /* Returns the number of actions that cannot run, or -1 if the simulation fails. */
-static long cold_start_count_blocked_actions(const struct cib *cib,
-					     const struct proposed_order *orders, size_t count,
-					     const struct deadline *deadline)
+static long cold_start_count_blocked_actions(const struct check_input *input,
+					     const struct proposed_order *orders, size_t count)
 {
 	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	long blocked = 0;
 
-	cold_start_print_cib(cib, orders, count, &text);
-	if (schedule_simulate(&text, deadline, NULL, &schedule))
+	cold_start_print_cib(&input->cib, orders, count, &text);
+	if (schedule_simulate(&text, &input->deadline, NULL, &schedule))
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
 		blocked += xml_attr_is_true(schedule.actions.elements[i], "blocked");
@@ -121,27 +120,26 @@ static long cold_start_count_blocked_actions(const struct cib *cib,
 }
 
 /*
- * Sets the verdict of each proposed constraint. Those marked safe are also safe in combination. The
+ * Sets the result of each proposed constraint. Those marked safe are also safe in combination. The
  * simulation starts all resources from scratch on idle nodes, because an ordering loop has no
  * effect on resources that are already running.
  */
-static void simulate_proposed_orders(const struct cib *cib, struct proposed_order *orders,
-				     size_t count, const struct deadline *deadline)
+static void simulate_proposed_orders(const struct check_input *input, struct proposed_order *orders,
+				     size_t count)
 {
 	long with_all, before, blocked;
 
 	for (size_t i = 0; i < count; i++)
 		orders[i].simulation_result = ORDER_SAFE;
-	with_all = count ? cold_start_count_blocked_actions(cib, orders, count, deadline) : 0;
+	with_all = count ? cold_start_count_blocked_actions(input, orders, count) : 0;
 	if (!with_all)
 		return;
-	blocked = before =
-		with_all < 0 ? -1 : cold_start_count_blocked_actions(cib, orders, 0, deadline);
+	blocked = before = with_all < 0 ? -1 : cold_start_count_blocked_actions(input, orders, 0);
 	if (before >= 0 && with_all <= before)
 		return;
 	for (size_t i = 0; i < count; i++) {
 		if (blocked >= 0)
-			blocked = cold_start_count_blocked_actions(cib, orders, i + 1, deadline);
+			blocked = cold_start_count_blocked_actions(input, orders, i + 1);
 		if (blocked < 0)
 			orders[i].simulation_result = ORDER_NOT_SIMULATED;
 		else if (blocked > before)
@@ -179,27 +177,27 @@ static void order_graph_add_edge(struct order_graph *graph, const char *first, c
 
 static bool order_graph_has_path(struct order_graph *graph, const char *first, const char *then)
 {
+	const size_t search = ++graph->search_generation;
 	const size_t goal = order_vertex_index(graph, then);
 	size_t top = order_vertex_index(graph, first);
 
-	graph->vertices[top].visited_generation = ++graph->search_generation;
+	graph->vertices[top].visited_generation = search;
 	graph->vertices[top].stack_next = SIZE_MAX;
-	while (top != SIZE_MAX &&
-	       graph->vertices[goal].visited_generation != graph->search_generation) {
+	while (top != SIZE_MAX && graph->vertices[goal].visited_generation != search) {
 		const struct order_vertex *from = &graph->vertices[top];
 
 		top = from->stack_next;
 		for (size_t e = from->first_edge; e; e = graph->edges[e].next_edge) {
 			struct order_vertex *to = &graph->vertices[graph->edges[e].to_vertex];
 
-			if (to->visited_generation == graph->search_generation)
+			if (to->visited_generation == search)
 				continue;
-			to->visited_generation = graph->search_generation;
+			to->visited_generation = search;
 			to->stack_next = top;
 			top = graph->edges[e].to_vertex;
 		}
 	}
-	return graph->vertices[goal].visited_generation == graph->search_generation;
+	return graph->vertices[goal].visited_generation == search;
 }
 
 /* Two resources of one agent, such as two addresses, do not depend on each other. */
@@ -219,22 +217,22 @@ static bool have_same_agent(const struct cib *cib, const char *a, const char *b)
 static const xmlNode *find_start_only_order(const struct check_input *input,
 					    const struct proposed_order *wanted)
 {
+	const struct cib *cib = &input->cib;
 	const xmlNode *early = NULL;
 
 	for (size_t i = 0; i < input->dependencies.count; i++) {
 		const struct dependency *link = &input->dependencies.items[i];
+		const xmlNode *order = link->constraint_or_group;
 
-		if (!xml_has_tag(link->constraint_or_group, "rsc_order") ||
-		    strcmp(cib_top_resource_id(&input->cib, link->prerequisite), wanted->first) !=
-			    0 ||
-		    strcmp(cib_top_resource_id(&input->cib, link->dependent), wanted->then) != 0)
+		if (!xml_has_tag(order, "rsc_order") ||
+		    strcmp(cib_top_resource_id(cib, link->prerequisite), wanted->first) != 0 ||
+		    strcmp(cib_top_resource_id(cib, link->dependent), wanted->then) != 0)
 			continue;
 		if (link->prerequisite_promoted)
 			return NULL;
-		if (xml_get_attr(link->constraint_or_group, "first") &&
-		    !strcmp(xml_attr_or(link->constraint_or_group, "first-action", "start"),
-			    "start"))
-			early = link->constraint_or_group;
+		if (xml_get_attr(order, "first") &&
+		    !strcmp(xml_attr_or(order, "first-action", "start"), "start"))
+			early = order;
 	}
 	return early;
 }
@@ -343,7 +341,7 @@ static void rule_colocation_without_order(const struct check_input *input,
 	struct order_graph graph = {.cib = &input->cib, .vertices = vertices, .edges = edges};
 	const size_t count = find_missing_orders(input, &graph, orders);
 
-	simulate_proposed_orders(&input->cib, orders, count, &input->deadline);
+	simulate_proposed_orders(input, orders, count);
 	/* An order that would block resources contradicts one that Pacemaker applies implicitly. */
 	for (size_t i = 0; i < count; i++)
 		if (orders[i].simulation_result != ORDER_BLOCKS_START)

@@ -56,7 +56,7 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 	findings_suggest_nvpair_value(findings, pair, "true");
 }
 
-static void rule_fence_device_failed(const struct resource_check_context *check)
+static void rule_fence_device_failed(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
 	const struct cluster_state *state = &check->input->cluster_state;
@@ -70,7 +70,7 @@ static void rule_fence_device_failed(const struct resource_check_context *check)
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 
-static void rule_fence_device_disabled(const struct resource_check_context *check)
+static void rule_fence_device_disabled(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
 	const xmlNode *role = cib_meta_nvpair(check->cib, device->element, "target-role");
@@ -95,7 +95,7 @@ static const xmlNode *find_fence_device_ban(const struct check_input *input,
 	return NULL;
 }
 
-static void rule_fence_device_banned(const struct resource_check_context *check)
+static void rule_fence_device_banned(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
 	bool usable = !device->is_fence_device;
@@ -299,7 +299,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 	}
 }
 
-static void rule_stop_failure_ignored(const struct resource_check_context *check)
+static void rule_stop_failure_ignored(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
 

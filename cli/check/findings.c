@@ -245,8 +245,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 			     "cibadmin --delete --xpath '//*[@id=\"%s\"]/nvpair[@id-ref=\"%s\"]'",
 			     xml_attr_or_empty(element->parent, "id"),
 			     xml_get_attr(element, "id-ref"));
-	else if (starts_with(xml_attr_or_empty(element, "id"), "cli-") &&
-		 crm_clear_deletes_only_location(element))
+	else if (starts_with(id, "cli-") && crm_clear_deletes_only_location(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_attr_or_empty(element, "rsc"));
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
@@ -414,15 +413,13 @@ json_t *findings_to_json(const struct findings *findings)
 int findings_report_json(const struct findings *findings, const struct record *corosync,
 			 struct buf *text)
 {
-	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
+	const long long detection_ms = corosync_effective_timeouts(corosync).failure_detection_ms;
 	json_t *report = json_pack("{s:o, s:s*}", "findings", findings_to_json(findings),
 				   "not_examined", findings->skipped_checks_note);
 
 	if (corosync_node_count(corosync)) {
-		json_put(report, "failure_detection_ms",
-			 json_integer(timeouts.failure_detection_ms));
-		json_put(report, "loss_noticed_ms",
-			 json_integer(timeouts.failure_detection_ms)); /* older name */
+		json_put(report, "failure_detection_ms", json_integer(detection_ms));
+		json_put(report, "loss_noticed_ms", json_integer(detection_ms)); /* older name */
 	}
 	json_dump_and_free(report, JSON_INDENT(2), text);
 	return buf_error(text);

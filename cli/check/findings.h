@@ -73,8 +73,8 @@ struct finding {
 struct findings {
 	struct finding *items; /* owned */
 	size_t count;
-	const char *current_rule,
-		*current_resource; /* stored in the findings added next; resource may be NULL */
+	/* stored in the findings added next; the resource may be NULL */
+	const char *current_rule, *current_resource;
 	const char *skipped_checks_note; /* the limits of the examination, or NULL */
 	bool use_crmsh;			 /* suggest crm commands instead of pcs commands */
 };

@@ -112,7 +112,7 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 	}
 }
 
-static void rule_mysql_resync_impossible(const struct resource_check_context *check)
+static void rule_mysql_resync_impossible(const struct resource_check *check)
 {
 	const char *id = check->resource->id;
 	const char *obstacle = host_fact(check->input, "copy-obstacle.", id);
@@ -134,7 +134,7 @@ static void suggest_sysctl(struct findings *findings, const char *name, const ch
 }
 
 /* Only NAT (masq) needs IP forwarding. */
-static void rule_ip_forwarding_off(const struct resource_check_context *check)
+static void rule_ip_forwarding_off(const struct resource_check *check)
 {
 	const struct cib_resource *balancer = check->resource;
 	const char *servers = cib_parameter(check->cib, balancer, "realservers");
@@ -153,7 +153,7 @@ static void rule_ip_forwarding_off(const struct resource_check_context *check)
 	suggest_sysctl(check->findings, setting, "1");
 }
 
-static void rule_ipv6_off(const struct resource_check_context *check)
+static void rule_ipv6_off(const struct resource_check *check)
 {
 	const struct cib_resource *address = check->resource;
 	const char *ip = cib_parameter(check->cib, address, "ip");
@@ -377,7 +377,7 @@ static unsigned long major_minor_version(const char *version)
 }
 
 /* Like mariadb-upgrade itself, this ignores updates within a release series. */
-static void rule_mariadb_upgrade_pending(const struct resource_check_context *check)
+static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 {
 	const struct cib_resource *database = check->resource;
 	const char *data = host_fact(check->input, "data-version.", database->id);

@@ -23,8 +23,7 @@ static void rule_maintenance_or_stop_all(const struct check_input *input, struct
 	findings_suggest_nvpair_value(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
-static bool node_has_permanent_mode_attr(const struct cib *cib, const xmlNode *node,
-					 const char *mode)
+static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
 {
 	return cib_parse_bool(cib_own_instance_attr(cib, node, mode), false);
 }
@@ -37,7 +36,7 @@ static void report_standby_or_maintenance(const struct cib *cib, const char *nod
 	findings_add(findings, "node %s is in %s: resources cannot fail over to it", node, mode);
 	/* The mode may be set both until the next reboot and permanently. */
 	findings_suggest_deletion(findings, cib_node_attr_nvpair_if_true(cib, node, mode));
-	if (node_has_permanent_mode_attr(cib, entry, mode))
+	if (node_mode_is_permanent(cib, entry, mode))
 		findings_suggest_deletion(findings,
 					  cib_find_nvpair(cib, entry, "instance_attributes", mode));
 }
@@ -49,14 +48,14 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		if (node_has_permanent_mode_attr(cib, node, mode))
+		if (node_mode_is_permanent(cib, node, mode))
 			report_standby_or_maintenance(cib, xml_attr_or_empty(node, "uname"), mode,
 						      findings);
 	XML_EACH(node, state_section(&input->cluster_state, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "name");
 
 		if (!xml_attr_is_true(node, mode) ||
-		    node_has_permanent_mode_attr(cib, cib_node(cib, name), mode))
+		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
 			continue;
 		if (!xml_attr_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
 			report_standby_or_maintenance(cib, name, mode, findings);
@@ -81,10 +80,9 @@ static void rule_resource_unmanaged(const struct check_input *input, struct find
 		findings_suggest_deletion(findings, by_default);
 	}
 	XML_EACH_IN_TREE(node, cib_section(&input->cib, "resources")) {
-		const xmlNode *pair = cib_element_is_resource(node) ||
-						      xml_has_tag(node, "template") ?
-					      cib_unmanaged_nvpair(&input->cib, node) :
-					      NULL;
+		const bool resource = cib_element_is_resource(node) ||
+				      xml_has_tag(node, "template");
+		const xmlNode *pair = resource ? cib_unmanaged_nvpair(&input->cib, node) : NULL;
 
 		if (!pair || pair->parent->parent != node)
 			continue;

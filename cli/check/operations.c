@@ -14,9 +14,9 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-static const char *op_promoted_role_or_null(const xmlNode *op)
+static bool op_is_promoted(const xmlNode *op)
 {
-	return role_is_promoted(xml_get_attr(op, "role")) ? "Promoted" : NULL;
+	return role_is_promoted(xml_get_attr(op, "role"));
 }
 
 /* Pacemaker accepts more notations than duration_parse_ms(), so an unknown one does not prove a missing monitor. */
@@ -36,13 +36,12 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
-static const xmlNode *find_monitor(const struct resource_check_context *check, const char *role,
+static const xmlNode *find_monitor(const struct resource_check *check, const char *role,
 				   bool enabled)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    !op_promoted_role_or_null(op) == !role &&
-		    !xml_attr_equals(op, "role", "Stopped"))
+		    op_is_promoted(op) == !!role && !xml_attr_equals(op, "role", "Stopped"))
 			return op;
 	return NULL;
 }
@@ -66,7 +65,7 @@ static void pick_unused_interval(json_t *intervals, long long wanted, struct buf
 }
 
 /* Unlike `pcs resource update`, this keeps the operation's other attributes, such as on-fail. */
-static void suggest_op_change(const struct resource_check_context *check, const xmlNode *op,
+static void suggest_op_change(const struct resource_check *check, const xmlNode *op,
 			      const char *name, const char *value)
 {
 	findings_add_fix(
@@ -76,20 +75,18 @@ static void suggest_op_change(const struct resource_check_context *check, const 
 }
 
 /* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
-static bool pcs_can_add_op(const struct resource_check_context *check, const char *name,
-			   const char *role)
+static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && !op_promoted_role_or_null(op) == !role)
+		if (xml_attr_equals(op, "name", name) && op_is_promoted(op) == !!role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
 	       !xml_get_attr(xml_child(check->resource->element, "operations"), "id-ref");
 }
 
-static void suggest_new_op(const struct resource_check_context *check, const char *name,
-			   const char *role, const char *interval, const char *timeout,
-			   bool restart)
+static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
+			   const char *interval, const char *timeout, bool restart)
 {
 	const xmlNode *list =
 		cib_resolve_id_ref(check->cib, xml_child(check->resource->element, "operations"));
@@ -119,8 +116,7 @@ static void suggest_new_op(const struct resource_check_context *check, const cha
 		(const char *)owner->name);
 }
 
-static void suggest_monitor(const struct resource_check_context *check, json_t *intervals,
-			    const char *role)
+static void suggest_monitor(const struct resource_check *check, json_t *intervals, const char *role)
 {
 	const xmlNode *recommended = agent_metadata_action(check->metadata, "monitor", role);
 	const char *wanted = xml_attr_or(recommended, "interval", role ? "11s" : "10s");
@@ -139,7 +135,7 @@ static void suggest_monitor(const struct resource_check_context *check, json_t *
 }
 
 /* One pass makes all suggestions about intervals, so that they do not collide with each other. */
-static void rule_monitor_missing_or_clashing(const struct resource_check_context *check)
+static void rule_monitor_missing_or_clashing(const struct resource_check *check)
 {
 	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
 
@@ -181,7 +177,7 @@ static void rule_monitor_missing_or_clashing(const struct resource_check_context
 static bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
-	       !op_promoted_role_or_null(a) == !op_promoted_role_or_null(b);
+	       op_is_promoted(a) == op_is_promoted(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
@@ -190,8 +186,8 @@ static long operation_depth(const xmlNode *recommended)
 }
 
 /* An agent recommends a timeout for each monitor depth. The deepest one up to OCF_CHECK_LEVEL applies. */
-static bool action_depth_applies_to_op(const struct resource_check_context *check,
-				       const xmlNode *op, const xmlNode *recommended)
+static bool action_depth_applies_to_op(const struct resource_check *check, const xmlNode *op,
+				       const xmlNode *recommended)
 {
 	const char *text = cib_own_instance_attr(check->cib, op, "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
@@ -204,7 +200,7 @@ static bool action_depth_applies_to_op(const struct resource_check_context *chec
 }
 
 /* Returns the configured operation that corresponds to a recommended one, or NULL. */
-static const xmlNode *find_configured_op(const struct resource_check_context *check,
+static const xmlNode *find_configured_op(const struct resource_check *check,
 					 const xmlNode *recommended)
 {
 	const bool monitor = xml_attr_equals(recommended, "name", "monitor");
@@ -231,20 +227,19 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 	return timeout ? timeout : DEFAULT_OP_TIMEOUT;
 }
 
-static bool resource_uses_action(const struct resource_check_context *check,
-				 const xmlNode *recommended)
+static bool resource_uses_action(const struct resource_check *check, const xmlNode *recommended)
 {
 	const char *name = xml_attr_or_empty(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
-		return !op_promoted_role_or_null(recommended) || check->resource->promotable;
+		return !op_is_promoted(recommended) || check->resource->promotable;
 	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
 	       cib_parse_bool(cib_meta_attr(check->cib, check->resource, "notify"), false);
 }
 
-static void rule_op_timeout_too_short(const struct resource_check_context *check)
+static void rule_op_timeout_too_short(const struct resource_check *check)
 {
 	size_t count = 0;
 
@@ -265,8 +260,8 @@ static void rule_op_timeout_too_short(const struct resource_check_context *check
 				     check->resource->id);
 		findings_append_text(check->findings, "%s %s%s %s instead of %s",
 				     count++ ? "," : "", name,
-				     op_promoted_role_or_null(recommended) ? " (Promoted)" : "",
-				     timeout, wanted);
+				     op_is_promoted(recommended) ? " (Promoted)" : "", timeout,
+				     wanted);
 		if (op)
 			suggest_op_change(check, op, "timeout", wanted);
 		else
@@ -274,7 +269,7 @@ static void rule_op_timeout_too_short(const struct resource_check_context *check
 	}
 }
 
-static void rule_notify_missing(const struct resource_check_context *check)
+static void rule_notify_missing(const struct resource_check *check)
 {
 	const char *clone = xml_get_attr(check->resource->clone, "id");
 	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->element, "notify");
@@ -291,7 +286,7 @@ static void rule_notify_missing(const struct resource_check_context *check)
 }
 
 /* An operation that is not configured still runs, with the settings of op_defaults. */
-static void check_default_on_fail(const struct resource_check_context *check, const char *name,
+static void check_default_on_fail(const struct resource_check *check, const char *name,
 				  const char *on_fail)
 {
 	const char *timeout = operation_timeout(check->cib, NULL);
@@ -313,7 +308,7 @@ static void check_default_on_fail(const struct resource_check_context *check, co
 	suggest_new_op(check, name, NULL, "0s", wanted, true);
 }
 
-static void check_on_fail(const struct resource_check_context *check)
+static void check_on_fail(const struct resource_check *check)
 {
 	const xmlNode *inherited = cib_find_nvpair(
 		check->cib, cib_section(check->cib, "op_defaults"), "meta_attributes", "on-fail");
@@ -342,7 +337,7 @@ static void check_on_fail(const struct resource_check_context *check)
 		check_default_on_fail(check, "promote", xml_get_attr(inherited, "value"));
 }
 
-static bool has_migration_threshold(const struct resource_check_context *check)
+static bool has_migration_threshold(const struct resource_check *check)
 {
 	const long threshold =
 		cib_parse_score(cib_meta_attr(check->cib, check->resource, "migration-threshold"));
@@ -351,7 +346,7 @@ static bool has_migration_threshold(const struct resource_check_context *check)
 }
 
 /* A monitor or promote that Pacemaker kills leaves no process that would clear its failure. */
-static void check_failure_timeout(const struct resource_check_context *check)
+static void check_failure_timeout(const struct resource_check *check)
 {
 	const char *timeout = cib_meta_attr(check->cib, check->resource, "failure-timeout");
 
@@ -365,7 +360,7 @@ static void check_failure_timeout(const struct resource_check_context *check)
 			      "10min");
 }
 
-static void check_migration_threshold(const struct resource_check_context *check)
+static void check_migration_threshold(const struct resource_check *check)
 {
 	if (cib_parse_bool(cib_option(check->cib, "start-failure-is-fatal"), true) ||
 	    has_migration_threshold(check))
@@ -382,7 +377,7 @@ static void check_migration_threshold(const struct resource_check_context *check
 }
 
 /* The members of a group are adjacent in the list of resources. */
-static bool precedes_vip_in_group(const struct resource_check_context *check)
+static bool precedes_vip_in_group(const struct resource_check *check)
 {
 	const struct cib_resource *const end = check->cib->primitives + check->cib->primitive_count;
 
@@ -397,7 +392,7 @@ static bool precedes_vip_in_group(const struct resource_check_context *check)
  * vip and ipvs clear their transient failures (ocf/recovery.h), unless a setting prevents it. An address
  * also stays down with a check that it requires, or with an earlier member of its group.
  */
-static void rule_stays_down_after_failure(const struct resource_check_context *check)
+static void rule_stays_down_after_failure(const struct resource_check *check)
 {
 	const bool moves = resource_has_agent(check->resource, "ocf:quorate:vip") ||
 			   resource_has_agent(check->resource, "ocf:quorate:ipvs") ||

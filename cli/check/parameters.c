@@ -13,10 +13,10 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
-#define RSYNC_AGENT_DEFAULT_PORT 1873 /* its agent's default */
+#define RSYNC_AGENT_DEFAULT_PORT 1873
 #define TCP_PORT_COUNT 65536
 
-static void rule_parameter_unknown(const struct resource_check_context *check)
+static void rule_parameter_unknown(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
 	const xmlNode *defined = xml_child(check->metadata, "parameters");
@@ -38,7 +38,7 @@ static void rule_parameter_unknown(const struct resource_check_context *check)
 	}
 }
 
-static void rule_parameter_missing(const struct resource_check_context *check)
+static void rule_parameter_missing(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
 
@@ -193,19 +193,18 @@ static bool may_exclude_path(const char *list, const char *path)
 	return false;
 }
 
-static const char *rsync_resource_directory(const struct cib *cib,
-					    const struct cib_resource *resource)
+static const char *rsync_directory(const struct cib *cib, const struct cib_resource *resource)
 {
 	return resource_has_agent(resource, "ocf:quorate:rsync") ?
 		       cib_parameter(cib, resource, "directory") :
 		       NULL;
 }
 
-static void rule_rsync_directory_nested(const struct resource_check_context *check)
+static void rule_rsync_directory_nested(const struct resource_check *check)
 {
 	const struct cib *cib = check->cib;
 	const struct cib_resource *outer = check->resource;
-	const char *top = rsync_resource_directory(cib, outer);
+	const char *top = rsync_directory(cib, outer);
 	const char *exclude = cib_parameter(cib, outer, "exclude");
 	const size_t length = top ? strlen(top) : 0;
 
@@ -213,7 +212,7 @@ static void rule_rsync_directory_nested(const struct resource_check_context *che
 	if (!top || cib_parameter(cib, outer, "filter_file"))
 		return;
 	CIB_EACH_PRIMITIVE(primitive, cib) {
-		const char *path = rsync_resource_directory(cib, primitive);
+		const char *path = rsync_directory(cib, primitive);
 		AUTO_BUF struct buf value = BUF_INIT;
 
 		if (!path || strncmp(path, top, length) != 0 || path[length] != '/' ||
@@ -244,7 +243,7 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 {
 	static const struct mysql_setting {
 		const char *name, *default_value, *conflict_effect;
-		bool only_if_resync_backup; /* only with resync=backup */
+		bool only_if_resync_backup;
 	} own[] = {{"reader_attribute", "readable", "each overwrites the other's value", false},
 		   {"pid", "/run/mysqld/mysqld.pid", "each overwrites the other's file", false},
 		   {"resync_port", "4444", "only one of them can send full copies", true}};
@@ -253,15 +252,14 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 		!strcasecmp(parameter_or_default(cib, second, "resync", ""), "backup");
 
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
-		const char *value =
-			parameter_or_default(cib, first, own[i].name, own[i].default_value);
+		const char *name = own[i].name, *fallback = own[i].default_value;
+		const char *value = parameter_or_default(cib, first, name, fallback);
 
 		if ((own[i].only_if_resync_backup && !backups) ||
-		    strcmp(value, parameter_or_default(cib, second, own[i].name,
-						       own[i].default_value)) != 0)
+		    strcmp(value, parameter_or_default(cib, second, name, fallback)) != 0)
 			continue;
 		/* The default PID file depends on the nodes' distribution. */
-		if (!strcmp(own[i].name, "pid") && value == own[i].default_value &&
+		if (!strcmp(name, "pid") && value == fallback &&
 		    !parameter_or_default(cib, second, "pid", NULL))
 			findings_add(
 				findings,
@@ -269,13 +267,13 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 				first->id, second->id);
 		else
 			findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
-				     second->id, own[i].name, value, own[i].conflict_effect);
-		findings_suggest_parameter(findings, second->element, own[i].name, "VALUE");
+				     second->id, name, value, own[i].conflict_effect);
+		findings_suggest_parameter(findings, second->element, name, "VALUE");
 	}
 }
 
 /* One conflict is enough to report, however many databases share the value. */
-static void rule_mysql_setting_shared(const struct resource_check_context *check)
+static void rule_mysql_setting_shared(const struct resource_check *check)
 {
 	const struct cib *cib = check->cib;
 	const size_t before = check->findings->count;
@@ -319,7 +317,7 @@ static void rule_nvpair_breaks_pacemaker3(const struct check_input *input,
 	}
 }
 
-static void rule_agent_name_invalid(const struct resource_check_context *check)
+static void rule_agent_name_invalid(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
 

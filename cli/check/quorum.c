@@ -99,12 +99,11 @@ static void rule_qdevice_option_conflict(const struct check_input *input, struct
 
 static void rule_expected_votes_low(const struct check_input *input, struct findings *findings)
 {
-	const long long votes = corosync_total_votes(&input->corosync_settings);
-	const long long expected =
-		corosync_get_number(&input->corosync_settings, "quorum.expected_votes", votes);
+	const struct record *corosync = &input->corosync_settings;
+	const long long votes = corosync_total_votes(corosync);
+	const long long expected = corosync_get_number(corosync, "quorum.expected_votes", votes);
 
-	if (!votes || expected >= votes ||
-	    record_get(&input->corosync_settings, "quorum.device.model"))
+	if (!votes || expected >= votes || record_get(corosync, "quorum.device.model"))
 		return;
 	findings_add(
 		findings,
@@ -130,12 +129,11 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 
 static void rule_failover_slow(const struct check_input *input, struct findings *findings)
 {
-	const struct corosync_timeouts timeouts =
-		corosync_effective_timeouts(&input->corosync_settings);
-	const struct corosync_timeouts recommended =
-		corosync_recommended_timeouts(&input->corosync_settings);
+	const struct record *corosync = &input->corosync_settings;
+	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
+	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
-	if (!corosync_node_count(&input->corosync_settings) ||
+	if (!corosync_node_count(corosync) ||
 	    timeouts.failure_detection_ms <= SLOW_DETECTION_THRESHOLD_MS)
 		return;
 	findings_add(

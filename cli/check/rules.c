@@ -97,8 +97,7 @@ static const struct check_rule pacemaker_tool_rules[] = {
 void rules_run_table(const struct check_rule *rule, const struct check_input *input,
 		     struct findings *findings)
 {
-	struct resource_check_context check = {
-		.input = input, .cib = &input->cib, .findings = findings};
+	struct resource_check check = {.input = input, .cib = &input->cib, .findings = findings};
 
 	for (; rule->name; rule++) {
 		findings->current_rule = rule->name;

@@ -16,18 +16,18 @@
 struct check_input {
 	struct cib cib;
 	struct agent_catalog agent_catalog;
-	struct record corosync_settings; /* Corosync's settings (cluster/corosync_conf.h) */
+	struct record corosync_settings; /* see cluster/corosync_conf.h */
 	struct record host_facts;	 /* facts about one node's host (host/host.h) */
 	long long cib_timestamp_s; /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline;  /* for Pacemaker's tools */
 	struct dependencies dependencies;
 	struct cluster_state cluster_state;
-	struct buf crm_verify_output; /* from crm_verify */
-	struct fault tool_fault;      /* why crm_mon or crm_verify could not be run */
+	struct buf crm_verify_output;
+	struct fault tool_fault; /* why crm_mon or crm_verify could not be run */
 };
 
 /* The primitive that a rule examines. */
-struct resource_check_context {
+struct resource_check {
 	const struct check_input *input;
 	const struct cib *cib;
 	const struct cib_resource *resource;
@@ -39,7 +39,7 @@ struct resource_check_context {
 struct check_rule {
 	const char *name; /* NULL ends a table */
 	void (*check_cluster)(const struct check_input *input, struct findings *findings);
-	void (*check_resource)(const struct resource_check_context *check);
+	void (*check_resource)(const struct resource_check *check);
 };
 
 /* Completes the input from its CIB with Pacemaker's tools. */

@@ -13,13 +13,13 @@
 #define FENCE_SAME_ATTEMPT_WINDOW_MS 1000
 #define FENCING_ERRORS_MAX 8
 
-static bool fence_attempt_is_unfencing(const xmlNode *attempt)
+static bool attempt_is_unfencing(const xmlNode *attempt)
 {
 	return xml_attr_equals(attempt, "action", "on");
 }
 
 /* Returns milliseconds since the epoch, or 0 if the time is unknown. */
-static long long fencing_completion_time_ms(const xmlNode *attempt)
+static long long attempt_completion_ms(const xmlNode *attempt)
 {
 	struct timestamp stamp;
 
@@ -32,7 +32,7 @@ static long long fencing_completion_time_ms(const xmlNode *attempt)
 static bool fence_attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
 {
 	return !listed_before ||
-	       fencing_completion_time_ms(attempt) > fencing_completion_time_ms(listed_before);
+	       attempt_completion_ms(attempt) > attempt_completion_ms(listed_before);
 }
 
 /* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
@@ -45,8 +45,7 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 	for (int pass = 0; pass < 2; pass++)
 		XML_EACH(attempt, example->parent, "fence_event") {
 			if (!xml_attr_equals(attempt, "target", target) ||
-			    fence_attempt_is_unfencing(attempt) !=
-				    fence_attempt_is_unfencing(example) ||
+			    attempt_is_unfencing(attempt) != attempt_is_unfencing(example) ||
 			    xml_attr_equals(attempt, "status", "pending"))
 				continue;
 			if (pass)
@@ -63,7 +62,7 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 
 /* What the log says about the last attempt to fence one node. */
 struct fencing_log {
-	const char *last_result; /* of the last attempt, or NULL */
+	const char *last_result; /* or NULL */
 	struct event errors[FENCING_ERRORS_MAX];
 	size_t error_count;
 };
@@ -127,15 +126,15 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 			       const xmlNode *last, int attempts)
 {
 	const char *node = xml_attr_or_empty(last, "target");
+	const bool unfencing = attempt_is_unfencing(last);
+	const long long oldest = attempt_completion_ms(last) - FENCING_ERROR_AGE_MAX_MS;
 	struct fencing_log log = {.last_result = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
-	if (!fence_attempt_is_unfencing(last))
+	if (!unfencing)
 		fencing_log_read(&log, events, node,
-				 previous_fence_failure_ms(events, node,
-							   fencing_completion_time_ms(last) -
-								   FENCING_ERROR_AGE_MAX_MS));
+				 previous_fence_failure_ms(events, node, oldest));
 	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
 		json_append(errors,
 			    json_pack("{s:o, s:o, s:o}", "device",
@@ -154,8 +153,7 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 			 "time", xml_attr_or(last, "completed", "an unknown time"), "reason",
 			 reason.length ? json_sanitized_string(reason.data) : NULL, "errors",
 			 errors, "blocking",
-			 !fence_attempt_is_unfencing(last) &&
-				 xml_attr_is_true(state_find_node(state, node), "unclean"));
+			 !unfencing && xml_attr_is_true(state_find_node(state, node), "unclean"));
 }
 
 json_t *fencing_failures_to_json(const struct cluster_state *state, const struct events *events)
@@ -167,7 +165,7 @@ json_t *fencing_failures_to_json(const struct cluster_state *state, const struct
 
 		if (xml_attr_equals(attempt, "status", "failed") &&
 		    !fencing_find_failure(list, xml_attr_or_empty(attempt, "target"),
-					  fence_attempt_is_unfencing(attempt)) &&
+					  attempt_is_unfencing(attempt)) &&
 		    fencing_last_attempt(attempt, &attempts) == attempt)
 			json_append(list, failure_to_json(state, events, attempt, attempts));
 	}
