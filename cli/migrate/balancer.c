@@ -18,7 +18,7 @@
 #include "net/netlink.h"
 
 #define BALANCER_AGENT "ocf:quorate:ipvs"
-#define LO_IFINDEX 1 /* interface index */
+#define LO_IFINDEX 1
 #define NETLINK_TIMEOUT_MS 5000
 #define BALANCER_VIP_SCORE_MULTIPLIER 10
 
@@ -37,11 +37,11 @@ struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path)
 }
 
 /* Adds the position of the line and of all lines in its block to the set. */
-static void collect_block_line_numbers(const json_t *line, json_t *positions)
+static void collect_line_positions(const json_t *line, json_t *positions)
 {
 	json_add_to_set(positions, line_file_position(line));
 	JSON_EACH(inner, block_children(line))
-		collect_block_line_numbers(inner, positions);
+		collect_line_positions(inner, positions);
 }
 
 /* A file name may itself contain a colon. */
@@ -111,7 +111,7 @@ static void add_ipvs_config_warnings(struct plan *plan, const json_t *lines,
 
 	JSON_EACH(line, lines) {
 		if (block_children(line) && !is_balancer_block(line))
-			collect_block_line_numbers(line, foreign);
+			collect_line_positions(line, foreign);
 		blocks = blocks || block_children(line);
 		owned = owned || is_balancer_block(line);
 	}
@@ -189,7 +189,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 	own = find_top_resource(plan, rsc);
 	for (size_t i = 0; i < plan->constraint_count && !first; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
-		    !strcmp(plan->constraints[i].target_clone_node_or_attr, balancer))
+		    !strcmp(plan->constraints[i].target, balancer))
 			first = find_top_resource(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
@@ -321,8 +321,7 @@ static bool runs_with_balancer(const struct plan *plan, const char *rsc)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].rsc, rsc) &&
-		    json_object_get(plan->nat_real_servers,
-				    plan->constraints[i].target_clone_node_or_attr))
+		    json_object_get(plan->nat_real_servers, plan->constraints[i].target))
 			return true;
 	return false;
 }

@@ -261,11 +261,11 @@ void report_unconverted_lines(struct plan *plan, const json_t *lines)
 		json_object_set(last, line_word(line, 0), (json_t *)line);
 	JSON_EACH(line, lines) {
 		const enum line_conversion_mark mark = get_line_mark(line);
+		const char *keyword = line_word(line, 0);
 
 		if (mark == MARK_NONE)
-			line_warnf(plan, line, "%s is not carried over: %s", line_word(line, 0),
-				   unconverted_line_reason(
-					   line, json_object_get(last, line_word(line, 0))));
+			line_warnf(plan, line, "%s is not carried over: %s", keyword,
+				   unconverted_line_reason(line, json_object_get(last, keyword)));
 		else if (mark == MARK_CONVERTED)
 			report_unconverted_lines(plan, block_children(line));
 	}

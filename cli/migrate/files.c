@@ -92,8 +92,8 @@ static void check_keepalived_includes(struct plan *plan, const struct input_file
 	}
 }
 
-static int reject_too_large_file(const struct input_file *input, int limit, const char *what,
-				 struct fault *fault)
+static int reject_too_large(const struct input_file *input, int limit, const char *what,
+			    struct fault *fault)
 {
 	return fault_set(fault, FAULT_ARGS, -E2BIG,
 			 "%s: too large to convert: it contains more than %d %s", input->name,
@@ -122,15 +122,13 @@ static int check_config_line_limits(const struct input_file *input, const json_t
 		inner = count_nested_config_lines(block_children(line));
 		total += 1 + inner;
 		if (++entries > BLOCK_LINES_MAX)
-			return reject_too_large_file(input, BLOCK_LINES_MAX,
-						     "top-level blocks and settings", fault);
+			return reject_too_large(input, BLOCK_LINES_MAX,
+						"top-level blocks and settings", fault);
 		if (inner > BLOCK_LINES_MAX)
-			return reject_too_large_file(input, BLOCK_LINES_MAX, "lines in one block",
-						     fault);
+			return reject_too_large(input, BLOCK_LINES_MAX, "lines in one block",
+						fault);
 	}
-	return total > FILE_LINES_MAX ?
-		       reject_too_large_file(input, FILE_LINES_MAX, "lines", fault) :
-		       0;
+	return total > FILE_LINES_MAX ? reject_too_large(input, FILE_LINES_MAX, "lines", fault) : 0;
 }
 
 static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_file *input,
@@ -199,7 +197,7 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			input->name);
 	for (size_t count = 0; line_tokenizer_next(&lines);)
 		if (++count > BLOCK_LINES_MAX)
-			return reject_too_large_file(input, BLOCK_LINES_MAX, "lines", fault);
+			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
 	json_add_to_set(plan->units_to_disable, "heartbeat");
 	return plan->error;

@@ -35,7 +35,7 @@ struct ha_cf_line {
 	struct plan *plan;
 	const char *file_position;
 	const struct line_tokenizer *tokens;
-	const char *first_argument; /* the first argument, or "" */
+	const char *first_argument; /* or "" */
 };
 
 static void convert_ha_cf_node(const struct ha_cf_line *line)
@@ -316,7 +316,6 @@ static void convert_ldirectord(const struct haresource *resource)
 		       balancer_find_or_add(plan, path)->id, 0);
 }
 
-/* Returns whether the word is a valid host or script name. */
 static bool is_valid_host_or_script_name(const char *word)
 {
 	for (const char *c = word; *c; c++)
@@ -402,12 +401,13 @@ static void haresource_convert(struct haresource *resource, char *word)
 		haresource_convert_script(resource);
 }
 
-static void convert_haresources_line(struct plan *plan, const char *position, char **words,
-				     size_t count)
+static void convert_haresources_line(struct plan *plan, const char *name,
+				     const struct line_tokenizer *line)
 {
+	const char *position = plan_sprintf(plan, "%s:%d", name, line->line_number);
 	const size_t constraints = plan->constraint_count, first = plan->resource_count;
 	bool empty = true;
-	const char *node = words[0], *group;
+	const char *node = line->words[0], *group;
 
 	if (!is_valid_host_or_script_name(node)) {
 		plan_warn(plan, position, "the line is not carried over: invalid node name %s",
@@ -415,14 +415,12 @@ static void convert_haresources_line(struct plan *plan, const char *position, ch
 		return;
 	}
 	group = plan_unique_id(plan, "%s-group", node);
-	if (count == LINE_WORDS_MAX)
+	if (line->word_count == LINE_WORDS_MAX)
 		plan_warn(plan, position, "only the first %d words of this line are carried over",
 			  LINE_WORDS_MAX);
-	while (*++words)
-		haresource_convert(&(struct haresource){.plan = plan,
-							.file_position = position,
-							.group = group},
-				   *words);
+	for (size_t i = 1; i < line->word_count; i++)
+		haresource_convert(&(struct haresource){plan, position, .group = group},
+				   line->words[i]);
 	for (size_t i = first; i < plan->resource_count; i++)
 		empty = empty && plan->resources[i].group != group;
 	if (empty) {
@@ -459,7 +457,5 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 
 	while (line_tokenizer_next(&lines))
 		if (!record_line_and_check_repeat(plan, lines.words))
-			convert_haresources_line(
-				plan, plan_sprintf(plan, "%s:%d", name, lines.line_number),
-				lines.words, lines.word_count);
+			convert_haresources_line(plan, name, &lines);
 }

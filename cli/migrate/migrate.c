@@ -33,11 +33,11 @@ struct migrate_context {
 	struct buf commands; /* stays empty if there is nothing to convert */
 };
 
-static void migrate_context_release(struct migrate_context *migration)
+static void migrate_context_release(struct migrate_context *m)
 {
-	plan_release(&migration->plan);
-	agent_catalog_release(&migration->agent_catalog);
-	buf_release(&migration->commands);
+	plan_release(&m->plan);
+	agent_catalog_release(&m->agent_catalog);
+	buf_release(&m->commands);
 }
 
 /* Does not examine a pipe, which can be read only once. */

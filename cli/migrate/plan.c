@@ -17,7 +17,7 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .used_tracker_node_pairs = json_object(),
+			      .tracker_uses = json_object(),
 			      .nat_real_servers = json_object(),
 			      .dedup_keys = json_object(),
 			      .used_ids = json_object(),
@@ -30,7 +30,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->used_tracker_node_pairs);
+	json_decref(plan->tracker_uses);
 	json_decref(plan->nat_real_servers);
 	json_decref(plan->dedup_keys);
 	json_decref(plan->used_ids);
@@ -210,7 +210,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->invert_track_attr,
-				       constraint->rsc, constraint->target_clone_node_or_attr,
+				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 
 	if (!plan_add_dedup_key(plan, "link", key))

@@ -48,18 +48,18 @@ struct plan_top_resource {
 
 /* What a constraint says about `rsc`. */
 enum constraint_kind {
-	COLOCATE_WITH_PROMOTED, /* runs where the clone `target_clone_node_or_attr` is promoted, and starts after that */
-	ORDER_AFTER_CLONE, /* starts after the clone `target_clone_node_or_attr` if both are starting */
-	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `target_clone_node_or_attr` is 1 */
-	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target_clone_node_or_attr` */
-	LOCATION_PREFERS,	       /* prefers the node `target_clone_node_or_attr` */
-	LOCATION_AVOIDS,	       /* is banned from the node `target_clone_node_or_attr` */
-	PROMOTE_NOTIFY_CLONE_WITH_RSC, /* the clone `target_clone_node_or_attr` is promoted and demoted after the resource starts and stops */
+	COLOCATE_WITH_PROMOTED, /* runs where the clone `target` is promoted, and starts after that */
+	ORDER_AFTER_CLONE,	/* starts after the clone `target` if both are starting */
+	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
+	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
+	LOCATION_PREFERS,	  /* prefers the node `target` */
+	LOCATION_AVOIDS,	  /* is banned from the node `target` */
+	PROMOTE_NOTIFY_CLONE_WITH_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct plan_constraint {
 	enum constraint_kind kind;
-	const char *rsc, *target_clone_node_or_attr;
+	const char *rsc, *target; /* the target is a clone, a node or an attribute: see above */
 	int score;
 	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
 	const char *only_node;	/* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
@@ -73,7 +73,7 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *used_tracker_node_pairs; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *tracker_uses; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
 	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
@@ -86,7 +86,7 @@ struct plan {
 	const char **warnings, **problems; /* messages; a problem makes the result incomplete */
 	size_t resource_count, top_resource_count, constraint_count, ipvs_service_count,
 		warning_count, problem_count;
-	int token_timeout_ms;	       /* milliseconds, derived from deadtime in ha.cf, or 0 */
+	int token_timeout_ms;	       /* derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
 	const char *ha_cf_ping_position;

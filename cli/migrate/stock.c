@@ -44,8 +44,8 @@ struct stock_agent {
 	const char *(*find_conversion_blocker)(const struct agent_conversion *change);
 
 	void (*adjust_params)(struct agent_conversion *change);
-	bool must_stop_before_conversion; /* the old agent must stop the resource before the change */
-	const char *manual_steps;	  /* comment lines that list manual steps, or NULL */
+	bool must_stop_first;	  /* the old agent must stop the resource before the change */
+	const char *manual_steps; /* comment lines that list manual steps, or NULL */
 };
 
 /* The patch for one resource ------------------------------------------------------------------- */
@@ -190,8 +190,8 @@ static void raise_timeout_or_add_op(struct agent_conversion *change, const char 
 				    const char *role)
 {
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
-	const char *advised = xml_get_attr(action, "timeout"),
-		   *interval = xml_get_attr(action, "interval");
+	const char *advised = xml_get_attr(action, "timeout");
+	const char *interval = xml_get_attr(action, "interval");
 	const char *fallback =
 		cib_own_meta_attr(change->cib, cib_section(change->cib, "op_defaults"), "timeout") ?:
 			DEFAULT_OP_TIMEOUT;
@@ -466,15 +466,15 @@ struct conversion_script {
 	bool use_crmsh;
 };
 
-static void conversion_script_release(struct conversion_script *procedure)
+static void conversion_script_release(struct conversion_script *script)
 {
-	buf_release(&procedure->prepare_step);
-	buf_release(&procedure->validate_step);
-	buf_release(&procedure->stop_step);
-	buf_release(&procedure->verify_stopped_step);
-	buf_release(&procedure->change_step);
-	buf_release(&procedure->start_step);
-	json_release(&procedure->referenced_primitives);
+	buf_release(&script->prepare_step);
+	buf_release(&script->validate_step);
+	buf_release(&script->stop_step);
+	buf_release(&script->verify_stopped_step);
+	buf_release(&script->change_step);
+	buf_release(&script->start_step);
+	json_release(&script->referenced_primitives);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
@@ -508,7 +508,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 		if (cib_parse_bool(cib_own_instance_attr(change->cib, node, "maintenance"), false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
-		if (!agent->must_stop_before_conversion || xml_has_tag(set, "meta_attributes"))
+		if (!agent->must_stop_first || xml_has_tag(set, "meta_attributes"))
 			continue;
 		if (xml_get_attr(set, "id-ref") || xml_child(set, "rule"))
 			return "its parameters or operations use rules or references";
@@ -518,7 +518,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	}
 	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->must_stop_before_conversion && json_object_get(referenced, resource->id))
+	if (agent->must_stop_first && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->find_conversion_blocker(change);
 }
@@ -545,7 +545,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 	if (!dropped->names || dropped->drop_reason)
 		conversion_warn(change, "parameter %s is not carried over: %s", name,
 				dropped->drop_reason ?: "the new agent has no equivalent");
-	if (agent->must_stop_before_conversion)
+	if (agent->must_stop_first)
 		json_array_append_new(change->removed_nvpairs,
 				      json_string(xml_attr_or_empty(pair, "id")));
 }
@@ -613,43 +613,43 @@ static void print_cibadmin_changes(const struct agent_conversion *change, struct
 
 /* A resource that the administrator has disabled stays disabled. */
 static void add_restart_commands(const struct agent_conversion *change,
-				 struct conversion_script *procedure)
+				 struct conversion_script *script)
 {
 	const struct cib_resource *resource = change->resource;
 	const char *id = resource->clone ? xml_attr_or_empty(resource->clone, "id") : resource->id;
 	const char *role = cib_meta_attr(change->cib, resource, "target-role");
 
-	shell_format(&procedure->verify_stopped_step, "stopped %s\n", id);
+	shell_format(&script->verify_stopped_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
-	shell_format(&procedure->stop_step,
-		     procedure->use_crmsh ? "crm resource stop %s\n" : "pcs resource disable %s\n",
+	shell_format(&script->stop_step,
+		     script->use_crmsh ? "crm resource stop %s\n" : "pcs resource disable %s\n",
 		     id);
-	shell_format(&procedure->start_step,
-		     procedure->use_crmsh ? "crm resource start %s\n" : "pcs resource enable %s\n",
+	shell_format(&script->start_step,
+		     script->use_crmsh ? "crm resource start %s\n" : "pcs resource enable %s\n",
 		     id);
 }
 
 static void convert_stock_resource(struct agent_conversion *change, const struct stock_agent *agent,
-				   struct conversion_script *procedure)
+				   struct conversion_script *script)
 {
-	const char *obstacle = conversion_blocker(change, agent, procedure->referenced_primitives);
+	const struct cib_resource *resource = change->resource;
+	const char *obstacle = conversion_blocker(change, agent, script->referenced_primitives);
 
 	if (obstacle) {
-		plan_add_problem(change->plan, "%s: not converted: %s", change->resource->id,
-				 obstacle);
+		plan_add_problem(change->plan, "%s: not converted: %s", resource->id, obstacle);
 		return;
 	}
 	change->cib_patch = exit_if_alloc_failed(xmlNewNode(NULL, (const xmlChar *)"primitive"));
 	change->new_params = json_object();
 	change->removed_nvpairs = json_array();
-	set_xml_attr(change->cib_patch, "id", change->resource->id);
+	set_xml_attr(change->cib_patch, "id", resource->id);
 	set_xml_attr(change->cib_patch, "provider", "quorate");
 	set_xml_attr(change->cib_patch, "type", agent->new_agent_type);
-	XML_EACH(set, change->resource->element, "instance_attributes")
+	XML_EACH(set, resource->element, "instance_attributes")
 		XML_EACH(pair, cib_resolve_id_ref(change->cib, set), "nvpair")
 			convert_parameter(change, agent, cib_resolve_id_ref(change->cib, pair));
-	for (const xmlNode *up = change->resource->element->parent; cib_element_is_resource(up);
+	for (const xmlNode *up = resource->element->parent; cib_element_is_resource(up);
 	     up = up->parent)
 		XML_EACH(set, up, "instance_attributes")
 			if (xml_child(cib_resolve_id_ref(change->cib, set), "nvpair"))
@@ -658,16 +658,16 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 					"the parameters that it inherits from %s are neither converted nor validated",
 					xml_attr_or_empty(up, "id"));
 	agent->adjust_params(change);
-	if (!validate_parameters(change->plan, change->resource->id, agent->new_agent_type,
+	if (!validate_parameters(change->plan, resource->id, agent->new_agent_type,
 				 change->new_params, false))
 		return;
 	raise_timeouts_and_add_ops(change);
-	if (agent->manual_steps && !strstr(procedure->prepare_step.data, agent->manual_steps))
-		buf_adds(&procedure->prepare_step, agent->manual_steps);
-	print_validate_cmd(change, agent, &procedure->validate_step);
-	print_cibadmin_changes(change, &procedure->change_step);
-	if (agent->must_stop_before_conversion)
-		add_restart_commands(change, procedure);
+	if (agent->manual_steps && !strstr(script->prepare_step.data, agent->manual_steps))
+		buf_adds(&script->prepare_step, agent->manual_steps);
+	print_validate_cmd(change, agent, &script->validate_step);
+	print_cibadmin_changes(change, &script->change_step);
+	if (agent->must_stop_first)
+		add_restart_commands(change, script);
 }
 
 static void print_script_step(struct buf *text, int *number, const char *title,
@@ -681,7 +681,7 @@ static void print_script_step(struct buf *text, int *number, const char *title,
 }
 
 /* The subshell keeps `set -e` from closing an interactive shell that the script is pasted into. */
-static void print_conversion_script(const struct conversion_script *procedure, struct buf *text)
+static void print_conversion_script(const struct conversion_script *script, struct buf *text)
 {
 	int number = 0;
 
@@ -689,32 +689,31 @@ static void print_conversion_script(const struct conversion_script *procedure, s
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
 	print_script_step(text, &number, "Prepare manually:", NULL);
-	buf_addf(text, "#    - Install Quorate on every node.\n%s", procedure->prepare_step.data);
+	buf_addf(text, "#    - Install Quorate on every node.\n%s", script->prepare_step.data);
 	print_script_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-			  &procedure->validate_step);
+			  &script->validate_step);
 	print_script_step(text, &number, "Save the configuration, which may contain passwords.",
 			  NULL);
 	buf_adds(
 		text,
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
-	if (procedure->verify_stopped_step.length) {
+	if (script->verify_stopped_step.length) {
 		print_script_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
-			&procedure->stop_step);
+			&script->stop_step);
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
-			procedure->verify_stopped_step.data);
+			script->verify_stopped_step.data);
 	}
 	print_script_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
-		&procedure->change_step);
+		&script->change_step);
 	buf_adds(text, "crm_resource --wait\n");
-	if (procedure->start_step.length)
-		print_script_step(text, &number, "Start with the new agents.",
-				  &procedure->start_step);
+	if (script->start_step.length)
+		print_script_step(text, &number, "Start with the new agents.", &script->start_step);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -723,15 +722,14 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 			 struct agent_catalog *catalog, bool crm, struct buf *text)
 {
 	CLEANUP(conversion_script_release)
-	struct conversion_script procedure = {.prepare_step = BUF_INIT,
-					      .validate_step = BUF_INIT,
-					      .stop_step = BUF_INIT,
-					      .verify_stopped_step = BUF_INIT,
-					      .change_step = BUF_INIT,
-					      .start_step = BUF_INIT,
-					      .referenced_primitives =
-						      find_referenced_primitives(cib),
-					      .use_crmsh = crm};
+	struct conversion_script script = {.prepare_step = BUF_INIT,
+					   .validate_step = BUF_INIT,
+					   .stop_step = BUF_INIT,
+					   .verify_stopped_step = BUF_INIT,
+					   .change_step = BUF_INIT,
+					   .start_step = BUF_INIT,
+					   .referenced_primitives = find_referenced_primitives(cib),
+					   .use_crmsh = crm};
 	size_t count = 0;
 
 	/* Load all metadata first, because the validations may outlast the deadline. */
@@ -760,12 +758,12 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 		change.old_metadata = agent_catalog_find(catalog, primitive->agent);
 		change.new_metadata = agent_catalog_find(
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_agent_type));
-		convert_stock_resource(&change, agent, &procedure);
+		convert_stock_resource(&change, agent, &script);
 	}
-	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.verify_stopped_step) ||
-	    buf_error(&procedure.change_step) || buf_error(&procedure.start_step))
+	if (buf_error(&script.prepare_step) || buf_error(&script.verify_stopped_step) ||
+	    buf_error(&script.change_step) || buf_error(&script.start_step))
 		return -ENOMEM;
-	if (procedure.change_step.length)
-		print_conversion_script(&procedure, text);
+	if (script.change_step.length)
+		print_conversion_script(&script, text);
 	return buf_error(text);
 }

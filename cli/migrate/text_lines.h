@@ -16,8 +16,8 @@ struct line_tokenizer {
 	struct buf word_storage;
 	char *words[LINE_WORDS_MAX + 1];
 	size_t word_count;
-	int line_number;      /* number of the physical line on which the current line starts */
-	int next_line_number; /* number of the next line */
+	int line_number; /* number of the physical line on which the current line starts */
+	int next_line_number;
 };
 
 #define LINE_TOKENIZER_INIT(text)                                                                  \

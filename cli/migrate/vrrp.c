@@ -227,24 +227,24 @@ static const char *convert_common_interface(const struct vrrp_failover_unit *uni
 
 static void convert_failover_unit_addrs(struct vrrp_failover_unit *unit)
 {
+	struct plan *plan = unit->plan;
 	const struct vrrp_peer *first = unit->peers;
 	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
 
 	if (first->sync_group)
-		unit->rsc = plan_reserve_id(unit->plan, line_word(named, 1));
+		unit->rsc = plan_reserve_id(plan, line_word(named, 1));
 	for (size_t member = 0; member < unit->instance_count; member++) {
-		const size_t position = unit->plan->resource_count;
+		const json_t *instance = first->instances[member];
+		const size_t position = plan->resource_count;
 
-		unit->rsc = vrrp_address_convert(unit->plan, first->instances[member],
+		unit->rsc = vrrp_address_convert(plan, instance,
 						 convert_common_interface(unit, member), unit->rsc);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
-			vrrp_report_address_diffs(unit->plan, first->instances[member],
-						  unit->peers[i].instances[member],
+			vrrp_report_address_diffs(plan, instance, unit->peers[i].instances[member],
 						  unit->peers[i].node);
 	}
-	plan_add_top_resource(unit->plan, unit->rsc, line_word(named, 1),
-			      line_file_position(named));
+	plan_add_top_resource(plan, unit->rsc, line_word(named, 1), line_file_position(named));
 }
 
 /* A Pacemaker group has one location score per node, so a sync group uses its first instance's priority. */

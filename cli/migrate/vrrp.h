@@ -21,7 +21,7 @@ struct vrrp_tracker {
 	const char *id; /* id of the ocf:quorate:track resource, and name of its node attribute */
 	int weight;	/* 0: the check is mandatory */
 	bool reverse;
-	const json_t *definition_block; /* NULL for an interface */
+	const json_t *definition; /* its block; NULL for an interface */
 };
 
 /* The unit's definition in one node's keepalived.conf. */
@@ -57,6 +57,9 @@ void vrrp_assign_rule_priorities(const json_t *lines);
 /* Sets `routes` and `rules` of the resource. `addresses` lists those of the whole instance. */
 void vrrp_routing_convert(struct plan *plan, const json_t *instance,
 			  const struct inet_list *addresses, struct plan_resource *resource);
+
+/* Reports an option of an address, route or rule. */
+void vrrp_report_unsupported_option(struct plan *plan, const json_t *line, const char *option);
 
 /* Returns the instance's interface if `name` is that of its VMAC, which is not created; otherwise `name`. */
 const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const char *name);

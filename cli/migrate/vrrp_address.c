@@ -46,12 +46,11 @@ static struct inet address_of_line(const json_t *line)
 static const char *address_preferred_lft(const json_t *line)
 {
 	const struct inet address = address_of_line(line);
+	const char *fallback = address.prefix == inet_address_bits(AF_INET6) ? "0" : "forever";
 
 	if (address.family != AF_INET6)
 		return NULL;
-	return line_word_after(line, "preferred_lft")		     ?:
-		       address.prefix == inet_address_bits(AF_INET6) ? "0" :
-								       "forever";
+	return line_word_after(line, "preferred_lft") ?: fallback;
 }
 
 static struct address_settings settings_of_address(const char *interface, const json_t *line)
@@ -139,10 +138,7 @@ static void report_unsupported_addr_options(struct plan *plan, const json_t *lin
 
 		if ((!word_is_in(word, SUPPORTED_ADDRESS_OPTIONS) || !*value) &&
 		    (strcmp(word, "scope") || strcmp(value, "global")))
-			line_warnf(
-				plan, line,
-				"option %s is not carried over: ocf:quorate:vip does not support it",
-				word);
+			vrrp_report_unsupported_option(plan, line, word);
 	}
 }
 
@@ -308,10 +304,9 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 			       const char *node)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(address_and_routing_blocks); i++) {
-		AUTO_JSON json_t *ours =
-			collect_block_lines(instance, address_and_routing_blocks[i]);
-		AUTO_JSON json_t *theirs =
-			collect_block_lines(other, address_and_routing_blocks[i]);
+		const char *keyword = address_and_routing_blocks[i];
+		AUTO_JSON json_t *ours = collect_block_lines(instance, keyword);
+		AUTO_JSON json_t *theirs = collect_block_lines(other, keyword);
 		AUTO_JSON json_t *our_index = index_config_lines(plan, ours);
 		AUTO_JSON json_t *their_index = index_config_lines(plan, theirs);
 
@@ -325,8 +320,7 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 				line_warnf(
 					plan, line,
 					"%s is not carried over as written: all nodes use the %s of %s",
-					line_word(line, 0), address_and_routing_blocks[i],
-					line_file_position(instance));
+					line_word(line, 0), keyword, line_file_position(instance));
 		}
 		JSON_EACH(line, ours)
 			if (!json_object_get(their_index, config_line_key(plan, line)))

@@ -17,7 +17,7 @@
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"
 
-#define FIRST_ROUTING_RULE_PRIORITY 16384 /* of a rule; keepalived counts down for each family */
+#define FIRST_ROUTING_RULE_PRIORITY 16384 /* keepalived counts down for each family */
 
 enum routing_option_kind {
 	OPTION_WITH_VALUE,   /* carried over with the next word */
@@ -74,10 +74,10 @@ static const struct routing_option routing_rule_options[] = {
 struct routing_parser {
 	struct plan *plan;
 	const json_t *vrrp_instance, *line;
-	const struct inet_list *instance_vips; /* of the instance */
-	size_t next_word_index;		       /* index of the next word */
-	const char *route_type, *network, *output_options;
-	const char *table, *metric, *via; /* NULL if absent */
+	const struct inet_list *instance_vips;
+	size_t next_word_index;
+	const char *route_type, *network, *options; /* as translated so far */
+	const char *table, *metric, *via;	    /* NULL if absent */
 	bool is_rule, has_nexthop;
 };
 
@@ -113,10 +113,10 @@ const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const c
 	return vmac && !strcmp(name, own) ? block_keyword_value(instance, "interface") : name;
 }
 
-static void report_unsupported_route_option(const struct routing_parser *r, const char *option)
+void vrrp_report_unsupported_option(struct plan *plan, const json_t *line, const char *option)
 {
-	line_warnf(r->plan, r->line,
-		   "option %s is not carried over: ocf:quorate:vip does not support it", option);
+	line_warnf(plan, line, "option %s is not carried over: ocf:quorate:vip does not support it",
+		   option);
 }
 
 /* Returns the value of an option, without the family of a gateway or the "lock" of a route's metric. */
@@ -125,7 +125,7 @@ static const char *next_option_value(struct routing_parser *r)
 	const char *value = line_word(r->line, r->next_word_index++);
 
 	if (!strcmp(value, "lock"))
-		report_unsupported_route_option(r, value);
+		vrrp_report_unsupported_option(r->plan, r->line, value);
 	else if (!word_is_in(value, "inet inet6"))
 		return value;
 	return line_word(r->line, r->next_word_index++);
@@ -166,7 +166,7 @@ static void translate_routing_option(struct routing_parser *r, const struct rout
 		(void)next_option_value(r);
 		/* fall through */
 	case OPTION_UNSUPPORTED_FLAG:
-		report_unsupported_route_option(r, word);
+		vrrp_report_unsupported_option(r->plan, r->line, word);
 		return;
 	}
 	word = option->vip_keyword ? option->vip_keyword : word;
@@ -180,12 +180,12 @@ static void translate_routing_option(struct routing_parser *r, const struct rout
 		line_warnf(
 			r->plan, r->line,
 			"priority 0 is not carried over: ocf:quorate:vip then lets the kernel choose a priority; use priority 1");
-	r->output_options = plan_append_word(r->plan, r->output_options, word);
+	r->options = plan_append_word(r->plan, r->options, word);
 	if (value)
-		r->output_options = plan_append_word(r->plan, r->output_options, value);
+		r->options = plan_append_word(r->plan, r->options, value);
 }
 
-static const char *report_skipped_route_or_rule(const struct routing_parser *r, const char *reason)
+static const char *report_skipped_line(const struct routing_parser *r, const char *reason)
 {
 	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", line_file_position(r->line),
 			 r->is_rule ? "rule" : "route", reason);
@@ -226,14 +226,14 @@ static const char *format_route(struct routing_parser *r)
 	const char *word;
 
 	if (!r->network)
-		return report_skipped_route_or_rule(r, "it has no destination");
+		return report_skipped_line(r, "it has no destination");
 	if (may_collide_with_host_route(r))
 		plan_warn(
 			r->plan, line_file_position(r->line),
 			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
 			r->network, r->network);
 	word = plan_append_word(r->plan, r->route_type, r->network);
-	return *r->output_options ? plan_append_word(r->plan, word, r->output_options) : word;
+	return *r->options ? plan_append_word(r->plan, word, r->options) : word;
 }
 
 static const char *format_routing_rule(struct routing_parser *r)
@@ -241,11 +241,11 @@ static const char *format_routing_rule(struct routing_parser *r)
 	const json_t *priority = json_object_get(r->line, "priority");
 
 	if (!r->network)
-		r->output_options = plan_sprintf(
-			r->plan, "from %s %s", expand_default_network(r, "all"), r->output_options);
-	return priority ? plan_sprintf(r->plan, "%s priority %d", r->output_options,
+		r->options = plan_sprintf(r->plan, "from %s %s", expand_default_network(r, "all"),
+					  r->options);
+	return priority ? plan_sprintf(r->plan, "%s priority %d", r->options,
 				       (int)json_integer_value(priority)) :
-			  r->output_options;
+			  r->options;
 }
 
 /* Returns the translation, or NULL. A route's destination may appear anywhere between its options. */
@@ -266,7 +266,7 @@ static const char *routing_translate(struct routing_parser *r)
 			 !inet_parse(expand_default_network(r, word), &address))
 			r->network = expand_default_network(r, word);
 		else
-			return report_skipped_route_or_rule(
+			return report_skipped_line(
 				r, plan_sprintf(r->plan, "ocf:quorate:vip does not support '%s'",
 						word));
 	}
@@ -291,7 +291,7 @@ static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
 								  .instance_vips = addresses,
 								  .is_rule = rules,
 								  .route_type = "",
-								  .output_options = ""});
+								  .options = ""});
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}

@@ -143,8 +143,8 @@ struct track_conversion {
 	struct plan *plan;
 	struct vrrp_peer *peer;
 	const json_t *vrrp_block; /* the instance or sync group */
-	const json_t *track_line;
-	const json_t *definition_block; /* the vrrp_script or vrrp_track_process, or NULL */
+	const json_t *line;	  /* in a track_* block */
+	const json_t *definition; /* the vrrp_script or vrrp_track_process, or NULL */
 	struct plan_resource resource;
 };
 
@@ -158,7 +158,7 @@ static const char *format_duration(struct plan *plan, long long milliseconds)
 static long long read_duration_ms(const struct track_conversion *track, const char *keyword,
 				  long long fallback)
 {
-	const json_t *line = block_find_line(track->definition_block, keyword);
+	const json_t *line = block_find_line(track->definition, keyword);
 	char *end;
 	const double seconds = strtod(line_word(line, 1), &end);
 
@@ -172,7 +172,7 @@ static long long read_duration_ms(const struct track_conversion *track, const ch
 
 static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)
 {
-	const json_t *line = block_find_line(track->definition_block, keyword);
+	const json_t *line = block_find_line(track->definition, keyword);
 	long long count;
 
 	mark_line_converted(line);
@@ -199,8 +199,8 @@ static void track_set_command(struct track_conversion *track, const char *comman
 static const char *convert_track_script(struct track_conversion *track)
 {
 	struct plan *plan = track->plan;
-	const json_t *script = block_find_line(track->definition_block, "script");
-	const json_t *init_fail = block_find_line(track->definition_block, "init_fail");
+	const json_t *script = block_find_line(track->definition, "script");
+	const json_t *init_fail = block_find_line(track->definition, "init_fail");
 	const char *command = vrrp_script_command(plan, script);
 	long long interval;
 
@@ -215,11 +215,11 @@ static const char *convert_track_script(struct track_conversion *track)
 	convert_rise_or_fall(track, "rise");
 	convert_rise_or_fall(track, "fall");
 	plan_set_parameter(plan, &track->resource, "user",
-			   vrrp_script_user(plan, block_find_line(track->definition_block, "user"),
-					    1, track->peer->file_lines));
+			   vrrp_script_user(plan, block_find_line(track->definition, "user"), 1,
+					    track->peer->file_lines));
 	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
 	mark_line_converted(init_fail);
-	return line_word(track->track_line, 0);
+	return line_word(track->line, 0);
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
@@ -243,12 +243,12 @@ static const char *track_set_link_check_command(struct track_conversion *track, 
 
 static const char *convert_track_interface(struct track_conversion *track)
 {
-	return track_set_link_check_command(track, line_word(track->track_line, 0));
+	return track_set_link_check_command(track, line_word(track->line, 0));
 }
 
 static const char *convert_track_process(struct track_conversion *track)
 {
-	const json_t *process = block_find_line(track->definition_block, "process");
+	const json_t *process = block_find_line(track->definition, "process");
 	const char *name = line_word(process, 1), *slash = strrchr(name, '/');
 
 	if (!*name)
@@ -261,7 +261,7 @@ static const char *convert_track_process(struct track_conversion *track)
 		line_warnf(
 			track->plan, process,
 			"the path and arguments of process are not carried over: the check matches the process name");
-	return line_word(track->track_line, 0);
+	return line_word(track->line, 0);
 }
 
 static const struct track_kind {
@@ -278,8 +278,7 @@ static const struct track_kind {
 /* Reads "weight N [reverse|noreverse]" from the tracking line, or else from the definition. */
 static void convert_track_weight(const struct track_conversion *track, struct vrrp_tracker *tracker)
 {
-	const json_t *line = track->track_line,
-		     *own = block_find_line(track->definition_block, "weight");
+	const json_t *line = track->line, *own = block_find_line(track->definition, "weight");
 	const char *text = line_word_after(line, "weight"), *direction;
 	long long weight = 0;
 
@@ -294,10 +293,10 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 	direction = text ? line_word_after(line, text) : NULL;
 	tracker->weight = (int)weight;
 	tracker->reverse = direction && !strcmp(direction, "reverse");
-	if (*line_word(track->track_line, 1) && strcmp(line_word(track->track_line, 1), "weight"))
-		line_warnf(track->plan, track->track_line,
+	if (*line_word(track->line, 1) && strcmp(line_word(track->line, 1), "weight"))
+		line_warnf(track->plan, track->line,
 			   "%s is not carried over: each line must name one check",
-			   line_word(track->track_line, 1));
+			   line_word(track->line, 1));
 }
 
 static bool track_ignores_weights(const struct track_conversion *track)
@@ -317,7 +316,7 @@ static bool used_by_other_weighted_tracker(const struct track_conversion *track,
 	for (size_t i = 0; i < track->peer->tracker_count; i++) {
 		const struct vrrp_tracker *other = &track->peer->trackers[i];
 
-		if (other->weight && other->definition_block != track->definition_block &&
+		if (other->weight && other->definition != track->definition &&
 		    !strcmp(other->id, id))
 			return true;
 	}
@@ -358,8 +357,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_to_set(track->plan->used_tracker_node_pairs, tracker->id);
-		json_add_to_set(track->plan->used_tracker_node_pairs,
+		json_add_to_set(track->plan->tracker_uses, tracker->id);
+		json_add_to_set(track->plan->tracker_uses,
 				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -369,41 +368,40 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 static void convert_track_line(struct track_conversion *track, const struct track_kind *kind)
 {
 	struct vrrp_peer *peer = track->peer;
-	const char *name = line_word(track->track_line, 0), *id;
+	const char *name = line_word(track->line, 0), *id;
 	struct vrrp_tracker tracker;
 
 	if (peer->tracker_count == VRRP_TRACKERS_MAX)
 		return;
-	track->definition_block =
-		kind->definition_keyword ?
-			find_last_line(peer->file_lines, kind->definition_keyword, name) :
-			NULL;
+	if (kind->definition_keyword)
+		track->definition =
+			find_last_line(peer->file_lines, kind->definition_keyword, name);
 	convert_track_weight(track, &tracker);
 	if (tracker.weight && track_ignores_weights(track)) {
 		line_warnf(
-			track->plan, track->track_line,
+			track->plan, track->line,
 			"the weight of %s is not carried over: keepalived ignores it with priority 255, and in a sync group without sync_group_tracking_weight",
 			name);
 		if (kind->definition_keyword || peer->priority == VRRP_PRIORITY_OWNER)
 			return;
 		tracker.weight = 0;
 	}
-	mark_line_converted(track->track_line);
+	mark_line_converted(track->line);
 	if (!kind->definition_keyword && !tracker.weight &&
 	    !strcmp(name, block_keyword_value(track->vrrp_block, "interface")))
 		return; /* keepalived ignores the line; see add_implicit_link_trackers() */
 	id = kind->convert(track);
 	if (!id) {
-		line_warnf(track->plan, track->track_line,
+		line_warnf(track->plan, track->line,
 			   "%s is not carried over: there is no usable %s of that name", name,
 			   kind->definition_keyword);
 		return;
 	}
-	mark_line_converted(track->definition_block);
-	tracker.definition_block = track->definition_block;
+	mark_line_converted(track->definition);
+	tracker.definition = track->definition;
 	tracker.id = find_or_add_track_resource(track, id);
 	if (tracker.reverse)
-		line_warnf(track->plan, track->track_line,
+		line_warnf(track->plan, track->line,
 			   "%s has a reverse weight: its rule favors nodes where the check fails",
 			   name);
 	add_tracker(track, &tracker);
@@ -416,7 +414,7 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 
 		JSON_EACH(line, lines)
 			convert_track_line(&(struct track_conversion){plan, peer, owner,
-								      .track_line = line},
+								      .line = line},
 					   &track_kinds[i]);
 	}
 }
@@ -426,6 +424,7 @@ static void add_link_tracker_for_option(const struct track_conversion *instance,
 					const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
+	struct vrrp_tracker tracker = {.id = NULL};
 	const char *name = line_word_after(line, option);
 
 	if (!name || line_has_flag(line, "no_track"))
@@ -433,15 +432,14 @@ static void add_link_tracker_for_option(const struct track_conversion *instance,
 	name = vrrp_resolve_vmac(track.plan, track.vrrp_block, name);
 	if (!strcmp(name, "lo") || !json_add_to_set(covered, name))
 		return;
-	if (track.peer->tracker_count == VRRP_TRACKERS_MAX)
+	if (track.peer->tracker_count == VRRP_TRACKERS_MAX) {
 		line_warnf(track.plan, line,
 			   "tracking of %s is not carried over: the limit is %d checks", name,
 			   VRRP_TRACKERS_MAX);
-	else
-		add_tracker(&track,
-			    &(struct vrrp_tracker){
-				    .id = find_or_add_track_resource(
-					    &track, track_set_link_check_command(&track, name))});
+		return;
+	}
+	tracker.id = find_or_add_track_resource(&track, track_set_link_check_command(&track, name));
+	add_tracker(&track, &tracker);
 }
 
 /*
@@ -495,7 +493,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 	plan_add_constraint(unit->plan,
 			    &(struct plan_constraint){.kind = LOCATION_IF_TRACK_ATTR,
 						      .rsc = unit->rsc,
-						      .target_clone_node_or_attr = tracker->id,
+						      .target = tracker->id,
 						      .score = abs(tracker->weight),
 						      .invert_track_attr = tracker->reverse,
 						      .only_node = everywhere ? NULL : peer->node});
@@ -522,13 +520,13 @@ void vrrp_ban_trackers_where_unused(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->used_tracker_node_pairs, id))
+		if (!json_object_get(plan->tracker_uses, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node && !json_object_get(plan->used_tracker_node_pairs,
-						     plan_append_word(plan, id, node)))
+			if (node &&
+			    !json_object_get(plan->tracker_uses, plan_append_word(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
 		}
