@@ -84,7 +84,7 @@ static void cluster_on_membership(const struct peers_change *changes, size_t cou
 	c->ops->on_membership(source_left, c->callback_data);
 }
 
-static void cluster_on_corosync_connection(enum peers_state state, void *data)
+static void cluster_on_peers_state(enum peers_state state, void *data)
 {
 	struct cluster *c = data;
 
@@ -109,8 +109,7 @@ int cluster_open(struct cluster *c, struct instance *instance, const struct clus
 {
 	static const struct peers_ops peers_ops = {.on_message = cluster_on_message,
 						   .on_members_changed = cluster_on_membership,
-						   .on_state_changed =
-							   cluster_on_corosync_connection};
+						   .on_state_changed = cluster_on_peers_state};
 	static const struct quorum_ops quorum_ops = {.on_changed = cluster_on_quorum};
 	char name[CPG_GROUP_NAME_MAX];
 	int r;

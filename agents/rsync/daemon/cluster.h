@@ -22,7 +22,7 @@ struct cluster_ops {
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);
 
-	void (*on_corosync_connection)(enum peers_state state, void *data); /* to Corosync */
+	void (*on_corosync_connection)(enum peers_state state, void *data);
 	void (*on_quorum)(unsigned events, void *data); /* a mask of enum quorum_event */
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
@@ -36,7 +36,7 @@ struct cluster {
 	struct peers *peers;
 	struct quorum *quorum;
 	struct node_table node_table;
-	long long membership_changed_at; /* monotonic second of the last membership change */
+	long long membership_changed_at; /* in monotonic seconds */
 	bool all_states_received; /* since this daemon joined, every member has sent its state once */
 };
 

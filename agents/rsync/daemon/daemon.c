@@ -42,12 +42,12 @@ static void daemon_update_promotable(struct daemon *d)
 
 /* Requests ------------------------------------------------------------------------------------- */
 
-static void requests_answer_text(struct server_request *request, const struct buf *text)
+static void requests_answer_text(struct control_request *request, const struct buf *text)
 {
 	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
-static void requests_handle_monitor(struct server_request *request, struct daemon *d)
+static void on_monitor_request(struct control_request *request, struct daemon *d)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct rsync_status status;
@@ -118,8 +118,8 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	}
 }
 
-static json_t *requests_build_node_json(const struct daemon *d, const struct node_table_entry *e,
-					uint64_t updates)
+static json_t *node_to_json(const struct daemon *d, const struct node_table_entry *e,
+			    uint64_t updates)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const uint32_t flags = e->state.flags;
@@ -152,8 +152,7 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 	json_t *nodes = json_array(), *pass = json_null(), *status;
 
 	for (size_t i = 0; i < table->count; i++)
-		if (json_array_append_new(nodes,
-					  requests_build_node_json(d, &table->entries[i], updates)))
+		if (json_array_append_new(nodes, node_to_json(d, &table->entries[i], updates)))
 			json_release(&nodes);
 	if (target.pass_running)
 		pass = json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done, "total",
@@ -177,7 +176,7 @@ static bool status_request_must_wait(const struct daemon *d, const struct status
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
 		if (node_table_entry_reply_pending(&d->cluster.node_table.entries[i],
-						   waiting->node_table_updates_at_start))
+						   waiting->update_count_at_start))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
@@ -195,9 +194,9 @@ static void requests_answer_status_if_due(void *data)
 		memmove(d->status_requests, d->status_requests + 1,
 			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.node_table_updates_at_start, &text);
+			requests_print_status_json(d, oldest.update_count_at_start, &text);
 		else
-			requests_print_status(d, oldest.node_table_updates_at_start, &text);
+			requests_print_status(d, oldest.update_count_at_start, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
@@ -205,8 +204,7 @@ static void requests_answer_status_if_due(void *data)
 			       deadline_left_ms(&d->status_requests->deadline));
 }
 
-static void requests_handle_status(struct server_request *request, const char *line,
-				   struct daemon *d)
+static void on_status_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	if (d->status_request_count == ARRAY_SIZE(d->status_requests)) {
 		control_answer(request, -EBUSY, "too many concurrent requests");
@@ -215,7 +213,7 @@ static void requests_handle_status(struct server_request *request, const char *l
 	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.node_table_updates_at_start = d->cluster.node_table.update_count,
+		.update_count_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
@@ -238,7 +236,7 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 	control_answer(TAKE_PTR(d->sync_request), result, result ? fault->reason : text.data);
 }
 
-static void requests_handle_sync(struct server_request *request, const char *line, struct daemon *d)
+static void on_sync_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 	int r;
@@ -260,7 +258,7 @@ static void requests_handle_sync(struct server_request *request, const char *lin
 		requests_on_sync_done(r, &fault, d);
 }
 
-static void requests_handle_progress(struct server_request *request, struct daemon *d)
+static void on_progress_request(struct control_request *request, struct daemon *d)
 {
 	const struct target_status status = target_get_status(d->local_target);
 	char text[64];
@@ -269,7 +267,7 @@ static void requests_handle_progress(struct server_request *request, struct daem
 	control_answer(request, 0, text);
 }
 
-static void requests_handle_reload(struct server_request *request, struct daemon *d)
+static void on_reload_request(struct control_request *request, struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 	int r = instance_read_parameters(&d->instance, &fault);
@@ -283,7 +281,7 @@ static void requests_handle_reload(struct server_request *request, struct daemon
  * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
  * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
  */
-static bool accept_makes_node_source(const struct daemon *d)
+static bool accept_promotes_node(const struct daemon *d)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
@@ -292,13 +290,12 @@ static bool accept_makes_node_source(const struct daemon *d)
 	       source->node != d->instance.nodes.local_id;
 }
 
-static void requests_handle_accept(struct server_request *request, struct daemon *d)
+static void on_accept_request(struct control_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
 	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.dir_rejected;
 	struct fault fault = FAULT_INIT;
-	const int r =
-		local_copy_accept(&d->local_copy, resumes || accept_makes_node_source(d), &fault);
+	const int r = local_copy_accept(&d->local_copy, resumes || accept_promotes_node(d), &fault);
 
 	daemon_update_promotable(d);
 	answer_request(&request, r, fault.reason);
@@ -308,8 +305,7 @@ static void requests_handle_accept(struct server_request *request, struct daemon
 }
 
 /* Handles the request "demote [SECONDS]". */
-static void requests_handle_demote(struct server_request *request, const char *line,
-				   struct daemon *d)
+static void on_demote_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	const char *blank = strchr(line, ' ');
 	long long seconds = 0;
@@ -321,8 +317,7 @@ static void requests_handle_demote(struct server_request *request, const char *l
 }
 
 /* Handles the request "renew NUMBER PROGRAM". */
-static void requests_handle_renew(struct server_request *request, const char *line,
-				  struct daemon *d)
+static void on_renew_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	const char *program = strchr(line + strlen("renew "), ' ');
 	const long long number = strtoll(line + strlen("renew "), NULL, 10);
@@ -346,30 +341,30 @@ static void requests_handle_renew(struct server_request *request, const char *li
 }
 
 /* Answers a request from the agent or from quorate-rsync(8), immediately or later. */
-static void requests_dispatch(struct server_request *request, const char *line, void *data)
+static void requests_dispatch(struct control_request *request, const char *line, void *data)
 {
 	struct daemon *d = data;
 
 	if (!strcmp(line, "monitor"))
-		requests_handle_monitor(request, d);
+		on_monitor_request(request, d);
 	else if (!strcmp(line, "status") || !strcmp(line, "status --json"))
-		requests_handle_status(request, line, d);
+		on_status_request(request, line, d);
 	else if (!strcmp(line, "promote"))
 		role_change_promote(d, request);
 	else if (!strcmp(line, "demote") || !strncmp(line, "demote ", 7))
-		requests_handle_demote(request, line, d);
+		on_demote_request(request, line, d);
 	else if (!strcmp(line, "reload"))
-		requests_handle_reload(request, d);
+		on_reload_request(request, d);
 	else if (!strcmp(line, "sync") || !strcmp(line, "allow"))
-		requests_handle_sync(request, line, d);
+		on_sync_request(request, line, d);
 	else if (!strcmp(line, "progress"))
-		requests_handle_progress(request, d);
+		on_progress_request(request, d);
 	else if (!strcmp(line, "accept"))
-		requests_handle_accept(request, d);
+		on_accept_request(request, d);
 	else if (!strcmp(line, "rollback"))
 		role_change_roll_back_snapshot(d, request);
 	else if (!strncmp(line, "renew ", 6))
-		requests_handle_renew(request, line, d);
+		on_renew_request(request, line, d);
 	else
 		control_answer(request, -EINVAL, "unknown request");
 }

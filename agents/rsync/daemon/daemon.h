@@ -37,9 +37,9 @@ enum daemon_attribute {
 
 /* A status request that waits for the other nodes to respond. */
 struct status_request {
-	struct server_request *request;
+	struct control_request *request;
 	bool json;
-	uint64_t node_table_updates_at_start; /* see node_table_entry_reply_pending() */
+	uint64_t update_count_at_start; /* see node_table_entry_reply_pending() */
 	struct deadline deadline;
 };
 
@@ -51,8 +51,8 @@ struct daemon {
 	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
-	struct server *control_server;
-	struct server_request *sync_request;			    /* pending */
+	struct control_server *control_server;
+	struct control_request *sync_request;			    /* pending */
 	struct status_request status_requests[CONTROL_CLIENTS_MAX]; /* oldest first */
 	size_t status_request_count;
 	struct loop_timer status_request_timer;
@@ -62,9 +62,8 @@ struct daemon {
 	struct reexec_state handover;
 	char reexec_program_path[512]; /* the new executable, or "" if no renewal was requested */
 	long long renew_request_id;
-	/* the number of the request that started this program, or -1 */
-	long long completed_renew_id;
-	bool reexec_as_source; /* the source announces itself as a target meanwhile */
+	long long completed_renew_id; /* of the request that started this program, or -1 */
+	bool reexec_as_source;	      /* the source announces itself as a target meanwhile */
 	bool reexec_due;
 	int reexec_resume_polls;
 
@@ -76,11 +75,10 @@ struct daemon {
 	bool source_failing; /* the source has a problem, described in local_copy.error_text */
 	struct loop_timer role_change_timer;
 	long long role_change_deadline; /* in monotonic seconds */
-	/* extends the demotion timeout; in monotonic seconds */
-	long long catch_up_deadline;
+	long long catch_up_deadline;	/* extends the demotion timeout; in monotonic seconds */
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
 	uint64_t pre_demote_sequence;
-	struct server_request *promote_request, *demote_request; /* pending requests */
+	struct control_request *promote_request, *demote_request; /* pending requests */
 
 	/* follower.c */
 	struct sync_target *local_target; /* NULL while the node is the source */
@@ -89,17 +87,16 @@ struct daemon {
 	uint64_t sampled_sequence, confirmed_sequence;
 	long long sequence_sampled_at; /* in monotonic seconds */
 	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
-	/* in monotonic seconds; 0 if no hook is due */
-	long long hooks_deadline;
-	char logged_error[256]; /* the last error that was logged, or "" */
+	long long hooks_deadline;      /* in monotonic seconds; 0 if no hook is due */
+	char logged_error[256];	       /* the last error that was logged, or "" */
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t content_size_plus_one; /* the directory's content size plus 1; 0: not known yet */
+	uint64_t content_size_plus_one; /* 0: not known yet */
 	struct child *last_change_query;
 	struct buf last_change_query_output;
-	long long
-		membership_time_at_last_query; /* cluster.membership_changed_at when the last query ended */
+	/* cluster.membership_changed_at when the last query ended */
+	long long membership_time_at_last_query;
 
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;
@@ -115,14 +112,14 @@ struct daemon {
 int daemon_run(const char *record);
 
 /* role_change.c */
-void answer_request(struct server_request **request, int result, const char *reason);
-void role_change_promote(struct daemon *d, struct server_request *request);
-void role_change_demote(struct daemon *d, struct server_request *request, long long seconds);
+void answer_request(struct control_request **request, int result, const char *reason);
+void role_change_promote(struct daemon *d, struct control_request *request);
+void role_change_demote(struct daemon *d, struct control_request *request, long long seconds);
 void role_change_advance(void *data);
 void role_change_resume_after_reexec(struct daemon *d);
 void role_change_on_quorum_lost(struct daemon *d);
 void role_change_resume_serving(struct daemon *d);
-void role_change_roll_back_snapshot(struct daemon *d, struct server_request *request);
+void role_change_roll_back_snapshot(struct daemon *d, struct control_request *request);
 
 /* follower.c */
 void follower_run_hooks(void *data);

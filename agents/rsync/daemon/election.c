@@ -155,13 +155,12 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 {
 	const bool rejected = entry->state.flags & NODE_FLAG_DIR_REJECTED;
 	struct state_file *state = &d->local_copy.state;
+	struct sync_position *missed = &state->missed_change_position;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (state->missed_change_position.generation &&
-	    state->node_with_missed_change == entry->node &&
-	    (rejected ||
-	     position_is_after(&state->missed_change_position, &entry->lineage.position))) {
-		state->missed_change_position.generation = 0;
+	if (missed->generation && state->node_with_missed_change == entry->node &&
+	    (rejected || position_is_after(missed, &entry->lineage.position))) {
+		missed->generation = 0;
 		local_copy_save_state(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)

@@ -61,7 +61,8 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 
 static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 {
-	struct lineage *own = &d->local_copy.state.lineage;
+	struct local_copy *copy = &d->local_copy;
+	struct lineage *own = &copy->state.lineage;
 	const long long settle = SOURCE_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
 	if (clock_sec(CLOCK_MONOTONIC) - d->sequence_sampled_at >= settle) {
@@ -69,11 +70,10 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 		d->sampled_sequence = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change_position =
-		d->local_copy.receipt_validity.source_lineage.last_change_position;
+	own->last_change_position = copy->receipt_validity.source_lineage.last_change_position;
 	lineage_set_sequence(own, sequence);
-	if (position_is_after(&own->position, &d->local_copy.flushed_lineage.position))
-		local_copy_checkpoint_soon(&d->local_copy, false);
+	if (position_is_after(&own->position, &copy->flushed_lineage.position))
+		local_copy_checkpoint_soon(copy, false);
 }
 
 /*
@@ -162,7 +162,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 					       .address = entry->state.address,
 					       .port = entry->state.port};
 	const bool same = position_same_generation(own, position);
-	const struct target_local_state basis = {
+	const struct target_local_state local = {
 		.local_generation = own->generation,
 		.sequence = same ? own->sequence : 0,
 		.copy_complete = same,
@@ -177,9 +177,9 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
-	d->sampled_sequence = d->confirmed_sequence = basis.sequence;
+	d->sampled_sequence = d->confirmed_sequence = local.sequence;
 	d->local_copy.receipt_validity.last_confirmed_position = state->last_confirmed_position;
-	target_follow(d->local_target, &source, &basis);
+	target_follow(d->local_target, &source, &local);
 }
 
 static bool follower_accepts_source(const struct daemon *d, const struct node_table_entry *source)
@@ -249,14 +249,14 @@ bool follower_is_stalled(const struct daemon *d)
 /* Call when the source has left without a demotion, before follower_update_source(). */
 void follower_on_source_lost(struct daemon *d)
 {
+	const struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
 	struct state_file *state = &d->local_copy.state;
 
-	if (!d->local_target || !d->local_copy.receipt_validity.source_lineage.position.generation)
+	if (!d->local_target || !source->position.generation)
 		return;
 	state->may_have_conflicts = true;
 	if (!state->last_confirmed_position.generation) {
-		state->last_confirmed_position =
-			d->local_copy.receipt_validity.source_lineage.position;
+		state->last_confirmed_position = source->position;
 		state->last_confirmed_position.sequence = d->confirmed_sequence;
 	}
 	local_copy_save_state(&d->local_copy);

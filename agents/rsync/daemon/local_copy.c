@@ -81,42 +81,41 @@ void local_copy_save_state(struct local_copy *copy)
 
 static struct checkpoint_job checkpoint_job_init(struct local_copy *copy)
 {
-	struct checkpoint_job flush = {
+	struct checkpoint_job job = {
 		.local_copy = copy, .lineage = copy->state.lineage, .directory_fd = -1};
 
-	flush.error =
-		trusted_path_open(copy->instance->config->directory, &flush.directory_fd, NULL);
-	return flush;
+	job.error = trusted_path_open(copy->instance->config->directory, &job.directory_fd, NULL);
+	return job;
 }
 
 static void checkpoint_job_syncfs(void *data)
 {
-	struct checkpoint_job *flush = data;
+	struct checkpoint_job *job = data;
 
-	if (!flush->error && syncfs(flush->directory_fd) < 0)
-		flush->error = -errno;
-	cleanup_close(&flush->directory_fd);
+	if (!job->error && syncfs(job->directory_fd) < 0)
+		job->error = -errno;
+	cleanup_close(&job->directory_fd);
 }
 
-static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct fault *fault)
+static int checkpoint_job_save_state(const struct checkpoint_job *job, struct fault *fault)
 {
-	if (flush->error)
-		return fault_set_errno(fault, flush->error, "cannot flush %s to disk",
-				       flush->local_copy->instance->config->directory);
-	flush->local_copy->flushed_lineage = flush->lineage;
-	return local_copy_write_state(flush->local_copy, fault);
+	if (job->error)
+		return fault_set_errno(fault, job->error, "cannot flush %s to disk",
+				       job->local_copy->instance->config->directory);
+	job->local_copy->flushed_lineage = job->lineage;
+	return local_copy_write_state(job->local_copy, fault);
 }
 
 static void checkpoint_job_done(void *data)
 {
-	AUTO_FREE struct checkpoint_job *flush = data;
+	AUTO_FREE struct checkpoint_job *job = data;
 	struct fault fault = FAULT_INIT;
 
-	flush->local_copy->checkpoint_job = NULL;
-	if (!checkpoint_job_save_state(flush, &fault))
+	job->local_copy->checkpoint_job = NULL;
+	if (!checkpoint_job_save_state(job, &fault))
 		return;
-	log_line(&flush->local_copy->instance->log, LOG_ERR, "%s", fault.reason);
-	local_copy_checkpoint_soon(flush->local_copy, false);
+	log_line(&job->local_copy->instance->log, LOG_ERR, "%s", fault.reason);
+	local_copy_checkpoint_soon(job->local_copy, false);
 }
 
 static void checkpoint_job_start(void *data)
@@ -124,27 +123,27 @@ static void checkpoint_job_start(void *data)
 	static const struct blocking_job_ops ops = {checkpoint_job_syncfs, checkpoint_job_done,
 						    free};
 	struct local_copy *copy = data;
-	struct checkpoint_job *flush = copy->checkpoint_job ? NULL : malloc(sizeof(*flush));
+	struct checkpoint_job *job = copy->checkpoint_job ? NULL : malloc(sizeof(*job));
 
-	if (flush) {
-		*flush = checkpoint_job_init(copy);
-		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint_job,
+	if (job) {
+		*job = checkpoint_job_init(copy);
+		if (!blocking_job_start(copy->instance->loop, &ops, job, &copy->checkpoint_job,
 					NULL))
 			return;
-		cleanup_close(&flush->directory_fd);
-		free(flush);
+		cleanup_close(&job->directory_fd);
+		free(job);
 	}
 	loop_timer_set(&copy->checkpoint_timer, CHECKPOINT_RETRY_DELAY_MS);
 }
 
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 {
-	struct checkpoint_job flush = checkpoint_job_init(copy);
+	struct checkpoint_job job = checkpoint_job_init(copy);
 
 	blocking_job_abandon(&copy->checkpoint_job);
 	loop_timer_clear(&copy->checkpoint_timer);
-	checkpoint_job_syncfs(&flush);
-	return checkpoint_job_save_state(&flush, fault);
+	checkpoint_job_syncfs(&job);
+	return checkpoint_job_save_state(&job, fault);
 }
 
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)

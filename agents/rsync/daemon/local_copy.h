@@ -26,7 +26,7 @@ struct local_copy {
 	struct receipt_validity receipt_validity;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool up_to_date;
-	bool accepted_by_admin;		  /* the administrator has declared it valid */
+	bool accepted_by_admin;
 	struct pass_history pass_history; /* used while this node is a target */
 	bool dir_rejected;		  /* the directory cannot be the source */
 	/* the directory has never had content, so this node cannot be the source yet */

@@ -83,8 +83,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 	return status;
 }
 
-static void publish_numeric_attribute(struct daemon *d, enum daemon_attribute attribute,
-				      long long value)
+static void publish_number(struct daemon *d, enum daemon_attribute attribute, long long value)
 {
 	char text[32];
 
@@ -98,7 +97,7 @@ void publish_score(void *data)
 	struct daemon *d = data;
 
 	if (d->cluster.all_states_received)
-		publish_numeric_attribute(d, ATTRIBUTE_SCORE, score_calculate(d));
+		publish_number(d, ATTRIBUTE_SCORE, score_calculate(d));
 }
 
 void publish_score_soon(struct daemon *d)
@@ -118,11 +117,11 @@ void publish_attributes(struct daemon *d)
 
 	d->lagging_ticks = lasting ? d->lagging_ticks + 1 : 0;
 	if (!lasting || d->lagging_ticks % PUBLISH_LAG_EVERY_TICKS == 1) {
-		publish_numeric_attribute(d, ATTRIBUTE_LAG, lasting ? status.lag_s : 0);
-		publish_numeric_attribute(d, ATTRIBUTE_PENDING_PATHS,
-					  lasting ? (long long)status.pending_paths : 0);
+		publish_number(d, ATTRIBUTE_LAG, lasting ? status.lag_s : 0);
+		publish_number(d, ATTRIBUTE_PENDING_PATHS,
+			       lasting ? (long long)status.pending_paths : 0);
 	}
-	publish_numeric_attribute(d, ATTRIBUTE_GENERATION, (long long)status.generation);
+	publish_number(d, ATTRIBUTE_GENERATION, (long long)status.generation);
 	publish_score(d);
 }
 

@@ -32,7 +32,7 @@
 #define ROLE_CHANGE_POLL_INTERVAL_MS 50
 
 /* Answers a request, if there is one, with "done" or after an error the reason, and clears the pointer. */
-void answer_request(struct server_request **request, int result, const char *reason)
+void answer_request(struct control_request **request, int result, const char *reason)
 {
 	if (*request)
 		control_answer(TAKE_PTR(*request), result, result ? reason : "done\n");
@@ -139,7 +139,7 @@ static void on_source_failing(const struct fault *fault, void *data)
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
-static void on_source_refill_state_change(void *data)
+static void on_source_refill_change(void *data)
 {
 	struct daemon *d = data;
 	const char *text = d->local_copy.error_text;
@@ -177,8 +177,7 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 					      .on_scan_found_changes = on_source_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
-					      .on_refill_state_change =
-						      on_source_refill_state_change,
+					      .on_refill_state_change = on_source_refill_change,
 					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -305,7 +304,7 @@ static void role_change_await_rsyncd(struct daemon *d)
 }
 
 /* Answers the request when the promotion has completed or failed. */
-void role_change_promote(struct daemon *d, struct server_request *request)
+void role_change_promote(struct daemon *d, struct control_request *request)
 {
 	if (d->promote_request || d->demote_request) {
 		control_answer(request, -EBUSY, "another role change is in progress");
@@ -349,23 +348,23 @@ struct target_catch_up_counts {
 static struct target_catch_up_counts role_change_count_targets(const struct daemon *d)
 {
 	const struct node_table *node_table = &d->cluster.node_table;
+	const struct sync_position *own = &d->local_copy.state.lineage.position;
 	struct target_catch_up_counts targets = {.total = 0};
 
 	for (size_t i = 0; i < node_table->count; i++) {
 		const struct node_table_entry *entry = &node_table->entries[i];
 		const struct sync_position *at = &entry->lineage.position;
-		const bool flushed =
-			position_same_generation(at, &d->local_copy.state.lineage.position) &&
-			d->pre_demote_sequence && at->sequence >= d->pre_demote_sequence;
+		const bool has_writes = position_same_generation(at, own) &&
+					d->pre_demote_sequence &&
+					at->sequence >= d->pre_demote_sequence;
 
 		if (entry->node == d->instance.nodes.local_id)
 			continue;
 		targets.total++;
-		targets.have_pre_demote_writes += flushed;
-		targets.caught_up += flushed &&
-				     at->sequence >= d->local_copy.state.lineage.position.sequence;
+		targets.have_pre_demote_writes += has_writes;
+		targets.caught_up += has_writes && at->sequence >= own->sequence;
 		targets.catching_up +=
-			at->generation && !flushed &&
+			at->generation && !has_writes &&
 			!(entry->state.flags & (NODE_FLAG_DIR_REJECTED | NODE_FLAG_SYNC_STALLED));
 	}
 	return targets;
@@ -407,7 +406,7 @@ static void role_change_try_to_demote(struct daemon *d)
  * Answers the request when the demotion has completed. `seconds` is how long it may wait for targets
  * that are making progress; with 0, only DEMOTE_TIMEOUT_S applies.
  */
-void role_change_demote(struct daemon *d, struct server_request *request, long long seconds)
+void role_change_demote(struct daemon *d, struct control_request *request, long long seconds)
 {
 	if (d->promote_request)
 		role_change_abort_promotion(d, -ECANCELED, "promotion cancelled by a demotion");
@@ -505,7 +504,7 @@ void role_change_resume_serving(struct daemon *d)
 		on_source_failing(&fault, d);
 }
 
-void role_change_roll_back_snapshot(struct daemon *d, struct server_request *request)
+void role_change_roll_back_snapshot(struct daemon *d, struct control_request *request)
 {
 	const struct rsync_config *config = d->instance.config;
 	struct fault fault = FAULT_INIT;
