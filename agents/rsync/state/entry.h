@@ -58,7 +58,7 @@ bool entry_same_content(const struct fs_entry *a, const struct fs_entry *b);
  */
 int entry_copy(const struct fs_entry *from, const struct fs_entry *to, bool durable);
 
-int64_t statx_time_ns(struct statx_timestamp time); /* nanoseconds */
+int64_t statx_time_ns(struct statx_timestamp time);
 /* The clock of file times: a file that changes later never gets an earlier time. */
 #define FILE_TIME_CLOCK CLOCK_REALTIME_COARSE
 

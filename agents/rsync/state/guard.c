@@ -22,8 +22,8 @@
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 
-#define GUARD_GENERATION_TOKEN_SIZE_MAX 64
-#define DELETIONS_EXEMPT_FROM_PERCENT 10 /* regardless of the percentage */
+#define GENERATION_TOKEN_SIZE_MAX 64
+#define DELETIONS_EXEMPT_FROM_PERCENT 10 /* this many are allowed at any percentage */
 
 bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 {
@@ -39,8 +39,8 @@ bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 	return true;
 }
 
-static int guard_read_generation_token(const char *directory, int fd, struct directory_state *dir,
-				       struct fault *fault)
+static int read_generation_token(const char *directory, int fd, struct directory_state *dir,
+				 struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int private_dir = -1;
@@ -52,10 +52,10 @@ static int guard_read_generation_token(const char *directory, int fd, struct dir
 		return 0;
 	if (r)
 		return private_dir_set_fault(directory, "", r, fault);
-	r = untrusted_dir_read_file(private_dir, GUARD_GENERATION_TOKEN_FILE,
-				    GUARD_GENERATION_TOKEN_SIZE_MAX, &text);
+	r = untrusted_dir_read_file(private_dir, GENERATION_TOKEN_FILE, GENERATION_TOKEN_SIZE_MAX,
+				    &text);
 	if (r && r != -ENOENT && r != -EFBIG)
-		return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
+		return private_dir_set_fault(directory, GENERATION_TOKEN_FILE, r, fault);
 	if (r || !text.length)
 		return 0;
 	text.data[strcspn(text.data, "\n")] = '\0';
@@ -99,7 +99,7 @@ int guard_inspect_directory(const struct rsync_config *config,
 					  ret_dir->mount_id != previous->mount_id);
 	ret_dir->was_replaced = previous &&
 				(r || ret_dir->remounted || ret_dir->inode != previous->inode);
-	return r ? 0 : guard_read_generation_token(config->directory, fd, ret_dir, fault);
+	return r ? 0 : read_generation_token(config->directory, fd, ret_dir, fault);
 }
 
 int guard_check_target_dir(const struct rsync_config *config, const struct directory_state *dir,
@@ -207,15 +207,14 @@ uint64_t guard_measure_content_size(const char *directory, const struct filter *
 int guard_write_generation_token(const char *directory, uint64_t generation, struct fault *fault)
 {
 	AUTO_CLOSE int private_dir = -1;
-	char text[GUARD_GENERATION_TOKEN_SIZE_MAX];
+	char text[GENERATION_TOKEN_SIZE_MAX];
 	int r = private_dir_open(directory, "", &private_dir, fault);
 
 	if (r)
 		return r;
 	(void)snprintf(text, sizeof(text), "generation=%llu\n", (unsigned long long)generation);
-	r = untrusted_dir_replace_file(private_dir, GUARD_GENERATION_TOKEN_FILE, text,
-				       strlen(text));
-	return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
+	r = untrusted_dir_replace_file(private_dir, GENERATION_TOKEN_FILE, text, strlen(text));
+	return private_dir_set_fault(directory, GENERATION_TOKEN_FILE, r, fault);
 }
 
 int guard_create_private_dirs(const char *directory, struct fault *fault)

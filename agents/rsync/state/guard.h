@@ -83,7 +83,7 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 uint64_t guard_measure_content_size(const char *directory, const struct filter *filter);
 #define CONTENT_SIZE_FILE_COUNT(content_size) ((content_size) >> 32)
 
-#define GUARD_GENERATION_TOKEN_FILE "generation"
+#define GENERATION_TOKEN_FILE "generation"
 #define GUARD_CONFLICTS_DIR "conflicts" /* subdirectory of .quorate (rsync/state/trusted_path.h) */
 
 /* Creates .quorate and its subdirectories. Returns 0, or -errno with the fault set. */

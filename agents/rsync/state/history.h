@@ -21,7 +21,7 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times new_path_arrivals;	/* when new paths arrived, in monotonic seconds */
+	struct path_times new_path_arrivals;	/* in monotonic seconds */
 	struct path_times cutover_grace_starts; /* of links and deletions, in monotonic ns */
 	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
@@ -30,13 +30,12 @@ struct pass_history {
 	struct changes unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t path_count_before_hold;
-	long long deletions_held_since;	  /* when deletions were first held, in monotonic seconds */
+	long long deletions_held_since;	  /* in monotonic seconds */
 	long long legacy_source_until_ns; /* copy of state_file.legacy_source_until_ns */
 	bool source_refilled;		  /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t paths_under_mounts;
-	char newest_conflict_dir
-		[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
+	char newest_conflict_dir[CONFLICTS_PATH_MAX]; /* see conflicts_find_newest_set() */
 	struct trash trash;
 };
 

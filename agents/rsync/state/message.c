@@ -63,8 +63,8 @@ int message_encode_changes(uint64_t generation, uint64_t sequence, const struct 
 	return buf_error(bytes);
 }
 
-static int message_encode_wire_state(struct message_header head, const struct reported_state *state,
-				     struct buf *bytes)
+static int encode_wire_state(struct message_header head, const struct reported_state *state,
+			     struct buf *bytes)
 {
 	struct wire_node_state body = {
 		.role = (uint8_t)state->role,
@@ -87,17 +87,15 @@ static int message_encode_wire_state(struct message_header head, const struct re
 int message_encode_state(uint64_t generation, uint64_t sequence, const struct reported_state *state,
 			 struct buf *bytes)
 {
-	return message_encode_wire_state(message_header(MESSAGE_STATE, generation, sequence), state,
-					 bytes);
+	return encode_wire_state(message_header(MESSAGE_STATE, generation, sequence), state, bytes);
 }
 
 int message_encode_lineage(const struct lineage *lineage, const struct reported_state *state,
 			   struct buf *bytes)
 {
-	(void)message_encode_wire_state(message_header(MESSAGE_LINEAGE,
-						       lineage->position.generation,
-						       lineage->position.sequence),
-					state, bytes);
+	(void)encode_wire_state(message_header(MESSAGE_LINEAGE, lineage->position.generation,
+					       lineage->position.sequence),
+				state, bytes);
 	buf_add(bytes, "", 1);
 	lineage_print(lineage, bytes);
 	return buf_error(bytes);

@@ -40,9 +40,8 @@ enum message_role {
 #define NODE_FLAG_DIR_REJECTED 4U   /* the guard has rejected the directory */
 /* the node has a complete copy of its generation, up to its sequence number */
 #define NODE_FLAG_COPY_COMPLETE 8U
-#define NODE_FLAG_DIR_REFILLING                                                                    \
-	16U			   /* the source's directory was emptied; new content is expected */
-#define NODE_FLAG_DIR_REFILLED 32U /* the source's new content is complete */
+#define NODE_FLAG_DIR_REFILLING 16U	 /* the source was emptied; new content is expected */
+#define NODE_FLAG_DIR_REFILLED 32U	 /* the source's new content is complete */
 #define NODE_FLAG_CERT_HAS_NAME 64U	 /* the source's certificate was issued for its node name */
 #define NODE_FLAG_CERT_HAS_ADDRESS 128U	 /* the source's certificate was issued for its address */
 #define NODE_FLAG_SYNC_STALLED 256U	 /* transfers to this target are failing */

@@ -126,8 +126,7 @@ static size_t count_better_or_worse_copies(const struct node_table *table, uint3
 	size_t count = 0;
 
 	for (size_t i = 0; own && i < table->count; i++)
-		if (&table->entries[i] != own &&
-		    node_table_compare_copies(&table->entries[i], own, by_lag) * direction > 0)
+		if (node_table_compare_copies(&table->entries[i], own, by_lag) * direction > 0)
 			count++;
 	return count;
 }

@@ -20,12 +20,12 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
 
+typedef int resource_check_fn(const struct rsync_config *own, const struct rsync_config *other,
+			      const char *name, struct fault *fault);
+
 /* Calls check() for the other running instances, and returns its first result other than 0. */
-static int other_resource_check_each(const char *own_record, const struct rsync_config *own,
-				     int (*check)(const struct rsync_config *own,
-						  const struct rsync_config *other,
-						  const char *name, struct fault *fault),
-				     struct fault *fault)
+static int check_other_resources(const char *own_record, const struct rsync_config *own,
+				 resource_check_fn *check, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	int r = 0;
@@ -102,9 +102,8 @@ static bool resource_replicates_directory(const struct rsync_config *outer, cons
 	       path_is_replicated_under(&filter, top, alias);
 }
 
-static int other_resource_check_overlap(const struct rsync_config *own,
-					const struct rsync_config *other, const char *name,
-					struct fault *fault)
+static int check_directory_overlap(const struct rsync_config *own, const struct rsync_config *other,
+				   const char *name, struct fault *fault)
 {
 	const bool inside = resource_replicates_directory(other, own->directory);
 	const bool contains = resource_replicates_directory(own, other->directory);
@@ -130,12 +129,11 @@ static int other_resource_check_overlap(const struct rsync_config *own,
 int other_resource_check_directory(const char *own_record, const struct rsync_config *config,
 				   struct fault *fault)
 {
-	return other_resource_check_each(own_record, config, other_resource_check_overlap, fault);
+	return check_other_resources(own_record, config, check_directory_overlap, fault);
 }
 
-static int other_resource_check_port(const struct rsync_config *own,
-				     const struct rsync_config *other, const char *name,
-				     struct fault *fault)
+static int check_same_port(const struct rsync_config *own, const struct rsync_config *other,
+			   const char *name, struct fault *fault)
 {
 	if (own->port != other->port)
 		return 0;
@@ -147,8 +145,7 @@ static int other_resource_check_port(const struct rsync_config *own,
 int other_resource_report_port_in_use(const char *own_record, const struct rsync_config *config,
 				      struct fault *fault)
 {
-	const int r =
-		other_resource_check_each(own_record, config, other_resource_check_port, fault);
+	const int r = check_other_resources(own_record, config, check_same_port, fault);
 
 	return r ? r :
 		   fault_set(fault, FAULT_GENERIC, -EADDRINUSE,

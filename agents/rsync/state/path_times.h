@@ -25,6 +25,5 @@ struct path_times {
 void path_times_set(struct path_times *times, const char *path, int64_t time, int64_t oldest);
 int64_t path_times_get(const struct path_times *times, const char *path); /* 0: not known */
 void path_times_drop(struct path_times *times, const char *path);
-/* Counts the entries with at least that time. */
-size_t path_times_count_since(const struct path_times *times, int64_t oldest);
+size_t path_times_count_since(const struct path_times *times, int64_t oldest); /* inclusive */
 void path_times_release(struct path_times *times); /* resets it to the initial state */

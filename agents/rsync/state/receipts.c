@@ -38,7 +38,7 @@ struct receipts_header {
 struct receipts_bucket {
 	struct receipts_header file_header;
 	struct receipts_slot slots[RECEIPTS_SLOTS_PER_BUCKET];
-	uint64_t buckets_in_file;
+	uint64_t index, buckets_in_file;
 	off_t offset;
 };
 
@@ -61,8 +61,7 @@ static struct sync_position receipts_slot_position(const struct receipts_slot *s
 	return (struct sync_position){slot->generation, slot->generation_id, slot->sequence};
 }
 
-static void receipts_set_slot_position(struct receipts_slot *slot,
-				       const struct sync_position *stamp)
+static void receipts_stamp_slot(struct receipts_slot *slot, const struct sync_position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
 	slot->generation_id = stamp->generation_id;
@@ -89,8 +88,8 @@ static bool receipts_read_bucket(int fd, uint64_t key, struct receipts_bucket *b
 {
 	b->file_header = receipts_header(fd);
 	b->buckets_in_file = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
-	b->offset =
-		(off_t)(receipts_bucket_index(key, b->buckets_in_file) + 1) * RECEIPTS_BUCKET_SIZE;
+	b->index = receipts_bucket_index(key, b->buckets_in_file);
+	b->offset = (off_t)(b->index + 1) * RECEIPTS_BUCKET_SIZE;
 	return pread(fd, b->slots, sizeof(b->slots), b->offset) == RECEIPTS_BUCKET_SIZE;
 }
 
@@ -103,10 +102,7 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 
 static bool receipts_slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
-	return slot->key &&
-	       (off_t)(receipts_bucket_index(slot->key, b->buckets_in_file) + 1) *
-			       RECEIPTS_BUCKET_SIZE ==
-		       b->offset &&
+	return slot->key && receipts_bucket_index(slot->key, b->buckets_in_file) == b->index &&
 	       (slot->expiry_round == b->file_header.slot_template.expiry_round ||
 		slot->expiry_round == b->file_header.oldest_expiry_round);
 }
@@ -165,7 +161,7 @@ static void receipts_insert_key(int fd, uint64_t key, const struct sync_position
 			b.slots[i] = b.file_header.slot_template;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
-				receipts_set_slot_position(&b.slots[i], stamp);
+				receipts_stamp_slot(&b.slots[i], stamp);
 			receipts_write_slot(fd, &b, i);
 			return;
 		}
@@ -262,7 +258,7 @@ void receipts_set_current_position(int fd, const struct sync_position *position)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	receipts_set_slot_position(&header.slot_template, position);
+	receipts_stamp_slot(&header.slot_template, position);
 	(void)receipts_write_header(fd, &header);
 }
 

@@ -60,8 +60,7 @@ static uint64_t rsync_output_parse_number(const char *text)
 	return number;
 }
 
-static void rsync_output_emit_item(const struct rsync_output *output,
-				   const struct rsync_output_item *item)
+static void emit_item(const struct rsync_output *output, const struct rsync_output_item *item)
 {
 	if (output->on_item && changes_is_valid_path(item->path))
 		output->on_item(item, output->callback_data);
@@ -98,7 +97,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	if (output->on_item && !strcmp(name, "."))
 		output->on_item(&(struct rsync_output_item){.kind = CHANGE_DIRECTORY, .path = ""},
 				output->callback_data);
-	rsync_output_emit_item(output, &item);
+	emit_item(output, &item);
 }
 
 /* Passes a path on that rsync has printed outside of an itemized line. */
@@ -111,15 +110,15 @@ static void rsync_output_parse_skipped(struct rsync_output *output, char *line)
 	    strspn(line + 8, " ") >= LIST_ONLY_NAME_COLUMN - 8) {
 		output->deleted_count++;
 		rsync_output_unescape(line);
-		rsync_output_emit_item(
-			output, &(struct rsync_output_item){.kind = CHANGE_DELETED,
-							    .path = line + LIST_ONLY_NAME_COLUMN});
+		emit_item(output,
+			  &(struct rsync_output_item){.kind = CHANGE_DELETED,
+						      .path = line + LIST_ONLY_NAME_COLUMN});
 	} else if (length >= sizeof(end) && !strcmp(line + length + 1 - sizeof(end), end)) {
 		line[length + 1 - sizeof(end)] = '\0';
 		rsync_output_unescape(line);
-		rsync_output_emit_item(output, &(struct rsync_output_item){.kind = CHANGE_FILE,
-									   .path = line,
-									   .over_max_size = true});
+		emit_item(output, &(struct rsync_output_item){.kind = CHANGE_FILE,
+							      .path = line,
+							      .over_max_size = true});
 	}
 }
 
@@ -206,7 +205,7 @@ void rsync_output_release(struct rsync_output *output)
 
 enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full)
 {
-	static const enum sync_outcome outcome_by_exit_code[] = {
+	static const enum sync_outcome outcomes[] = {
 		[5] = OUTCOME_AUTH_FAILED,    [10] = OUTCOME_NETWORK_ERROR,
 		[12] = OUTCOME_NETWORK_ERROR, [23] = OUTCOME_PARTIAL,
 		[25] = OUTCOME_DELETE_LIMIT,  [30] = OUTCOME_NETWORK_ERROR,
@@ -220,9 +219,8 @@ enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partia
 		return OUTCOME_STOPPED;
 	if (full)
 		return OUTCOME_DISK_FULL;
-	return (size_t)code < ARRAY_SIZE(outcome_by_exit_code) && outcome_by_exit_code[code] ?
-		       outcome_by_exit_code[code] :
-		       OUTCOME_FAILED;
+	return (size_t)code < ARRAY_SIZE(outcomes) && outcomes[code] ? outcomes[code] :
+								       OUTCOME_FAILED;
 }
 
 bool outcome_can_continue(enum sync_outcome outcome)

@@ -35,8 +35,8 @@
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t bytes_over_reserve, inodes_over_reserve;
-	uint64_t total_bytes, free_bytes; /* bytes, as root sees them; the size is 0 if unknown */
-	uint64_t min_bytes_per_entry;
+	uint64_t total_bytes, free_bytes; /* as root sees them; the total is 0 if unknown */
+	uint64_t min_entry_cost; /* bytes that even a small entry counts against the limit */
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
@@ -87,7 +87,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
-				     .min_bytes_per_entry = CONFLICTS_MIN_FILE_BYTES};
+				     .min_entry_cost = CONFLICTS_MIN_FILE_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -101,7 +101,7 @@ static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_bytes_per_entry = MAX(d.min_bytes_per_entry, d.total_bytes / fs.f_files);
+		d.min_entry_cost = MAX(d.min_entry_cost, d.total_bytes / fs.f_files);
 	return d;
 }
 
@@ -215,8 +215,7 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost =
-		trash_measure_disk(s->trash_fd, s->size_limit).min_bytes_per_entry;
+	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_entry_cost;
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	bool discarded = false;
 
@@ -406,7 +405,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_bytes_per_entry;
+			trash_measure_disk(*store, config->trash_limit != 0).min_entry_cost;
 
 		t->usage.bytes += trash_entry_bytes(e);
 		t->usage.charged_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;

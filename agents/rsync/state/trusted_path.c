@@ -146,9 +146,8 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 	return fault_set_errno(fault, r, "cannot open %s", path);
 }
 
-static int trusted_path_apply_to_parent(const char *path,
-					int (*get)(const char *, int *, struct fault *),
-					int *ret_dir, struct fault *fault)
+static int apply_to_parent(const char *path, int (*get)(const char *, int *, struct fault *),
+			   int *ret_dir, struct fault *fault)
 {
 	const char *slash = strrchr(path, '/');
 	AUTO_FREE char *parent = strndup(path, slash > path ? (size_t)(slash - path) : 1);
@@ -158,7 +157,7 @@ static int trusted_path_apply_to_parent(const char *path,
 
 int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault)
 {
-	return trusted_path_apply_to_parent(path, trusted_path_open, ret_dir, fault);
+	return apply_to_parent(path, trusted_path_open, ret_dir, fault);
 }
 
 int trusted_path_mkdirs(const char *path, int *ret_dir, struct fault *fault)
@@ -168,7 +167,7 @@ int trusted_path_mkdirs(const char *path, int *ret_dir, struct fault *fault)
 
 	if (!r)
 		return 0;
-	if (r == -ENOENT && !trusted_path_apply_to_parent(path, trusted_path_mkdirs, &parent, NULL))
+	if (r == -ENOENT && !apply_to_parent(path, trusted_path_mkdirs, &parent, NULL))
 		(void)mkdirat(parent, strrchr(path, '/') + 1, 0755);
 	return trusted_path_open(path, ret_dir, fault);
 }
@@ -220,8 +219,7 @@ void private_dir_restore_mode(const char *directory)
 
 int private_dir_open(const char *directory, const char *path, int *ret_dir, struct fault *fault)
 {
-	AUTO_CLOSE int top_fd = -1;
-	AUTO_CLOSE int private_dir = -1;
+	AUTO_CLOSE int top_fd = -1, private_dir = -1;
 	int r = trusted_path_open(directory, &top_fd, fault);
 
 	if (r)

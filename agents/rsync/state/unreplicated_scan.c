@@ -32,9 +32,8 @@ static bool is_sqlite_database(const struct daemon_context *ctx, const char *pat
 	       !memcmp(header, magic, sizeof(magic));
 }
 
-/* Replaces a result, and logs it if it is new. */
-static void unreplicated_scan_set_warning(const struct unreplicated_scan *s, struct buf *result,
-					  struct buf *text)
+/* Also logs the warning if it is new. */
+static void replace_warning(const struct unreplicated_scan *s, struct buf *result, struct buf *text)
 {
 	if (text->length)
 		line_sanitize(text->data);
@@ -58,7 +57,7 @@ void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *
 	s->db_warning_expiry = deadline_in(DATABASE_WARNING_TTL_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
-	unreplicated_scan_set_warning(s, &s->database_warning, &text);
+	replace_warning(s, &s->database_warning, &text);
 }
 
 /* Returns why the walk's current entry is not replicated, or NULL if it is. */
@@ -116,7 +115,7 @@ static void unreplicated_scan_step(void *data)
 	if (s->path_count > UNREPLICATED_LISTED_MAX)
 		buf_addf(&s->paths_warning_draft, " and %zu more",
 			 s->path_count - UNREPLICATED_LISTED_MAX);
-	unreplicated_scan_set_warning(s, &s->paths_warning, &s->paths_warning_draft);
+	replace_warning(s, &s->paths_warning, &s->paths_warning_draft);
 	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);
 	unreplicated_scan_end(s);

@@ -37,7 +37,7 @@ struct unreplicated_scan {
 void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);
 void unreplicated_scan_close(struct unreplicated_scan *scan); /* also accepts a zeroed struct */
 
-/* Starts a scan if one is due. Call it every few seconds. */
+/* Call it every few seconds. */
 void unreplicated_scan_run_if_due(struct unreplicated_scan *scan);
 
 /* The following functions do nothing if `scan` is NULL. */

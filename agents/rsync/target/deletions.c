@@ -25,8 +25,7 @@
 #include "rsync/target/pass_steps.h"
 
 #define DEPLOYED_RELEASE_MIN_PATHS 10
-#define OLD_RELEASE_SAMPLE_FILES_MAX                                                               \
-	64 /* files of an old release that are looked up in a newer one */
+#define OLD_RELEASE_SAMPLE_FILES_MAX 64 /* files that are looked up in a newer release */
 #define DIR_ENTRIES_SCANNED_MAX 256
 #define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
 
@@ -63,8 +62,7 @@ static void deletions_add(struct deletions *d, const struct fs_entry *e)
 }
 
 /* Judges by a sample whether most files below the deleted `root` also exist below `sibling`. */
-static bool deletions_dir_resembles_sibling(const struct deletions *d, const char *root,
-					    const char *sibling)
+static bool dir_resembles_sibling(const struct deletions *d, const char *root, const char *sibling)
 {
 	const size_t stride = d->files_in_subtree / OLD_RELEASE_SAMPLE_FILES_MAX + 1;
 	size_t files = 0, tried = 0, found = 0;
@@ -104,8 +102,7 @@ static void collect_link_targets(const struct installer *in, const char *directo
 }
 
 /* Returns DELETION_DATA_LOSS unless the deleted directory is a release, as defined above. */
-static enum deletion_class deletions_classify_old_release(const struct deletions *d,
-							  const char *root)
+static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
 {
 	const struct installer *in = d->installer;
 	const size_t size = d->entries.count - d->subtree_first_entry;
@@ -129,13 +126,12 @@ static enum deletion_class deletions_classify_old_release(const struct deletions
 			continue;
 		buf_clear(&name);
 		buf_addf(&name, "/%s/", sibling->name);
-		if (strstr(links.data, name.data) &&
-		    deletions_dir_resembles_sibling(d, root, sibling->path))
+		if (strstr(links.data, name.data) && dir_resembles_sibling(d, root, sibling->path))
 			return DELETION_HARMLESS;
 		if (class == DELETION_DATA_LOSS && size >= limit / 10 &&
 		    (receipts_is_new_directory(in->receipts_fd, sibling->path) ||
 		     receipts_is_new_directory(in->receipts_fd, root)) &&
-		    deletions_dir_resembles_sibling(d, root, sibling->path))
+		    dir_resembles_sibling(d, root, sibling->path))
 			class = DELETION_OLD_RELEASE;
 	}
 	return class;
@@ -156,11 +152,11 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 static void deletions_finish_subtree(struct deletions *d, const char *root)
 {
 	/* If all files of a directory were renamed, so were its subdirectories and links. */
-	const bool uncounted =
+	const bool harmless =
 		(d->files_in_subtree && d->renamed_in_subtree == d->files_in_subtree) ||
 		deletions_is_exempt(d, root);
-	const enum deletion_class class = uncounted ? DELETION_HARMLESS :
-						      deletions_classify_old_release(d, root);
+	const enum deletion_class class = harmless ? DELETION_HARMLESS :
+						     deletions_classify_release(d, root);
 
 	d->walking = false;
 	for (size_t i = d->subtree_first_entry;
@@ -226,12 +222,11 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->installer->ctx->config;
-	const size_t earlier =
-		d->options->recent_deletion_count + d->options->recent_release_deletions;
+	const size_t recent = d->options->recent_deletion_count;
+	const size_t earlier = recent + d->options->recent_release_deletions;
 
-	if (losses && guard_check_deletion_limits(
-			      &limits, losses + d->options->recent_deletion_count,
-			      paths ? paths + d->options->recent_deletion_count : 0, fault))
+	if (losses && guard_check_deletion_limits(&limits, losses + recent,
+						  paths ? paths + recent : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
 	return d->old_release_deletions &&
@@ -310,7 +305,7 @@ static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, 
 
 	/*
 	 * A small number of new deletions is held only for this pass. They are not added to
-	 * history.deletions_held, so the next full pass evaluates them again.
+	 * history.held_deletion_paths, so the next full pass evaluates them again.
 	 */
 	if (exceeded && d->data_loss_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD)
 		deletions_mark_held(d);
@@ -324,7 +319,7 @@ static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, 
 /* Approves or holds the deletions. `local_paths` is the number of local paths before the pass. */
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths)
 {
-	const size_t deletions_held = deletions_count_class(d, DELETION_HELD);
+	const size_t held = deletions_count_class(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
 	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
@@ -340,17 +335,15 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 		return;
 	}
 	if (!d->options->ignore_delete_limits &&
-	    deletions_exceed_limits(d, d->data_loss_deletions + deletions_held, local_paths,
-				    &fault)) {
+	    deletions_exceed_limits(d, d->data_loss_deletions + held, local_paths, &fault)) {
 		d->is_full_deployment = deletions_is_deployment(d, local_paths, source_paths);
 		if (!d->is_full_deployment) {
-			deletions_hold_if_over_limit(
-				d, local_paths > deletions_held ? local_paths - deletions_held : 1,
-				fault.reason);
+			deletions_hold_if_over_limit(d, local_paths > held ? local_paths - held : 1,
+						     fault.reason);
 			return;
 		}
 	}
-	d->data_loss_deletions += deletions_held;
+	d->data_loss_deletions += held;
 	if (d->is_full_deployment)
 		d->data_loss_deletions = d->old_release_deletions = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);

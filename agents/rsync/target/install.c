@@ -97,7 +97,7 @@ static int staging_dir_open(const char *directory, const char *slot, int *ret_st
 		r = untrusted_dir_remove_files(parent);
 	if (!r)
 		r = private_dir_make_subdir(parent, STAGING_PARTIAL_DIR, &partial);
-	/* rsync addresses the stage by path. No other user can have a new directory open. */
+	/* rsync addresses the staging directory by path. No other user can have a new directory open. */
 	if (!r)
 		r = staging_dir_remove(parent, name);
 	if (!r)
@@ -131,10 +131,10 @@ struct staged_basis stage_basis_file(const struct installer *in, const struct fs
 				     .had_receipt = receipts_has(in->receipts_fd, basis)};
 }
 
-bool staged_basis_is_intact(const struct staged_basis *seed, const struct fs_entry *staged)
+bool staged_basis_is_intact(const struct staged_basis *basis, const struct fs_entry *staged)
 {
-	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
-	       seed->mtime_ns == statx_time_ns(staged->st.stx_mtime);
+	return basis->inode == staged->st.stx_ino && basis->size == staged->st.stx_size &&
+	       basis->mtime_ns == statx_time_ns(staged->st.stx_mtime);
 }
 
 void disk_remove_partial_files(const char *directory, const char *name)
@@ -631,10 +631,10 @@ int install_directory(struct installer *in, const char *path)
 		r = entry_open_directory(in->top_fd, path, &live);
 	if (!r)
 		r = install_copy_attributes(in->ctx->config, staged, live);
+	if (r == -EXDEV)
+		return 0;
 	if (r < 0)
-		return r == -EXDEV ?
-			       0 :
-			       installer_set_error(in, "update directory", *path ? path : ".", r);
+		return installer_set_error(in, "update directory", *path ? path : ".", r);
 	return *path && (r || created) ? install_mark_hooks_due(in, path) : r;
 }
 
@@ -646,20 +646,20 @@ void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entr
 		receipts_remove(in->receipts_fd, live);
 }
 
-void install_record_same_content(struct installer *in, const struct staged_basis *seed,
+void install_record_same_content(struct installer *in, const struct staged_basis *basis,
 				 const struct fs_entry *staged, bool updated)
 {
 	/*
 	 * Detects a modification time that rsync has set. A local write would have set the
 	 * modification time and the ctime to the same value.
 	 */
-	const bool retimed = updated && seed->size == staged->st.stx_size &&
+	const bool retimed = updated && basis->size == staged->st.stx_size &&
 			     statx_time_ns(staged->st.stx_mtime) !=
 				     statx_time_ns(staged->st.stx_ctime);
 
-	if (seed->had_receipt ?
+	if (basis->had_receipt ?
 		    retimed || receipts_has(in->receipts_fd, staged) :
-		    staged_basis_is_intact(seed, staged) && !entry_is_open_for_writing(staged))
+		    staged_basis_is_intact(basis, staged) && !entry_is_open_for_writing(staged))
 		receipts_add(in->receipts_fd, staged);
 	if (updated)
 		(void)install_mark_hooks_due(in, staged->path);

@@ -3,9 +3,9 @@
  * The installer: the only code that overwrites or deletes anything in a target's directory. rsync
  * writes to a staging directory in .quorate, from which entries are moved into place.
  *
- * Before a transfer the stage is seeded with hard links to the current versions of the requested files.
- * rsync uses a seed as the basis of its delta transfer and replaces the link if the content differs.
- * It never writes into a seed, but does update its attributes, which thereby take effect in place.
+ * The staging directory is first seeded with hard links to the current versions of the requested files.
+ * rsync uses such a link as the basis of its delta transfer and replaces it if the content differs.
+ * It never writes into a basis, but does update its attributes, which thereby take effect in place.
  *
  * The installer enforces three invariants:
  *
@@ -34,8 +34,8 @@ struct fs_entry;
 
 #define PASS_STAGING_DIR "tmp"
 #define LARGE_FILE_STAGING_DIR "stage" /* in the directory of a slot (.quorate/big0 or big1) */
-#define STAGING_PARTIAL_DIR "partial"  /* interrupted transfers, next to the stage */
-/* rsync's temporary directory in the stage; no replicated path has this name */
+#define STAGING_PARTIAL_DIR "partial"  /* interrupted transfers, next to the staging directory */
+/* rsync's temporary directory in the staging directory; no replicated path has this name */
 #define STAGING_TEMP_DIR CONFIG_PRIVATE_DIR
 
 struct staged_basis {
@@ -49,7 +49,7 @@ struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
 	struct conflict_set_id conflict_set;
-	uint64_t conflict_store_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
+	uint64_t conflict_store_bytes; /* UINT64_MAX: not measured */
 
 	/* Set by the caller. */
 	bool ignore_conflict_limit; /* the administrator has lifted conflict_limit for this pass */
@@ -64,28 +64,27 @@ struct installer {
 };
 
 /* Opens the installer; `slot` names a large-file slot, or is NULL. Returns 0, or -errno with the fault set. */
-int installer_open(struct installer *install, const struct daemon_context *ctx,
-		   const char *directory, const char *slot, uint64_t generation,
-		   struct fault *fault);
-void installer_close(struct installer *install); /* empties the staging directory */
+int installer_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
+		   const char *slot, uint64_t generation, struct fault *fault);
+void installer_close(struct installer *in); /* empties the staging directory */
 
 /* Creates the directory if it is missing and gives it the attributes of the staged one. */
-int install_directory(struct installer *install, const char *path);
+int install_directory(struct installer *in, const char *path);
 
 /* Moves the staged entry into place atomically, whatever the types of the old and the new one. */
-int install_entry(struct installer *install, const char *path);
+int install_entry(struct installer *in, const char *path);
 
 /*
  * Removes one entry. A directory that is not empty stays, which is not an error. A `renamed` file
  * needs no place in the trash if it still has another name.
  */
-int installer_remove_path(struct installer *install, const char *path, bool renamed);
+int installer_remove_path(struct installer *in, const char *path, bool renamed);
 
 /*
- * Records that rsync has found the existing file (the seed) equal to the
+ * Records that rsync has found the existing file (the basis) equal to the
  * source's. `updated` is set if rsync has changed the file's attributes.
  */
-void install_record_same_content(struct installer *install, const struct staged_basis *seed,
+void install_record_same_content(struct installer *in, const struct staged_basis *basis,
 				 const struct fs_entry *staged, bool updated);
 
 /*
@@ -93,35 +92,33 @@ void install_record_same_content(struct installer *install, const struct staged_
  * staged version has the same size and time, nothing shows which side has changed, so the local
  * file loses its receipt and will be saved as a conflict.
  */
-void install_revoke_ambiguous_receipt(struct installer *install, const struct fs_entry *staged,
+void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entry *staged,
 				      const struct fs_entry *live);
 
 /* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
-int install_save_snapshot_conflict(struct installer *install, const struct fs_entry *entry);
+int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *entry);
 
 /* Removes a file from the old snapshot `top_fd`; its last name goes to the trash. 0 or -errno. */
-int install_prune_snapshot_file(struct installer *install, int top_fd,
-				const struct fs_entry *entry);
+int install_prune_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *entry);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
 int install_copy_attributes(const struct rsync_config *config, int from, int to);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
-int installer_set_error(struct installer *install, const char *operation, const char *path,
-			int error);
+int installer_set_error(struct installer *in, const char *operation, const char *path, int error);
 
 /*
  * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
  * that the whole file is sent.
  */
-struct staged_basis stage_basis_file(const struct installer *install, const struct fs_entry *basis,
+struct staged_basis stage_basis_file(const struct installer *in, const struct fs_entry *basis,
 				     const char *path);
 
 /*
- * Returns whether the staged entry is still the seed, and no program has written to it. Only rsync
+ * Returns whether the staged entry is still the basis, and no program has written to it. Only rsync
  * may have changed its attributes.
  */
-bool staged_basis_is_intact(const struct staged_basis *seed, const struct fs_entry *staged);
+bool staged_basis_is_intact(const struct staged_basis *basis, const struct fs_entry *staged);
 
 /* Disk space ----------------------------------------------------------------------------------- */
 

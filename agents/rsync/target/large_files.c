@@ -47,7 +47,7 @@ struct large_file {
 
 struct large_files_slot {
 	struct large_files *queue;
-	const char *directory_name;
+	const char *dir_name;
 	struct large_file *file; /* in transit, or NULL */
 	struct changes pass_paths;
 	struct sync_pass *pass;
@@ -66,7 +66,7 @@ struct large_files {
 	struct pull *size_query; /* for the sizes of the `queried_paths` files */
 	struct changes queried_paths;
 	struct loop_timer run_queue_timer;
-	struct deadline next_progress_report; /* the progress is not reported again before this */
+	struct deadline next_progress_report; /* the earliest time for it */
 };
 
 /* Returns the index of the path, or `count`. */
@@ -110,8 +110,7 @@ static void large_files_remove(struct large_files *queue, size_t index)
 {
 	large_files_free_item(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
-		disk_remove_partial_files(queue->ctx->config->directory,
-					  queue->slots[i].directory_name);
+		disk_remove_partial_files(queue->ctx->config->directory, queue->slots[i].dir_name);
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
@@ -200,7 +199,7 @@ static void large_files_on_file_done(const struct pass_result *result, void *dat
 static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
 {
 	const uint64_t bytes =
-		disk_partial_file_size(slot->queue->ctx->config->directory, slot->directory_name);
+		disk_partial_file_size(slot->queue->ctx->config->directory, slot->dir_name);
 
 	return MIN(bytes, slot->file->size);
 }
@@ -222,7 +221,7 @@ static int large_files_ensure_space(const struct large_files_slot *slot,
 	    (file->renamed_from && large_files_local_size(queue, file->renamed_from) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
-	disk_remove_partial_files(directory, slot->directory_name);
+	disk_remove_partial_files(directory, slot->dir_name);
 	trash_make_room(queue->ctx, file->size + reserved);
 	free_bytes = disk_free_bytes(directory);
 	if (free_bytes >= file->size + reserved)
@@ -242,7 +241,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	options.large_files = NULL;
 	options.announced_paths = &slot->pass_paths;
 	options.large_file_slot = (struct pass_large_file_slot){
-		.dir_name = slot->directory_name,
+		.dir_name = slot->dir_name,
 		.renamed_from = file->renamed_from,
 		.size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
@@ -319,8 +318,8 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	*queue = (struct large_files){.ctx = ctx,
 				      .on_change = changed,
 				      .callback_data = data,
-				      .slots = {{.queue = queue, .directory_name = "big0"},
-						{.queue = queue, .directory_name = "big1"}}};
+				      .slots = {{.queue = queue, .dir_name = "big0"},
+						{.queue = queue, .dir_name = "big1"}}};
 	loop_timer_init(&queue->run_queue_timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;

@@ -29,12 +29,11 @@ struct pass_options;
 #define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending_count; /* outstanding files */
-	uint64_t
-		applied_sequence; /* if there are any: the last change message that is fully applied */
-	bool failing;		  /* a file cannot be transferred; see `progress_or_error` */
-	bool start_failed;	  /* its transfer could not start, typically for lack of space */
-	char progress_or_error[160]; /* the progress or the error, or "" */
+	size_t pending_count;	     /* outstanding files */
+	uint64_t applied_sequence;   /* if there are any: the last fully applied change message */
+	bool failing;		     /* a file cannot be transferred; see `progress_or_error` */
+	bool start_failed;	     /* its transfer could not start, typically for lack of space */
+	char progress_or_error[160]; /* or "" */
 };
 
 /*

@@ -67,21 +67,20 @@ static bool pass_path_matches_source(const struct sync_pass *p, const char *path
 static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const struct changes *paths,
 			    const struct pull_ops *ops)
 {
-	const struct pull_options options = {
+	struct pull_options options = {
 		.kind = kind,
 		.pass_options = &p->options,
 		.directory = p->directory.data,
 		.staging_fd = p->installer.staging_fd,
 		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
 		.paths = paths,
-		.max_size = p->step == PASS_FETCH_REPLACED_LIST ?
-				    0 :
-			    kind == PULL_FETCH_PATHS ?
-				    transfer_max_file_size(&p->transfer) :
-				    large_files_size_threshold(p->options.large_files),
 	};
 	struct fault fault = FAULT_INIT;
 
+	if (kind != PULL_FETCH_PATHS)
+		options.max_size = large_files_size_threshold(p->options.large_files);
+	else if (!options.fetch_replaced_list)
+		options.max_size = transfer_max_file_size(&p->transfer);
 	if (pull_start(p->ctx, &options, ops, p, &p->pull, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
@@ -145,8 +144,8 @@ static int64_t legacy_replicated_before_ns(const struct daemon_context *ctx,
 static bool pass_start_adopting_files(struct sync_pass *p)
 {
 	AUTO_FS_ENTRY struct fs_entry token = FS_ENTRY_INIT;
-	const bool has_token = !entry_open(
-		p->installer.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_GENERATION_TOKEN_FILE, &token);
+	const bool has_token = !entry_open(p->installer.top_fd,
+					   CONFIG_PRIVATE_DIR "/" GENERATION_TOKEN_FILE, &token);
 	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
 	static const struct receipt_validity none;
 
@@ -180,15 +179,15 @@ static bool file_predates_receipts(const struct sync_pass *p, const struct fs_en
 /* Returns whether the source's history includes the version that a receipt was issued for. */
 static bool source_history_has_version(const struct sync_pass *p, const struct sync_position *stamp)
 {
-	const struct receipt_validity *basis = p->receipt_validity;
+	const struct receipt_validity *validity = p->receipt_validity;
 
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_conflicts;
-	if (stamp->generation != basis->source_lineage.position.generation &&
-	    basis->last_confirmed_position.generation &&
-	    position_is_after(stamp, &basis->last_confirmed_position))
+	if (stamp->generation != validity->source_lineage.position.generation &&
+	    validity->last_confirmed_position.generation &&
+	    position_is_after(stamp, &validity->last_confirmed_position))
 		return false;
-	return lineage_contains(&basis->source_lineage, stamp);
+	return lineage_contains(&validity->source_lineage, stamp);
 }
 
 static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *stamp, bool equal)
@@ -339,6 +338,7 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 {
 	struct sync_pass *p = data;
 	struct replaced_files *replaced = &p->replaced_files;
+	long long delay;
 
 	p->pull = NULL;
 	if (!outcome_can_continue(result->outcome))
@@ -352,9 +352,8 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 	(void)unlinkat(p->installer.staging_fd, REPLACED_LIST_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
-	loop_timer_set(&p->step_timer, replaced->scanning ? (long long)p->replaced_list_polls *
-								    REPLACED_LIST_POLL_STEP_MS :
-							    0);
+	delay = (long long)p->replaced_list_polls * REPLACED_LIST_POLL_STEP_MS;
+	loop_timer_set(&p->step_timer, replaced->scanning ? delay : 0);
 }
 
 static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
@@ -625,6 +624,7 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
+	const bool in_slot = p->options.large_file_slot.dir_name;
 
 	if (t->changes->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
@@ -632,11 +632,10 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 	    t->cutover_paths.needs_full_sync || t->to_delete.needs_full_sync ||
 	    t->blocked_paths.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (p->options.large_file_slot.dir_name && (t->retry_paths.count || t->cutover_paths.count))
+	if (in_slot && (t->retry_paths.count || t->cutover_paths.count))
 		(void)installer_set_error(&p->installer, "install",
 					  p->options.announced_paths->items[0].path, -EAGAIN);
-	if (p->options.large_file_slot.dir_name ||
-	    (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
+	if (in_slot || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
 	return transfer_confirm_deletions(p);
 }
@@ -792,6 +791,7 @@ static void pass_finish(void *data)
 {
 	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
+	const char *slot_dir = p->options.large_file_slot.dir_name;
 
 	if (p->stopping)
 		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
@@ -808,10 +808,7 @@ static void pass_finish(void *data)
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
 	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
-		disk_remove_partial_files(p->directory.data,
-					  p->options.large_file_slot.dir_name ?
-						  p->options.large_file_slot.dir_name :
-						  ".");
+		disk_remove_partial_files(p->directory.data, slot_dir ? slot_dir : ".");
 	result->trash_evicted = result->outcome == OUTCOME_DISK_FULL &&
 				trash_evict_oldest_quarter(p->ctx);
 	transfer_queue_large_files(p);

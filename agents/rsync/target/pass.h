@@ -41,17 +41,13 @@ struct pass_options {
 	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
 	size_t recent_deletion_count, recent_release_deletions;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
-	/* names the conflicts and the snapshot */
-	uint64_t source_generation;
-	uint64_t
-		local_generation; /* the generation in the state file, for guard_check_target_dir() */
+	uint64_t source_generation;	 /* names the conflicts and the snapshot */
+	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
 	uint64_t last_source_path_count; /* paths counted by the last full pass; 0: unknown */
 	struct inet source_address;
 	int port;
-	const struct changes
-		*announced_paths; /* the announced paths; borrowed until the pass ends */
-	const struct changes
-		*mid_pass_changes; /* paths announced while the pass runs; may be NULL */
+	const struct changes *announced_paths;	/* borrowed until the pass ends */
+	const struct changes *mid_pass_changes; /* announced while the pass runs; may be NULL */
 	/* required with `mid_pass_changes`; true if paths that it does not list may have changed too */
 	const bool *mid_pass_changes_missed;
 	/* paths that earlier passes could not replicate; may be NULL */
@@ -70,8 +66,7 @@ struct pass_result {
 	bool was_full_pass;	   /* it was a full pass, or became one */
 	bool trash_evicted;	   /* the disk was full, and the trash has given way */
 	size_t transferred_count, deleted_count;
-	size_t data_loss_deletions,
-		old_release_deletions; /* deletions that count against the limits */
+	size_t data_loss_deletions, old_release_deletions; /* these count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*
@@ -85,8 +80,8 @@ struct pass_result {
 	uint64_t source_path_count;	/* 0 if unknown */
 	bool found_differences;		/* a full pass found something to do */
 	size_t checksum_mismatches;	/* files that differ only in content */
-	char failure_reason[256];	/* the error, or "" */
-	char deletion_hold_reason[256]; /* why deletions are held, or "" */
+	char failure_reason[256];	/* or "" */
+	char deletion_hold_reason[256]; /* or "" */
 };
 
 /*
@@ -101,9 +96,8 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options);
 
 void pass_pause(const struct sync_pass *pass, bool pause); /* suspends or resumes its rsync */
-void pass_stop(
-	struct sync_pass *pass); /* stops the pass soon; done() is called with OUTCOME_STOPPED */
-void pass_kill(struct sync_pass **pass); /* stops the pass immediately; done() is not called */
+void pass_stop(struct sync_pass *pass);	 /* stops it soon; done() is called with OUTCOME_STOPPED */
+void pass_kill(struct sync_pass **pass); /* stops it immediately; done() is not called */
 
 /* Returns the progress: paths listed so far, and their total (0: unknown). */
 void pass_progress(const struct sync_pass *pass, size_t *ret_done, size_t *ret_total);

@@ -35,7 +35,7 @@ struct rename_origins {
 struct transfer_item {
 	struct staged_basis basis;
 	bool content_sent; /* rsync has started to transfer its content */
-	/* the renamed file used as the seed; NULL if the seed has the same path */
+	/* the renamed file used as the basis; NULL if the basis has the same path */
 	const struct rename_origin *renamed_from;
 };
 
@@ -68,8 +68,8 @@ struct deletions {
 	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct dir_walk walk;
 	bool walking;
-	size_t next_subtree_index,
-		subtree_first_entry; /* positions in `subtree_roots` and `entries` */
+	size_t next_subtree_index;  /* in `subtree_roots` */
+	size_t subtree_first_entry; /* in `entries` */
 	size_t files_in_subtree, renamed_in_subtree;
 };
 
@@ -108,8 +108,8 @@ struct transfer {
 	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
-	char *resolved_directory;	    /* of the directory; owned */
-	struct changes not_arrived_paths;   /* paths that have not arrived yet, and their parents */
+	char *resolved_directory;	    /* owned */
+	struct changes not_arrived_paths;   /* including their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
 	struct changes cutover_done_paths;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
@@ -140,7 +140,7 @@ enum pass_step {
 	PASS_SELECT_PATHS,
 	PASS_REMOVE_UNFINISHED_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
 	PASS_COPY_SNAPSHOT,		 /* creates the new snapshot */
-	PASS_SEED_STAGING_DIR, /* PASS_SEED_STAGING_DIR, PASS_PULL and PASS_INSTALL repeat for each chunk of paths */
+	PASS_SEED_STAGING_DIR, /* this step and the next two repeat for each chunk of paths */
 	PASS_PULL,
 	PASS_INSTALL,
 	PASS_CONFIRM_DELETIONS,
@@ -172,7 +172,7 @@ struct sync_pass {
 	struct dir_walk walk;		      /* for adoption, and then to find the sample */
 	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_list_polls;
-	size_t announced_index;	 /* position in options.paths */
+	size_t announced_index;	 /* position in options.announced_paths */
 	size_t local_path_count; /* number of local paths, according to the comparison */
 	int64_t compared_at_ns;	 /* FILE_TIME_CLOCK before the comparison */
 	bool top_dir_differs;

@@ -30,10 +30,9 @@
 #include "rsync/target/pass.h"
 
 #define FILES_FROM_BLOCK_SIZE 2048	       /* rsync reads its list in blocks of this size */
-#define PULL_MIN_DISK_BYTES_PER_S (2ULL << 20) /* lowest assumed disk speed, in bytes per second */
+#define PULL_MIN_DISK_BYTES_PER_S (2ULL << 20) /* lowest assumed disk speed */
 #define PULL_ASSUMED_FILE_BYTES (1ULL << 30)   /* if the size is unknown */
-#define CHECKSUM_CHUNK_BYTES                                                                       \
-	(256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
+#define CHECKSUM_CHUNK_BYTES (256ULL << 20)    /* per run; a larger file gets its own */
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
 /* before the source closes an idle connection */
@@ -117,6 +116,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 	const char *shortened = getenv("QUORATE_RSYNC_SILENT"); /* by tests */
 	const struct rsync_config *config = pull->ctx->config;
 	const char *key = config->ssh_key_file;
+	const int port = pull->options.pass_options->port;
 	long long timeout = PULL_IO_TIMEOUT_S;
 
 	if (shortened)
@@ -128,8 +128,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		/* Without TCP_NODELAY, Nagle's algorithm and delayed acknowledgements add 80 ms to each pull. */
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
 		ARGV_ADDF(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
-			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->host,
-			  pull->options.pass_options->port);
+			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->host, port);
 		return;
 	}
 	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
@@ -137,8 +136,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		  "--rsh=ssh -l root -p %d -o BatchMode=yes -o StrictHostKeyChecking=yes "
 		  "-o ConnectTimeout=%d -o ServerAliveInterval=15 -o LogLevel=ERROR "
 		  "-o ControlMaster=no -o UpdateHostKeys=no%s%s",
-		  pull->options.pass_options->port, PULL_CONNECT_TIMEOUT_S, key ? " -i " : "",
-		  key ? key : "");
+		  port, PULL_CONNECT_TIMEOUT_S, key ? " -i " : "", key ? key : "");
 	/* With the module's configuration, the directory is read-only and served only by the source. */
 	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
 		  pull->ctx->run_file_prefix);
@@ -614,6 +612,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
 	const uint64_t size = options->pass_options->large_file_slot.size;
+	const struct inet *source = &options->pass_options->source_address;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
 	int r = 0;
@@ -627,9 +626,8 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      .work_dir_fd = -1,
 			      .environment = BUF_INIT,
 			      .file_list = BUF_INIT};
-	(void)snprintf(pull->host, sizeof(pull->host),
-		       options->pass_options->source_address.family == AF_INET6 ? "[%s]" : "%s",
-		       inet_text_no_prefix(&options->pass_options->source_address, address));
+	(void)snprintf(pull->host, sizeof(pull->host), source->family == AF_INET6 ? "[%s]" : "%s",
+		       inet_text_no_prefix(source, address));
 	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_idle_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
@@ -656,10 +654,8 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
 	const bool batch = options->kind == PULL_FETCH_PATHS && !options->pass_options->full_pass;
-	CLEANUP(pull_kill)
-	struct pull *idle = batch && options->pass_options->idle_rsync ?
-				    TAKE_PTR(*options->pass_options->idle_rsync) :
-				    NULL;
+	struct pull **idle_rsync = options->pass_options->idle_rsync;
+	CLEANUP(pull_kill) struct pull *idle = batch && idle_rsync ? TAKE_PTR(*idle_rsync) : NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(ctx, options, &pull, fault);
 
@@ -683,14 +679,14 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 
 void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options)
 {
+	struct pull **idle_rsync = options->pass_options->idle_rsync;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 
-	if (pull_new(ctx, options, &pull, NULL) ||
-	    pull_can_reuse_idle_rsync(*options->pass_options->idle_rsync, pull))
+	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_idle_rsync(*idle_rsync, pull))
 		return;
-	pull_kill(options->pass_options->idle_rsync);
+	pull_kill(idle_rsync);
 	pull_start_idle_rsync(pull);
-	*options->pass_options->idle_rsync = TAKE_PTR(pull);
+	*idle_rsync = TAKE_PTR(pull);
 }
 
 void pull_stop(struct pull *pull)

@@ -29,7 +29,7 @@
 
 struct snapshots {
 	int parent_fd, store_fd; /* the directories that contain the link and the snapshots */
-	const char *link_name;	 /* the link's name; borrowed */
+	const char *link_name;	 /* borrowed */
 	struct dirent **entries; /* the snapshots, oldest first; owned */
 	int count;
 	int current_index; /* index of the snapshot that the link names, or -1 */

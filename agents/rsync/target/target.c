@@ -101,12 +101,11 @@ struct sync_target {
 	unsigned checksum_sample_round;
 	struct recent_deletions recent_deletions, old_release_deletions;
 
-	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
+	struct pull *idle_rsync;	 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry_timer, verify_timer, defer_timer;
-	/* in monotonic seconds; 0: in sync */
-	long long out_of_sync_since;
-	long long last_in_sync_at; /* when it was last in sync, in seconds since the epoch */
+	long long out_of_sync_since; /* in monotonic seconds; 0: in sync */
+	long long last_in_sync_at;   /* in seconds since the epoch */
 	char failure_reason[256], blocked_reason[256], deletion_hold_reason[256];
 };
 
@@ -222,10 +221,7 @@ struct target_status target_get_status(const struct sync_target *t)
 			   large.start_failed,
 		.only_blocked_paths_left = t->blocked_path_passes > 1 && !t->failed_passes &&
 					   !t->disk_was_full && !large.pending_count,
-		.applied_sequence = large.pending_count &&
-						    large.applied_sequence < t->applied_sequence ?
-					    large.applied_sequence :
-					    t->applied_sequence,
+		.applied_sequence = t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
 				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
 				 t->blocked_paths.count + large.pending_count +
@@ -235,6 +231,8 @@ struct target_status target_get_status(const struct sync_target *t)
 						0,
 	};
 
+	if (large.pending_count && large.applied_sequence < status.applied_sequence)
+		status.applied_sequence = large.applied_sequence;
 	if (t->pass)
 		pass_progress(t->pass, &status.paths_done, &status.paths_total);
 	(void)snprintf(status.error, sizeof(status.error), "%s",
@@ -301,10 +299,10 @@ static void target_update_blocked_paths(struct sync_target *t, const struct pass
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s",
 			       result->failure_reason);
-	t->blocked_path_passes =
-		changes_has_any(&t->blocked_paths) || t->comparison_incomplete ?
-			t->blocked_path_passes + (again || !t->blocked_path_passes) :
-			0;
+	if (!changes_has_any(&t->blocked_paths) && !t->comparison_incomplete)
+		t->blocked_path_passes = 0;
+	else if (again || !t->blocked_path_passes)
+		t->blocked_path_passes++;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
 	if (t->blocked_path_passes && !t->retry_timer.is_armed &&
 	    (t->blocked_paths.count || t->blocked_path_passes <= FAILURES_BEFORE_FULL_PASS))
@@ -323,10 +321,10 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
-	t->deferring_passes = changes_has_any(&t->deferred_paths) &&
-					      t->deferring_passes < TARGET_DEFERRALS_MAX ?
-				      t->deferring_passes + 1 :
-				      0;
+	if (changes_has_any(&t->deferred_paths) && t->deferring_passes < TARGET_DEFERRALS_MAX)
+		t->deferring_passes++;
+	else
+		t->deferring_passes = 0;
 	if (!target_has_postponed_paths(t))
 		t->applied_sequence = t->sequence_at_pass_start;
 	if (result->was_full_pass)
@@ -354,14 +352,13 @@ static bool target_check_convergence(struct sync_target *t)
 {
 	if (!t->pass_options.full_pass)
 		return true;
-	t->unconverged_passes = t->last_result.repaired_entries &&
-						t->latest_sequence == t->sequence_at_pass_start &&
-						!changes_has_any(&t->paths_in_pass) ?
-					t->unconverged_passes + 1 :
-					0;
-	if (t->unconverged_passes)
-		t->due_work |= TARGET_DUE_VERIFY;
-	if (t->unconverged_passes < TARGET_UNCONVERGED_PASSES_MAX)
+	if (!t->last_result.repaired_entries || t->latest_sequence != t->sequence_at_pass_start ||
+	    changes_has_any(&t->paths_in_pass)) {
+		t->unconverged_passes = 0;
+		return true;
+	}
+	t->due_work |= TARGET_DUE_VERIFY;
+	if (++t->unconverged_passes < TARGET_UNCONVERGED_PASSES_MAX)
 		return true;
 	t->last_result.outcome = OUTCOME_FAILED;
 	(void)snprintf(
@@ -377,6 +374,7 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 {
 	const bool applied = result->outcome == OUTCOME_DONE || result->blocked_paths;
 	struct sync_target *t = data;
+	long long now;
 
 	t->pass = NULL;
 	t->last_result = *result;
@@ -384,10 +382,9 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 			   (t->disk_was_full && t->blocked_path_passes);
 	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
 	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
-	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
-			     result->data_loss_deletions);
-	recent_deletions_add(&t->old_release_deletions, clock_sec(CLOCK_MONOTONIC),
-			     result->old_release_deletions);
+	now = clock_sec(CLOCK_MONOTONIC);
+	recent_deletions_add(&t->recent_deletions, now, result->data_loss_deletions);
+	recent_deletions_add(&t->old_release_deletions, now, result->old_release_deletions);
 	if (t->pass_options.ignore_delete_limits)
 		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
 	if (t->sync_request.stage == MANUAL_SYNC_RUNNING)

@@ -41,7 +41,7 @@ struct target_status {
 	bool stalled; /* passes fail as a whole, or the disk is full; not just single paths */
 	bool only_blocked_paths_left; /* the last pass has applied everything except paths that keep failing */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
-	size_t pending_paths;	   /* pending paths; a full pass that is due counts as one */
+	size_t pending_paths;	   /* a full pass that is due counts as one */
 	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
@@ -49,10 +49,10 @@ struct target_status {
 };
 
 /*
- * Called after a pass or a change in the large files, so that the state file is written. If `full` is
+ * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
  * set, a full pass has succeeded and nothing is outstanding, so the generation token is written too.
  */
-typedef void target_status_callback(const struct target_status *status, bool full, void *data);
+typedef void target_status_callback(const struct target_status *status, bool completed, void *data);
 
 /* Returns 0, or -errno with the fault set. The target pulls nothing until it follows a source. */
 int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,

@@ -190,6 +190,7 @@ static const struct rename_origin *renames_claim_origin(struct rename_origins *r
 static void transfer_select_path(struct transfer *t, const struct change *c)
 {
 	const struct filter *filter = t->ctx->filter;
+	const char *origin = t->options->large_file_slot.renamed_from;
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const bool gone = c->kind == CHANGE_DELETED;
 	int r;
@@ -212,10 +213,8 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 		return;
 	t->has_new_files = t->has_new_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested_paths, c->kind, c->path);
-	if (t->options->large_file_slot.renamed_from &&
-	    !entry_open(t->installer->top_fd, t->options->large_file_slot.renamed_from, &live))
-		renames_add_candidate(&t->rename_origins, t->options->large_file_slot.renamed_from,
-				      &live);
+	if (origin && !entry_open(t->installer->top_fd, origin, &live))
+		renames_add_candidate(&t->rename_origins, origin, &live);
 }
 
 /*
@@ -449,7 +448,7 @@ static void transfer_prepare_large_file(struct transfer *t, const struct fs_entr
 		changes_add(&t->to_delete, CHANGE_DELETED, live->path);
 }
 
-/* rsync keeps a seed (the hard link to the local version) if the source has the same content. */
+/* rsync keeps the basis (the hard link to the local version) if the source has the same content. */
 static void transfer_install_unchanged_basis(struct transfer *t, const struct fs_entry *staged,
 					     const struct fs_entry *live)
 {
@@ -623,7 +622,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
  */
 
 /*
- * Entries are installed in these rounds, so that a symbolic link is installed after the links that
+ * Entries are installed in these phases, so that a symbolic link is installed after the links that
  * it points to or through.
  */
 enum cutover_phase {
@@ -644,7 +643,7 @@ static void add_parent_paths(struct changes *set, const char *path)
 	}
 }
 
-/* Marks the path and its parents as incomplete, unless some version of it exists here. */
+/* Marks the path and its parents, unless some version of it exists here. */
 static void cutover_mark_not_arrived(struct transfer *t, const char *path)
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
@@ -761,6 +760,7 @@ static void find_unannounced_deletions(struct transfer *t)
 void transfer_start_cutover(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
+	const struct changes *newer = options->mid_pass_changes;
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	struct large_files_status large;
 	const char *path;
@@ -772,18 +772,16 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 		return;
 	t->resolved_directory = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
-	for (size_t i = 0; options->mid_pass_changes && i < options->mid_pass_changes->count; i++)
-		if (!entry_open(t->installer->top_fd, options->mid_pass_changes->items[i].path,
-				&live))
+	for (size_t i = 0; newer && i < newer->count; i++)
+		if (!entry_open(t->installer->top_fd, newer->items[i].path, &live))
 			cutover_keep_link_target(t, &live);
-	if (options->may_defer_cutover && options->mid_pass_changes)
-		cutover_mark_all_not_arrived(t, options->mid_pass_changes);
+	if (options->may_defer_cutover && newer)
+		cutover_mark_all_not_arrived(t, newer);
 	cutover_mark_all_not_arrived(t, &t->retry_paths);
 	t->expects_more_files =
 		options->may_defer_cutover && !t->deletions.is_full_deployment &&
 		(t->path_vanished || t->not_arrived_paths.count ||
-		 (options->mid_pass_changes && (options->mid_pass_changes->needs_full_sync ||
-						*options->mid_pass_changes_missed)));
+		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
 	cutover_mark_all_not_arrived(t, &t->skipped_large_files);
 	cutover_mark_all_not_arrived(t, &t->blocked_paths);
 	if (options->blocked_paths)
@@ -859,17 +857,17 @@ static bool cutover_install_must_wait(struct transfer *t, const struct fs_entry 
 }
 
 static void cutover_install_or_defer(struct transfer *t, const struct change *change,
-				     enum cutover_phase round)
+				     enum cutover_phase phase)
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	bool exists;
 	int r;
 
 	if (changes_find(&t->cutover_done_paths, change->path) ||
-	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
+	    (phase == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
 	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
-	if (round == CUTOVER_NEW_SYMLINKS && exists)
+	if (phase == CUTOVER_NEW_SYMLINKS && exists)
 		return;
 	changes_add(&t->cutover_done_paths, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
