@@ -32,8 +32,7 @@ struct rsync_status {
 };
 
 int rsync_status_print(const struct rsync_status *status, struct buf *text);
-int rsync_status_parse(const char *text,
-		       struct rsync_status *ret_status); /* returns 0 or -EPROTO */
+int rsync_status_parse(const char *text, struct rsync_status *ret_status); /* 0 or -EPROTO */
 
 /* If the instance needs the administrator's attention, the fault contains the reason. */
 enum role_state health_evaluate(const struct rsync_config *config,

@@ -340,7 +340,7 @@ const struct param rsync_params[] = {
 
 /* Hooks ---------------------------------------------------------------------------------------- */
 
-#define HOOK_PATTERN_SEPARATOR "=>"
+#define HOOK_ARROW "=>" /* between the pattern and the command */
 
 /* Returns a copy without leading and trailing blanks. */
 static char *strndup_trimmed(const char *text, size_t length)
@@ -356,8 +356,7 @@ static char *strndup_trimmed(const char *text, size_t length)
 
 static int hook_add(struct hook_list *list, const char *entry, size_t length, struct fault *fault)
 {
-	const char *arrow =
-		memmem(entry, length, HOOK_PATTERN_SEPARATOR, strlen(HOOK_PATTERN_SEPARATOR));
+	const char *arrow = memmem(entry, length, HOOK_ARROW, strlen(HOOK_ARROW));
 	AUTO_FREE char *pattern = NULL, *command = NULL;
 	struct hook *hook;
 
@@ -365,7 +364,7 @@ static int hook_add(struct hook_list *list, const char *entry, size_t length, st
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "hooks: '%.60s' is not of the form PATTERN => COMMAND", entry);
 	pattern = strndup_trimmed(entry, (size_t)(arrow - entry));
-	arrow += strlen(HOOK_PATTERN_SEPARATOR);
+	arrow += strlen(HOOK_ARROW);
 	command = strndup_trimmed(arrow, length - (size_t)(arrow - entry));
 	if (!pattern || !command)
 		return -ENOMEM;
@@ -521,7 +520,7 @@ int rsync_check_config(const void *config, struct fault *fault)
 }
 
 /* A reduced agent description, with which the daemon parses the parameters. It needs no actions. */
-static const struct agent agent_for_param_parsing = {
+static const struct agent params_only_agent = {
 	.name = "rsync",
 	.params = rsync_params,
 	.config_size = sizeof(struct rsync_config),
@@ -539,8 +538,7 @@ static const char *config_get_recorded_param(const char *name, const void *conte
 int config_read(const struct record *record, struct rsync_config **ret_config, struct fault *fault)
 {
 	void *config = NULL;
-	int r = params_read(&agent_for_param_parsing, config_get_recorded_param, record, &config,
-			    fault);
+	int r = params_read(&params_only_agent, config_get_recorded_param, record, &config, fault);
 
 	if (!r)
 		*ret_config = config;
@@ -550,6 +548,6 @@ int config_read(const struct record *record, struct rsync_config **ret_config, s
 void config_free(struct rsync_config **config)
 {
 	if (*config)
-		params_release(&agent_for_param_parsing, *config);
+		params_release(&params_only_agent, *config);
 	*config = NULL;
 }

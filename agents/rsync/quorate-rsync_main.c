@@ -37,7 +37,7 @@
 #define CLI_PROGRESS_INTERVAL_MS 200
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
-struct cli_conflicts_context {
+struct conflicts_command {
 	bool use_trash;
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
@@ -166,7 +166,7 @@ static void cli_print_sanitized(FILE *stream, const char *prefix, const char *pa
 }
 
 /* Moves an entry to its original path below the destination. Never overwrites. */
-static int cli_conflicts_restore_entry(int store, const struct fs_entry *saved, int destination)
+static int cli_restore_entry(int store, const struct fs_entry *saved, int destination)
 {
 	const char *path = strchr(saved->path, '/') + 1;
 	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
@@ -217,8 +217,7 @@ static bool cli_trash_entry_was_modified(const struct fs_entry *e)
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
-static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store,
-				      const struct fs_entry *e)
+static void cli_visit_saved_entry(struct conflicts_command *v, int store, const struct fs_entry *e)
 {
 	const char *path = strchr(e->path, '/') + 1;
 	const bool directory = entry_is_directory(e);
@@ -241,7 +240,7 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 		return;
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
-	r = cli_conflicts_restore_entry(store, e, v->destination_fd);
+	r = cli_restore_entry(store, e, v->destination_fd);
 	if (r && !v->first_error)
 		v->first_error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s",
 					   e->path, strerror(-r),
@@ -249,7 +248,7 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 }
 
 /* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
-static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store, bool replaced)
+static void cli_visit_store(struct conflicts_command *v, int store, bool legacy)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
@@ -258,11 +257,11 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
 
-		if (conflict_set_is_legacy(set) != replaced ||
+		if (conflict_set_is_legacy(set) != legacy ||
 		    (v->since && strcmp(set, v->since) < 0))
 			continue;
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
-			cli_conflicts_visit_entry(v, store, &walk.entry);
+			cli_visit_saved_entry(v, store, &walk.entry);
 		r = r ? r : walk.error;
 	}
 	if (r && !v->first_error)
@@ -270,9 +269,9 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 						 v->use_trash ? "trash" : "conflict store");
 }
 
-static int cli_conflicts_list_or_restore(const struct rsync_config *config,
-					 struct cli_conflicts_context *v)
+static int cli_list_or_restore(const struct rsync_config *config, struct conflicts_command *v)
 {
+	const char *destination = v->to_directory ? v->to_directory : config->directory;
 	AUTO_CLOSE int store = -1, trash = -1, top_fd = -1;
 	int r = conflicts_open(config, true, &store, v->fault);
 
@@ -281,17 +280,14 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 	if (r && r != -ENOENT)
 		return r;
 	*v->fault = FAULT_INIT;
-	r = v->restore_path ?
-		    trusted_path_open(v->to_directory ? v->to_directory : config->directory,
-				      &top_fd, v->fault) :
-		    0;
+	r = v->restore_path ? trusted_path_open(destination, &top_fd, v->fault) : 0;
 	if (r)
 		return r;
 	v->destination_fd = top_fd;
 	if (store >= 0)
-		cli_conflicts_visit_store(v, store, v->use_trash);
+		cli_visit_store(v, store, v->use_trash);
 	if (trash >= 0)
-		cli_conflicts_visit_store(v, trash, false);
+		cli_visit_store(v, trash, false);
 	if (!v->restore_path || v->restored_paths.count || v->first_error)
 		return v->first_error;
 	return fault_set(
@@ -334,11 +330,11 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
-	struct cli_conflicts_context v = {.use_trash = command_has_option(line, "trash"),
-					  .since = command_option_value(line, "since"),
-					  .to_directory = command_option_value(line, "to"),
-					  .restore_path = name ? name : conflict,
-					  .fault = &fault};
+	struct conflicts_command v = {.use_trash = command_has_option(line, "trash"),
+				      .since = command_option_value(line, "since"),
+				      .to_directory = command_option_value(line, "to"),
+				      .restore_path = name ? name : conflict,
+				      .fault = &fault};
 	struct local_daemon daemon;
 	int r;
 
@@ -358,7 +354,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	if (!r && conflict && !v.to_directory)
 		r = cli_require_source_role(&daemon, &fault);
 	if (!r)
-		r = cli_conflicts_list_or_restore(config, &v);
+		r = cli_list_or_restore(config, &v);
 	changes_clear(&v.restored_paths);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;

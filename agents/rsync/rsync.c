@@ -31,7 +31,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define DAEMON_PROGRAM "quorate-rsync"
-#define RSYNC_ATTRIBUTE_TIMEOUT_MS 5000
+#define ATTRD_UPDATE_TIMEOUT_MS 5000
 
 /* The daemon's lock and socket are named after the instance's run record. */
 static int rsync_init_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
@@ -199,8 +199,7 @@ static void recover_killed_source_position(const char *directory, const char *pa
 static void rsync_publish_last_change(const struct call *call, const struct rsync_config *config,
 				      bool same_boot)
 {
-	const struct deadline deadline =
-		deadline_capped(&call->deadline, RSYNC_ATTRIBUTE_TIMEOUT_MS);
+	const struct deadline deadline = deadline_capped(&call->deadline, ATTRD_UPDATE_TIMEOUT_MS);
 	AUTO_BUF struct buf value = BUF_INIT;
 	char path[STATE_FILE_PATH_MAX];
 	struct state_file state;
@@ -306,7 +305,7 @@ static int rsync_check_host(struct call *call, const void *config)
 {
 	AUTO_FILTER struct filter filter = FILTER_INIT;
 	const struct rsync_config *c = config;
-	int r = rsync_require_program(call, "/usr/bin/rsync", "rsync");
+	int r = rsync_require_program(call, RSYNC_PROGRAM, "rsync");
 
 	if (!r && c->transport == CONFIG_TRANSPORT_SSH)
 		r = rsync_require_program(call, "/usr/bin/ssh", "openssh-client");

@@ -213,8 +213,8 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	AUTO_CLOSE int directory = -1;
-	int r = untrusted_dir_open_subdir(watcher->top_dir_fd, *path ? path : ".", &directory),
-	    wd = -1;
+	int r = untrusted_dir_open_subdir(watcher->top_dir_fd, *path ? path : ".", &directory);
+	int wd = -1;
 	struct watched_dir *w;
 	char link[32];
 

@@ -23,7 +23,7 @@ struct fault;
 
 struct dir_watcher_status {
 	size_t watches;	     /* directories watched */
-	size_t memory_bytes; /* approximate memory used for the watches, in bytes */
+	size_t memory_bytes; /* approximate, for the watches */
 	size_t overflows;    /* overflows of the kernel's event queue; each restarts the scan */
 	bool scanning;	     /* not everything is watched yet */
 	bool content_replaced; /* all top-level entries were deleted since dir_watcher_set_baseline() */

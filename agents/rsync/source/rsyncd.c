@@ -54,18 +54,15 @@ struct rsyncd {
 	struct rsyncd_ops ops;
 	void *callback_data;
 	struct inet address;
-	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX],
-		secrets_copy_path[PATH_MAX]; /* the generated files */
-	struct stat secrets_stat;	     /* of secrets_file, when it was last read */
-	bool serves_cwd;     /* the server's working directory is the one to serve */
-	bool secrets_copied; /* rsync reads a cleaned copy of the secrets */
+	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX], secrets_copy_path[PATH_MAX];
+	struct stat secrets_stat; /* of secrets_file, when it was last read */
+	bool serves_cwd;	  /* the server's working directory is the one to serve */
+	bool secrets_copied;	  /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct rsync_output output;
-	struct loop_timer
-		startup_timer; /* the next readiness check, or the next start of the server */
-	struct loop_timer
-		housekeeping_timer; /* set while it serves: checks for abandoned connections */
-	struct changes clientless_child_pids; /* the process IDs that the last check has found */
+	struct loop_timer startup_timer;      /* the next readiness check or restart */
+	struct loop_timer housekeeping_timer; /* set while it serves */
+	struct changes clientless_child_pids; /* found by the last check */
 	unsigned failures;
 	struct deadline failure_reset_at; /* after RSYNCD_STABLE_UPTIME_MS */
 };
@@ -289,7 +286,7 @@ static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 	}
 }
 
-static void rsyncd_on_housekeeping_timer(void *data)
+static void rsyncd_do_housekeeping(void *data)
 {
 	struct rsyncd *server = data;
 
@@ -447,6 +444,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		 struct fault *fault)
 {
 	CLEANUP(rsyncd_stop) struct rsyncd *server = malloc(sizeof(*server));
+	const char *prefix = ctx->run_file_prefix;
 	int r;
 
 	if (!server)
@@ -454,13 +452,10 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	*server = (struct rsyncd){
 		.ctx = ctx, .ops = *ops, .callback_data = data, .address = *address};
 	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_startup_timer, server);
-	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_on_housekeeping_timer,
-			server);
-	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_file_prefix);
-	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX,
-		       ctx->run_file_prefix);
-	(void)snprintf(server->secrets_copy_path, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX,
-		       ctx->run_file_prefix);
+	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_do_housekeeping, server);
+	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, prefix);
+	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX, prefix);
+	(void)snprintf(server->secrets_copy_path, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX, prefix);
 	r = rsyncd_spawn_or_adopt(server, fault);
 	if (!r)
 		*ret_rsyncd = TAKE_PTR(server);

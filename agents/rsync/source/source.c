@@ -30,13 +30,12 @@
 
 #define ANNOUNCE_RETRY_DELAY_MS 1000
 #define SOURCE_REFILL_TIMEOUT_S 60 /* how long the directory may be empty during a deployment */
-#define SOURCE_REFILL_SETTLE_DELAY_MS 3000 /* idle time that completes the new content */
-#define SOURCE_REFILL_GRACE_PERIOD_MS                                                              \
-	60000				 /* time for the targets to compare the whole directory */
-#define SOURCE_IMMEDIATE_DELETIONS_MAX 1 /* up to this many deletions are announced immediately */
+#define SOURCE_REFILL_SETTLE_DELAY_MS 3000  /* idle time that completes the new content */
+#define SOURCE_REFILL_GRACE_PERIOD_MS 60000 /* time for the targets' full comparison */
+#define IMMEDIATE_DELETIONS_MAX 1 /* up to this many deletions are announced immediately */
 /* time to wait for more deletions, which may be the start of a deployment */
-#define SOURCE_DELETION_DELAY_MS 500
-#define SOURCE_DELETION_DELAY_MAX_S 5
+#define DELETION_DELAY_MS 500
+#define DELETION_DELAY_MAX_S 5
 #define DIR_LISTING_WAIT_MAX_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation token */
 #define GENERATION_TOKEN_DELAY_MAX_S 600
@@ -44,7 +43,7 @@
 #define OBSOLETE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
 #define INVENTORY_RETRY_DELAY_MS 1000
 /* a replacement may be dated this much too early; targets allow for it */
-#define FILE_REPLACED_AT_TOLERANCE_S 10
+#define REPLACED_TIME_SLACK_S 10
 #define JUST_WRITTEN_AGE_MAX_S 2 /* a file whose modification time is this close was just written */
 /* how long a new directory stands for the files that arrive in it */
 #define NEW_DIRECTORY_AGE_MAX_S 600
@@ -81,8 +80,8 @@ struct file_inventory {
 	bool rescan_due, scan_expires_receipts;
 	bool scan_finds_replaced_files; /* the scan completes `replaced_files` */
 	bool scan_issued_receipt;
-	size_t entry_count;	      /* counted by the last scan */
-	size_t receipts_since_expiry; /* receipts since the last expiry */
+	size_t entry_count; /* counted by the last scan */
+	size_t receipts_since_expiry;
 };
 
 struct source {
@@ -110,12 +109,11 @@ struct source {
 	struct loop_timer open_files_timer;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
-	long long generation_token_missing_since;
-	long long emptied_at;		 /* since when the directory has been empty */
-	long long content_reappeared_at; /* when content reappeared */
+	long long token_missing_since; /* the generation token */
+	long long emptied_at;	       /* since when the directory has been empty */
+	long long content_reappeared_at;
 	long long deletions_delayed_since;
-	long long
-		awaiting_dir_listing_since; /* since when an announcement has waited for a listing */
+	long long awaiting_dir_listing_since; /* the wait delays an announcement */
 	bool refilling;
 	bool refill_complete;
 	size_t pending_deletions; /* number of unannounced deletions at the last check */
@@ -131,8 +129,7 @@ static void inventory_save_replaced_files(struct file_inventory *i)
 
 static void inventory_add_replaced_path(struct file_inventory *i, const char *path, long long time)
 {
-	if (replaced_list_latest_time(&i->replaced_files, path) >=
-	    time - FILE_REPLACED_AT_TOLERANCE_S)
+	if (replaced_list_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_SLACK_S)
 		return;
 	replaced_list_add(&i->replaced_files, path, time);
 	i->replaced_files_unsaved = true;
@@ -179,7 +176,7 @@ static void inventory_record_events(struct file_inventory *i, const struct chang
 	}
 }
 
-static bool inventory_must_expire_receipts(const struct file_inventory *i)
+static bool receipt_expiry_is_due(const struct file_inventory *i)
 {
 	return i->receipts_since_expiry > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
 }
@@ -208,8 +205,7 @@ static void inventory_start_scan(struct file_inventory *i)
 	}
 	receipts_set_current_position(i->receipts_fd, &i->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
-	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT ||
-				   inventory_must_expire_receipts(i);
+	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || receipt_expiry_is_due(i);
 	if (i->scan_expires_receipts) {
 		receipts_begin_expiry(i->receipts_fd);
 		i->receipts_since_expiry = 0;
@@ -290,7 +286,7 @@ static void inventory_issue_receipts(struct file_inventory *i, const struct chan
 	}
 	if (i->scan_timer.is_armed)
 		i->rescan_due = i->rescan_due || scan;
-	else if (scan || inventory_must_expire_receipts(i))
+	else if (scan || receipt_expiry_is_due(i))
 		inventory_start_scan(i);
 }
 
@@ -373,12 +369,13 @@ static void source_begin_refilling(struct source *s)
 /* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
 static void schedule_generation_token_restore(struct source *s)
 {
-	if (!s->generation_token_missing_since)
-		s->generation_token_missing_since = clock_sec(CLOCK_MONOTONIC);
+	const long long now = clock_sec(CLOCK_MONOTONIC);
+
+	if (!s->token_missing_since)
+		s->token_missing_since = now;
 	if (!s->generation_token_timer.is_armed ||
 	    (changes_count_kind(&s->changes, CHANGE_DELETED) &&
-	     clock_sec(CLOCK_MONOTONIC) - s->generation_token_missing_since <
-		     GENERATION_TOKEN_DELAY_MAX_S))
+	     now - s->token_missing_since < GENERATION_TOKEN_DELAY_MAX_S))
 		loop_timer_set(&s->generation_token_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
@@ -387,7 +384,7 @@ static void restore_generation_token(void *data)
 	struct source *s = data;
 	struct fault fault = FAULT_INIT;
 
-	s->generation_token_missing_since = 0;
+	s->token_missing_since = 0;
 	if (source_get_dir_status(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
 	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->callback_data);
@@ -425,7 +422,7 @@ static bool source_revalidate_directory(struct source *s)
 	}
 	if (r != SERVED_DIR_UNCHANGED)
 		return false;
-	if (!s->generation_token_missing_since && s->inventory.replaced_files_unsaved)
+	if (!s->token_missing_since && s->inventory.replaced_files_unsaved)
 		inventory_save_replaced_files(&s->inventory);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
@@ -449,14 +446,12 @@ void source_verify_directory(struct source *s)
 static bool source_awaits_more_deletions(struct source *s)
 {
 	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
-	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX &&
-			  deletions != s->pending_deletions;
+	const bool more = deletions > IMMEDIATE_DELETIONS_MAX && deletions != s->pending_deletions;
 
 	if (!s->deletions_delayed_since)
 		s->deletions_delayed_since = clock_sec(CLOCK_MONOTONIC);
 	s->pending_deletions = deletions;
-	if (more &&
-	    clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < SOURCE_DELETION_DELAY_MAX_S)
+	if (more && clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < DELETION_DELAY_MAX_S)
 		return true;
 	s->pending_deletions = 0;
 	s->deletions_delayed_since = 0;
@@ -513,7 +508,7 @@ static void source_announce_non_deletions(struct source *s)
 	    !present.needs_full_sync && !gone.needs_full_sync &&
 	    source_announce_changes(s, &present))
 		changes_move(&s->changes, &gone);
-	loop_timer_set(&s->announce_timer, SOURCE_DELETION_DELAY_MS);
+	loop_timer_set(&s->announce_timer, DELETION_DELAY_MS);
 }
 
 static void source_on_announce_timer(void *data)
@@ -597,8 +592,8 @@ static void source_read_watcher(void *data)
 	AUTO_CHANGES struct changes seen = CHANGES_INIT(0);
 	int r = dir_watcher_step(s->watcher, &seen);
 
-	s->changes.max_paths =
-		(size_t)s->ctx->config->max_queued_paths; /* a reload can change it */
+	/* A reload can change the limit. */
+	s->changes.max_paths = (size_t)s->ctx->config->max_queued_paths;
 	changes_add_all(&s->changes, &seen);
 	if (r == DIR_WATCHER_ROOT_LOST) { /* unmounted, moved or removed */
 		source_close_watcher(s);
@@ -666,7 +661,7 @@ void source_prepare_demotion(struct source *s)
 
 /* Starting and stopping ------------------------------------------------------------------------ */
 
-static void source_on_watcher_readable(int fd, short events, void *data)
+static void on_watcher_readable(int fd, short events, void *data)
 {
 	source_read_watcher(data);
 }
@@ -693,8 +688,7 @@ static int source_open(struct source *s, struct fault *fault)
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
-		r = loop_watch(s->ctx->loop, s->watcher->notify_fd, POLLIN,
-			       source_on_watcher_readable, s);
+		r = loop_watch(s->ctx->loop, s->watcher->notify_fd, POLLIN, on_watcher_readable, s);
 	if (r)
 		return r;
 	loop_timer_set(&s->watcher_step_timer, 0);
