@@ -36,7 +36,7 @@ struct copy_process {
 	struct context ctx;
 	const char *peer; /* the progress, as in struct copy_status */
 	long long bytes_done, bytes_total;
-	long long last_progress_at_ns; /* time of the last progress line */
+	long long last_progress_at_ns;
 };
 
 /* The subcommand of one of these processes. `handler` returns 0 or -errno. */

@@ -173,16 +173,16 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		return r;
 	switch (kind) {
 	case COPY_MESSAGE_STREAM_SIZE:
-		return num_parse(message, 0, LLONG_MAX / 2, &j->process->bytes_total) ?
-			       -EPROTO :
-			       staging_check_space(&j->staging, j->process->bytes_total);
+		if (num_parse(message, 0, LLONG_MAX / 2, &j->process->bytes_total))
+			return -EPROTO;
+		return staging_check_space(&j->staging, j->process->bytes_total);
 	case COPY_MESSAGE_STREAM_DATA:
 		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
 		r = file_write_fd(unpack->pipe_fd, message, length);
 		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
-		return fault_set_errno(j->ctx->fault, r, "%s", unpack->program);
+		return fault_set_errno(fault, r, "%s", unpack->program);
 	case COPY_MESSAGE_END:
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;

@@ -265,9 +265,9 @@ static int staging_write_copy_info(int root, const struct buf *text)
 
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return -errno;
-	return S_ISREG(st.st_mode) && st.st_nlink == 1 ?
-		       file_write_fd(fd, text->data, text->length) :
-		       -EPERM;
+	if (!S_ISREG(st.st_mode) || st.st_nlink != 1)
+		return -EPERM;
+	return file_write_fd(fd, text->data, text->length);
 }
 
 int staging_mark_complete(const struct staging *s, const struct record *copied)
@@ -333,10 +333,10 @@ static bool entry_belongs_in_relocated_dir(const struct server_file_layout *layo
 					   const char *name)
 {
 	const char *const *files = server_path_options[i].file_patterns;
-	const size_t length = strlen(layout->relocated_file_dirs[i].file_prefix);
+	const struct relocated_file_dir *dir = &layout->relocated_file_dirs[i];
+	const size_t length = strlen(dir->file_prefix);
 
-	if (layout->relocated_file_dirs[i].dir_fd < 0 ||
-	    strncmp(name, layout->relocated_file_dirs[i].file_prefix, length) != 0)
+	if (dir->dir_fd < 0 || strncmp(name, dir->file_prefix, length) != 0)
 		return false;
 	for (size_t k = 0; k < ARRAY_SIZE(server_path_options[i].file_patterns) && files[k]; k++)
 		if (!fnmatch(files[k], name + length, 0))
@@ -349,7 +349,7 @@ static int staging_open_relocated_dir(struct server_file_layout *layout, size_t 
 				      const char *value)
 {
 	const struct staging *s = layout->staging;
-	struct relocated_file_dir *location = &layout->relocated_file_dirs[i];
+	struct relocated_file_dir *relocated = &layout->relocated_file_dirs[i];
 	const char *stem = server_path_options[i].value_is_file ? basename(value) :
 								  value + strlen(value);
 	const char *extension = strchrnul(stem, '.');
@@ -357,7 +357,7 @@ static int staging_open_relocated_dir(struct server_file_layout *layout, size_t 
 	char path[PATH_MAX];
 	struct stat st;
 
-	(void)snprintf(location->file_prefix, sizeof(location->file_prefix), "%.*s",
+	(void)snprintf(relocated->file_prefix, sizeof(relocated->file_prefix), "%.*s",
 		       (int)(extension - stem), stem);
 	(void)snprintf(path, sizeof(path), "%.*s", (int)(stem - value), value);
 	dir = openat(s->datadir_fd, *path ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -368,7 +368,7 @@ static int staging_open_relocated_dir(struct server_file_layout *layout, size_t 
 			server_path_options[i].name, path);
 	if (st.st_dev == s->datadir_stat.st_dev && st.st_ino == s->datadir_stat.st_ino)
 		return 0;
-	location->dir_fd = TAKE_FD(dir);
+	relocated->dir_fd = TAKE_FD(dir);
 	staging_keep_path_in_place(layout, path);
 	return 0;
 }
@@ -520,11 +520,11 @@ struct old_data_backup {
 static int back_up_old_entry(int dir, const char *name, void *data)
 {
 	struct old_data_backup *save = data;
+	const size_t i = save->path_option_index;
 	int r;
 
-	if (save->path_option_index == SIZE_MAX ?
-		    entry_stays_in_place(save->layout, name) :
-		    !entry_belongs_in_relocated_dir(save->layout, save->path_option_index, name))
+	if (i == SIZE_MAX ? entry_stays_in_place(save->layout, name) :
+			    !entry_belongs_in_relocated_dir(save->layout, i, name))
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
 	r = entry_exists(save->backup_dir_fd, name) ?

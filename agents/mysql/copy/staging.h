@@ -40,9 +40,9 @@ struct staging {
 	int datadir_fd;
 	int parent_fd; /* the directory of BASE; -1 if missing */
 	struct stat datadir_stat;
-	bool datadir_is_mount_point; /* the data directory is a mount point */
-	bool force_sibling_dir; /* use DATADIR.copy even then, as a temporary place for a copy */
-	char datadir[PATH_MAX]; /* without symbolic links */
+	bool datadir_is_mount_point;
+	bool force_sibling_dir;		    /* even then, use DATADIR.copy as a temporary place */
+	char datadir[PATH_MAX];		    /* without symbolic links */
 	char dir_name_prefix[NAME_MAX + 1]; /* the last component of BASE */
 	char copy_dir[PATH_MAX + 32];	    /* BASE.copy */
 };

@@ -293,6 +293,7 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			struct tls_psk **ret_tls)
 {
+	struct tls_psk *const *clients = listener->clients;
 	int r = 0;
 
 	while (!r) {
@@ -301,16 +302,14 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 		const size_t count = listener->client_count;
 
 		for (size_t i = 0; i < count; i++)
-			polled[i + 1] =
-				(struct pollfd){.fd = listener->clients[i]->fd,
-						.events = listener->clients[i]->poll_events};
+			polled[i + 1] = (struct pollfd){.fd = clients[i]->fd,
+							.events = clients[i]->poll_events};
 		/* The first client is the oldest, so it has the earliest deadline. */
 		if (poll(polled, count + 1,
-			 count ? deadline_left_ms(&listener->clients[0]->handshake_deadline) : -1) <
-		    0)
+			 count ? deadline_left_ms(&clients[0]->handshake_deadline) : -1) < 0)
 			continue;
 		for (size_t i = count; i > 0; i--) {
-			struct tls_psk *client = listener->clients[i - 1];
+			struct tls_psk *client = clients[i - 1];
 			struct fault refusal = FAULT_INIT;
 			const bool due = polled[i].revents ||
 					 deadline_passed(&client->handshake_deadline);

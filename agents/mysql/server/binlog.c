@@ -23,10 +23,10 @@
 #define BINLOG_MAGIC "\376bin"
 #define BINLOG_MAGIC_ENCRYPTED "\375bin" /* MySQL; MariaDB announces encryption in an event */
 #define BINLOG_MAGIC_LENGTH 4
-#define BINLOG_EVENT_HEADER_SIZE                                                                   \
-	19 /* time (4), type (1), server (4), size (4), end (4), flags (2) */
-#define BINLOG_QUERY_HEADER_SIZE                                                                   \
-	13 /* thread (4), duration (4), database (1), error (2), status (2) */
+/* time (4), type (1), server (4), size (4), end (4), flags (2) */
+#define BINLOG_EVENT_HEADER_SIZE 19
+/* thread (4), duration (4), database (1), error (2), status (2) */
+#define BINLOG_QUERY_HEADER_SIZE 13
 #define BINLOG_BUFFER_SIZE (2 * BINLOG_EVENT_BODY_MAX)
 #define BINLOG_GTID_BODY_SIZE 13 /* sequence (8), domain (4), flags (1) */
 #define BINLOG_GTID_FLAG_STANDALONE 1
@@ -41,17 +41,17 @@
 
 /* The index ------------------------------------------------------------------------------------ */
 
-int logfile_list_read(struct logfile_list *list, const struct logfile_location *set,
+int logfile_list_read(struct logfile_list *list, const struct logfile_location *logs,
 		      struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
-	int r = file_open_as_user(set->index_path, set->server_uid, &fd);
+	int r = file_open_as_user(logs->index_path, logs->server_uid, &fd);
 
 	list->index_text = BUF_INIT;
 	if (!r)
 		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->index_text);
 	if (r)
-		return fault_set_errno(fault, r, "cannot read log index %s", set->index_path);
+		return fault_set_errno(fault, r, "cannot read log index %s", logs->index_path);
 	list->count = 0;
 	list->names = calloc(list->index_text.length + 1, sizeof(*list->names));
 	if (!list->names)
@@ -76,21 +76,20 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 	return i;
 }
 
-char *logfile_path(const struct logfile_location *set, const char *name)
+char *logfile_path(const struct logfile_location *logs, const char *name)
 {
-	const char *slash = strrchr(set->index_path, '/');
-	const int directory_length = *name == '/' || !slash ? 0 :
-							      (int)(slash + 1 - set->index_path);
+	const char *slash = strrchr(logs->index_path, '/');
+	const int dir_length = *name == '/' || !slash ? 0 : (int)(slash + 1 - logs->index_path);
 	char *path;
 
-	return asprintf(&path, "%.*s%s", directory_length, set->index_path, name) < 0 ? NULL : path;
+	return asprintf(&path, "%.*s%s", dir_length, logs->index_path, name) < 0 ? NULL : path;
 }
 
-int logfile_open(const struct logfile_location *set, const char *name, int *ret_fd)
+int logfile_open(const struct logfile_location *logs, const char *name, int *ret_fd)
 {
-	AUTO_FREE char *path = logfile_path(set, name);
+	AUTO_FREE char *path = logfile_path(logs, name);
 
-	return path ? file_open_as_user(path, set->server_uid, ret_fd) : -ENOMEM;
+	return path ? file_open_as_user(path, logs->server_uid, ret_fd) : -ENOMEM;
 }
 
 /* Events --------------------------------------------------------------------------------------- */
@@ -245,6 +244,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
 {
+	const struct logfile_location *logs = reader->log_location;
 	int r = reader->position ? 0 : binlog_reader_check_magic(reader);
 	const int64_t size = r ? r : binlog_reader_event_size(reader, reader->position);
 	const uint8_t *header = NULL;
@@ -268,9 +268,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
-	return reader->encrypted && !(reader->log_location && reader->log_location->sql) ?
-		       -EOPNOTSUPP :
-		       1;
+	return reader->encrypted && !(logs && logs->sql) ? -EOPNOTSUPP : 1;
 }
 
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
@@ -293,16 +291,15 @@ void binlog_reader_release(struct binlog_reader *reader)
 /* A description is "GTID 0-1-5" if standalone; otherwise BEGIN or XA START precedes that. */
 bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid)
 {
-	const char *text = event->show_events_info ? strstr(event->show_events_info, "GTID ") :
-						     NULL;
+	const char *info = event->show_events_info;
+	const char *text = info ? strstr(info, "GTID ") : NULL;
 
 	if (event->type != BINLOG_MARIADB_GTID ||
 	    (!text && event->body_size < BINLOG_GTID_BODY_SIZE))
 		return false;
 	if (text) {
-		*ret_gtid = (struct binlog_gtid){.standalone = text == event->show_events_info,
-						 .ddl = text == event->show_events_info,
-						 .transactional = true};
+		*ret_gtid = (struct binlog_gtid){
+			.standalone = text == info, .ddl = text == info, .transactional = true};
 		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
 			      &ret_gtid->domain, &ret_gtid->server_id, &ret_gtid->sequence) == 3;
 	}
@@ -491,11 +488,11 @@ int db_creation_search_binlogs(struct db_creation_search *search,
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 
-	for (size_t i = 0; !r && i < files.count &&
-			   (!search->files_read || !binlog_creates_all_databases(search));
-	     i++) {
+	for (size_t i = 0; !r && i < files.count; i++) {
 		AUTO_CLOSE int fd = -1;
 
+		if (search->files_read && binlog_creates_all_databases(search))
+			break;
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)
 			r = db_creation_search_file(search, fd);
@@ -518,7 +515,7 @@ static void binlog_gap_check_add_gtid(struct binlog_gap_check *check,
 	}
 }
 
-int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_reader *reader,
+int binlog_check_file_gaps(struct binlog_gap_check *check, struct binlog_reader *reader,
 			   uint64_t offset)
 {
 	struct binlog_event event;
@@ -527,14 +524,14 @@ int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_read
 
 	for (bool first = true; (r = binlog_reader_next(reader, &event)) > 0; first = false) {
 		if (event.position >= offset && binlog_gtid_parse(&event, &gtid))
-			binlog_gap_check_add_gtid(sequence, &gtid);
+			binlog_gap_check_add_gtid(check, &gtid);
 		if (!first)
 			binlog_reader_skip_to(reader, offset);
 	}
 	return r;
 }
 
-int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_location *logs,
+int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_location *logs,
 		      const char *file, uint64_t offset, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
@@ -548,7 +545,7 @@ int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_lo
 
 		r = binlog_reader_open(&reader, logs, files.names[i]);
 		if (!r)
-			r = binlog_check_file_gaps(sequence, &reader, i == first ? offset : 0);
+			r = binlog_check_file_gaps(check, &reader, i == first ? offset : 0);
 		r = binlog_reader_set_fault(&reader, r, fault);
 	}
 	return r;

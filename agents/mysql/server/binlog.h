@@ -45,7 +45,7 @@ struct logfile_list {
 };
 
 /* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
-int logfile_list_read(struct logfile_list *list, const struct logfile_location *set,
+int logfile_list_read(struct logfile_list *list, const struct logfile_location *logs,
 		      struct fault *fault);
 void logfile_list_release(struct logfile_list *list);
 
@@ -58,10 +58,10 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name);
  * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
  * that the caller frees, or NULL if out of memory.
  */
-char *logfile_path(const struct logfile_location *set, const char *name);
+char *logfile_path(const struct logfile_location *logs, const char *name);
 
 /* Opens a file listed in the index for reading; the caller closes it. Returns 0 or -errno. */
-int logfile_open(const struct logfile_location *set, const char *name, int *ret_fd);
+int logfile_open(const struct logfile_location *logs, const char *name, int *ret_fd);
 
 /*
  * Reads the events of one binary or relay log file of MariaDB or MySQL.
@@ -98,7 +98,7 @@ enum binlog_event_type {
 struct binlog_event {
 	uint64_t position;    /* offset of the event's header in the file */
 	uint32_t timestamp_s; /* seconds since 1970 */
-	uint32_t server_id;   /* server_id of its origin */
+	uint32_t server_id;   /* of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
 	size_t body_size;    /* at most BINLOG_EVENT_BODY_MAX */
@@ -112,8 +112,8 @@ struct binlog_reader {
 	uint64_t position;  /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
 	uint64_t buffer_file_start, buffer_file_end;
-	const struct logfile_location
-		*log_location; /* set by binlog_reader_open(), which owns `fd` */
+	/* Set by binlog_reader_open(), which owns `fd`. */
+	const struct logfile_location *log_location;
 	const char *file_name;
 	bool encrypted;
 	struct rows show_events_rows; /* for the next encrypted events */
@@ -222,12 +222,12 @@ struct binlog_gap_check {
  * Checks one open file for gaps, starting with the event at `offset`. Returns the same as
  * binlog_reader_next(), but never 1.
  */
-int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_reader *reader,
+int binlog_check_file_gaps(struct binlog_gap_check *check, struct binlog_reader *reader,
 			   uint64_t offset);
 
 /*
  * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or
  * -errno with the fault set: -ENOENT if that file was purged.
  */
-int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_location *logs,
+int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_location *logs,
 		      const char *file, uint64_t offset, struct fault *fault);

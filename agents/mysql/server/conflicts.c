@@ -21,17 +21,17 @@
 #define UUID_SIZE 16
 
 struct row_conflict_reader {
-	const struct logfile_location *log_location;
+	const struct logfile_location *location;
 	struct row_conflict_cursor *cursor;
 	struct logfile_list files;
 	size_t file_index;
-	struct binlog_reader binlog_reader;
+	struct binlog_reader reader;
 	uint32_t own_server_id;
 };
 
 static void row_conflict_reader_close(struct row_conflict_reader *log)
 {
-	binlog_reader_release(&log->binlog_reader);
+	binlog_reader_release(&log->reader);
 	logfile_list_release(&log->files);
 }
 
@@ -43,39 +43,34 @@ static void row_conflict_reader_open_file(struct row_conflict_reader *log)
 	struct stat st;
 	uint64_t identity;
 
-	binlog_reader_release(&log->binlog_reader);
-	if (binlog_reader_open(&log->binlog_reader, log->log_location,
-			       log->files.names[log->file_index]) ||
-	    binlog_reader_next(&log->binlog_reader, &first) <= 0 ||
-	    fstat(log->binlog_reader.fd, &st) < 0)
+	binlog_reader_release(&log->reader);
+	if (binlog_reader_open(&log->reader, log->location, log->files.names[log->file_index]) ||
+	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
 	log->own_server_id = first.server_id;
-	identity = hash_update(hash_text(log->binlog_reader.file_name) ^ st.st_ino,
-			       &first.timestamp_s, sizeof(first.timestamp_s));
+	identity = hash_update(hash_text(log->reader.file_name) ^ st.st_ino, &first.timestamp_s,
+			       sizeof(first.timestamp_s));
 	if (identity == cursor->file_identity && cursor->offset) {
-		binlog_reader_skip_to(&log->binlog_reader, cursor->offset);
+		binlog_reader_skip_to(&log->reader, cursor->offset);
 		return;
 	}
 	if (identity != cursor->file_identity &&
 	    (log->file_index == 0 ||
 	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
-		cursor->transaction.gtid_source_hash =
-			0; /* its remainder was in a file that is gone */
-	(void)snprintf(cursor->file, sizeof(cursor->file), "%s",
-		       basename(log->binlog_reader.file_name));
+		cursor->transaction.gtid_source_hash = 0; /* its remainder was in a deleted file */
+	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.file_name));
 	cursor->file_identity = identity;
 	cursor->offset = 0;
-	log->binlog_reader.position = first.position;
+	log->reader.position = first.position;
 }
 
 static bool row_conflict_reader_open(struct row_conflict_reader *log)
 {
-	if (logfile_list_read(&log->files, log->log_location, NULL) || !log->files.count)
+	if (logfile_list_read(&log->files, log->location, NULL) || !log->files.count)
 		return false;
 	log->file_index = logfile_list_find(&log->files, log->cursor->file);
 	if (log->file_index == log->files.count)
-		log->file_index = log->log_location->kind == LOGFILE_RELAY ? 0 :
-									     log->files.count - 1;
+		log->file_index = log->location->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
 	row_conflict_reader_open_file(log);
 	return true;
 }
@@ -84,6 +79,7 @@ static bool row_conflict_reader_open(struct row_conflict_reader *log)
 static void row_conflict_hash_rows(struct row_conflict_cursor *cursor,
 				   const struct binlog_event *event)
 {
+	struct transaction_digest *t = &cursor->transaction;
 	const size_t images =
 		event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_UPDATE_ROWS ? 2 : 1;
 	const size_t trailer = cursor->has_checksums ? BINLOG_CHECKSUM_SIZE : 0;
@@ -99,31 +95,29 @@ static void row_conflict_hash_rows(struct row_conflict_cursor *cursor,
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	cursor->transaction.row_layout_hash_bits |=
-		1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
+	t->row_layout_hash_bits |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
-	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
-						    event->body_size - rows - trailer);
+	t->rows_hash = hash_update(t->rows_hash, body + rows, event->body_size - rows - trailer);
 }
 
 static void row_conflict_digest_event(struct row_conflict_cursor *cursor,
 				      const struct binlog_event *event, bool is_local)
 {
 	struct transaction_digest *t = &cursor->transaction;
+	const uint8_t *body = event->body;
 	struct binlog_gtid gtid;
 
 	if (event->type == BINLOG_FORMAT_DESCRIPTION && event->body_size > BINLOG_CHECKSUM_SIZE)
-		cursor->has_checksums = event->body[event->body_size - BINLOG_CHECKSUM_SIZE - 1] ==
-					1;
+		cursor->has_checksums = body[event->body_size - BINLOG_CHECKSUM_SIZE - 1] == 1;
 	else if (binlog_gtid_parse(event, &gtid))
 		*t = (struct transaction_digest){.gtid_source_hash = is_local ? 0 :
 										gtid.domain + 1ULL,
 						 .sequence = gtid.sequence};
 	else if (event->type == BINLOG_MYSQL_GTID && event->body_size >= 1 + UUID_SIZE + 8)
 		*t = (struct transaction_digest){
-			.gtid_source_hash =
-				is_local ? 0 : hash_update(HASH_SEED, event->body + 1, UUID_SIZE),
-			.sequence = binlog_read_le64(event->body + 1 + UUID_SIZE)};
+			.gtid_source_hash = is_local ? 0 :
+						       hash_update(HASH_SEED, body + 1, UUID_SIZE),
+			.sequence = binlog_read_le64(body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
 		t->complete = true;
 	else if (t->gtid_source_hash &&
@@ -142,10 +136,9 @@ static bool row_conflict_read_transaction(struct row_conflict_reader *log,
 	while (!cursor->transaction.gtid_source_hash || !cursor->transaction.complete) {
 		if (deadline_passed(deadline))
 			return false;
-		if (log->binlog_reader.position &&
-		    binlog_reader_next(&log->binlog_reader, &event) > 0 &&
-		    !log->binlog_reader.encrypted) {
-			cursor->offset = log->binlog_reader.position;
+		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
+		    !log->reader.encrypted) {
+			cursor->offset = log->reader.position;
 			row_conflict_digest_event(cursor, &event,
 						  event.server_id == log->own_server_id);
 		} else if (++log->file_index < log->files.count) {
@@ -157,16 +150,14 @@ static bool row_conflict_read_transaction(struct row_conflict_reader *log,
 	return true;
 }
 
-uint64_t row_conflict_find(struct row_conflict_scan *search, const struct logfile_location *relay,
+uint64_t row_conflict_find(struct row_conflict_scan *scan, const struct logfile_location *relay,
 			   const struct logfile_location *binary, const struct deadline *deadline)
 {
 	CLEANUP(row_conflict_reader_close)
-	struct row_conflict_reader received = {.log_location = relay,
-					       .cursor = &search->relay_cursor},
-				   applied = {.log_location = binary,
-					      .cursor = &search->binlog_cursor};
-	struct transaction_digest *theirs = &search->relay_cursor.transaction,
-				  *ours = &search->binlog_cursor.transaction;
+	struct row_conflict_reader received = {.location = relay, .cursor = &scan->relay_cursor},
+				   applied = {.location = binary, .cursor = &scan->binlog_cursor};
+	struct transaction_digest *theirs = &scan->relay_cursor.transaction,
+				  *ours = &scan->binlog_cursor.transaction;
 
 	if (!row_conflict_reader_open(&applied) || !row_conflict_reader_open(&received))
 		return 0;

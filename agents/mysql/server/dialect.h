@@ -22,20 +22,18 @@ struct fault;
 struct dialect {
 	enum gtid_flavour flavour;
 	int major_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
-	const char *const *server_options; /* server options for every start; ends with NULL */
+	const char *const *server_options; /* for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
 	const char *position_query; /* columns: executed, applied, lineage, identity */
-	const char *
-		scheduler_events_query; /* columns: db, name, definer, status, charset, collation_name */
-	const char
-		*replica_status_query; /* status of the default channel; no row without a source */
-	const char *all_channels_status_query; /* the same, with one row per channel */
-	const char *connected_replicas_query;  /* the connected replicas, with the column Host */
+	/* Columns: db, name, definer, status, charset, collation_name. */
+	const char *scheduler_events_query;
+	const char *replica_status_query;      /* the default channel; no row without a source */
+	const char *all_channels_status_query; /* one row per channel */
+	const char *connected_replicas_query;  /* with the column Host */
 	const char *start_replica, *start_sql_thread, *start_io_thread, *stop_io_thread,
 		*stop_replica, *reset_replica;
-	const char *
-		gtid_wait_function; /* (position, seconds); returns 0 once the position is applied */
+	const char *gtid_wait_function; /* (position, seconds); returns 0 once it is applied */
 	const char *disable_writes, *enable_writes;
 	const char *semisync_source_prefix, *semisync_replica_prefix; /* of variable names */
 	/*

@@ -394,10 +394,10 @@ void binlog_state_release(struct binlog_state *state)
 }
 
 static struct binlog_state_entry *binlog_state_find(const struct binlog_state *state,
-						    uint32_t domain, uint32_t server)
+						    uint32_t domain, uint32_t server_id)
 {
 	for (size_t i = 0; i < state->count; i++)
-		if (state->entries[i].domain == domain && state->entries[i].server_id == server)
+		if (state->entries[i].domain == domain && state->entries[i].server_id == server_id)
 			return &state->entries[i];
 	return NULL;
 }
@@ -437,9 +437,9 @@ int binlog_state_add_text(struct binlog_state *state, const char *text)
 }
 
 uint64_t binlog_state_last_sequence(const struct binlog_state *state, uint32_t domain,
-				    uint32_t server)
+				    uint32_t server_id)
 {
-	const struct binlog_state_entry *end = binlog_state_find(state, domain, server);
+	const struct binlog_state_entry *end = binlog_state_find(state, domain, server_id);
 
 	return end ? end->sequence : 0;
 }
@@ -474,13 +474,13 @@ bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlo
 }
 
 bool binlog_state_lacks_server_gtids(const struct binlog_state *mine,
-				     const struct binlog_state *theirs, uint32_t server)
+				     const struct binlog_state *theirs, uint32_t server_id)
 {
 	for (size_t i = 0; i < theirs->count; i++) {
 		const struct binlog_state_entry *end = &theirs->entries[i];
 
-		if (end->server_id == server &&
-		    end->sequence > binlog_state_last_sequence(mine, end->domain, server))
+		if (end->server_id == server_id &&
+		    end->sequence > binlog_state_last_sequence(mine, end->domain, server_id))
 			return true;
 	}
 	return false;

@@ -127,9 +127,9 @@ int binlog_state_add_text(struct binlog_state *state, const char *text);
 int binlog_state_add_entry(struct binlog_state *state, const struct binlog_state_entry *end);
 void binlog_state_release(struct binlog_state *state);
 
-/* Returns the last sequence number that `server` wrote in `domain`, or 0 if it wrote none. */
+/* Returns the last sequence number that `server_id` wrote in `domain`, or 0 if it wrote none. */
 uint64_t binlog_state_last_sequence(const struct binlog_state *state, uint32_t domain,
-				    uint32_t server);
+				    uint32_t server_id);
 
 /*
  * Returns whether `mine` has transactions that `theirs` lacks. Transactions from before the start
@@ -137,9 +137,9 @@ uint64_t binlog_state_last_sequence(const struct binlog_state *state, uint32_t d
  */
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs);
 
-/* Returns whether `theirs` has later transactions from the server ID `server` than `mine`. */
+/* Returns whether `theirs` has later transactions from `server_id` than `mine`. */
 bool binlog_state_lacks_server_gtids(const struct binlog_state *mine,
-				     const struct binlog_state *theirs, uint32_t server);
+				     const struct binlog_state *theirs, uint32_t server_id);
 
 /*
  * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if `theirs` does not list a

@@ -19,42 +19,39 @@ void log_scan_release(struct log_scan *scan)
 }
 
 /* A checksum may follow the text of a statement. */
-static bool event_ends_transaction(const struct scanned_transaction *transaction,
+static bool event_ends_transaction(const struct scanned_transaction *trx,
 				   const struct binlog_event *event)
 {
-	static const char *const entries[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
+	static const char *const endings[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
 
 	if (event->type != BINLOG_QUERY && event->type != BINLOG_MARIADB_QUERY_COMPRESSED)
 		return event->type == BINLOG_XID || event->type == BINLOG_XA_PREPARE;
-	if (transaction->gtid.standalone)
+	if (trx->gtid.standalone)
 		return true;
 	if (binlog_query_starts_with(event, "ROLLBACK TO "))
 		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(entries); i++)
-		if (binlog_query_starts_with(event, entries[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
+		if (binlog_query_starts_with(event, endings[i]))
 			return true;
 	return false;
 }
 
 static void scan_add_missing_transaction(struct log_scan *scan, const char *text)
 {
-	const struct scanned_transaction *transaction = &scan->current_transaction;
+	const struct scanned_transaction *trx = &scan->current_transaction;
 
 	scan->missing_gtid_count++;
-	scan->maintenance_count += transaction->changes_no_data;
-	scan->has_statement_events |= transaction->has_statement_event &&
-				      !transaction->changes_no_data;
-	scan->has_unsafe_table_name |= transaction->has_unsafe_table_name;
-	if (transaction->irreversible && !transaction->changes_no_data &&
-	    !scan->first_irreversible_ordinal)
+	scan->maintenance_count += trx->changes_no_data;
+	scan->has_statement_events |= trx->has_statement_event && !trx->changes_no_data;
+	scan->has_unsafe_table_name |= trx->has_unsafe_table_name;
+	if (trx->irreversible && !trx->changes_no_data && !scan->first_irreversible_ordinal)
 		scan->first_irreversible_ordinal = scan->missing_gtid_count;
 	(void)snprintf(scan->last_missing_gtid, sizeof(scan->last_missing_gtid), "%s", text);
 	if (scan->missing_gtid_count > 1)
 		return;
 	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
-	(void)snprintf(scan->first_missing_file, sizeof(scan->first_missing_file), "%s",
-		       transaction->file);
-	scan->first_missing_offset = transaction->position;
+	(void)snprintf(scan->first_missing_file, sizeof(scan->first_missing_file), "%s", trx->file);
+	scan->first_missing_offset = trx->position;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
@@ -65,16 +62,16 @@ static bool history_contains(const struct binlog_state *history, const struct bi
 /* Counts a complete transaction, if it is errant or unapplied. */
 static int scan_finish_transaction(struct log_scan *scan)
 {
-	struct scanned_transaction *transaction = &scan->current_transaction;
+	struct scanned_transaction *trx = &scan->current_transaction;
 	AUTO_GTID struct gtid_set single = GTID_SET_INIT(GTID_MARIADB);
 	char text[64];
 	int r;
 
-	transaction->in_progress = false;
-	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, transaction->gtid.domain,
-		       transaction->gtid.server_id, transaction->gtid.sequence);
+	trx->in_progress = false;
+	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, trx->gtid.domain, trx->gtid.server_id,
+		       trx->gtid.sequence);
 	if (scan->known_history) {
-		if (!history_contains(scan->known_history, &transaction->gtid))
+		if (!history_contains(scan->known_history, &trx->gtid))
 			scan_add_missing_transaction(scan, text);
 		else if (scan->missing_gtid_count)
 			scan->known_gtid_after_errant = true;
@@ -97,7 +94,7 @@ static int scan_finish_transaction(struct log_scan *scan)
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
 	if (!scan->executed_history || scan->missing_gtid_count ||
-	    history_contains(scan->executed_history, &transaction->gtid))
+	    history_contains(scan->executed_history, &trx->gtid))
 		return 0;
 	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
 	return -ESTALE;
@@ -105,30 +102,27 @@ static int scan_finish_transaction(struct log_scan *scan)
 
 static int scan_add_event(struct log_scan *scan, const struct binlog_event *event, const char *name)
 {
-	struct scanned_transaction *transaction = &scan->current_transaction;
+	struct scanned_transaction *trx = &scan->current_transaction;
 
 	if (event->type == BINLOG_MARIADB_GTID) {
-		*transaction = (struct scanned_transaction){.position = event->position};
-		(void)snprintf(transaction->file, sizeof(transaction->file), "%s", name);
-		transaction->in_progress = binlog_gtid_parse(event, &transaction->gtid);
-		transaction->has_statement_event = transaction->gtid.standalone ||
-						   transaction->gtid.ddl;
-		transaction->irreversible = transaction->gtid.ddl ||
-					    !transaction->gtid.transactional;
+		*trx = (struct scanned_transaction){.position = event->position};
+		(void)snprintf(trx->file, sizeof(trx->file), "%s", name);
+		trx->in_progress = binlog_gtid_parse(event, &trx->gtid);
+		trx->has_statement_event = trx->gtid.standalone || trx->gtid.ddl;
+		trx->irreversible = trx->gtid.ddl || !trx->gtid.transactional;
 		return 0;
 	}
-	if (!transaction->in_progress)
+	if (!trx->in_progress)
 		return 0;
-	transaction->changes_no_data = transaction->gtid.standalone &&
-				       binlog_query_is_maintenance(event);
+	trx->changes_no_data = trx->gtid.standalone && binlog_query_is_maintenance(event);
 	/* In row format, only DDL and non-transactional changes include a query event. */
-	transaction->irreversible |= event->show_events_info && event->type == BINLOG_QUERY;
+	trx->irreversible |= event->show_events_info && event->type == BINLOG_QUERY;
 	scan->encrypted |= event->show_events_info != NULL;
-	if (event_ends_transaction(transaction, event))
+	if (event_ends_transaction(trx, event))
 		return scan_finish_transaction(scan);
-	transaction->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
-	transaction->has_statement_event |= event->type == BINLOG_QUERY ||
-					    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
+	trx->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
+	trx->has_statement_event |= event->type == BINLOG_QUERY ||
+				    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
 }
 

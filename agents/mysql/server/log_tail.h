@@ -65,8 +65,8 @@ struct log_scan {
 void log_scan_release(struct log_scan *scan);
 
 /*
- * Scans one open file; `name` is its entry in the index. scan->received must start as a copy of
- * the server's executed position. Returns 0, -ESTALE (see `executed_history`), or an error of
+ * Scans one open file; `name` is its entry in the index. scan->received_gtids must start as a copy
+ * of the server's executed position. Returns 0, -ESTALE (see `executed_history`), or an error of
  * binlog_reader_next(). A damaged last event ends the file without an error.
  */
 int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader *reader);
@@ -103,7 +103,7 @@ int log_scan_missing_tail(struct log_scan *scan, const struct logfile_location *
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_errant_tail {
-	uint64_t file_header_size; /* length of the file header, up to the first transaction */
+	uint64_t file_header_size; /* up to the first transaction */
 	uint64_t start_offset;
 	uint64_t file_size;
 	uint64_t transaction_count;

@@ -54,8 +54,7 @@
 #define SD_NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define WRAPPER_SCRIPT_DENIED_ERROR                                                                \
-	(-EBADE) /* distinct from the errors of the system calls in a start */
+#define WRAPPER_SCRIPT_DENIED_ERROR (-EBADE) /* no system call in a start returns it */
 #define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
@@ -322,8 +321,8 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 }
 
 /*
- * Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD, or WRAPPER_SCRIPT_DENIED_ERROR if
- * a wrapper script lacked a permission.
+ * Sets the fault to the exit reason that was logged after `begin`. Returns -ECHILD, or
+ * WRAPPER_SCRIPT_DENIED_ERROR if a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 {
@@ -359,10 +358,8 @@ bool process_has_event_scheduler_off(pid_t server)
  */
 static void own_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
 {
-	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
+	const char *instance = getenv("OCF_RESOURCE_INSTANCE") ?: "";
 
-	if (!instance)
-		instance = "";
 	(void)snprintf(name, PROCESS_RESOURCE_NAME_MAX, "%.*s", resource_name_length(instance),
 		       instance);
 }
@@ -375,12 +372,11 @@ static bool process_is_of_other_resource(pid_t pid, char owner[PROCESS_RESOURCE_
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char own[PROCESS_RESOURCE_NAME_MAX];
-	const char *name;
+	const char *name = NULL;
 
 	own_resource_name(own);
-	name = !*own || proc_read(pid, "environ", &text) ?
-		       NULL :
-		       envz_get(text.data, text.length, RESOURCE_ENV_VARIABLE);
+	if (*own && !proc_read(pid, "environ", &text))
+		name = envz_get(text.data, text.length, RESOURCE_ENV_VARIABLE);
 	(void)snprintf(owner, PROCESS_RESOURCE_NAME_MAX, "%s", name ? name : "");
 	return *owner && strcmp(owner, own) != 0;
 }
@@ -472,9 +468,9 @@ pid_t process_find(const struct mysql_config *config)
 	const pid_t pid = process_find_of_any_resource(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	return pid && (pid_is_unkillable(config, pid) || process_is_of_other_resource(pid, owner)) ?
-		       0 :
-		       pid;
+	if (!pid || pid_is_unkillable(config, pid) || process_is_of_other_resource(pid, owner))
+		return 0;
+	return pid;
 }
 
 pid_t process_find_of_other_resource(const struct mysql_config *config,

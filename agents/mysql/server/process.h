@@ -54,8 +54,8 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 			  struct fault *fault, const struct dialect **ret_dialect);
 
 struct server_start_options {
-	const struct rows
-		*configured_options; /* from settings_read(); they replace the agent's defaults */
+	/* From settings_read(); they replace the agent's defaults. */
+	const struct rows *configured_options;
 	const struct log *agent_log;
 	const char *node;    /* identifies this node in replica lists */
 	int dual_primary_id; /* see config_dual_primary_id() */

@@ -72,9 +72,7 @@ const char *rows_get(const struct rows *rows, size_t row, const char *column)
 
 const char *rows_get_or_empty(const struct rows *rows, size_t row, const char *column)
 {
-	const char *text = rows_get(rows, row, column);
-
-	return text ? text : "";
+	return rows_get(rows, row, column) ?: "";
 }
 
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback)
@@ -374,9 +372,7 @@ pid_t sql_server_pid(const struct sql *sql)
 
 const char *sql_version(const struct sql *sql)
 {
-	const char *version = sql->libmariadb.mysql_get_server_info(sql->mysql);
-
-	return version ? version : "";
+	return sql->libmariadb.mysql_get_server_info(sql->mysql) ?: "";
 }
 
 void sql_quote(struct buf *buf, const char *text)

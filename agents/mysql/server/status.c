@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/line.h"
 #include "base/num.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
@@ -83,10 +84,9 @@ static void status_read_channel(struct server_status *status, const struct diale
 		status->io_errno = IO_THREAD_SOURCE_FATAL;
 	status->sql_errno = rows_number(rows, 0, "Last_SQL_Errno", 0);
 	status->source_port = rows_number(rows, 0, d->source_port_column, 0);
-	(void)snprintf(status->source_host, sizeof(status->source_host), "%s",
-		       rows_get_or_empty(rows, 0, d->source_host_column));
-	(void)snprintf(status->last_repl_error, sizeof(status->last_repl_error), "%s",
-		       *error ? error : rows_get_or_empty(rows, 0, "Last_IO_Error"));
+	(void)STR_CONCAT(status->source_host, rows_get_or_empty(rows, 0, d->source_host_column));
+	(void)STR_CONCAT(status->last_repl_error,
+			 *error ? error : rows_get_or_empty(rows, 0, "Last_IO_Error"));
 }
 
 /* Returns the row of a status variable; one after the last if there is none. */
@@ -112,6 +112,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	const char *executed = rows_get(positions, 0, "executed");
 	const char *applied = rows_get_or_empty(positions, 0, "applied");
 	const size_t source_row = status_find_variable(semisync, SEMISYNC_SOURCE_PREFIX "status");
+	const size_t replica_row = status_find_variable(semisync, SEMISYNC_REPLICA_PREFIX "status");
 	int r;
 
 	*status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
@@ -119,8 +120,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		status->gtids_from_source = GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
-	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%s",
-		       rows_get_or_empty(positions, 0, "identity"));
+	(void)STR_CONCAT(status->server_id_or_uuid, rows_get_or_empty(positions, 0, "identity"));
 	status->read_only = rows_is_true(positions, 0, "read_only");
 	status->may_vote = rows_is_true(positions, 0, "settled");
 	status->commits_are_durable = rows_is_true(positions, 0, "durable");
@@ -129,11 +129,8 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	status_read_channel(status, dialect, channels);
 	status->semisync_source = rows_is_true(semisync, source_row, "Value");
 	status->legacy_semisync_plugins =
-		strcasestr(rows_get_or_empty(semisync, source_row, "Variable_name"), "master_") !=
-		NULL;
-	status->semisync_replica = rows_is_true(
-		semisync, status_find_variable(semisync, SEMISYNC_REPLICA_PREFIX "status"),
-		"Value");
+		strcasestr(rows_get_or_empty(semisync, source_row, "Variable_name"), "master_");
+	status->semisync_replica = rows_is_true(semisync, replica_row, "Value");
 	status->semisync_clients = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "clients");
 	status->commits_awaiting_ack =
 		status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "wait_sessions");
@@ -207,13 +204,12 @@ int status_exclude_errant(struct server_status *status)
 }
 
 /* Keeps only the MySQL transactions that originated on that server, or only the others. */
-static void status_filter_by_uuid(struct gtid_set *set, const char *identity, bool matching)
+static void status_filter_by_uuid(struct gtid_set *set, const char *uuid, bool matching)
 {
 	size_t kept = 0;
 
 	for (size_t i = 0; i < set->count; i++)
-		if (matching ==
-		    !strncasecmp(set->ranges[i].source_uuid, identity, strlen(identity)))
+		if (matching == !strncasecmp(set->ranges[i].source_uuid, uuid, strlen(uuid)))
 			set->ranges[kept++] = set->ranges[i];
 	set->count = kept;
 }
@@ -237,11 +233,10 @@ bool status_has_received(const struct server_status *status, const struct gtid_s
 		return false;
 	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
 		const struct gtid_range *last = &position->ranges[i];
+		const uint32_t domain = last->domain, server_id = last->server_id;
 
-		if (gtid_last_in_domain(&status->received_gtids, last->domain).server_id !=
-			    last->server_id &&
-		    binlog_state_last_sequence(&status->binlog_state, last->domain,
-					       last->server_id) < last->to)
+		if (gtid_last_in_domain(&status->received_gtids, domain).server_id != server_id &&
+		    binlog_state_last_sequence(&status->binlog_state, domain, server_id) < last->to)
 			return false;
 	}
 	return true;
@@ -279,16 +274,15 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
 
-long long status_count_gtids_from_uuid(const struct server_status *status, const char *identity)
+long long status_count_gtids_from_uuid(const struct server_status *status, const char *uuid)
 {
+	const struct gtid_set *executed = &status->executed_gtids;
 	uint64_t count = 0;
 
-	for (size_t i = 0;
-	     status->executed_gtids.flavour == GTID_MYSQL && i < status->executed_gtids.count;
-	     i++) {
-		const struct gtid_range *range = &status->executed_gtids.ranges[i];
+	for (size_t i = 0; executed->flavour == GTID_MYSQL && i < executed->count; i++) {
+		const struct gtid_range *range = &executed->ranges[i];
 
-		if (!strncasecmp(range->source_uuid, identity, strlen(identity)))
+		if (!strncasecmp(range->source_uuid, uuid, strlen(uuid)))
 			count += range->to - range->from + 1;
 	}
 	return (long long)(count & GTID_NUMBER_MAX);
@@ -431,12 +425,11 @@ int status_print(const struct server_status *status, pid_t server, struct buf *t
 	buf_addf(text, "server=%d\nmysql=%d\n", server,
 		 status->executed_gtids.flavour == GTID_MYSQL);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(status_fields); i++) {
+		const struct status_field *field = &status_fields[i];
 		AUTO_BUF struct buf value = BUF_INIT;
 
-		status_print_field(status_fields[i].kind,
-				   (const char *)status + status_fields[i].offset, &value);
-		r = buf_error(&value) ? -ENOMEM :
-					record_set(&record, status_fields[i].name, value.data);
+		status_print_field(field->kind, (const char *)status + field->offset, &value);
+		r = buf_error(&value) ? -ENOMEM : record_set(&record, field->name, value.data);
 	}
 	return r ? r : record_format(&record, text);
 }

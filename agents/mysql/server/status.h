@@ -18,8 +18,7 @@ struct sql;
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
 
 #define STATUS_LAG_UNKNOWN (-1)
-#define IO_THREAD_SOURCE_FATAL                                                                     \
-	1236 /* io_errno: the source cannot send the requested transactions */
+#define IO_THREAD_SOURCE_FATAL 1236 /* io_errno: the source cannot send the transactions */
 
 /*
  * `may_vote` says whether the server may vote in an election. It is the value of relay_log_purge:
@@ -28,13 +27,12 @@ struct sql;
  * establish that; the variable lets the other nodes read the result over SQL.
  */
 struct server_status {
-	char server_id_or_uuid
-		[GTID_SOURCE_TEXT_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
+	char server_id_or_uuid[GTID_SOURCE_TEXT_MAX]; /* MariaDB: the ID; MySQL: the UUID */
 	bool read_only;
 	bool may_vote;
-	bool max_connections_reached; /* max_connections is reached */
-	bool commits_are_durable;     /* commits survive a power failure */
-	bool has_source;	      /* replication is configured */
+	bool max_connections_reached;
+	bool commits_are_durable; /* they survive a power failure */
+	bool has_source;	  /* replication is configured */
 	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
 	bool receiving, receiver_connecting, applying;
 	bool has_repl_filter;	  /* replication skips some transactions */
@@ -46,7 +44,7 @@ struct server_status {
 	long long semisync_clients;   /* connected replicas that acknowledge */
 	long long commits_awaiting_ack;
 	long long acked_commits; /* commits acknowledged so far */
-	long long lag_s;	 /* seconds, or STATUS_LAG_UNKNOWN */
+	long long lag_s;	 /* or STATUS_LAG_UNKNOWN */
 	long long io_errno, sql_errno;
 	long long connections, max_connections;
 	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
@@ -55,7 +53,7 @@ struct server_status {
 	long long errant_count;
 	char source_host[256];
 	long long source_port;
-	char last_repl_error[256];	   /* the last replication error */
+	char last_repl_error[256];
 	struct gtid_set executed_gtids;	   /* applied, or written by clients */
 	struct gtid_set received_gtids;	   /* executed, or in the relay log */
 	struct gtid_set slave_pos;	   /* MariaDB: committed by the applier */
@@ -69,7 +67,7 @@ struct server_status {
 	bool primary_not_writable;     /* the primary in the replication state accepts no writes */
 	bool primary_is_live; /* it reports that it does; both are false without its report */
 	bool applier_blocked; /* the applier has a backlog and makes no progress */
-	/* The next three are from health_decide_role_state(). */
+	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
 	bool must_step_down;	   /* this node must not be the primary */
@@ -91,8 +89,8 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
 
 /*
  * Counts the transactions that were written on a MariaDB replica, and removes them from
- * status->received. They take the sequence numbers of the primary's next transactions, and must not
- * be mistaken for those. Returns 0 or -ENOMEM.
+ * status->received_gtids. They take the sequence numbers of the primary's next transactions, and
+ * must not be mistaken for those. Returns 0 or -ENOMEM.
  */
 int status_exclude_errant(struct server_status *status);
 
@@ -122,7 +120,7 @@ int status_find_errant(const struct server_status *replica, const struct server_
 		       struct gtid_set *errant);
 
 /* Returns the number of executed transactions that originated on the MySQL server with that UUID. */
-long long status_count_gtids_from_uuid(const struct server_status *status, const char *identity);
+long long status_count_gtids_from_uuid(const struct server_status *status, const char *uuid);
 
 /* Returns whether the appliers are working on several GTID domains without a common order. */
 bool status_may_reorder_commits(const struct server_status *status);
