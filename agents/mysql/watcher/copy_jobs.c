@@ -186,31 +186,31 @@ static void copy_job_cancel(struct copy_job *job)
 	(void)kill(-child_pid(job->child), SIGKILL);
 }
 
-int copy_jobs_set_copy_requested(struct watcher *w, bool wanted)
+int copy_jobs_set_copy_requested(struct watcher *w, bool requested)
 {
 	struct copy_jobs *jobs = &w->copy_jobs;
 
 	if (!w->clustered)
 		return -ENOENT;
-	if (wanted && jobs->copy_awaits_install && !jobs->repair.child)
+	if (requested && jobs->copy_awaits_install && !jobs->repair.child)
 		return 0;
-	jobs->copy_requested = wanted;
+	jobs->copy_requested = requested;
 	jobs->copy_awaits_install = false;
-	if (!wanted && jobs->joiner.child)
+	if (!requested && jobs->joiner.child)
 		copy_job_cancel(&jobs->joiner);
-	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.is_armed)
+	else if (requested && !jobs->joiner.child && !jobs->joiner.retry.timer.is_armed)
 		loop_timer_set(&jobs->joiner.retry.timer, 0);
 	return 0;
 }
 
 int copy_jobs_start_repair(struct watcher *w)
 {
-	const bool copied = copy_jobs_copy_is_pending(&w->copy_jobs);
+	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
 	if (!w->clustered || w->copy_jobs.repair.child)
 		return w->clustered ? 0 : -ENOENT;
 	(void)copy_jobs_set_copy_requested(w, false);
-	w->copy_jobs.copy_awaits_install = copied;
+	w->copy_jobs.copy_awaits_install = pending;
 	return copy_job_start(&w->copy_jobs.repair);
 }
 
@@ -264,14 +264,14 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
 {
 	const struct local_server *s = &w->server;
+	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
 	call_load_record(&w->ocf_call);
 	if (w->copy_jobs.reinit_check.child)
 		return "checking that a copy is possible";
-	if (copy->length && copy_jobs_copy_is_pending(&w->copy_jobs))
+	if (copy->length && pending)
 		return copy->data;
-	if (copy_jobs_copy_is_pending(&w->copy_jobs) || context_is_repairing(&w->ocf_call) ||
-	    !s->has_status)
+	if (pending || context_is_repairing(&w->ocf_call) || !s->has_status)
 		return "installing the copy";
 	if (record_get(&w->ocf_call.run_record, RECORD_REINIT_REQUESTED) ||
 	    record_get(&w->ocf_call.run_record, RECORD_RESYNC_REASON))
@@ -286,24 +286,25 @@ static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
  * The answer is "FILES STAGE", where FILES identifies the data files (state/node_state.h) and so shows
  * when the copy is installed.
  */
-void reinit_handle_request(struct watcher *w, struct server_request *request, bool start)
+void reinit_handle_request(struct watcher *w, struct control_request *request, bool start)
 {
+	const struct copy_jobs *jobs = &w->copy_jobs;
 	AUTO_BUF struct buf text = BUF_INIT, copy = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	int r = start ? reinit_start(w, &fault) : 0;
 
-	if (!r && *w->copy_jobs.reinit_check.error)
+	if (!r && *jobs->reinit_check.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
-			      w->copy_jobs.reinit_check.error);
-	if (!r && *copy_jobs_joiner_error(&w->copy_jobs) && !w->copy_jobs.reinit_check.child)
+			      jobs->reinit_check.error);
+	if (!r && *copy_jobs_joiner_error(jobs) && !jobs->reinit_check.child)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
-			      copy_jobs_joiner_error(&w->copy_jobs));
+			      copy_jobs_joiner_error(jobs));
 	if (r) {
 		control_answer_with_error(request, r, &fault);
 		return;
 	}
-	copy_jobs_print_progress(&w->copy_jobs, &copy);
+	copy_jobs_print_progress(jobs, &copy);
 	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage_text(w, &copy));
 	control_answer(request, buf_error(&text), text.data);
 }

@@ -132,11 +132,10 @@ static void health_record_commit(struct watcher *w)
 void health_on_poll_done(struct watcher *w, const struct server_status *next)
 {
 	const struct server_status *last = &w->server.status;
+	const bool moved = gtid_compare(&next->executed_gtids, &last->executed_gtids) != GTID_EQUAL;
 	/* A commit that waits for its acknowledgement is already part of the position. */
-	const bool committed = next->semisync_source ?
-				       next->acked_commits != last->acked_commits :
-				       gtid_compare(&next->executed_gtids, &last->executed_gtids) !=
-					       GTID_EQUAL;
+	const bool committed = next->semisync_source ? next->acked_commits != last->acked_commits :
+						       moved;
 
 	if (!w->server.has_status)
 		w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
@@ -397,6 +396,7 @@ static void health_evaluate(struct watcher *w)
 {
 	struct health *h = &w->health;
 	const int probe = health_check_result(&h->commit_probe);
+	const long long max_session_id = w->server.poll_results.max_session_id;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const struct health_facts facts = {
 		.local_node = w->local_node,
@@ -414,8 +414,7 @@ static void health_evaluate(struct watcher *w)
 		.storage_test_pending = health_storage_test_is_pending(h),
 		.committed_since_promotion = !h->no_commit_since_promotion,
 		.has_new_clients = h->max_session_id_at_outage >= 0 &&
-				   w->server.poll_results.max_session_id >
-					   h->max_session_id_at_outage,
+				   max_session_id > h->max_session_id_at_outage,
 	};
 	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
 	const struct config_node *self = config_find_node(&h->nodes, w->local_node);
@@ -433,7 +432,7 @@ static void health_evaluate(struct watcher *w)
 	if (next.problem != PROBLEM_UNREACHABLE)
 		h->max_session_id_at_outage = -1;
 	else if (h->max_session_id_at_outage < 0)
-		h->max_session_id_at_outage = w->server.poll_results.max_session_id;
+		h->max_session_id_at_outage = max_session_id;
 	if (!next.problem_since || next.has_successor || h->primary_failed_at)
 		h->primary_failed_at = next.problem_since ? facts.now_ms : 0;
 	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
@@ -466,7 +465,7 @@ enum storage_state health_storage_state(const struct watcher *w)
 		       STORAGE_FAILING_NO_SUCCESSOR;
 }
 
-void health_reply_storage_state(struct watcher *w, struct server_request *request)
+void health_reply_storage_state(struct watcher *w, struct control_request *request)
 {
 	char text[24];
 

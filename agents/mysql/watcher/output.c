@@ -48,13 +48,11 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	const struct peer_report *r = &entry->report;
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->gtids_snapshot.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
-				 .in_sync = sync_source &&
-					    node_names_has(&sync_source->report.sync_set,
-							   r->vote.node),
 				 .errant_count = (uint64_t)r->errant_count,
 				 .position = BUF_INIT,
 				 .errant_position = BUF_INIT};
 
+	row.in_sync = sync_source && node_names_has(&sync_source->report.sync_set, r->vote.node);
 	/* The applier of a node that waits for a full copy still runs, but not for an election. */
 	row.role = server_state_names[r->awaits_full_copy && r->state == STATE_RECEIVER_STOPPED ?
 					      STATE_NOT_REPLICATING :

@@ -13,8 +13,8 @@ struct cluster_status {
 	long long first_peer_query_id, last_peer_query_id;
 	bool clustered, quorate, write_fenced;
 	double server_exited_at; /* when the local server last died, in seconds since 1970; 0: never */
-	const char *poll_error;		/* of the local server, or "" */
-	const char *copy_progress_text; /* the progress of a full copy from or to this node; "" */
+	const char *poll_error;			 /* of the local server, or "" */
+	const char *copy_progress_text;		 /* of a full copy from or to this node, or "" */
 	const struct copy_status *incoming_copy; /* may be NULL */
 };
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "base/line.h"
 #include "cluster/peers.h"
 #include "daemon/ready.h"
 #include "host/proc.h"
@@ -66,8 +67,8 @@ static int gtid_skip_detector_read(struct context *ctx, struct gtid_skip_detecto
 	if (r || !file || !position || strlen(position) >= sizeof(now->gtid_binlog_pos) ||
 	    !rows_is_true(&variables, 0, "row_format"))
 		return r;
-	(void)snprintf(now->binlog_file, sizeof(now->binlog_file), "%s", file);
-	(void)snprintf(now->gtid_binlog_pos, sizeof(now->gtid_binlog_pos), "%s", position);
+	(void)STR_CONCAT(now->binlog_file, file);
+	(void)STR_CONCAT(now->gtid_binlog_pos, position);
 	now->binlog_offset = rows_number(&log, 0, "Position", 0);
 	return 0;
 }
@@ -77,7 +78,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 				   struct gtid_skip_detector *now, struct context *ctx)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
-	struct binlog_gap_check sequence = {.last_gtids = &position};
+	struct binlog_gap_check check = {.last_gtids = &position};
 	struct logfile_location logs;
 	long long resets = 0;
 	int r = gtid_parse(&position, last->gtid_binlog_pos);
@@ -87,18 +88,18 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
-	r = binlog_check_gaps(&sequence, &logs, last->binlog_file, (uint64_t)last->binlog_offset,
+	r = binlog_check_gaps(&check, &logs, last->binlog_file, (uint64_t)last->binlog_offset,
 			      ctx->fault);
 	if (r)
 		return r;
 	now->scan_pending = now->start_slave_count != last->start_slave_count ||
-			    !sequence.gtids_advanced;
+			    !check.gtids_advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
-		sequence.found_gap |=
+		check.found_gap |=
 			gtid_last_in_domain(&ctx->status.slave_pos, position.ranges[i].domain).to >
 			position.ranges[i].to;
-	if (!sequence.found_gap)
+	if (!check.found_gap)
 		return 0;
 	r = sum_status_vars(ctx, "Com_reset", &resets);
 	if (r || resets != now->com_reset_count) /* the log was replaced while it was read */
@@ -114,20 +115,19 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
  * Compares the server with the previous check, and taints its data directory if it has skipped a
  * transaction. Returns 0, or -errno with the fault set.
  */
-static int detect_skipped_gtids(struct gtid_skip_detector *skipped_gtids, struct context *ctx,
-				pid_t server)
+static int detect_skipped_gtids(struct gtid_skip_detector *now, struct context *ctx, pid_t server)
 {
-	const struct gtid_skip_detector last = *skipped_gtids;
+	const struct gtid_skip_detector last = *now;
 	int r;
 
-	*skipped_gtids = (struct gtid_skip_detector){.server_pid = server};
+	*now = (struct gtid_skip_detector){.server_pid = server};
 	if (ctx->status.executed_gtids.flavour != GTID_MARIADB || !ctx->status.read_only ||
 	    ctx->data_tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
 	    context_is_dual_primary(ctx))
 		return 0;
-	r = gtid_skip_detector_read(ctx, skipped_gtids);
+	r = gtid_skip_detector_read(ctx, now);
 	if (r) {
-		*skipped_gtids = last;
+		*now = last;
 		return r;
 	}
 	/*
@@ -135,12 +135,12 @@ static int detect_skipped_gtids(struct gtid_skip_detector *skipped_gtids, struct
 	 * status.may_vote is false. An offset and a position from that time may belong to different
 	 * files.
 	 */
-	if (!ctx->status.may_vote || last.com_reset_count != skipped_gtids->com_reset_count)
-		*skipped_gtids->binlog_file = '\0';
-	if (!*last.binlog_file || !*skipped_gtids->binlog_file || last.server_pid != server ||
-	    (last.start_slave_count == skipped_gtids->start_slave_count && !last.scan_pending))
+	if (!ctx->status.may_vote || last.com_reset_count != now->com_reset_count)
+		*now->binlog_file = '\0';
+	if (!*last.binlog_file || !*now->binlog_file || last.server_pid != server ||
+	    (last.start_slave_count == now->start_slave_count && !last.scan_pending))
 		return 0;
-	return gtid_skip_detector_scan(&last, skipped_gtids, ctx);
+	return gtid_skip_detector_scan(&last, now, ctx);
 }
 
 /* The queries, which run in a thread ----------------------------------------------------------- */
@@ -163,21 +163,18 @@ static void collect_log_directories(struct server_job *job)
 			 path && *path && strstr(names[i], "_dir") ? "/" : "");
 	}
 	/* Large transactions are buffered in these directories, which colons separate. */
-	tmpdir = settings_get(&options, "tmpdir");
-	if (!tmpdir)
-		tmpdir = getenv("TMPDIR");
+	tmpdir = settings_get(&options, "tmpdir") ?: getenv("TMPDIR");
 	for (const char *c = tmpdir ? tmpdir : P_tmpdir; *c; c++)
 		buf_add(&paths, *c == ':' ? "/\n" : c, *c == ':' ? 2 : 1);
 	buf_adds(&paths, "/");
-	(void)snprintf(job->poll_results.log_path_prefixes,
-		       sizeof(job->poll_results.log_path_prefixes), "%s", paths.data);
+	(void)STR_CONCAT(job->poll_results.log_path_prefixes, paths.data);
 }
 
 /*
  * Both nodes find a conflict. A returning node that finds it as a replica is rebuilt, so the primary
  * that has continued alone need not report it. Between two primaries, either may be right.
  */
-static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan *search)
+static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan *scan)
 {
 	const struct deadline limit = deadline_capped(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
 	struct logfile_location relay, binary;
@@ -191,7 +188,7 @@ static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan
 		r = context_find_log_index(ctx, LOGFILE_BINARY, &binary);
 	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
-	sequence = row_conflict_find(search, &relay, &binary, &limit);
+	sequence = row_conflict_find(scan, &relay, &binary, &limit);
 	if (!sequence)
 		return 0;
 	context_log(ctx, LOG_WARNING,
@@ -213,13 +210,13 @@ static int inspect_and_adjust_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->poll_results;
+	const bool answers_peer = job->poll_options.peer_query_count;
 	const long long limit = plan_max_connections(&results->connection_headroom, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
 	if (detect_skipped_gtids(&results->gtid_skip_detector, ctx, job->server_pid) ||
-	    (!job->poll_options.peer_query_count &&
-	     inspect_write_conflicts(ctx, &results->write_conflict_scan)))
+	    (!answers_peer && inspect_write_conflicts(ctx, &results->write_conflict_scan)))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->data_verdict = eligibility_data_verdict(ctx);
@@ -228,11 +225,10 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	results->unapplied_transactions = replica_unapplied_count(ctx);
 	results->applier_caught_up = !results->unapplied_transactions &&
 				     replica_catch_up_pending(ctx);
-	results->longest_write_s = job->poll_options.peer_query_count && !ctx->status.read_only ?
-					   sessions_oldest_write_age_s(ctx) :
-					   0;
+	results->longest_write_s =
+		answers_peer && !ctx->status.read_only ? sessions_oldest_write_age_s(ctx) : 0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
-	if (!job->poll_options.peer_query_count)
+	if (!answers_peer)
 		watermark_advance(ctx);
 	if (limit) {
 		context_log(
@@ -333,9 +329,8 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 				    !status->semisync_replica,
 		.sync_set = s->repl.sync_set,
 	};
-	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->local_node);
-	(void)snprintf(report->promotion_timing, sizeof(report->promotion_timing), "%s",
-		       s->promotion_timing);
+	(void)STR_CONCAT(report->vote.node, w->local_node);
+	(void)STR_CONCAT(report->promotion_timing, s->promotion_timing);
 	if (w->peers)
 		peers_get_ring_id(w->peers, &report->ring_leader_id, &report->ring_seq);
 	health_add_to_report(w, &report->health);
@@ -344,14 +339,13 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 	/* A server that no longer answers must not vote with its last known position. */
 	report->may_vote = !s->poll_error && s->poll_results.may_vote && status->may_vote;
 	report->errant_count = s->poll_results.errant_count;
-	report->lag_s = !s->poll_error && status->has_source ? status->lag_s :
-							       PEER_REPORT_LAG_UNKNOWN;
+	if (!s->poll_error && status->has_source)
+		report->lag_s = status->lag_s;
 	report->semisync_role = status->semisync_source	 ? SEMISYNC_SOURCE :
 				status->semisync_replica ? SEMISYNC_REPLICA :
 							   SEMISYNC_OFF;
-	report->unapplied_transactions = status->applier_blocked || !status->receiving ?
-						 s->poll_results.unapplied_transactions :
-						 0;
+	if (status->applier_blocked || !status->receiving)
+		report->unapplied_transactions = s->poll_results.unapplied_transactions;
 	report->longest_write_s = s->poll_results.longest_write_s;
 	report->waiting_commits = status->commits_awaiting_ack;
 	return gtid_merge(&report->vote.received_gtids, &status->received_gtids);
@@ -422,8 +416,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	struct context *ctx = &job->ctx;
 	const char *promotion = record_get(&job->ocf_call.run_record, "office");
 
-	(void)snprintf(s->promotion_timing, sizeof(s->promotion_timing), "%s",
-		       promotion ? promotion : "");
+	(void)STR_CONCAT(s->promotion_timing, promotion ? promotion : "");
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
@@ -480,8 +473,7 @@ static void add_cluster_state_to_status(struct watcher *w)
 	health_add_to_status(w, &s->status);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
 	s->poll_results.connection_headroom.needed_by_cluster = cluster_needs_connections(w);
-	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
-		       copy_jobs_joiner_error(&w->copy_jobs));
+	(void)STR_CONCAT(s->status.copy_error, copy_jobs_joiner_error(&w->copy_jobs));
 }
 
 /*
@@ -585,7 +577,8 @@ void poll_tick(struct watcher *w)
 	q->request_count = q->requests_before_poll = 0;
 }
 
-void poll_enqueue_request(struct watcher *w, struct server_request *request, long long milliseconds)
+void poll_enqueue_request(struct watcher *w, struct control_request *request,
+			  long long milliseconds)
 {
 	struct poll_queue *q = &w->poll_queue;
 

@@ -64,7 +64,7 @@ struct poll_results {
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
 struct server_job {
-	struct context ctx;   /* ctx.fault points to call.fault */
+	struct context ctx;   /* ctx.fault points to ocf_call.fault */
 	struct call ocf_call; /* shares only `config` with the watcher's call */
 	pid_t server_pid;     /* updated by server_job_connect(); 0: none */
 	int pidfd;	      /* owned; set if a poll finds a new server, otherwise -1 */
@@ -104,7 +104,7 @@ struct poll_queue {
 	bool may_start_background_monitor; /* when the next poll completes */
 	struct poll_options next_options;
 	struct {
-		struct server_request *request;
+		struct control_request *request;
 		struct deadline deadline;
 	} requests[WATCHER_QUEUE_MAX]; /* monitor operations that wait for a poll */
 	size_t request_count;
@@ -118,7 +118,7 @@ struct write_fence {
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
-	long long stopping_writes_since; /* when stopping writes started; -1: not in progress */
+	long long stopping_writes_since; /* -1: not in progress */
 	struct attribute promotion_score;
 	char lowered_promotion_score[24]; /* its value after writes were stopped */
 	struct loop_timer kill_timer;	  /* expires after retire_timeout */
@@ -137,7 +137,7 @@ struct health {
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_since_promotion;
 	long long committed_at;
-	long long max_session_id_at_outage; /* max_session_id when this node became unreachable */
+	long long max_session_id_at_outage; /* when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long primary_failed_at, last_epoch_as_primary;
@@ -147,8 +147,7 @@ struct health {
 
 struct background_monitor {
 	struct child *child;
-	uint64_t state_hash_at_tick,
-		state_hash_at_run; /* the last hash_cluster_state() at those times */
+	uint64_t state_hash_at_tick, state_hash_at_run; /* from hash_cluster_state() */
 	long long started_at;
 	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *crm_resource_child;
@@ -171,13 +170,13 @@ struct copy_jobs {
 		uint64_t password_hash; /* hash of the password that the child was given */
 	} donor, joiner, reinit_check, repair;
 	bool copy_requested;
-	bool copy_awaits_install; /* it has been received, and is not installed yet */
+	bool copy_awaits_install; /* it has been received */
 };
 
 /* Requests that wait for new reports from all nodes. */
 struct peer_query_round {
 	struct waiting_request {
-		struct server_request *request;
+		struct control_request *request;
 		enum reply_format {
 			REPLY_WITH_VOTES,
 			REPLY_WITH_STATUS,
@@ -201,11 +200,11 @@ struct watcher {
 	bool clustered; /* a promotable instance with a node_list */
 	struct daemon_ctl daemon_ctl;
 	int lock_fd;
-	struct server *control_server;
+	struct control_server *control_server;
 	struct loop_timer tick_timer, defer_timer;
 	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
 
-	atomic_int server_job_count; /* server jobs that exist, including abandoned ones */
+	atomic_int server_job_count; /* including abandoned ones */
 	/* Only one job at a time may change the server. */
 	struct blocking_job *write_fence_or_start_job;
 	struct background_monitor background_monitor;
@@ -239,7 +238,7 @@ void watcher_defer(struct watcher *w, unsigned tasks);
 
 /*
  * Like child_start(), for a subcommand of this program: plan.argv lacks the program's path, and
- * plan.input is a string.
+ * plan.stdin_data is a string.
  */
 int watcher_spawn_subcommand(struct watcher *w, struct child_options plan, struct child **ret_child,
 			     struct fault *fault);
@@ -295,7 +294,7 @@ void copy_jobs_init(struct watcher *w);
 int copy_jobs_start_repair(struct watcher *w);
 
 /* Requests or cancels a full copy. Returns 0, or -ENOENT without a cluster. */
-int copy_jobs_set_copy_requested(struct watcher *w, bool wanted);
+int copy_jobs_set_copy_requested(struct watcher *w, bool requested);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */
 void copy_jobs_update_password(struct copy_jobs *jobs, const char *password);
@@ -303,14 +302,14 @@ void copy_jobs_update_password(struct copy_jobs *jobs, const char *password);
 /* Returns whether this node waits for a copy, or for its installation. */
 bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs);
 
-/* Returns why the last attempt at a wanted copy failed, or "". */
+/* Returns why the last attempt at a requested copy failed, or "". */
 const char *copy_jobs_joiner_error(const struct copy_jobs *jobs);
 
 /* Appends the progress of the copies that this node is receiving or sending, if any. */
 void copy_jobs_print_progress(const struct copy_jobs *jobs, struct buf *text);
 
 /* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
-void reinit_handle_request(struct watcher *w, struct server_request *request, bool start);
+void reinit_handle_request(struct watcher *w, struct control_request *request, bool start);
 
 /* write_fence.c: stops writes when another node may be promoted -------------------------------- */
 
@@ -362,21 +361,21 @@ bool health_awaits_successor(const struct watcher *w);
 enum storage_state health_storage_state(const struct watcher *w);
 
 /* Answers with that state, or with -EINPROGRESS while a test determines it. */
-void health_reply_storage_state(struct watcher *w, struct server_request *request);
+void health_reply_storage_state(struct watcher *w, struct control_request *request);
 
 void health_add_to_report(const struct watcher *w, struct peer_health *report);
 void health_add_to_status(struct watcher *w, struct server_status *status);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
-/* Starts a poll that carries out w->polls.next_options, or queues one if a poll is running. */
+/* Starts a poll that carries out w->poll_queue.next_options, or queues one if a poll is running. */
 void poll_start(struct watcher *w, long long milliseconds);
 
 /* Called every second. Starts a poll, or deals with one that the server does not answer. */
 void poll_tick(struct watcher *w);
 
 /* Answers the agent's monitor with a status of the server that is read after the request. */
-void poll_enqueue_request(struct watcher *w, struct server_request *request,
+void poll_enqueue_request(struct watcher *w, struct control_request *request,
 			  long long milliseconds);
 
 /* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */

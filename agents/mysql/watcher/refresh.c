@@ -3,9 +3,9 @@
  * Runs the agent's monitor from the watcher, so that a stalled primary, a changed in-sync set or a
  * blocked applier is handled within seconds instead of at Pacemaker's next interval.
  *
- * A refresh is a child process ("quorate-mysql refresh") that takes the instance lock like any monitor.
- * It updates the replication state and the node attributes, and never reports a failure.
- * The watcher does that itself, with crm_resource.
+ * This background monitor is a child process ("quorate-mysql refresh") that takes the instance lock
+ * like any monitor. It updates the replication state and the node attributes, and never reports a
+ * failure. The watcher does that itself, with crm_resource.
  */
 
 #include <errno.h>
@@ -31,7 +31,7 @@
 #define BACKGROUND_MONITOR_PASSWORD_MAX 4096
 #define FAILURE_REPORT_TIMEOUT_MS 30000
 
-/* Intervals between refreshes while nothing changes. */
+/* Intervals between background monitors while nothing changes. */
 #define MONITOR_URGENT_INTERVAL_MS 1
 #define MONITOR_JOINING_INTERVAL_MS 1500
 #define MONITOR_REPLICA_INTERVAL_MS 30000
@@ -108,30 +108,29 @@ static void on_monitor_exit(int status, bool timed_out, void *data)
 		report_resource_failure(w, TAKE_PTR(w->background_monitor.pending_failure));
 }
 
-/* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
+/* A change counts once it has lasted for one tick, which keeps the monitor out of a failover's way. */
 void background_monitor_tick(struct watcher *w)
 {
 	static const struct child_ops ops = {.on_exited = on_monitor_exit};
+	struct background_monitor *m = &w->background_monitor;
+	const char *const argv[] = {WATCHER_MONITOR_ACTION, NULL};
 	/* A pipe keeps the password out of /proc/PID/environ. */
-	const struct child_options plan = {.argv = (const char *const[]){WATCHER_MONITOR_ACTION,
-									 NULL},
+	const struct child_options plan = {.argv = argv,
 					   .stdin_data = w->config->replication_passwd,
 					   .timeout_ms = BACKGROUND_MONITOR_TIMEOUT_MS,
 					   .ops = &ops,
 					   .data = w};
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = hash_cluster_state(w);
-	const bool changed = hash != w->background_monitor.state_hash_at_run &&
-			     hash == w->background_monitor.state_hash_at_tick;
+	const bool changed = hash != m->state_hash_at_run && hash == m->state_hash_at_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	w->background_monitor.state_hash_at_tick = hash;
-	if (w->background_monitor.child ||
-	    !(changed || now - w->background_monitor.started_at >= background_monitor_interval(w)))
+	m->state_hash_at_tick = hash;
+	if (m->child || !(changed || now - m->started_at >= background_monitor_interval(w)))
 		return;
-	w->background_monitor.state_hash_at_run = hash;
-	w->background_monitor.started_at = now;
-	if (watcher_spawn_subcommand(w, plan, &w->background_monitor.child, &fault))
+	m->state_hash_at_run = hash;
+	m->started_at = now;
+	if (watcher_spawn_subcommand(w, plan, &m->child, &fault))
 		log_line(&w->log, LOG_WARNING,
 			 "cannot start the background monitor (quorate-mysql refresh): %s",
 			 fault.reason);
@@ -163,7 +162,7 @@ int background_monitor_run(const struct command_line *line)
 	if (!r)
 		r = call_load_config(&call);
 	/*
-	 * Skip the refresh after the write fence has stopped this primary: the probe that may make
+	 * Skip the monitor after the write fence has stopped this primary: the probe that may make
 	 * it writable again needs the instance lock.
 	 */
 	if (!r && record_get(&call.run_record, "role") &&
@@ -216,6 +215,7 @@ static void query_prior_fail_count(struct watcher *w)
 {
 	static const struct child_ops ops = {.on_output = on_fail_count_output,
 					     .on_exited = record_prior_fail_count};
+	struct background_monitor *m = &w->background_monitor;
 	char name[sizeof(w->resource) + 32];
 	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", "-N",
 				    w->local_node,	NULL};
@@ -224,9 +224,9 @@ static void query_prior_fail_count(struct watcher *w)
 
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
-	w->background_monitor.prior_fail_count = 0; /* a missing attribute prints nothing */
-	if (!w->background_monitor.fail_count_child)
-		(void)child_start(w->loop, &plan, &w->background_monitor.fail_count_child, NULL);
+	m->prior_fail_count = 0; /* a missing attribute prints nothing */
+	if (!m->fail_count_child)
+		(void)child_start(w->loop, &plan, &m->fail_count_child, NULL);
 }
 
 void report_resource_failure(struct watcher *w, const char *why)
@@ -236,25 +236,25 @@ void report_resource_failure(struct watcher *w, const char *why)
 				    "--node",	       w->local_node, NULL};
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
+	struct background_monitor *m = &w->background_monitor;
 	const struct deadline now = {.at_ns = 0};
 	AUTO_CLOSE int lock = -1;
 	struct fault fault = FAULT_INIT;
 
 	background_monitor_cancel(w);
-	if (w->background_monitor.child) {
-		w->background_monitor.pending_failure = why;
+	if (m->child) {
+		m->pending_failure = why;
 		return;
 	}
 	call_load_record(&w->ocf_call);
-	if (w->background_monitor.crm_resource_child ||
-	    !record_get(&w->ocf_call.run_record, "role") || context_is_repairing(&w->ocf_call) ||
-	    lockfile_take(w->ocf_call.lock_path, &now, &lock))
+	if (m->crm_resource_child || !record_get(&w->ocf_call.run_record, "role") ||
+	    context_is_repairing(&w->ocf_call) || lockfile_take(w->ocf_call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
 	log_line(&w->log, LOG_WARNING,
 		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, w->resource);
 	query_prior_fail_count(w);
-	if (child_start(w->loop, &plan, &w->background_monitor.crm_resource_child, &fault))
+	if (child_start(w->loop, &plan, &m->crm_resource_child, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }

@@ -15,7 +15,7 @@
 #define PEER_REPORTS_TIMEOUT_MS 1000
 #define RECOVERY_JOB_TIMEOUT_MS 3600000
 
-static void requests_answer_text(struct server_request *request, const struct buf *text)
+static void requests_answer_text(struct control_request *request, const struct buf *text)
 {
 	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
@@ -54,7 +54,7 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 }
 
 /* Replies with one report per line. Only an answer from the current membership is a vote. */
-static void requests_answer_votes(struct watcher *w, struct server_request *request)
+static void requests_answer_votes(struct watcher *w, struct control_request *request)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	uint32_t ring_node;
@@ -133,13 +133,13 @@ void end_peer_query_round_if_complete(struct watcher *w)
 		end_peer_query_round(w);
 }
 
-static void requests_await_reports(struct watcher *w, struct server_request *request,
-				   enum reply_format answer)
+static void requests_await_reports(struct watcher *w, struct control_request *request,
+				   enum reply_format format)
 {
-	const struct waiting_request waiting = {request, .reply_format = answer};
+	const struct waiting_request waiting = {request, .reply_format = format};
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
-	if (!joined && answer == REPLY_WITH_VOTES) {
+	if (!joined && format == REPLY_WITH_VOTES) {
 		control_answer(request, -ENOTCONN, "not connected to the cluster");
 	} else if (!joined) {
 		/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
@@ -158,7 +158,7 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 	}
 }
 
-static void requests_on_request(struct server_request *request, const char *line, void *data)
+static void requests_on_request(struct control_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
 	const bool recovering = w->write_fence_or_start_job || w->copy_jobs.repair.child ||

@@ -24,10 +24,9 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 	if (f->stopping_writes_for_ms >= 0)
 		return f->stopping_writes_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
 									 WRITE_FENCE_NO_ACTION;
-	return f->writable && f->enabled &&
-			       (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced) ?
-		       WRITE_FENCE_STOP_WRITES :
-		       WRITE_FENCE_NO_ACTION;
+	if (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced)
+		return f->writable && f->enabled ? WRITE_FENCE_STOP_WRITES : WRITE_FENCE_NO_ACTION;
+	return WRITE_FENCE_NO_ACTION;
 }
 
 static const struct peer_report *find_recent_report(const struct health_facts *f, const char *node)
@@ -102,20 +101,21 @@ static bool primary_was_replaced(const struct health_facts *f)
  */
 static enum primary_problem diagnose_primary_problem(const struct health_facts *f)
 {
+	const enum commit_probe_outcome probe = f->commit_probe_outcome;
 	const bool overdue = f->since_commit_ms >= NO_COMMIT_TIMEOUT_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
-	if (overdue && f->commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
-	    (f->storage_failed || f->commit_probe_outcome == COMMIT_PROBE_STORAGE_ERROR))
+	if (overdue && probe != COMMIT_PROBE_LOCK_TIMEOUT &&
+	    (f->storage_failed || probe == COMMIT_PROBE_STORAGE_ERROR))
 		return PROBLEM_STORAGE;
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
-	if (!overdue || f->ack_wait_ms ||
-	    f->commit_probe_outcome == COMMIT_PROBE_NO_ERROR) /* ack_timeout covers a stall */
+	/* ack_timeout covers a stall. */
+	if (!overdue || f->ack_wait_ms || probe == COMMIT_PROBE_NO_ERROR)
 		return PROBLEM_NONE;
-	return f->commit_probe_outcome == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
-	       f->commit_probe_outcome == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
-								      PROBLEM_SLOW_COMMITS;
+	return probe == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
+	       probe == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
+						    PROBLEM_SLOW_COMMITS;
 }
 
 struct health_decision health_decide(const struct health_facts *f, long long since)

@@ -26,11 +26,11 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *fac
 
 /* The last word of the commit probe since a commit was seen. */
 enum commit_probe_outcome {
-	COMMIT_PROBE_NO_ERROR, /* no failure: it succeeded, was not tried, or had no connection */
+	COMMIT_PROBE_NO_ERROR, /* it succeeded, was not tried, or had no connection */
 	COMMIT_PROBE_OVERDUE,  /* the server has not answered */
 	COMMIT_PROBE_LOCK_TIMEOUT,
 	COMMIT_PROBE_STORAGE_ERROR, /* the server reported a write error */
-	COMMIT_PROBE_OTHER_ERROR,   /* any other error */
+	COMMIT_PROBE_OTHER_ERROR,
 };
 
 /* The inputs of health_decide(), on a primary. Times are in milliseconds. */
@@ -44,10 +44,10 @@ struct health_facts {
 	long long since_commit_ms;
 	long long ack_wait_ms; /* how long commits have waited for an acknowledgement, or 0 */
 	enum commit_probe_outcome commit_probe_outcome;
-	bool storage_failed;		/* a test write fails or hangs */
-	bool storage_test_pending;	/* the first test write is in progress */
-	bool committed_since_promotion; /* since its promotion */
-	bool has_new_clients;		/* a remote client has connected while no node could */
+	bool storage_failed;	   /* a test write fails or hangs */
+	bool storage_test_pending; /* the first test write is in progress */
+	bool committed_since_promotion;
+	bool has_new_clients; /* a remote client has connected while no node could */
 };
 
 struct health_decision {

@@ -88,8 +88,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 static void write_fence_lower_score(struct watcher *w)
 {
 	attribute_set(&w->write_fence.promotion_score, w->write_fence.lowered_promotion_score);
-	attribute_resend(
-		&w->write_fence.promotion_score); /* the agent may have changed it meanwhile */
+	attribute_resend(&w->write_fence.promotion_score); /* the agent may have changed it */
 }
 
 /*
@@ -115,6 +114,7 @@ static void write_fence_save_state(struct watcher *w)
 
 static void write_fence_stop_writes(struct watcher *w, const struct write_fence_facts *facts)
 {
+	struct write_fence *f = &w->write_fence;
 	struct server_job plan = {.run = write_fence_make_read_only,
 				  .done = write_fence_on_writes_stopped};
 
@@ -122,18 +122,17 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->primary_replaced ? "another node is the primary" :
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
-	w->write_fence.stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&w->write_fence.kill_timer, facts->kill_timeout_ms);
+	f->stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
+	loop_timer_set(&f->kill_timer, facts->kill_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
-	(void)snprintf(w->write_fence.lowered_promotion_score,
-		       sizeof(w->write_fence.lowered_promotion_score), "%d",
+	(void)snprintf(f->lowered_promotion_score, sizeof(f->lowered_promotion_score), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE_PTR(w->server.sql);
 	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->write_fence_or_start_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
-	w->write_fence.run_record_outdated = true;
+	f->run_record_outdated = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
@@ -151,7 +150,8 @@ bool write_fence_is_imminent(const struct watcher *w)
 void write_fence_evaluate(struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
-	const struct write_fence *f = &w->write_fence;
+	struct write_fence *f = &w->write_fence;
+	const long long since = f->stopping_writes_since;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
 		.enabled = write_fence_is_enabled(w),
@@ -159,24 +159,21 @@ void write_fence_evaluate(struct watcher *w)
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
-		.stopping_writes_for_ms =
-			f->stopping_writes_since < 0 ?
-				-1 :
-				clock_ms(CLOCK_MONOTONIC) - f->stopping_writes_since,
+		.stopping_writes_for_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
 		.kill_timeout_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stopping_writes_for_ms < 0) {
-		attribute_release(&w->write_fence.promotion_score);
-		w->write_fence.run_record_outdated = false;
+		attribute_release(&f->promotion_score);
+		f->run_record_outdated = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
 		write_fence_stop_writes(w, &facts);
 	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill_server(w, "writes did not stop within retire_timeout");
-	if (w->write_fence.run_record_outdated)
+	if (f->run_record_outdated)
 		write_fence_save_state(w);
 }
 
