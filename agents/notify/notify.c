@@ -18,8 +18,7 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 
-#define RECORD_LAST_NOTIFIED_STATE                                                                 \
-	"state" /* in the run record: the last one reported to the scripts */
+#define RECORD_LAST_NOTIFIED_STATE "state"
 /* Part of the operation's timeout that is reserved for the steps after a script. */
 #define NOTIFY_DEADLINE_MARGIN_MS 2000
 #define ATTRIBUTE_QUERY_TIMEOUT_MS 3000
@@ -137,24 +136,24 @@ static int notify_effective_priority(struct call *call, const struct notify_conf
 static void notify_enter_state(struct call *call, const struct notify_config *config,
 			       enum notify_state state)
 {
+	const struct notify_script *specific = &config->state_scripts[state];
+	const struct notify_script *any = &config->any_state_script;
 	AUTO_BUF struct buf command = BUF_INIT;
 
 	if (notify_recorded_state(call) == state)
 		return;
 	if (notify_runs_on_node(config->nodes, notify_local_node_name())) {
 		log_line(&call->log, LOG_INFO, "entering the %s state", notify_state_names[state]);
-		if (config->any_state_script.command && config->name) {
-			buf_adds(&command, config->any_state_script.command);
+		if (any->command && config->name) {
+			buf_adds(&command, any->command);
 			shell_format(&command, " %s %s %s %d",
 				     notify_types[config->type == NOTIFY_TYPE_GROUP], config->name,
 				     notify_state_names[state],
 				     notify_effective_priority(call, config));
 		}
-		notify_run_script(call, config, config->state_scripts[state].command,
-				  config->state_scripts[state].user);
+		notify_run_script(call, config, specific->command, specific->user);
 		if (command.length && !buf_error(&command))
-			notify_run_script(call, config, command.data,
-					  config->any_state_script.user);
+			notify_run_script(call, config, command.data, any->user);
 	}
 	call_store_in_record(call, RECORD_LAST_NOTIFIED_STATE, notify_state_names[state]);
 }
@@ -177,14 +176,12 @@ static enum notify_state notify_query_standby_state(struct call *call,
 
 static int notify_observe(struct call *call, const void *config, void *observation)
 {
+	const enum notify_state state = notify_recorded_state(call);
 	struct notify_observation *observed = observation;
 
-	observed->recorded_state = observed->wanted_state = notify_recorded_state(call);
-	if ((observed->recorded_state == NOTIFY_BACKUP ||
-	     observed->recorded_state == NOTIFY_FAULT) &&
-	    !strcmp(call->action, "monitor"))
-		observed->wanted_state =
-			notify_query_standby_state(call, config, observed->recorded_state);
+	observed->recorded_state = observed->wanted_state = state;
+	if ((state == NOTIFY_BACKUP || state == NOTIFY_FAULT) && !strcmp(call->action, "monitor"))
+		observed->wanted_state = notify_query_standby_state(call, config, state);
 	return 0;
 }
 

@@ -30,11 +30,11 @@
 static struct track_health track_recorded_health(const struct call *call)
 {
 	const char *passing = record_get(&call->run_record, TRACK_PASSING_KEY);
-	long long streak = 0;
+	long long contrary = 0;
 
 	(void)record_get_number(&call->run_record, TRACK_CONTRARY_RESULTS_KEY, 0, INT_MAX - 1,
-				&streak);
-	return (struct track_health){passing, passing && !strcmp(passing, "1"), (long)streak};
+				&contrary);
+	return (struct track_health){passing, passing && !strcmp(passing, "1"), (long)contrary};
 }
 
 /* Runs the script once. Returns 0 if it succeeded, otherwise -errno with the fault set. */
@@ -73,12 +73,12 @@ static void track_update_health(struct call *call, const struct track_config *co
 	const struct track_health before = track_recorded_health(call);
 	const struct track_health now =
 		track_health_add_result(config, before, !track_run_script(call, config, &fault));
-	char streak[24];
+	char contrary[24];
 
-	(void)num_format((unsigned long long)now.contrary_results, streak);
+	(void)num_format((unsigned long long)now.contrary_results, contrary);
 	if (now.contrary_results != before.contrary_results)
 		call_store_in_record(call, TRACK_CONTRARY_RESULTS_KEY,
-				     now.contrary_results ? streak : NULL);
+				     now.contrary_results ? contrary : NULL);
 	if (before.has_result && now.passing == before.passing)
 		return;
 	call_store_in_record(call, TRACK_PASSING_KEY, now.passing ? "1" : "0");

@@ -37,18 +37,18 @@ struct announcements {
 	bool *addr_deleted; /* parallel to `wanted_addrs` */
 	size_t remaining_addr_count;
 	struct inet *scratch_addrs; /* space for the addresses of one interface */
-	int all_routers_send_count; /* advertisements sent to the all-routers group so far */
+	int all_routers_send_count;
 	struct deadline next_all_routers_send; /* not before this time */
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
-static bool claim_send_to_all_routers(struct announcements *announcements)
+static bool claim_send_to_all_routers(struct announcements *a)
 {
-	if (announcements->all_routers_send_count == ALL_ROUTERS_SEND_COUNT_MAX ||
-	    !deadline_passed(&announcements->next_all_routers_send))
+	if (a->all_routers_send_count == ALL_ROUTERS_SEND_COUNT_MAX ||
+	    !deadline_passed(&a->next_all_routers_send))
 		return false;
-	announcements->all_routers_send_count++;
-	announcements->next_all_routers_send = deadline_in(ALL_ROUTERS_SEND_INTERVAL_MS);
+	a->all_routers_send_count++;
+	a->next_all_routers_send = deadline_in(ALL_ROUTERS_SEND_INTERVAL_MS);
 	return true;
 }
 
@@ -56,13 +56,13 @@ static bool claim_send_to_all_routers(struct announcements *announcements)
  * Announces the remaining addresses once. Unless netlink is NULL, rereads their interfaces, so that
  * a repeat never announces a former hardware address. Returns 0 or -errno.
  */
-static int announcements_send_once(struct announcements *announcements, struct netlink *netlink,
+static int announcements_send_once(struct announcements *a, struct netlink *netlink,
 				   const struct deadline *deadline, struct fault *fault)
 {
-	const struct wanted_addr_list *wanted = announcements->wanted_addrs;
-	const bool to_routers = claim_send_to_all_routers(announcements);
-	struct link_list *links = &announcements->snapshot->links;
-	struct inet *addresses = announcements->scratch_addrs;
+	const struct wanted_addr_list *wanted = a->wanted_addrs;
+	const bool to_routers = claim_send_to_all_routers(a);
+	struct link_list *links = &a->snapshot->links;
+	struct inet *addresses = a->scratch_addrs;
 	int r = 0;
 
 	for (size_t i = 0; r >= 0 && i < wanted->count; i++) {
@@ -72,16 +72,15 @@ static int announcements_send_once(struct announcements *announcements, struct n
 		if (!link || wanted_addr_first_on_link(wanted, i) != i)
 			continue;
 		for (size_t k = i; k < wanted->count; k = wanted_addr_next_on_link(wanted, k))
-			if (!announcements->addr_deleted[k])
+			if (!a->addr_deleted[k])
 				addresses[count++] = wanted->items[k].inet;
 		if (netlink)
 			(void)link_by_index(netlink, link->index, NULL,
 					    &links->items[link - links->items]);
-		r = announce_send(announcements->packet_fd, link, addresses, count, deadline,
-				  fault);
+		r = announce_send(a->packet_fd, link, addresses, count, deadline, fault);
 		if (!r && to_routers)
-			r = announce_send_to_routers(announcements->packet_fd, link, addresses,
-						     count, deadline, fault);
+			r = announce_send_to_routers(a->packet_fd, link, addresses, count, deadline,
+						     fault);
 	}
 	return r < 0 ? r : 0;
 }
@@ -98,14 +97,14 @@ long long announcement_offset_ms(const struct vip_config *config, long n)
 
 static void announcements_on_addr_deleted(const struct addr *addr, void *data)
 {
-	struct announcements *announcements = data;
-	const struct inet_list *ip = &announcements->snapshot->config->ip;
+	struct announcements *a = data;
+	const struct inet_list *ip = &a->snapshot->config->ip;
 	const struct inet *ours = inet_list_find(ip, &addr->inet);
 
-	if (!ours || announcements->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
+	if (!ours || a->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
 		return;
-	announcements->remaining_addr_count -= !announcements->addr_deleted[ours - ip->items];
-	announcements->addr_deleted[ours - ip->items] = true;
+	a->remaining_addr_count -= !a->addr_deleted[ours - ip->items];
+	a->addr_deleted[ours - ip->items] = true;
 }
 
 /*
@@ -113,17 +112,16 @@ static void announcements_on_addr_deleted(const struct addr *addr, void *data)
  * if that time has passed. Returns true if the announcement should be sent, and false if all
  * addresses have been deleted or events were lost.
  */
-static bool announcements_wait(struct announcements *announcements, const struct deadline *due)
+static bool announcements_wait(struct announcements *a, const struct deadline *due)
 {
 	bool passed;
 
 	do {
 		passed = deadline_passed(due);
-		if (!deadline_poll_fd(due, announcements->addr_event_fd, POLLIN) &&
-		    addr_watch_read(announcements->addr_event_fd, announcements_on_addr_deleted,
-				    announcements))
+		if (!deadline_poll_fd(due, a->addr_event_fd, POLLIN) &&
+		    addr_watch_read(a->addr_event_fd, announcements_on_addr_deleted, a))
 			return false;
-		if (!announcements->remaining_addr_count)
+		if (!a->remaining_addr_count)
 			return false;
 	} while (!passed);
 	return true;
@@ -141,9 +139,9 @@ static long announcements_planned_count(const struct call *call, const struct vi
 	return ANNOUNCE_COUNT_AFTER_FAILURE;
 }
 
-static void announcements_send_repeats(struct announcements *announcements, long count)
+static void announcements_send_repeats(struct announcements *a, long count)
 {
-	const struct vip_config *config = announcements->snapshot->config;
+	const struct vip_config *config = a->snapshot->config;
 	const long long first = clock_ns(CLOCK_MONOTONIC);
 
 	for (long n = 1; n < count; n++) {
@@ -153,29 +151,28 @@ static void announcements_send_repeats(struct announcements *announcements, long
 		struct deadline send_deadline;
 		int r;
 
-		if (!announcements_wait(announcements, &due))
+		if (!announcements_wait(a, &due))
 			return;
 		send_deadline = deadline_in(ANNOUNCE_SEND_TIMEOUT_MS);
 		r = netlink_open(&netlink, NETLINK_ROUTE, &send_deadline, NULL);
-		(void)announcements_send_once(announcements, r ? NULL : &netlink, &send_deadline,
-					      NULL);
+		(void)announcements_send_once(a, r ? NULL : &netlink, &send_deadline, NULL);
 	}
 }
 
-static int announcements_start_repeats(struct announcements *announcements, struct call *call)
+static int announcements_start_repeats(struct announcements *a, struct call *call)
 {
-	const struct vip_config *config = announcements->snapshot->config;
+	const struct vip_config *config = a->snapshot->config;
 	const bool fits_timeout = announcement_offset_ms(config, config->arp_count - 1) <
 				  deadline_left_ms(&call->deadline);
 	static const struct privileges no_privileges = {.use_seccomp_filter = true};
 	const long count = announcements_planned_count(call, config);
 	pid_t child;
 
-	announcements->addr_event_fd = addr_watch_open(0, &call->fault);
-	if (announcements->addr_event_fd < 0)
-		return announcements->addr_event_fd;
+	a->addr_event_fd = addr_watch_open(0, &call->fault);
+	if (a->addr_event_fd < 0)
+		return a->addr_event_fd;
 	if (!config->arp_bg && fits_timeout) {
-		announcements_send_repeats(announcements, config->arp_count);
+		announcements_send_repeats(a, config->arp_count);
 		return 0;
 	}
 	if (!config->arp_bg)
@@ -189,9 +186,9 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 			"cannot fork the process that repeats the address announcements");
 	if (child)
 		return 0;
-	detach_this_process("vip-announce", announcements->packet_fd, announcements->addr_event_fd);
+	detach_this_process("vip-announce", a->packet_fd, a->addr_event_fd);
 	(void)privileges_limit(&no_privileges); /* the sockets are already open */
-	announcements_send_repeats(announcements, count);
+	announcements_send_repeats(a, count);
 	_exit(0);
 }
 

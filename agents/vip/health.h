@@ -17,9 +17,9 @@ struct health_input {
 	const struct link_list *links; /* interfaces of the addresses, and their parent devices */
 	int nic_index;		       /* as in struct net_snapshot */
 	const struct addr_placement *placements; /* one per address; NULL: unknown */
-	bool lo_addr_is_standby; /* an address on lo is a standby address, not a misplaced one */
-	bool recorded_as_unpromoted; /* the run record says that the instance is unpromoted */
-	bool promotable;	     /* a promotable clone, which adds the addresses to lo itself */
+	bool lo_addr_is_standby;		 /* an address on lo is not misplaced */
+	bool recorded_as_unpromoted;		 /* in the run record */
+	bool promotable; /* a promotable clone, which adds the addresses to lo itself */
 };
 
 /*

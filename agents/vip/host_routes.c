@@ -16,8 +16,7 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define START_ONLY_ROUTE_KEY_PREFIX                                                                \
-	"start." /* precedes the key of a route that only a start checks */
+#define START_ONLY_ROUTE_KEY_PREFIX "start." /* precedes a key that only a start checks */
 #define HOST_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define HOST_ROUTES_MAX 8				    /* each costs the monitor one request */
 #define HOST_ROUTES_PATH_MAX 520
@@ -131,8 +130,8 @@ static bool network_is_vip_subnet(const struct vip_config *config, const struct 
 static bool vip_stop_may_remove_route(struct call *call, const struct vip_config *config,
 				      const struct route *route)
 {
-	AUTO_NET_SNAPSHOT struct net_snapshot snapshot =
-		NET_SNAPSHOT_INIT; /* start needs its own unchanged */
+	/* The start's snapshot must remain unchanged. */
+	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	const bool added = route->protocol == RTPROT_STATIC;
 

@@ -385,8 +385,7 @@ bool vip_has_routing(const struct vip_config *config)
 	return config->routes || config->rules || config->src;
 }
 
-static int report_invalid_param(struct fault *fault, const char *name, const char *wanted,
-				const char *text)
+static int reject_param(struct fault *fault, const char *name, const char *wanted, const char *text)
 {
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be %s, not '%.40s'", name,
 			 wanted, text);
@@ -407,15 +406,14 @@ static int check_netmask(const struct vip_config *c, struct fault *fault)
 				"cidr_netmask cannot apply to both IPv4 and IPv6: append /PREFIX to each address in ip");
 		family = address->family;
 		if (vip_prefix_length(c, address) == INET_NO_PREFIX)
-			return report_invalid_param(fault, "cidr_netmask",
-						    family == AF_INET ? "0 to 32 or a netmask" :
-									"0 to 128",
-						    c->cidr_netmask);
+			return reject_param(fault, "cidr_netmask",
+					    family == AF_INET ? "0 to 32 or a netmask" : "0 to 128",
+					    c->cidr_netmask);
 	}
 	if (c->cidr_netmask && inet_prefix_parse(c->cidr_netmask, AF_INET, &bits) &&
 	    inet_prefix_parse(c->cidr_netmask, AF_INET6, &bits))
-		return report_invalid_param(fault, "cidr_netmask", "a prefix length or a netmask",
-					    c->cidr_netmask);
+		return reject_param(fault, "cidr_netmask", "a prefix length or a netmask",
+				    c->cidr_netmask);
 	return 0;
 }
 
@@ -427,8 +425,8 @@ static int check_iflabel(const struct vip_config *c, struct fault *fault)
 	if (!label)
 		return 0;
 	if (!*label || strpbrk(label, "/: \t"))
-		return report_invalid_param(fault, "iflabel",
-					    "a name without spaces, colons or slashes", label);
+		return reject_param(fault, "iflabel", "a name without spaces, colons or slashes",
+				    label);
 	/*
 	 * A `nic` that is too long for an interface name must be an alternative name. In that case
 	 * wanted_addr.c checks the length of the label against the primary name.
@@ -448,19 +446,16 @@ static int check_simple_params(const struct vip_config *c, struct fault *fault)
 	if (c->broadcast && strcmp(c->broadcast, "+") && strcmp(c->broadcast, "-") &&
 	    (inet_parse(c->broadcast, &inet) || inet.family != AF_INET ||
 	     inet.prefix != INET_NO_PREFIX))
-		return report_invalid_param(fault, "broadcast", "an IPv4 address, + or -",
-					    c->broadcast);
+		return reject_param(fault, "broadcast", "an IPv4 address, + or -", c->broadcast);
 	if (strcmp(c->preferred_lft, "forever") && vip_preferred_lft(c) == ADDR_FOREVER)
-		return report_invalid_param(fault, "preferred_lft", "seconds or forever",
-					    c->preferred_lft);
+		return reject_param(fault, "preferred_lft", "seconds or forever", c->preferred_lft);
 	if (c->proto && vip_route_protocol(c) == ROUTE_PROTOCOL_ANY)
-		return report_invalid_param(fault, "proto",
-					    "kernel, boot, static, dhcp, ra or 0 to 255", c->proto);
+		return reject_param(fault, "proto", "kernel, boot, static, dhcp, ra or 0 to 255",
+				    c->proto);
 	/* strpbrk(3) would cost every monitor two page faults. */
 	if (c->nic && (!*c->nic || *c->nic == ':' || strchr(c->nic, '/') || strchr(c->nic, ' ') ||
 		       strchr(c->nic, '\t')))
-		return report_invalid_param(fault, "nic", "the name of a network interface",
-					    c->nic);
+		return reject_param(fault, "nic", "the name of a network interface", c->nic);
 	if (c->tickle_ack && c->network_namespace)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,

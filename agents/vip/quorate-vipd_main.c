@@ -48,14 +48,14 @@
 struct tcp_tracker {
 	struct call call;
 	struct loop *loop;
-	struct server *control_server;
+	struct control_server *control_server;
 	struct peers *peers;
 	struct loop_timer cpg_join_timeout, poll_timer, tickle_timer;
 	int lock_fd;
 	bool reported_ready; /* the agent has been told that the start has succeeded */
 	bool holds_vips;     /* the addresses were on this node at the last poll */
-	/* Those of the addresses' previous owner; dropped after the last round of tickle ACKs. */
-	struct connection_list inherited_connections;
+	/* The connections of the addresses' previous owner; dropped after the last tickle ACKs. */
+	struct connection_list inherited;
 	size_t tickle_round;	   /* rounds of tickle ACKs sent since the takeover */
 	struct buf last_sent_list; /* empty if it must be sent again */
 	struct fault poll_fault;   /* the error of the last poll, if any */
@@ -197,8 +197,8 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
 				"only the first %d TCP connections are tracked",
 				CONNECTION_LIST_MAX);
-	for (size_t i = 0; !r && i < tracker->inherited_connections.count; i++)
-		r = connection_list_add(&list, &tracker->inherited_connections.items[i]);
+	for (size_t i = 0; !r && i < tracker->inherited.count; i++)
+		r = connection_list_add(&list, &tracker->inherited.items[i]);
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
@@ -222,12 +222,12 @@ static void tracker_send_tickle_acks(void *data)
 	struct call *call = &tracker->call;
 
 	if (tracker_read_addresses(call, &snapshot) ||
-	    tickle_ack_send(&tracker->inherited_connections, &snapshot.addrs, &call->fault))
+	    tickle_ack_send(&tracker->inherited, &snapshot.addrs, &call->fault))
 		log_line(&call->log, LOG_WARNING, "tickle_ack: %s", call->fault.reason);
 	if (tracker->tickle_round < ARRAY_SIZE(tickle_delays_ms))
 		loop_timer_set(&tracker->tickle_timer, tickle_delays_ms[tracker->tickle_round++]);
 	else
-		connection_list_release(&tracker->inherited_connections);
+		connection_list_release(&tracker->inherited);
 }
 
 /* Runs every tickle_interval, and when the agent has added or removed the addresses. */
@@ -236,7 +236,7 @@ static void tracker_poll_addresses(void *data)
 	struct tcp_tracker *tracker = data;
 	const struct vip_config *config = tracker->call.config;
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	const bool was_active = tracker->holds_vips;
+	const bool held_vips = tracker->holds_vips;
 
 	loop_timer_set(&tracker->poll_timer, config->tickle_interval);
 	tracker->poll_fault = FAULT_INIT;
@@ -245,21 +245,20 @@ static void tracker_poll_addresses(void *data)
 		return;
 	}
 	tracker->holds_vips = vip_has_active_address(config, &snapshot.addrs);
-	if (tracker->holds_vips && !was_active)
+	if (tracker->holds_vips && !held_vips)
 		buf_release(&tracker->last_sent_list);
-	if (tracker->holds_vips && !was_active && tracker->inherited_connections.count) {
+	if (tracker->holds_vips && !held_vips && tracker->inherited.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
 			"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
-			tracker->inherited_connections.count,
-			tracker->inherited_connections.count > 1 ? "s" : "");
+			tracker->inherited.count, tracker->inherited.count > 1 ? "s" : "");
 		tracker->tickle_round = 0;
 		tracker_send_tickle_acks(tracker);
 	}
 	if (!tracker->holds_vips)
 		loop_timer_clear(&tracker->tickle_timer);
 	/* Sockets outlive their address, so the list sent after a demotion is complete. */
-	if (tracker->holds_vips || was_active)
+	if (tracker->holds_vips || held_vips)
 		tracker_publish_connections(tracker);
 }
 
@@ -270,8 +269,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 	if (tracker->holds_vips && from.nodeid != peers_self(tracker->peers).nodeid)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
 		buf_release(&tracker->last_sent_list);
-	else if (!tracker->holds_vips &&
-		 connection_list_decode(bytes, length, &tracker->inherited_connections))
+	else if (!tracker->holds_vips && connection_list_decode(bytes, length, &tracker->inherited))
 		log_line(&tracker->call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
 			 from.nodeid);
@@ -304,7 +302,7 @@ static void tracker_on_cpg_state(enum peers_state state, void *data)
  * Handles the requests "poll" and "status". The reply is the tracker's current problem, if any, and
  * otherwise the number of connections in the list received from another node.
  */
-static void tracker_handle_request(struct server_request *request, const char *line, void *data)
+static void tracker_handle_request(struct control_request *request, const char *line, void *data)
 {
 	struct tcp_tracker *tracker = data;
 	char text[48];
@@ -315,7 +313,7 @@ static void tracker_handle_request(struct server_request *request, const char *l
 		control_answer(request, -EINVAL, "unknown request");
 		return;
 	}
-	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_connections.count);
+	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited.count);
 	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
 		control_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
 	else if (tracker->poll_fault.kind != FAULT_NONE)
@@ -397,7 +395,7 @@ int main(int argc, char **argv)
 		loop_timer_clear(&tracker.tickle_timer);
 		peers_close(&tracker.peers);
 	}
-	connection_list_release(&tracker.inherited_connections);
+	connection_list_release(&tracker.inherited);
 	buf_release(&tracker.last_sent_list);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);

@@ -206,7 +206,7 @@ int routing_check_tables(struct call *call, const void *config)
 	return r;
 }
 
-static const char *routing_src_record_key(size_t n, const char *suffix, char key[32])
+static const char *src_record_key(size_t n, const char *suffix, char key[32])
 {
 	(void)snprintf(key, 32, "src.%zu%s", n, suffix);
 	return key;
@@ -221,8 +221,7 @@ static const char *routing_destination_text(const struct route *route, char text
  * Saves the original route in the run record, so that the stop operation can restore it even if the
  * agent is killed.
  */
-static int routing_save_original_route(struct call *call, size_t n,
-				       const struct route_snapshot *image)
+static int save_original_route(struct call *call, size_t n, const struct route_snapshot *image)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const uint32_t lifetime = image->route.lifetime_s;
@@ -233,10 +232,9 @@ static int routing_save_original_route(struct call *call, size_t n,
 	route_snapshot_to_hex(image, &text);
 	r = buf_error(&text);
 	if (!r)
-		r = record_set(&call->run_record, routing_src_record_key(n, "", key), text.data);
+		r = record_set(&call->run_record, src_record_key(n, "", key), text.data);
 	if (!r)
-		r = record_set(&call->run_record,
-			       routing_src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
+		r = record_set(&call->run_record, src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_format((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
@@ -252,18 +250,17 @@ enum original_route_state {
  * Reads the original route for the n-th destination in `src` from the run record, with its
  * remaining lifetime. Returns whether it is recorded and still valid.
  */
-static enum original_route_state routing_load_original_route(const struct call *call, size_t n,
-							     struct route_snapshot *ret_image)
+static enum original_route_state load_original_route(const struct call *call, size_t n,
+						     struct route_snapshot *ret_image)
 {
 	char key[32];
-	const char *text = record_get(&call->run_record, routing_src_record_key(n, "", key));
+	const char *text = record_get(&call->run_record, src_record_key(n, "", key));
 	long long end;
 
 	if (!text || route_snapshot_from_hex(text, ret_image))
 		return ORIGINAL_ROUTE_UNSAVED;
-	if (record_get_number(&call->run_record,
-			      routing_src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0, LLONG_MAX,
-			      &end))
+	if (record_get_number(&call->run_record, src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0,
+			      LLONG_MAX, &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
 	ret_image->route.lifetime_s = end > 0 ? (uint32_t)end : 1;
@@ -287,8 +284,8 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 	if (existing) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
 		if (!r)
-			r = routing_save_original_route(call, n, &image);
-	} else if (routing_load_original_route(call, n, &image) != ORIGINAL_ROUTE_VALID) {
+			r = save_original_route(call, n, &image);
+	} else if (load_original_route(call, n, &image) != ORIGINAL_ROUTE_VALID) {
 		return fault_set(&call->fault, FAULT_GENERIC, -ENETUNREACH,
 				 "src: there is no route to %s in the main table",
 				 routing_destination_text(&any, text));
@@ -376,13 +373,13 @@ int routing_add(struct call *call, struct net_snapshot *snapshot)
  * original, only removes the source address from the route, because the kernel would otherwise
  * delete the route together with that address. Returns 0 or -errno.
  */
-static int routing_restore_original_route(struct call *call, struct net_snapshot *snapshot,
-					  size_t n, const struct configured_route *wanted)
+static int restore_original_route(struct call *call, struct net_snapshot *snapshot, size_t n,
+				  const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
 	const struct inet none = {.family = 0};
-	const enum original_route_state original = routing_load_original_route(call, n, &image);
+	const enum original_route_state original = load_original_route(call, n, &image);
 	const struct route *existing;
 	int r = route_list(&snapshot->netlink, wanted->route.to.family, RT_TABLE_MAIN, &call->fault,
 			   &list);
@@ -524,9 +521,9 @@ static int remove_unshared_route(struct call *call, struct net_snapshot *snapsho
  * Removes a route from the interface that its configuration selects now, and from the one that it selected
  * at the start. Returns 0 or more, or -errno.
  */
-static int routing_remove_route_from_links(struct call *call, struct net_snapshot *snapshot,
-					   const struct other_resources *others,
-					   struct configured_route *ours)
+static int remove_route_from_links(struct call *call, struct net_snapshot *snapshot,
+				   const struct other_resources *others,
+				   struct configured_route *ours)
 {
 	const struct addr_placement placement =
 		placement_of_address(&call->run_record, &snapshot->config->ip.items[0]);
@@ -559,16 +556,15 @@ int routing_remove(struct call *call, struct net_snapshot *snapshot)
 		sources++;
 	while (sources-- > 0) {
 		(void)routing_parse_src(config, sources, &source);
-		r = routing_restore_original_route(call, snapshot, sources, &source);
+		r = restore_original_route(call, snapshot, sources, &source);
 		/* The addresses must still be removed. -ENODEV: the route went with its interface. */
 		if (r && r != -ENODEV)
 			log_line(&call->log, LOG_WARNING,
 				 "src: cannot restore the original route: %s", call->fault.reason);
 		call->fault = FAULT_INIT;
-		(void)record_set(&call->run_record, routing_src_record_key(sources, "", key), NULL);
+		(void)record_set(&call->run_record, src_record_key(sources, "", key), NULL);
 		(void)record_set(&call->run_record,
-				 routing_src_record_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key),
-				 NULL);
+				 src_record_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key), NULL);
 	}
 	r = routing_parse_params(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
@@ -578,7 +574,7 @@ int routing_remove(struct call *call, struct net_snapshot *snapshot)
 	for (size_t i = list.rule_count; r >= 0 && i-- > 0;)
 		r = routing_remove_rule(call, snapshot, &others, &list.rules[i]);
 	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
-		r = routing_remove_route_from_links(call, snapshot, &others, &list.routes[i]);
+		r = remove_route_from_links(call, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
 		record_remove_by_prefix(&call->run_record, ROUTING_TABLE_KEY_PREFIX);
 	return r < 0 ? r : 0;

@@ -17,34 +17,34 @@
 #define ROUTING_TABLE_NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Each list of keywords ends with a NULL name. */
-struct routing_keyword {
+struct keyword {
 	const char *name;
 	unsigned char value;
 };
 
-static const struct routing_keyword routing_table_keywords[] = {{"main", RT_TABLE_MAIN},
-								{"default", RT_TABLE_DEFAULT},
-								{"local", RT_TABLE_LOCAL},
-								{NULL, 0}};
-static const struct routing_keyword scope_keywords[] = {{"global", RT_SCOPE_UNIVERSE},
-							{"site", RT_SCOPE_SITE},
-							{"link", RT_SCOPE_LINK},
-							{"host", RT_SCOPE_HOST},
+static const struct keyword routing_table_keywords[] = {{"main", RT_TABLE_MAIN},
+							{"default", RT_TABLE_DEFAULT},
+							{"local", RT_TABLE_LOCAL},
 							{NULL, 0}};
-static const struct routing_keyword route_type_keywords[] = {
+static const struct keyword scope_keywords[] = {{"global", RT_SCOPE_UNIVERSE},
+						{"site", RT_SCOPE_SITE},
+						{"link", RT_SCOPE_LINK},
+						{"host", RT_SCOPE_HOST},
+						{NULL, 0}};
+static const struct keyword route_type_keywords[] = {
 	{"blackhole", RTN_BLACKHOLE}, {"unreachable", RTN_UNREACHABLE},
 	{"prohibit", RTN_PROHIBIT},   {"throw", RTN_THROW},
 	{"local", RTN_LOCAL},	      {NULL, 0}};
-static const struct routing_keyword rule_action_keywords[] = {{"blackhole", FR_ACT_BLACKHOLE},
-							      {"unreachable", FR_ACT_UNREACHABLE},
-							      {"prohibit", FR_ACT_PROHIBIT},
-							      {NULL, 0}};
-static const struct routing_keyword ipproto_keywords[] = {
+static const struct keyword rule_action_keywords[] = {{"blackhole", FR_ACT_BLACKHOLE},
+						      {"unreachable", FR_ACT_UNREACHABLE},
+						      {"prohibit", FR_ACT_PROHIBIT},
+						      {NULL, 0}};
+static const struct keyword ipproto_keywords[] = {
 	{"tcp", IPPROTO_TCP},	{"udp", IPPROTO_UDP},	       {"sctp", IPPROTO_SCTP},
 	{"icmp", IPPROTO_ICMP}, {"ipv6-icmp", IPPROTO_ICMPV6}, {NULL, 0}};
 
-static bool routing_keyword(const struct routing_keyword *keywords, const char *word,
-			    unsigned char *ret_value)
+static bool keyword_lookup(const struct keyword *keywords, const char *word,
+			   unsigned char *ret_value)
 {
 	while (keywords->name && strcmp(keywords->name, word))
 		keywords++;
@@ -91,12 +91,11 @@ static int parse_number(const char *word, uint32_t max, uint32_t *ret_number)
 }
 
 /* Parses a number up to 255, or one of the keywords, which may be NULL. Returns 0 or -EINVAL. */
-static int parse_byte(const char *word, const struct routing_keyword *keywords,
-		      unsigned char *ret_byte)
+static int parse_byte(const char *word, const struct keyword *keywords, unsigned char *ret_byte)
 {
 	uint32_t number;
 
-	if (keywords && routing_keyword(keywords, word, ret_byte))
+	if (keywords && keyword_lookup(keywords, word, ret_byte))
 		return 0;
 	if (parse_number(word, UINT8_MAX, &number))
 		return -EINVAL;
@@ -109,7 +108,7 @@ static int parse_routing_table(const struct route_parse_context *context, const 
 {
 	unsigned char known;
 
-	if (routing_keyword(routing_table_keywords, word, &known)) {
+	if (keyword_lookup(routing_table_keywords, word, &known)) {
 		*ret_table = known;
 		return 0;
 	}
@@ -179,7 +178,7 @@ static int parse_route_option(const struct route_parse_context *context, struct 
 	if (!strcmp(key, "dev"))
 		return parse_link_name(value, sizeof(r->device), r->device);
 	if (!strcmp(key, "scope"))
-		return routing_keyword(scope_keywords, value, &r->route.scope) ? 0 : -EINVAL;
+		return keyword_lookup(scope_keywords, value, &r->route.scope) ? 0 : -EINVAL;
 	if (!strcmp(key, "proto"))
 		return parse_byte(value, NULL, &r->route.protocol);
 	return -EINVAL;
@@ -238,7 +237,7 @@ int routing_parse_route(const char *text, size_t length, const struct route_pars
 	if (copy_to_parse_buffer(text, length, copy))
 		return -EINVAL;
 	key = next_word(&rest);
-	if (key && routing_keyword(route_type_keywords, key, &route.route.type))
+	if (key && keyword_lookup(route_type_keywords, key, &route.route.type))
 		key = next_word(&rest);
 	if (!key || (strcmp(key, "default") && parse_network(key, &route.route.to)))
 		return -EINVAL;
@@ -255,9 +254,8 @@ int routing_parse_route(const char *text, size_t length, const struct route_pars
 	return r;
 }
 
-static void routing_print_keyword(struct buf *text, const char *before,
-				  const struct routing_keyword *keywords, unsigned char value,
-				  const char *after)
+static void keyword_print(struct buf *text, const char *before, const struct keyword *keywords,
+			  unsigned char value, const char *after)
 {
 	for (; keywords->name; keywords++)
 		if (keywords->value == value)
@@ -270,7 +268,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	const bool plain = !r->route.to.prefix && r->route.gateway.family == r->route.to.family;
 	char address[INET_TEXT_MAX];
 
-	routing_print_keyword(text, "", route_type_keywords, r->route.type, " ");
+	keyword_print(text, "", route_type_keywords, r->route.type, " ");
 	buf_adds(text, plain ? "default" : inet_text(&r->route.to, address));
 	if (r->route.gateway.family)
 		buf_addf(text, " via %s", inet_text_no_prefix(&r->route.gateway, address));
@@ -283,7 +281,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	if (r->route.source.family)
 		buf_addf(text, " src %s", inet_text_no_prefix(&r->route.source, address));
 	if (r->route.scope != routing_default_scope(&r->route))
-		routing_print_keyword(text, " scope ", scope_keywords, r->route.scope, "");
+		keyword_print(text, " scope ", scope_keywords, r->route.scope, "");
 	if (r->route.mtu)
 		buf_addf(text, " mtu %u", r->route.mtu);
 	buf_adds(text, r->route.onlink ? " onlink" : "");
@@ -378,7 +376,7 @@ int routing_parse_rule(const char *text, size_t length, const struct route_parse
 	while (r >= 0 && (key = next_word(&rest))) {
 		if (!strcmp(key, "not"))
 			rule.selectors.invert = true;
-		else if (!routing_keyword(rule_action_keywords, key, &rule.action))
+		else if (!keyword_lookup(rule_action_keywords, key, &rule.action))
 			r = parse_rule_option(context, &rule, key, next_word(&rest));
 		selects = selects || r > 0;
 	}

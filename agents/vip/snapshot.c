@@ -66,18 +66,18 @@ static bool is_same_ip_of_other_owner(struct net_snapshot *snapshot, const struc
 
 static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->same_ip_of_other_owners;
+	struct addr_list *addrs = &snapshot->addrs, *others = &snapshot->same_ip_of_other_owners;
 	size_t kept = 0;
 	int r;
 
 	addr_list_release(addrs);
-	addr_list_release(foreign);
+	addr_list_release(others);
 	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
 	for (size_t i = 0; !r && i < addrs->count; i++) {
 		if (!is_same_ip_of_other_owner(snapshot, call, &addrs->items[i]))
 			addrs->items[kept++] = addrs->items[i];
-		else if (ARRAY_APPEND(foreign->items, foreign->count))
-			foreign->items[foreign->count - 1] = addrs->items[i];
+		else if (ARRAY_APPEND(others->items, others->count))
+			others->items[others->count - 1] = addrs->items[i];
 		else
 			r = -ENOMEM;
 	}

@@ -20,7 +20,7 @@ struct vip_config;
 struct net_snapshot {
 	struct netlink netlink; /* open until the snapshot is released */
 	const struct vip_config *config;
-	/* Addresses of all interfaces, in the configured address families, except the foreign ones. */
+	/* Addresses of all interfaces, in the configured address families, except those below. */
 	struct addr_list addrs;
 	/*
 	 * Addresses that equal a configured one but are not this resource's: link-local on another

@@ -33,7 +33,7 @@ static int stop_delete_addrs(struct call *call, struct net_snapshot *snapshot, s
 	return delete_selected_addrs(snapshot, selected, &call->fault, count);
 }
 
-/* Returns the device that distinguishes the sockets of an address from those of a foreign copy. */
+/* Returns the device that distinguishes the sockets of an address from those of another owner's copy. */
 static int socket_filter_ifindex(const struct call *call, struct net_snapshot *snapshot,
 				 const struct inet *address)
 {
