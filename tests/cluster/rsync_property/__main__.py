@@ -58,7 +58,7 @@ class Run:
         linked = {name for name in wanted if os.lstat(self.source.tree / name).st_ino in self.work.linked}
         wait_until_clear(lambda: difference('invariant 5: without a full pass', wanted, self.target.tree, linked))
 
-    def upgrade(self, build: Path, source_first: bool) -> None:
+    def upgrade(self, build: Path, source_first: bool, old_target_conflicts: bool) -> None:
         """Renews both daemons while files change. Under the earlier release, the target was the source before."""
         self.swap_roles()
         self.check()
@@ -76,7 +76,8 @@ class Run:
                 writer.join()
             # A file that arrived without a receipt after the last full pass, and is outdated at the first
             # comparison, cannot be told from a local one.
-            self.check(lambda name: node is self.target and name.startswith('busy/'))
+            may_save = node is self.target or (source_first and old_target_conflicts)
+            self.check(lambda name: may_save and name.startswith('busy/'))
             for name in ('recent', 'busy', 'archive/0'):
                 self.work.fill(self.source.tree / name, False)
             self.check()
@@ -231,13 +232,15 @@ def main() -> int:
     parser.add_argument('--burst', type=int, required=True, help='most operations in a round')
     parser.add_argument('--upgrade-from', type=Path,
                         help='start with the programs of this build directory; an even seed renews the source first')
+    parser.add_argument('--old-target-conflicts', action='store_true',
+                        help="the earlier release saves files that change during its source's renewal")
     options = parser.parse_args()
     run = Run(options.profile, options.seed, options.upgrade_from or options.build, options.burst)
     rounds = options.rounds or ROUNDS
     try:
         run.start()
         if options.upgrade_from:
-            run.upgrade(options.build, source_first=options.seed % 2 == 0)
+            run.upgrade(options.build, options.seed % 2 == 0, options.old_target_conflicts)
         run.play(rounds, options.operations)
     except (Violation, ConnectionError) as violation:
         print(*run.work.log, sep='\n')
