@@ -33,7 +33,7 @@ struct member {
 	struct loop *loop;
 	struct peers *peers;
 	struct quorum *quorum;
-	struct server *server;
+	struct control_server *server;
 	struct attribute attribute;
 	unsigned long long digest; /* of all burst messages, in delivery order */
 	long long count, left, size;
@@ -115,7 +115,7 @@ static int begin_burst(struct member *member, const char *arguments)
 	return 0;
 }
 
-static void handle(struct server_request *request, const char *line, void *data)
+static void handle(struct control_request *request, const char *line, void *data)
 {
 	struct member *member = data;
 	char text[64] = "done\n";

@@ -189,7 +189,7 @@ static void say_result(const struct pass_result *result, void *data)
 
 static int pass_run(struct here *here, struct fault *fault)
 {
-	struct pass *started = NULL;
+	struct sync_pass *started = NULL;
 
 	return pass_start(&here->ctx, &here->options, say_result, here, &started, fault);
 }

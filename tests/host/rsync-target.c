@@ -37,7 +37,7 @@ struct here {
 	struct daemon_context ctx;
 	struct log log;
 	struct pass_history history;
-	struct target *target;
+	struct sync_target *target;
 	uint64_t sequence;
 	struct buf line;
 };

@@ -32,8 +32,8 @@
 
 struct serving {
 	struct loop *loop;
-	struct server *server;
-	struct server_request *kept;
+	struct control_server *server;
+	struct control_request *kept;
 	struct loop_timer timer;
 };
 
@@ -45,7 +45,7 @@ static void answer_kept(void *data)
 }
 
 /* "keep" is answered when the next request arrives, or at the latest by the timer of "soon". */
-static void handle(struct server_request *request, const char *line, void *data)
+static void handle(struct control_request *request, const char *line, void *data)
 {
 	struct serving *serving = data;
 

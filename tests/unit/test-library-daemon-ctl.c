@@ -40,7 +40,7 @@ static void on_term(int number, void *data)
 	loop_stop(data);
 }
 
-static void handle(struct server_request *request, const char *line, void *data)
+static void handle(struct control_request *request, const char *line, void *data)
 {
 	control_answer(request, -EINVAL, "no");
 }
@@ -63,7 +63,7 @@ static void start_loose(const struct daemon_ctl *daemon_ctl)
 static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready)
 {
 	struct fault fault = FAULT_INIT;
-	struct server *server = NULL;
+	struct control_server *server = NULL;
 	struct loop *loop = NULL;
 	int fd = -1;
 

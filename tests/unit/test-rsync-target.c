@@ -42,7 +42,7 @@ struct sync_pass {
 struct world {
 	struct rsync_config config;
 	struct daemon_context ctx;
-	struct target *target;
+	struct sync_target *target;
 	uint64_t sequence;
 };
 
