@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Extends text/json.h with access to the members of objects and arrays. An object may be NULL.
- */
+/* Extends text/json.h with access to the members of objects and arrays. An object may be NULL. */
 #pragma once
 
 #include <stdbool.h>

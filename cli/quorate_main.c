@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * quorate(8): the administrator's command for the whole cluster.
- */
+/* quorate(8): the administrator's command for the whole cluster. */
 
 #include "cli/memory.h"
 #include "cli/subcommands.h"

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The subcommands of quorate. Each is defined in NAME/NAME.c.
- */
+/* The subcommands of quorate. Each is defined in NAME/NAME.c. */
 #pragma once
 
 #include <stdio.h>

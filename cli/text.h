@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Matching prefixes, phrases and words in strings.
- */
+/* Matching prefixes, phrases and words in strings. */
 #pragma once
 
 #include <stdbool.h>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Prints the metadata, man page or Markdown reference of the agent that it is linked with.
- */
+/* Prints the metadata, man page or Markdown reference of the agent that it is linked with. */
 
 #include <errno.h>
 #include <stdio.h>

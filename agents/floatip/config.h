@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The parsed parameters of a floatip instance. See params.c for their descriptions.
- */
+/* The parsed parameters of a floatip instance. See params.c for their descriptions. */
 #pragma once
 
 #include "base/inet.h"

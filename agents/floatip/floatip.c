@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * floatip: a cloud's floating address, moved to the active node through the provider's API.
- */
+/* floatip: a cloud's floating address, moved to the active node through the provider's API. */
 
 #include <errno.h>
 #include <limits.h>

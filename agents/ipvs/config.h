@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The parsed parameters of an ipvs resource. params.c defines and describes them.
- */
+/* The parsed parameters of an ipvs resource. params.c defines and describes them. */
 #pragma once
 
 #include <stdbool.h>

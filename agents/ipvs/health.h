@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Derives a monitor's result from its observations. The functions do no I/O.
- */
+/* Derives a monitor's result from its observations. The functions do no I/O. */
 #pragma once
 
 #include <stdbool.h>

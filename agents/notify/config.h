@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The parameters of ocf:quorate:notify. params.c describes each field.
- */
+/* The parameters of ocf:quorate:notify. params.c describes each field. */
 #pragma once
 
 #include "ocf/param.h"

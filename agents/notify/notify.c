@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * notify: translates role changes into keepalived's states and runs its notification scripts.
- */
+/* notify: translates role changes into keepalived's states and runs its notification scripts. */
 
 #include <errno.h>
 #include <poll.h>

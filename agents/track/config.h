@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The parameters of ocf:quorate:track, which params.c describes, and the state of its check.
- */
+/* The parameters of ocf:quorate:track, which params.c describes, and the state of its check. */
 #pragma once
 
 #include "ocf/param.h"

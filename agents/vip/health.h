@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Derives the resource's state and exit reason from a snapshot of the kernel state, without I/O.
- */
+/* Derives the resource's state and exit reason from a snapshot of the kernel state, without I/O. */
 #pragma once
 
 #include "net/addr.h"

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * The parameter table, the values derived from it, and the validation that it cannot express.
- */
+/* The parameter table, the values derived from it, and the validation that it cannot express. */
 
 #include <errno.h>
 #include <linux/rtnetlink.h>

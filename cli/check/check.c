@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * `quorate check`: problems in the configuration and on a host, with the commands that fix them.
- */
+/* `quorate check`: problems in the configuration and on a host, with the commands that fix them. */
 
 #include <errno.h>
 #include <limits.h>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Checks that every node can be fenced.
- */
+/* Checks that every node can be fenced. */
 
 #include <string.h>
 #include <strings.h>

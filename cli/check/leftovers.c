@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Checks for settings that maintenance has left behind and that prevent failover.
- */
+/* Checks for settings that maintenance has left behind and that prevent failover. */
 
 #include <string.h>
 

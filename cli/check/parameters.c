@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Checks resource parameters against their agents' metadata, and against each other.
- */
+/* Checks resource parameters against their agents' metadata, and against each other. */
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The rules of `quorate check`: each examines the input and adds findings.
- */
+/* The rules of `quorate check`: each examines the input and adds findings. */
 #pragma once
 
 #include "base/deadline.h"

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The metadata of the configured agents: their parameters, actions and recommended timeouts.
- */
+/* The metadata of the configured agents: their parameters, actions and recommended timeouts. */
 #pragma once
 
 #include <stddef.h>

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Running the cluster's command-line tools and capturing their output.
- */
+/* Running the cluster's command-line tools and capturing their output. */
 #pragma once
 
 #include <stdbool.h>

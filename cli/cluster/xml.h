@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Navigation in a libxml2 document. The document owns all returned nodes and strings.
- */
+/* Navigation in a libxml2 document. The document owns all returned nodes and strings. */
 #pragma once
 
 #include <stdbool.h>

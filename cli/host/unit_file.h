@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Settings in the syntax of systemd's configuration files (systemd.syntax(7)).
- */
+/* Settings in the syntax of systemd's configuration files (systemd.syntax(7)). */
 #pragma once
 
 #include <stdbool.h>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * `quorate metrics`: the state of the cluster and of this node's daemons, for Prometheus.
- */
+/* `quorate metrics`: the state of the cluster and of this node's daemons, for Prometheus. */
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The summary of a cluster (summary.h) as text, wrapped at 80 columns.
- */
+/* The summary of a cluster (summary.h) as text, wrapped at 80 columns. */
 #pragma once
 
 #include <jansson.h>

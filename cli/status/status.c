@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * `quorate status`: the cluster on one screen.
- */
+/* `quorate status`: the cluster on one screen. */
 
 #include <errno.h>
 #include <signal.h>

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Groups events into failovers: the unplanned loss of a node, and the cluster's response to it.
- */
+/* Groups events into failovers: the unplanned loss of a node, and the cluster's response to it. */
 #pragma once
 
 #include "cli/timeline/events.h"

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * `quorate timeline`: shows recent failovers from Pacemaker's logs.
- */
+/* `quorate timeline`: shows recent failovers from Pacemaker's logs. */
 
 #include <errno.h>
 #include <stdio.h>

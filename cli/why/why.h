@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * `quorate why`: the reason why a resource is not running, or not promoted.
- */
+/* `quorate why`: the reason why a resource is not running, or not promoted. */
 #pragma once
 
 #include "cli/check/findings.h"

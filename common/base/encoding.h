@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Text encodings: UTF-8, UTF-16, Base64 (RFC 4648) and percent-encoding (RFC 3986).
- */
+/* Text encodings: UTF-8, UTF-16, Base64 (RFC 4648) and percent-encoding (RFC 3986). */
 #pragma once
 
 #include <stddef.h>

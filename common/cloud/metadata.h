@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Queries a cloud's metadata service, which describes the instance without credentials.
- */
+/* Queries a cloud's metadata service, which describes the instance without credentials. */
 #pragma once
 
 #include <jansson.h>

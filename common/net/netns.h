@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Named network namespaces: the files that ip-netns(8) creates in /run/netns.
- */
+/* Named network namespaces: the files that ip-netns(8) creates in /run/netns. */
 #pragma once
 
 struct fault;

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The files of a node's instances in the run directory, which are named AGENT-RESOURCE.SUFFIX.
- */
+/* The files of a node's instances in the run directory, which are named AGENT-RESOURCE.SUFFIX. */
 #pragma once
 
 #include <stddef.h>

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The parsed parameters of fence_quorate_redfish. See params.c for their descriptions.
- */
+/* The parsed parameters of fence_quorate_redfish. See params.c for their descriptions. */
 #pragma once
 
 #include "ocf/fence.h"

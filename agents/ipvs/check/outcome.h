@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The outcome of one probe.
- */
+/* The outcome of one probe. */
 #pragma once
 
 #include <stdarg.h>
