@@ -15,7 +15,6 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 #include "cli/why/diagnosis.h"
-#include "cli/why/nodes.h"
 
 #define FIX_SIMULATIONS_MAX 8
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/why/nodes.h"
+/* Causes that exclude individual nodes: their state, location constraints, failures and promotion scores. */
 
 #include <string.h>
 
 #include "cli/text.h"
+#include "cli/why/diagnosis.h"
 #include "ocf/exit.h"
 
 static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlNode *node,

@@ -10,7 +10,6 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 #include "cli/why/diagnosis.h"
-#include "cli/why/nodes.h"
 #include "ocf/call.h"
 
 /*

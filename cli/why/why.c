@@ -14,7 +14,6 @@
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
 #include "cli/why/diagnosis.h"
-#include "cli/why/nodes.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */
 #define VERIFIED_FIXES_MAX 16
