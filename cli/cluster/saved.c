@@ -73,24 +73,18 @@ void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadli
 		cib->tool_support = CIB_NEWER_THAN_TOOLS;
 }
 
-/* The document that state_from_saved_cib() builds in the format of crm_mon. */
-struct crm_mon_document {
-	const struct cib *cib;
-	const xmlNode *root;
-	bool fencing_enabled;
-};
-
-static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
+/* `root` is always that of the document that state_from_saved_cib() builds in the format of crm_mon. */
+static const xmlNode *crm_mon_add_instance(const struct cib *cib, const xmlNode *root,
 					   const struct cib_resource *resource)
 {
 	const xmlNode *instance =
-		xml_add_child(xml_child(to->root, "resources"), "resource", "id", resource->id);
+		xml_add_child(xml_child(root, "resources"), "resource", "id", resource->id);
 	AUTO_BUF struct buf agent = BUF_INIT;
 
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
 		 *resource->provider ? ":" : "", resource->type);
 	xml_set_attr(instance, "resource_agent", agent.data);
-	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(to->cib, resource->element));
+	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(cib, resource->element));
 	return instance;
 }
 
@@ -119,11 +113,11 @@ static bool operation_has_failed(const xmlNode *operation)
 	       code != OCF_DEGRADED_PROMOTED;
 }
 
-static void crm_mon_add_failure(const struct crm_mon_document *to, const char *id, const char *node,
+static void crm_mon_add_failure(const xmlNode *root, const char *id, const char *node,
 				const xmlNode *operation)
 {
 	const xmlNode *failure =
-		xml_add_child(xml_child(to->root, "failures"), "failure", "node", node);
+		xml_add_child(xml_child(root, "failures"), "failure", "node", node);
 	const char *task = xml_attr_or_empty(operation, "operation");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
@@ -136,11 +130,11 @@ static void crm_mon_add_failure(const struct crm_mon_document *to, const char *i
 	xml_set_attr(failure, "exitreason", xml_get_attr(operation, "exit-reason"));
 }
 
-static void crm_mon_add_history(const struct crm_mon_document *to, const char *node,
+static void crm_mon_add_history(const struct cib *cib, const xmlNode *root, const char *node,
 				const xmlNode *history)
 {
 	const struct cib_resource *resource =
-		find_primitive_by_id_prefix(to->cib, xml_attr_or_empty(history, "id"));
+		find_primitive_by_id_prefix(cib, xml_attr_or_empty(history, "id"));
 	const xmlNode *last = NULL, *instance;
 	long code;
 
@@ -152,7 +146,7 @@ static void crm_mon_add_history(const struct crm_mon_document *to, const char *n
 		if (call < 0)
 			continue;
 		if (operation_has_failed(operation))
-			crm_mon_add_failure(to, resource->id, node, operation);
+			crm_mon_add_failure(root, resource->id, node, operation);
 		if (!last || later > 0 ||
 		    (!later && xml_attr_number(operation, "last-rc-change") >=
 				       xml_attr_number(last, "last-rc-change")))
@@ -163,7 +157,7 @@ static void crm_mon_add_history(const struct crm_mon_document *to, const char *n
 		      (code == OCF_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
 		       xml_attr_equals(last, "operation", "migrate_to"))))
 		return;
-	instance = crm_mon_add_instance(to, resource);
+	instance = crm_mon_add_instance(cib, root, resource);
 	xml_set_attr(instance, "role",
 		     code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED ||
 				     xml_attr_equals(last, "operation", "promote") ?
@@ -173,18 +167,18 @@ static void crm_mon_add_history(const struct crm_mon_document *to, const char *n
 	(void)xml_add_child(instance, "node", "name", node);
 }
 
-static void crm_mon_add_attributes(const struct crm_mon_document *to, const char *node,
+static void crm_mon_add_attributes(const struct cib *cib, const xmlNode *root, const char *node,
 				   const xmlNode *state)
 {
 	const xmlNode *attributes =
-		xml_add_child(xml_child(to->root, "node_attributes"), "node", "name", node);
+		xml_add_child(xml_child(root, "node_attributes"), "node", "name", node);
 	const xmlNode *histories =
-		xml_add_child(xml_child(to->root, "node_history"), "node", "name", node);
+		xml_add_child(xml_child(root, "node_history"), "node", "name", node);
 
 	XML_EACH_IN_TREE(pair, xml_child(state, "transient_attributes")) {
 		const char *name = xml_attr_or_empty(pair, "name");
 		const char *id = skip_prefix(name, "fail-count-");
-		const struct cib_resource *failed = id ? find_primitive_by_id_prefix(to->cib, id) :
+		const struct cib_resource *failed = id ? find_primitive_by_id_prefix(cib, id) :
 							 NULL;
 		const char *value = xml_get_attr(pair, "value");
 		const xmlNode *history;
@@ -195,48 +189,48 @@ static void crm_mon_add_attributes(const struct crm_mon_document *to, const char
 		history = xml_add_child(histories, "resource_history", "id", failed->id);
 		xml_set_attr(history, "fail-count", value);
 		xml_set_attr(history, "migration-threshold",
-			     cib_meta_attr(to->cib, failed, "migration-threshold") ?: "INFINITY");
+			     cib_meta_attr(cib, failed, "migration-threshold") ?: "INFINITY");
 	}
 }
 
 /* state is the node's <node_state>, or NULL. */
-static void crm_mon_add_node(const struct crm_mon_document *to, const char *name,
+static void crm_mon_add_node(const struct cib *cib, const xmlNode *root, const char *name,
 			     const xmlNode *state)
 {
-	const xmlNode *node = xml_add_child(xml_child(to->root, "nodes"), "node", "name", name);
+	const xmlNode *node = xml_add_child(xml_child(root, "nodes"), "node", "name", name);
 	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
 	const bool remote = cib_parse_bool(xml_get_attr(state, "remote_node"), false);
 	const bool online = cib_parse_bool(xml_get_attr(state, "in_ccm"), remote) &&
 			    (remote || xml_attr_equals(state, "crmd", "online"));
-	const bool unclean = !online && to->fencing_enabled &&
+	const bool unclean = !online && cib_parse_bool(cib_fencing_option(cib, "enabled"), true) &&
 			     xml_attr_equals(state, "expected", "member");
 
 	xml_set_attr(node, "type", remote ? "remote" : "member");
 	set_bool_attribute(node, "online", online);
 	set_bool_attribute(node, "unclean", unclean);
-	set_bool_attribute(node, "standby", cib_node_attr_nvpair_if_true(to->cib, name, "standby"));
+	set_bool_attribute(node, "standby", cib_node_attr_nvpair_if_true(cib, name, "standby"));
 	set_bool_attribute(node, "maintenance",
-			   cib_node_attr_nvpair_if_true(to->cib, name, "maintenance"));
-	crm_mon_add_attributes(to, name, state);
+			   cib_node_attr_nvpair_if_true(cib, name, "maintenance"));
+	crm_mon_add_attributes(cib, root, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
-		crm_mon_add_history(to, name, history);
+		crm_mon_add_history(cib, root, name, history);
 }
 
-static void crm_mon_add_configuration(const struct crm_mon_document *to)
+static void crm_mon_add_configuration(const struct cib *cib, const xmlNode *root)
 {
-	const struct cib *cib = to->cib;
-	const xmlNode *summary = xml_add_child(to->root, "summary", NULL, NULL);
+	const xmlNode *summary = xml_add_child(root, "summary", NULL, NULL);
 	const xmlNode *options = xml_add_child(summary, "cluster_options", "no-quorum-policy",
 					       cib_option(cib, "no-quorum-policy"));
-	const xmlNode *bans = xml_add_child(to->root, "bans", NULL, NULL);
+	const xmlNode *bans = xml_add_child(root, "bans", NULL, NULL);
 
-	set_bool_attribute(options, "stonith-enabled", to->fencing_enabled);
+	set_bool_attribute(options, "stonith-enabled",
+			   cib_parse_bool(cib_fencing_option(cib, "enabled"), true));
 	set_bool_attribute(options, "maintenance-mode",
 			   cib_parse_bool(cib_option(cib, "maintenance-mode"), false));
 	set_bool_attribute(options, "stop-all-resources",
 			   cib_parse_bool(cib_option(cib, "stop-all-resources"), false));
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		(void)crm_mon_add_instance(to, primitive);
+		(void)crm_mon_add_instance(cib, root, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const xmlNode *ban =
 			cib_parse_score(xml_get_attr(location, "score")) == -CIB_INFINITY ?
@@ -260,18 +254,16 @@ int state_from_saved_cib(const struct cib *cib, struct fault *fault,
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = xml_parse("the state", empty, strlen(empty), fault, &document);
 	const xmlNode *root = xmlDocGetRootElement(document);
-	const struct crm_mon_document to = {
-		cib, root, cib_parse_bool(cib_fencing_option(cib, "enabled"), true)};
 
 	if (r)
 		return r;
-	crm_mon_add_configuration(&to);
+	crm_mon_add_configuration(cib, root);
 	XML_EACH(state, cib->status, "node_state")
-		crm_mon_add_node(&to, xml_attr_or_empty(state, "uname"), state);
+		crm_mon_add_node(cib, root, xml_attr_or_empty(state, "uname"), state);
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (!xml_find_child(xml_child(root, "nodes"), "node", "name",
 				    xml_attr_or_empty(node, "uname")))
-			crm_mon_add_node(&to, xml_attr_or_empty(node, "uname"), NULL);
+			crm_mon_add_node(cib, root, xml_attr_or_empty(node, "uname"), NULL);
 	xml_print(root, NULL, NULL, &text);
 	if (buf_error(&text))
 		return fault_no_memory(fault);

@@ -158,16 +158,16 @@ static int simulate_move_to_candidate(const struct move *move,
 				      const struct move_constraint *constraint, const char *without,
 				      struct fault *fault, struct placement *ret_end)
 {
-	const struct placement_change add = {constraint->xml.data, {MOVE_CONSTRAINT_ID, without}};
-	const struct placement_change remove = {NULL, {MOVE_CONSTRAINT_ID, NULL}};
+	const char *const omitted_ids[] = {MOVE_CONSTRAINT_ID, without, NULL};
 	AUTO_PLACEMENT struct placement moved = PLACEMENT_INIT;
-	int r = placement_simulate(move->before, &add, fault, &moved);
+	int r = placement_simulate(move->before, constraint->xml.data, omitted_ids, fault, &moved);
 
 	if (r)
 		return r;
 	if (!move_has_arrived(move, &moved.state))
 		return RESOURCE_NOT_MOVED;
-	r = placement_simulate(&moved, &remove, fault, ret_end);
+	r = placement_simulate(&moved, NULL, (const char *const[]){MOVE_CONSTRAINT_ID, NULL}, fault,
+			       ret_end);
 	if (r)
 		return r;
 	return move_has_arrived(move, &ret_end->state) ? RESOURCE_STAYS_ON_CANDIDATE :

@@ -99,26 +99,22 @@ static void swap_promotion_scores(const struct cluster_state *before, struct pla
 	}
 }
 
-static bool change_omits_constraint(const xmlNode *node, const void *context)
+static bool change_omits_constraint(const xmlNode *node, const void *omitted_ids)
 {
-	const struct placement_change *change = context;
-
-	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_ids); i++)
-		if (change->omitted_ids[i] && xml_has_tag(node->parent, "constraints") &&
-		    xml_attr_equals(node, "id", change->omitted_ids[i]))
+	for (const char *const *id = omitted_ids; *id; id++)
+		if (xml_has_tag(node->parent, "constraints") && xml_attr_equals(node, "id", *id))
 			return true;
 	return false;
 }
 
-static int print_changed_cib(const struct cib *cib, const struct placement_change *change,
-			     struct fault *fault, struct buf *text)
+static int print_changed_cib(const struct cib *cib, const char *added_xml,
+			     const char *const omitted_ids[], struct fault *fault, struct buf *text)
 {
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
 
-	xml_print(cib->root, change_omits_constraint, change,
-		  change->added_constraint_xml ? &copy : text);
-	if (!change->added_constraint_xml)
+	xml_print(cib->root, change_omits_constraint, omitted_ids, added_xml ? &copy : text);
+	if (!added_xml)
 		return 0;
 	/* xml_print() writes every end tag, and escapes "<" elsewhere. */
 	end = strstr(copy.data, "</constraints>");
@@ -126,12 +122,13 @@ static int print_changed_cib(const struct cib *cib, const struct placement_chang
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM,
 				 "cannot add a constraint to the copy of the CIB");
 	buf_add(text, copy.data, (size_t)(end - copy.data));
-	buf_addf(text, "%s%s", change->added_constraint_xml, end);
+	buf_addf(text, "%s%s", added_xml, end);
 	return 0;
 }
 
-int placement_simulate(const struct placement *from, const struct placement_change *change,
-		       struct fault *fault, struct placement *ret_placement)
+int placement_simulate(const struct placement *from, const char *added_xml,
+		       const char *const omitted_ids[], struct fault *fault,
+		       struct placement *ret_placement)
 {
 	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	AUTO_BUF struct buf text = BUF_INIT, result = BUF_INIT;
@@ -139,7 +136,7 @@ int placement_simulate(const struct placement *from, const struct placement_chan
 	const char *const argv[] = {"crm_simulate", "--quiet",	     "--simulate", "--xml-file",
 				    input_path,	    "--save-output", output_path,  NULL};
 	AUTO_CLOSE int input = -1, output = -1;
-	int r = print_changed_cib(&from->cib, change, fault, &text);
+	int r = print_changed_cib(&from->cib, added_xml, omitted_ids, fault, &text);
 
 	if (r)
 		return r;
@@ -225,9 +222,9 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 int move_would_reach_target(const struct move *move, const struct placement *now,
 			    const char *without, struct fault *fault)
 {
-	const struct placement_change change = {NULL, {without, NULL}};
+	const char *const omitted_ids[] = {without, NULL};
 	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
-	const int r = placement_simulate(now, &change, fault, &next);
+	const int r = placement_simulate(now, NULL, omitted_ids, fault, &next);
 
 	if (r)
 		return r;

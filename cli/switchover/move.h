@@ -22,18 +22,15 @@ struct placement {
 /* The functions that return an int return 0, or -errno with the fault set. */
 int placement_read(struct fault *fault, struct placement *ret_placement);
 
-struct placement_change {
-	const char *added_constraint_xml; /* or NULL */
-	const char *omitted_ids[2];	  /* of constraints, or NULL */
-};
-
 /*
  * Runs Pacemaker's scheduler on a changed copy of the CIB, and returns the result of the transition. If the
  * transition moves a promoted role, the higher of the two promotion scores moves with it, as the agent would
- * arrange.
+ * arrange. The copy gains the constraint added_xml, unless that is NULL, and lacks the constraints that
+ * omitted_ids lists up to its first NULL.
  */
-int placement_simulate(const struct placement *from, const struct placement_change *change,
-		       struct fault *fault, struct placement *ret_placement);
+int placement_simulate(const struct placement *from, const char *added_xml,
+		       const char *const omitted_ids[], struct fault *fault,
+		       struct placement *ret_placement);
 
 void placement_release(struct placement *placement);
 

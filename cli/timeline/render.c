@@ -95,11 +95,6 @@ json_t *timeline_to_json(const struct events *events, const struct failovers *fa
 			 "earlier_failovers", (json_int_t)first, "failovers", list);
 }
 
-struct chart {
-	xmlNode *svg_root;
-	int current_row;
-};
-
 static void svg_set_int(xmlNode *node, const char *name, long long value)
 {
 	char text[24];
@@ -108,36 +103,37 @@ static void svg_set_int(xmlNode *node, const char *name, long long value)
 	xml_set_attr(node, name, text);
 }
 
-static void chart_draw_text(const struct chart *chart, long long x, const char *text)
+static void chart_draw_text(xmlNode *root, int row, long long x, const char *text)
 {
-	xmlNode *node = xmlNewTextChild(chart->svg_root, NULL, BAD_CAST "text", BAD_CAST text);
+	xmlNode *node = xmlNewTextChild(root, NULL, BAD_CAST "text", BAD_CAST text);
 
 	svg_set_int(node, "x", x);
-	svg_set_int(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
+	svg_set_int(node, "y", (row + 1) * CHART_ROW_HEIGHT - 6);
 }
 
 /* Times are milliseconds since the loss was detected; `last` is the right edge of the chart. */
-static void chart_draw_step(const struct chart *chart, const struct event *step, long long from,
+static void chart_draw_step(xmlNode *root, int row, const struct event *step, long long from,
 			    long long to, long long last)
 {
 	AUTO_BUF struct buf label = BUF_INIT;
 	const long long left = from * CHART_BARS_WIDTH / last;
 	const long long right = to * CHART_BARS_WIDTH / last;
-	xmlNode *bar = xmlNewChild(chart->svg_root, NULL, BAD_CAST "rect", NULL);
+	xmlNode *bar = xmlNewChild(root, NULL, BAD_CAST "rect", NULL);
 	char time[32];
 
 	describe_failover_step(step, &label);
-	chart_draw_text(chart, CHART_LABEL_X, label.data);
+	chart_draw_text(root, row, CHART_LABEL_X, label.data);
 	svg_set_int(bar, "x", CHART_BARS_X + left);
-	svg_set_int(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
+	svg_set_int(bar, "y", row * CHART_ROW_HEIGHT + 4);
 	svg_set_int(bar, "width", right > left ? right - left : 1);
 	svg_set_int(bar, "height", CHART_ROW_HEIGHT - 8);
 	xml_set_attr(bar, "fill", failover_step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
-	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
+	chart_draw_text(root, row, CHART_BARS_X + right + 6, time);
 }
 
-static void chart_draw_failover(struct chart *chart, const struct failover *failover)
+/* Draws a failover and an empty row, starting at that row. Returns the next row. */
+static int chart_draw_failover(xmlNode *root, int row, const struct failover *failover)
 {
 	const size_t count = failover->step_count;
 	const long long start = failover->first_event.time_ms;
@@ -147,39 +143,35 @@ static void chart_draw_failover(struct chart *chart, const struct failover *fail
 	long long before = 0;
 
 	failover_title(failover, &title);
-	chart_draw_text(chart, CHART_LABEL_X, title.data);
-	chart->current_row++;
+	chart_draw_text(root, row++, CHART_LABEL_X, title.data);
 	for (size_t i = 0; i < count; i++) {
 		const long long at = failover->steps[i].time_ms - start;
 
-		chart_draw_step(chart, &failover->steps[i], before, at, last > 0 ? last : 1);
+		chart_draw_step(root, row++, &failover->steps[i], before, at, last > 0 ? last : 1);
 		before = at;
-		chart->current_row++;
 	}
-	if (remark) {
-		chart_draw_text(chart, CHART_LABEL_X, remark);
-		chart->current_row++;
-	}
-	chart->current_row++;
+	if (remark)
+		chart_draw_text(root, row++, CHART_LABEL_X, remark);
+	return row + 1;
 }
 
 int chart_draw(const struct failovers *failovers, size_t max_count, struct buf *svg)
 {
 	const size_t first = failovers->count > max_count ? failovers->count - max_count : 0;
 	xmlDoc *document = xmlNewDoc(BAD_CAST "1.0");
-	struct chart chart = {.svg_root = xmlNewNode(NULL, BAD_CAST "svg")};
+	xmlNode *root = xmlNewNode(NULL, BAD_CAST "svg");
 	xmlChar *text = NULL;
-	int length = 0;
+	int length = 0, rows = 0;
 
-	if (document && chart.svg_root) {
-		(void)xmlDocSetRootElement(document, chart.svg_root);
-		xml_set_attr(chart.svg_root, "xmlns", "http://www.w3.org/2000/svg");
-		xml_set_attr(chart.svg_root, "font-family", "sans-serif");
-		svg_set_int(chart.svg_root, "font-size", 13);
+	if (document && root) {
+		(void)xmlDocSetRootElement(document, root);
+		xml_set_attr(root, "xmlns", "http://www.w3.org/2000/svg");
+		xml_set_attr(root, "font-family", "sans-serif");
+		svg_set_int(root, "font-size", 13);
 		for (size_t i = first; i < failovers->count; i++)
-			chart_draw_failover(&chart, &failovers->items[i]);
-		svg_set_int(chart.svg_root, "width", CHART_WIDTH);
-		svg_set_int(chart.svg_root, "height", chart.current_row * CHART_ROW_HEIGHT);
+			rows = chart_draw_failover(root, rows, &failovers->items[i]);
+		svg_set_int(root, "width", CHART_WIDTH);
+		svg_set_int(root, "height", rows * CHART_ROW_HEIGHT);
 		xmlDocDumpFormatMemory(document, &text, &length, 1);
 	}
 	if (text)
