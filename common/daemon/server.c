@@ -220,8 +220,12 @@ int control_server_open(struct loop *loop, const char *path,
 	AUTO_CLOSE int fd = server ? reexec_take_fd("socket") : -1;
 	int r = server ? 0 : -ENOMEM;
 
-	if (!r && (fd < 0 || lstat(path, &server->socket_stat) < 0))
+	if (!r && (fd < 0 || lstat(path, &server->socket_stat) < 0)) {
+		const int inherited = TAKE_FD(fd);
+
 		r = control_server_bind(path, &server->socket_stat, &fd);
+		cleanup_close(&inherited); /* only now, because its queued clients reconnect */
+	}
 	if (!r)
 		r = loop_watch(loop, fd, POLLIN, control_server_accept, server);
 	if (r)

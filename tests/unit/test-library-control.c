@@ -26,6 +26,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/control.h"
+#include "daemon/handover.h"
 #include "daemon/loop.h"
 #include "daemon/server.h"
 #include "scratch.h"
@@ -249,6 +250,26 @@ static void test_control_server_rejects_empty_and_oversized_requests(void **stat
 	end(pid);
 }
 
+static void test_control_server_closes_inherited_socket_without_file(void **state)
+{
+	const char *path = scratch_path(*state, "socket");
+	struct reexec_state handover = REEXEC_STATE_INIT;
+	struct control_server *server = NULL;
+	AUTO_LOOP struct loop *loop = NULL;
+
+	assert_int_equal(loop_new(&loop, NULL), 0);
+	assert_int_equal(control_server_open(loop, path, handle, NULL, &server, NULL), 0);
+	control_server_pass_to_reexec(&server, &handover);
+	assert_int_equal(setenv(REEXEC_ENV_VAR, handover.key_value_pairs.data, 1), 0);
+	buf_release(&handover.key_value_pairs);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(control_server_open(loop, path, handle, NULL, &server, NULL), 0);
+	assert_int_equal(unsetenv(REEXEC_ENV_VAR), 0);
+	assert_int_equal(fcntl(handover.fds[0], F_GETFD), -1);
+	(void)close(connect_raw(path, "ping\n"));
+	control_server_close(&server);
+}
+
 static void expect_answer(const char *bytes, int result, int code, const char *text)
 {
 	size_t offset = 4711;
@@ -292,6 +313,7 @@ int main(void)
 		TEST(test_control_server_serves_clients_up_to_the_limit),
 		TEST(test_control_server_survives_client_disconnect),
 		TEST(test_control_server_rejects_empty_and_oversized_requests),
+		TEST(test_control_server_closes_inherited_socket_without_file),
 		cmocka_unit_test(test_parses_control_socket_requests_and_responses),
 	};
 
