@@ -15,7 +15,7 @@
 #include "base/file.h"
 #include "base/line.h"
 
-static int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret)
+int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret)
 {
 	size_t capacity = length + 1;
 	void *text =

@@ -48,6 +48,8 @@ const char *secret_password_warning(const char *password);
  */
 int secret_check_no_bom(const char *path, struct fault *fault);
 
+/* Allocates zeroed memory for `length` bytes and a NUL. Returns 0, or -ENOMEM with the fault set. */
+int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret);
 int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret);
 void secret_wipe(struct secret *secret);
 

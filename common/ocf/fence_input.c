@@ -5,44 +5,29 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdbool.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/encoding.h"
 #include "base/fault.h"
+#include "base/secret.h"
 #include "ocf/agent.h"
 
 #define FENCE_PARAM_NAME_MAX 64
 #define INPUT_WHITESPACE " \t\r\f\v"
 #define FENCE_INPUT_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
 
-static int fence_input_allocate(struct fence_input *input)
-{
-	void *pairs;
-
-	if (input->pairs)
-		return 0;
-	pairs = mmap(NULL, FENCE_INPUT_BUFFER_SIZE, PROT_READ | PROT_WRITE,
-		     MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	if (pairs == MAP_FAILED)
-		return -ENOMEM;
-	(void)madvise(pairs, FENCE_INPUT_BUFFER_SIZE, MADV_DONTDUMP);
-	input->pairs = pairs;
-	return 0;
-}
-
 int fence_input_add(struct fence_input *input, const char *name, const char *value, size_t length)
 {
 	const size_t name_length = strlen(name);
+	struct secret memory = {input->pairs, FENCE_INPUT_BUFFER_SIZE};
 	char *to;
-	int r;
 
 	if (!name_length || name_length >= FENCE_PARAM_NAME_MAX)
 		return -EINVAL;
-	r = fence_input_allocate(input);
-	if (r)
-		return r;
+	if (!memory.text && secret_allocate(FENCE_INPUT_BUFFER_SIZE - 1, NULL, &memory))
+		return -ENOMEM;
+	input->pairs = memory.text;
 	if (length > FENCE_INPUT_MAX - 2 ||
 	    name_length + length + 2 > FENCE_INPUT_MAX - input->length)
 		return -E2BIG;
@@ -139,18 +124,19 @@ static int input_read_all(char *text, int fd, const struct deadline *deadline, s
 int fence_input_read(struct fence_input *input, int fd, const struct deadline *deadline,
 		     struct fault *fault)
 {
-	AUTO_FENCE_INPUT struct fence_input raw = FENCE_INPUT_INIT, text = FENCE_INPUT_INIT;
+	AUTO_SECRET struct secret raw = SECRET_INIT, decoded = SECRET_INIT;
 	int length;
 
-	if (fence_input_allocate(&raw) || fence_input_allocate(&text))
-		return fault_no_memory(fault);
-	length = input_read_all(raw.pairs, fd, deadline, fault);
+	if (secret_allocate(FENCE_INPUT_MAX, fault, &raw) ||
+	    secret_allocate(FENCE_INPUT_BUFFER_SIZE - 1, fault, &decoded))
+		return -ENOMEM;
+	length = input_read_all(raw.text, fd, deadline, fault);
 	if (length < 0)
 		return length;
-	if (encoding_to_utf8(raw.pairs, (size_t)length, text.pairs))
+	if (encoding_to_utf8(raw.text, (size_t)length, decoded.text))
 		return fault_set(fault, FAULT_ARGS, -EILSEQ,
 				 "the input is not valid text: save it as UTF-8");
-	if (fence_input_parse(input, text.pairs, strlen(text.pairs)))
+	if (fence_input_parse(input, decoded.text, strlen(decoded.text)))
 		return fault_set(fault, FAULT_ARGS, -E2BIG, "the input is too long");
 	return 0;
 }
@@ -198,9 +184,6 @@ const char *fence_input_get(const char *name, const void *context)
 
 void fence_input_release(struct fence_input *input)
 {
-	if (input->pairs) {
-		explicit_bzero(input->pairs, FENCE_INPUT_BUFFER_SIZE);
-		(void)munmap(input->pairs, FENCE_INPUT_BUFFER_SIZE);
-	}
+	secret_wipe(&(struct secret){input->pairs, FENCE_INPUT_BUFFER_SIZE});
 	*input = FENCE_INPUT_INIT;
 }
