@@ -138,3 +138,15 @@ bool line_is_key_value_list(const char *text)
 	}
 	return true;
 }
+
+bool word_list_contains(const char *list, const char *separators, const char *word)
+{
+	while (*(list += strspn(list, separators))) {
+		const size_t length = strcspn(list, separators);
+
+		if (length == strlen(word) && !strncmp(list, word, length))
+			return true;
+		list += length;
+	}
+	return false;
+}

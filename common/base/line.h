@@ -43,3 +43,6 @@ size_t utf8_truncated_length(const char *text, size_t limit);
  * releases keeps working during an upgrade.
  */
 bool line_is_key_value_list(const char *text);
+
+/* Returns whether the list, split at any of the separators, contains the word. Skips empty items. */
+bool word_list_contains(const char *list, const char *separators, const char *word);

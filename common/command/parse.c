@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/line.h"
 
 #define PARSE_OPTIONS_MAX 32
 #define GETOPT_OPERAND 1	   /* what getopt_long returns for an operand */
@@ -100,19 +101,6 @@ static void parse_add_operand(struct command_line *line, const char *word)
 	line->operands[line->operand_count++] = word;
 }
 
-static bool is_valid_choice(const char *choices, const char *word)
-{
-	for (const char *at = choices;; at++) {
-		const size_t length = strcspn(at, "|");
-
-		if (length == strlen(word) && !strncmp(at, word, length))
-			return true;
-		at += length;
-		if (!*at)
-			return false;
-	}
-}
-
 /* code is what getopt_long returned for the rejected word. */
 static int reject_option(const struct option_table *table, int code, const char *word,
 			 struct fault *fault)
@@ -153,7 +141,7 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		if (option == &help_option || option == &version_option)
 			return option == &help_option ? PARSED_SHOW_HELP : PARSED_SHOW_VERSION;
 		if (optarg && option_has_choices(option) &&
-		    !is_valid_choice(option->value_placeholder, optarg))
+		    !word_list_contains(option->value_placeholder, "|", optarg))
 			return fault_set(fault, FAULT_ARGS, -EINVAL,
 					 "invalid value '%s' for --%s: expected %s", optarg,
 					 option->name, option->value_placeholder);

@@ -10,6 +10,7 @@
 #include "base/deadline.h"
 #include "base/encoding.h"
 #include "base/fault.h"
+#include "base/line.h"
 #include "base/secret.h"
 #include "ocf/agent.h"
 
@@ -143,12 +144,9 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 
 static bool is_known_param_name(const struct agent *agent, const char *name)
 {
-	static const char *const passed[] = {"agent",  "name",		"nodename",
-					     "nodeid", "pcmk_host_map", "pcmk_host_list"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(passed); i++)
-		if (!strcmp(name, passed[i]))
-			return true;
+	if (word_list_contains("agent name nodename nodeid pcmk_host_map pcmk_host_list", " ",
+			       name))
+		return true;
 	for (const struct param *p = agent->params; p->name; p++) {
 		size_t i = 0;
 

@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/hash.h"
+#include "base/line.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
@@ -41,19 +42,6 @@ struct fencing_constraints {
 	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
 
-/* Returns whether a list that is separated by commas or spaces contains the word. */
-static bool word_list_contains(const char *list, const char *word)
-{
-	while (*(list += strspn(list, ", "))) {
-		const size_t length = strcspn(list, ", ");
-
-		if (length == strlen(word) && !strncmp(list, word, length))
-			return true;
-		list += length;
-	}
-	return false;
-}
-
 const char *fence_device_param(const struct fence_device *device, const char *name)
 {
 	const struct fence_input params = {device->params.data, device->params.length, 0};
@@ -74,7 +62,7 @@ const char *fence_device_host_argument(const struct fence_device *device)
 static bool param_is_passed_to_agent(const char *name)
 {
 	return strncmp(name, "pcmk_", 5) != 0 &&
-	       !word_list_contains("action provides stonith_timeout nodename nodeid", name);
+	       !word_list_contains("action provides stonith_timeout nodename nodeid", " ", name);
 }
 
 /* Appends a parameter. plug_namespace_hash is a sum, so the parameters' order does not matter. */
@@ -89,7 +77,7 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 		return;
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
-	    !word_list_contains(PARAMS_NOT_AFFECTING_PLUGS, name))
+	    !word_list_contains(PARAMS_NOT_AFFECTING_PLUGS, " ", name))
 		device->plug_namespace_hash += hash_update(hash_text(name), value, strlen(value));
 }
 
@@ -138,7 +126,7 @@ static const char *device_effective_plug(const struct fence_device *device, cons
 
 	if (plug)
 		return plug;
-	if (argument && word_list_contains("plug port", argument))
+	if (argument && word_list_contains("plug port", " ", argument))
 		return mapped;
 	return fence_device_param(device, "port") ?: "";
 }
@@ -280,7 +268,7 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 
 	FOR_EACH_PACKED_STRING(target, cluster->levels.data, cluster->levels.length, 3) {
 		const char *pattern = skip_packed_strings(target, 1);
-		const bool used = word_list_contains(skip_packed_strings(target, 2),
+		const bool used = word_list_contains(skip_packed_strings(target, 2), ", ",
 						     mapping->device->id.data);
 
 		if (!*target && !*pattern) {
