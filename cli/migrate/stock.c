@@ -385,6 +385,7 @@ static void set_mysql_node_list(struct agent_conversion *change)
 {
 	struct plan *plan = change->plan;
 	const char *names = old_agent_parameter(change, "node_list"), *list = "";
+	AUTO_FREE char *words = NULL;
 
 	if (!names) {
 		names = "";
@@ -397,12 +398,9 @@ static void set_mysql_node_list(struct agent_conversion *change)
 			"node_list is derived from the cluster's nodes (%s); check that each has a database",
 			names);
 	}
-	for (names += strspn(names, " \t\n"); *names; names += strspn(names, " \t\n")) {
-		const char *name = plan_sprintf(plan, "%.*s", (int)strcspn(names, " \t\n"), names);
-
+	words = xstrdup(names);
+	for (char *rest = words, *name; (name = strtok_r(rest, " \t\n", &rest));)
 		list = plan_append_word(plan, list, format_node_list_entry(change, name));
-		names += strcspn(names, " \t\n");
-	}
 	set_new_agent_parameter(change, "node_list", list);
 }
 
@@ -557,12 +555,11 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 static const char *options_without_secrets(struct plan *plan, const char *options)
 {
 	static const char *const marks[] = {"pass", "auth", "secret", "token", "filekey"};
+	AUTO_FREE char *words = xstrdup(options);
 	const char *kept = "";
 	bool secret = false;
 
-	for (options += strspn(options, " \t\n"); *options; options += strspn(options, " \t\n")) {
-		const int length = (int)strcspn(options, " \t\n");
-		const char *word = plan_sprintf(plan, "%.*s", length, options);
+	for (char *rest = words, *word; (word = strtok_r(rest, " \t\n", &rest));) {
 		const char *name = plan_sprintf(plan, "%.*s", (int)strcspn(word, "="), word);
 
 		secret = secret && !starts_with(word, "--");
@@ -570,7 +567,6 @@ static const char *options_without_secrets(struct plan *plan, const char *option
 			secret = secret || strcasestr(name, marks[i]);
 		if (!secret)
 			kept = plan_append_word(plan, kept, word);
-		options += length;
 	}
 	return kept;
 }
@@ -671,13 +667,9 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 }
 
 static void print_script_step(struct buf *text, int *number, const char *title,
-			      const struct buf *commands)
+			      const char *commands)
 {
-	buf_addf(text, "\n# %d. %s\n", ++*number, title);
-	if (commands && buf_error(commands))
-		text->error = buf_error(commands);
-	else if (commands)
-		buf_adds(text, commands->data);
+	buf_addf(text, "\n# %d. %s\n%s", ++*number, title, commands);
 }
 
 /* The subshell keeps `set -e` from closing an interactive shell that the script is pasted into. */
@@ -688,20 +680,19 @@ static void print_conversion_script(const struct conversion_script *script, stru
 	buf_adds(
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
-	print_script_step(text, &number, "Prepare manually:", NULL);
-	buf_addf(text, "#    - Install Quorate on every node.\n%s", script->prepare_step.data);
+	print_script_step(text, &number,
+			  "Prepare manually:", "#    - Install Quorate on every node.\n");
+	buf_adds(text, script->prepare_step.data);
 	print_script_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-			  &script->validate_step);
-	print_script_step(text, &number, "Save the configuration, which may contain passwords.",
-			  NULL);
-	buf_adds(
-		text,
+			  script->validate_step.data);
+	print_script_step(
+		text, &number, "Save the configuration, which may contain passwords.",
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
 	if (script->verify_stopped_step.length) {
 		print_script_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
-			&script->stop_step);
+			script->stop_step.data);
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
@@ -710,10 +701,11 @@ static void print_conversion_script(const struct conversion_script *script, stru
 	print_script_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
-		&script->change_step);
+		script->change_step.data);
 	buf_adds(text, "crm_resource --wait\n");
 	if (script->start_step.length)
-		print_script_step(text, &number, "Start with the new agents.", &script->start_step);
+		print_script_step(text, &number, "Start with the new agents.",
+				  script->start_step.data);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -760,7 +752,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_agent_type));
 		convert_stock_resource(&change, agent, &script);
 	}
-	if (buf_error(&script.prepare_step) || buf_error(&script.verify_stopped_step) ||
+	if (buf_error(&script.prepare_step) || buf_error(&script.validate_step) ||
+	    buf_error(&script.stop_step) || buf_error(&script.verify_stopped_step) ||
 	    buf_error(&script.change_step) || buf_error(&script.start_step))
 		return -ENOMEM;
 	if (script.change_step.length)
