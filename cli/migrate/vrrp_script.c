@@ -196,7 +196,7 @@ static void track_set_command(struct track_conversion *track, const char *comman
 	track->resource.monitor_timeout = format_duration(plan, timeout + TRACK_TIMEOUT_MARGIN_MS);
 }
 
-static const char *convert_track_script(struct track_conversion *track)
+static const char *convert_track_script(struct track_conversion *track, const char *tracked)
 {
 	struct plan *plan = track->plan;
 	const json_t *script = block_find_line(track->definition, "script");
@@ -219,7 +219,7 @@ static const char *convert_track_script(struct track_conversion *track)
 					    track->peer->file_lines));
 	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
 	mark_line_converted(init_fail);
-	return line_word(track->line, 0);
+	return tracked;
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
@@ -241,12 +241,7 @@ static const char *track_set_link_check_command(struct track_conversion *track, 
 	return plan_sprintf(track->plan, "%s-link", name);
 }
 
-static const char *convert_track_interface(struct track_conversion *track)
-{
-	return track_set_link_check_command(track, line_word(track->line, 0));
-}
-
-static const char *convert_track_process(struct track_conversion *track)
+static const char *convert_track_process(struct track_conversion *track, const char *tracked)
 {
 	const json_t *process = block_find_line(track->definition, "process");
 	const char *name = line_word(process, 1), *slash = strrchr(name, '/');
@@ -261,16 +256,16 @@ static const char *convert_track_process(struct track_conversion *track)
 		line_warnf(
 			track->plan, process,
 			"the path and arguments of process are not carried over: the check matches the process name");
-	return line_word(track->line, 0);
+	return tracked;
 }
 
 static const struct track_kind {
 	const char *block_keyword, *definition_keyword;
 
 	/* Fills in the check. Returns a name for the resource, or NULL if there is nothing to run. */
-	const char *(*convert)(struct track_conversion *track);
+	const char *(*convert)(struct track_conversion *track, const char *tracked);
 } track_kinds[] = {
-	{"track_interface", NULL, convert_track_interface},
+	{"track_interface", NULL, track_set_link_check_command},
 	{"track_script", "vrrp_script", convert_track_script},
 	{"track_process", "vrrp_track_process", convert_track_process},
 };
@@ -390,7 +385,7 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 	if (!kind->definition_keyword && !tracker.weight &&
 	    !strcmp(name, block_keyword_value(track->vrrp_block, "interface")))
 		return; /* keepalived ignores the line; see add_implicit_link_trackers() */
-	id = kind->convert(track);
+	id = kind->convert(track, name);
 	if (!id) {
 		line_warnf(track->plan, track->line,
 			   "%s is not carried over: there is no usable %s of that name", name,
