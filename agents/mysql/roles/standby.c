@@ -83,7 +83,10 @@ static int standby_load_copied_position(struct context *ctx)
 	else
 		r = replica_reset_gtid_history(ctx, history ? history : "",
 					       position ? position : "");
-	return r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0) ? r : -errno;
+	if (r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0))
+		return r;
+	return fault_set_errno(ctx->fault, -errno, "cannot remove %s/" STAGING_COPY_INFO_FILE,
+			       datadir);
 }
 
 int standby_adopt_running_server(struct context *ctx)
