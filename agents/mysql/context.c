@@ -558,10 +558,10 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 	buf_addf(&query, "SELECT %s(", ctx->dialect->gtid_wait_function);
 	sql_quote(&query, text.data);
 	buf_addf(&query, ", %d.%03d) AS late", left / 1000, left % 1000);
-	r = buf_error(&query);
-	if (!r)
-		r = node ? context_query_peer(ctx, node, ms, query.data, &rows) :
-			   sql_query(ctx->sql, &wait, ctx->fault, &rows, "%s", query.data);
+	if (buf_error(&text) || buf_error(&query))
+		return fault_no_memory(ctx->fault);
+	r = node ? context_query_peer(ctx, node, ms, query.data, &rows) :
+		   sql_query(ctx->sql, &wait, ctx->fault, &rows, "%s", query.data);
 	if (r || !rows_number(&rows, 0, "late", -1))
 		return r;
 	return fault_set(ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
