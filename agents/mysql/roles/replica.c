@@ -355,6 +355,8 @@ static int replica_replay_relay_log(struct context *ctx)
 	if (r || !relay.missing_gtid_count)
 		return r;
 	sql_quote(&file, basename(relay.first_missing_file));
+	if (buf_error(&file))
+		return fault_no_memory(ctx->fault);
 	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64,
 		    relay.first_missing_file, relay.first_missing_offset);
 	replica_record_target_position(ctx, &relay.received_gtids);
