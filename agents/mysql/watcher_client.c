@@ -155,16 +155,15 @@ int watcher_client_disable_semisync(struct call *call, const struct deadline *de
 		"cannot release stalled commits: neither the server nor the watcher answers");
 }
 
-size_t watcher_client_query_votes(const struct call *call, const struct deadline *deadline,
-				  enum gtid_flavour flavour,
+size_t watcher_client_query_votes(const struct context *ctx,
 				  struct peer_report reports[NODE_NAMES_MAX])
 {
-	const struct deadline wait = deadline_capped(deadline, SLOW_REQUEST_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&ctx->deadline, SLOW_REQUEST_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (watcher_client_query(call, "votes", wait, &answer, NULL))
+	if (watcher_client_query(ctx->call, "votes", wait, &answer, NULL))
 		return 0;
-	return peer_report_parse_lines(answer.data, flavour, reports);
+	return peer_report_parse_lines(answer.data, ctx->dialect->flavour, reports);
 }
 
 void watcher_client_correct_fail_count(struct call *call)

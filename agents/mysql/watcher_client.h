@@ -10,6 +10,7 @@
 #include "mysql/state/peer_report.h"
 
 struct call;
+struct context;
 struct server_status;
 
 bool watcher_is_installed(void);
@@ -80,6 +81,5 @@ void watcher_client_correct_fail_count(struct call *call);
  * Collects fresh reports from the watchers of all nodes; the caller releases each. Returns the
  * number of reports, or 0 without a daemon.
  */
-size_t watcher_client_query_votes(const struct call *call, const struct deadline *deadline,
-				  enum gtid_flavour flavour,
+size_t watcher_client_query_votes(const struct context *ctx,
 				  struct peer_report reports[NODE_NAMES_MAX]);

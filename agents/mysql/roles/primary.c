@@ -249,8 +249,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 static void primary_read_watcher_reports(struct context *ctx, struct sync_set_facts *facts)
 {
 	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_full_copy = false}};
-	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
-							ctx->dialect->flavour, reports);
+	const size_t count = watcher_client_query_votes(ctx, reports);
 	struct node_names unlisted = ctx->repl.ack_nodes;
 
 	node_names_remove(&unlisted, EXTERNAL_REPLICA_NAME);

@@ -234,8 +234,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 {
 	while (votes->watcher_report_count)
 		peer_report_release(&votes->watcher_reports[--votes->watcher_report_count]);
-	votes->watcher_report_count = watcher_client_query_votes(
-		ctx->call, &ctx->deadline, ctx->dialect->flavour, votes->watcher_reports);
+	votes->watcher_report_count = watcher_client_query_votes(ctx, votes->watcher_reports);
 	votes->voter_timed_out = false;
 	votes_add(ctx, votes, ctx->local_node, !ctx->status.gtids_inconsistent,
 		  &ctx->status.received_gtids)
