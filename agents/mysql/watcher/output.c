@@ -74,18 +74,14 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 
 /* "7@1763790000:ledger=12,votes=3": the epoch, the time, and the milliseconds of each phase. */
 struct last_failover {
-	const char *new_primary;
 	long long epoch;
 	long long promoted_at;
 	char phase_timings[PROMOTION_TIMING_TEXT_MAX];
 };
 
-static bool output_parse_last_failover(const struct cluster_status *s,
+static bool output_parse_last_failover(const struct peer_entry *primary,
 				       struct last_failover *failover)
 {
-	const struct peer_entry *primary = peer_reports_primary(s->reports);
-
-	failover->new_primary = primary ? primary->report.vote.node : NULL;
 	return primary &&
 	       sscanf(primary->report.promotion_timing, "%lld@%lld:%199s", &failover->epoch,
 		      &failover->promoted_at, failover->phase_timings) == 3;
@@ -160,12 +156,12 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 "IN SYNC", "LAG", "SEMI-SYNC", "ERRANT", "POSITION");
 	for (size_t i = 0; i < s->reports->count; i++)
 		output_print_node(s, &s->reports->entries[i], text);
-	if (output_parse_last_failover(s, &failover)) {
+	if (output_parse_last_failover(primary, &failover)) {
 		for (char *c = failover.phase_timings; *c; c++)
 			if (*c == ',' || *c == '=')
 				*c = *c == ',' ? ';' : ' ';
 		buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n",
-			 failover.new_primary, failover.epoch,
+			 primary->report.vote.node, failover.epoch,
 			 output_format_time((time_t)failover.promoted_at, when),
 			 failover.phase_timings);
 	}
@@ -176,13 +172,13 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		buf_addf(text, "%s\n", s->copy_progress_text);
 }
 
-static json_t *output_json_failover(const struct cluster_status *s)
+static json_t *output_json_failover(const struct peer_entry *primary)
 {
 	struct last_failover failover;
 	char *rest = failover.phase_timings;
 	json_t *phases;
 
-	if (!output_parse_last_failover(s, &failover))
+	if (!output_parse_last_failover(primary, &failover))
 		return json_null();
 	phases = json_object();
 	for (char *number; (number = strsep(&rest, ","));) {
@@ -193,7 +189,7 @@ static json_t *output_json_failover(const struct cluster_status *s)
 			(void)json_object_set_new(phases, phase, json_integer(milliseconds));
 	}
 	return json_pack("{s:o, s:I, s:I, s:o}", "node",
-			 json_sanitized_string(failover.new_primary), "epoch",
+			 json_sanitized_string(primary->report.vote.node), "epoch",
 			 (json_int_t)failover.epoch, "at", (json_int_t)failover.promoted_at,
 			 "milliseconds", phases);
 }
@@ -245,7 +241,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  json_sanitized_string(s->poll_error), "copy",
 			  json_sanitized_string(s->copy_progress_text), "copy_progress",
 			  output_json_full_copy(s->incoming_copy), "last_failover",
-			  output_json_failover(s), "epoch",
+			  output_json_failover(primary), "epoch",
 			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,
 			  "fenced", s->write_fenced, "died", s->server_exited_at, "nodes", nodes,
 			  "primary", json_sanitized_string(name)),
