@@ -208,8 +208,7 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 			"token_file: OS_PASSWORD must be the password itself, not $OS_PASSWORD_INPUT; in clouds.yaml, add password");
 	if (!body)
 		body = keystone_password_auth(cloud);
-	text = body ? json_dumps(body, JSON_COMPACT) : NULL;
-	if ((!auth_url && !cloud->config->api_url) || !text)
+	if ((!auth_url && !cloud->config->api_url) || !body)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must be an openrc file or clouds.yaml with OS_AUTH_URL and an application credential or a user");
@@ -222,6 +221,9 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 	if (strncmp(url.data, "https://", 8))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must begin with https://",
 				 cloud->config->api_url ? "api_url" : "token_file: OS_AUTH_URL");
+	text = json_dumps(body, JSON_COMPACT); /* after the checks, because it must be wiped */
+	if (!text)
+		return fault_no_memory(fault);
 	request.url = url.data;
 	request.body = text;
 	r = http_send_request(cloud->http, &request, cloud->deadline, fault, &response);
