@@ -12,7 +12,6 @@
 #include "base/fault.h"
 #include "cloud/api.h"
 #include "cloud/metadata.h"
-#include "cloud/page.h"
 #include "text/json.h"
 
 #define ADDRESS_LIST_PAGES_MAX 100

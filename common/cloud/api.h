@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Sends the requests of a provider's table, and returns the responses as JSON.
+ * Sends the requests of a provider's table, and returns the responses as JSON (api.c), also page by
+ * page (page.c).
  *
  * Transient errors are retried until the deadline: CLOUD_ERR_TRANSIENT backs off with jitter, CLOUD_ERR_RATE_LIMITED
  * obeys Retry-After and the limit's reset time, and CLOUD_ERR_BUSY waits one poll interval. A request
@@ -30,6 +31,20 @@ enum api_outcome {
  */
 int api_request(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
 		json_t **ret_json);
+
+/* Like api_request(), but retries with this error while the response lacks `required_path`. */
+int api_request_until_valid(struct cloud *cloud, const struct cloud_request *request,
+			    const char *required_path, const char *error, struct fault *fault,
+			    json_t **ret_json);
+
+/*
+ * Sets {page_token} to the next page's number or cursor, which is read from the JSON path `path` and may
+ * be part of a URL. Returns 1; 0 after the last page; -ELOOP if the page repeats; -EBADMSG if the
+ * URL contains no cursor; or -EMSGSIZE if the cursor is too long, since truncating it would end the
+ * list early.
+ */
+int page_token_advance(struct cloud *cloud, const json_t *response, const char *path,
+		       struct fault *fault);
 
 /* Sets the variables for polling the operation in this response. Returns false if it names none. */
 bool api_save_operation_id(struct cloud *cloud, const json_t *response);

@@ -21,7 +21,6 @@
 #include "cloud/api.h"
 #include "cloud/auth.h"
 #include "cloud/cloud.h"
-#include "cloud/page.h"
 #include "text/json.h"
 
 #define API_BASE_URL "https://management.azure.com"

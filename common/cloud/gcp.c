@@ -24,7 +24,6 @@
 #include "cloud/auth.h"
 #include "cloud/cloud.h"
 #include "cloud/metadata.h"
-#include "cloud/page.h"
 #include "text/json.h"
 
 #define PROJECT_PATH "/projects/{project}"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
+/* Reading a response page by page. */
 
-#include "cloud/page.h"
+#include "cloud/api.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -8,7 +9,6 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "cloud/api.h"
 #include "text/json.h"
 
 /* Decodes percent-encoding in place, because the next request encodes the token again. */

@@ -11,7 +11,6 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/num.h"
-#include "cloud/page.h"
 #include "text/json.h"
 
 #define SERVER_LIST_PAGES_MAX 1000
