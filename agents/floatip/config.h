@@ -12,7 +12,7 @@ enum floatip_stop_mode {
 };
 
 struct floatip_config {
-	int provider; /* index into floatip_provider_names */
+	int provider; /* index into cloud_providers */
 	int mode;     /* enum cloud_address_mode or PARAM_UNSET_CHOICE; see floatip_mode() */
 	struct inet ip;
 	struct cloud_config cloud;

@@ -34,7 +34,7 @@ static const char *const floatip_stop_modes[] = {"release", "leave", NULL};
 const struct param floatip_params[] = {
 	{
 		CONFIG_PARAM(PARAM_CHOICE, provider),
-		.choices = floatip_provider_names,
+		.choices = cloud_provider_names,
 		.required = true,
 		.brief = "cloud provider",
 		.help = "The provider whose API moves the address.",
@@ -301,7 +301,7 @@ const char *floatip_interface(const struct floatip_config *config)
 
 const struct cloud_provider *floatip_provider(const struct floatip_config *config)
 {
-	return cloud_provider_find(floatip_provider_names[config->provider]);
+	return cloud_providers[config->provider];
 }
 
 struct cloud_config floatip_cloud_config(const struct floatip_config *config)

@@ -301,31 +301,22 @@ struct cloud_provider {
 	bool ipv6_needs_ip_id; /* an IPv6 address belongs to a network that can be found only by its ID */
 };
 
-/*
- * One row per provider, in documentation order: ADDRESSES(NAME) if it supports floating addresses and
- * fencing, SERVERS(NAME) if only fencing.
- */
-#define CLOUD_PROVIDERS(ADDRESSES, SERVERS)                                                        \
-	ADDRESSES(digitalocean)                                                                    \
-	ADDRESSES(hetzner)                                                                         \
-	ADDRESSES(aws)                                                                             \
-	ADDRESSES(openstack)                                                                       \
-	ADDRESSES(upcloud)                                                                         \
-	ADDRESSES(scaleway)                                                                        \
-	ADDRESSES(vultr)                                                                           \
-	ADDRESSES(gcp)                                                                             \
-	ADDRESSES(azure)                                                                           \
-	ADDRESSES(linode)
+/* One row per provider, in documentation order. Each supports floating addresses and fencing. */
+#define CLOUD_PROVIDERS(PROVIDER)                                                                  \
+	PROVIDER(digitalocean)                                                                     \
+	PROVIDER(hetzner)                                                                          \
+	PROVIDER(aws)                                                                              \
+	PROVIDER(openstack)                                                                        \
+	PROVIDER(upcloud)                                                                          \
+	PROVIDER(scaleway)                                                                         \
+	PROVIDER(vultr)                                                                            \
+	PROVIDER(gcp)                                                                              \
+	PROVIDER(azure)                                                                            \
+	PROVIDER(linode)
 
 #define CLOUD_DECLARE_PROVIDER(name) extern const struct cloud_provider cloud_##name;
-CLOUD_PROVIDERS(CLOUD_DECLARE_PROVIDER, CLOUD_DECLARE_PROVIDER)
+CLOUD_PROVIDERS(CLOUD_DECLARE_PROVIDER)
 
 /* All providers, and their names in the same order. Both arrays end with NULL. */
 extern const struct cloud_provider *const cloud_providers[];
 extern const char *const cloud_provider_names[];
-
-/* The names of the providers that support floating addresses. */
-extern const char *const floatip_provider_names[];
-
-/* Returns the provider with this name, or NULL. */
-const struct cloud_provider *cloud_provider_find(const char *name);

@@ -2,8 +2,6 @@
 
 #include "new-provider.h"
 
-#include <string.h>
-
 static const struct cloud_address_api private_address = {
 	.read_address = {"GET", .path = "/private_ips/{ip}", .ok_statuses = {200}},
 	.default_interface = "net0",
@@ -39,9 +37,3 @@ const struct cloud_provider new_provider = {
 
 const struct cloud_provider *const cloud_providers[] = {&cloud_hetzner, &new_provider, NULL};
 const char *const cloud_provider_names[] = {"hetzner", "newcloud", NULL};
-const char *const floatip_provider_names[] = {"hetzner", "newcloud", NULL};
-
-const struct cloud_provider *cloud_provider_find(const char *name)
-{
-	return strcmp(name, "newcloud") ? &cloud_hetzner : &new_provider;
-}

@@ -522,20 +522,21 @@ static void test_every_provider_sets_required_table_fields(void **state)
 		assert_non_null(api->id_field);
 		assert_true(api->find_by_name.method || api->id_format == CLOUD_SERVER_ID_IS_NAME);
 		assert_true(!api->poll_operation.method || (*p)->operation_running_states);
-		assert_ptr_equal(cloud_provider_find((*p)->name), *p);
+		for (const struct cloud_provider *const *earlier = cloud_providers; earlier < p;
+		     earlier++)
+			assert_string_not_equal((*earlier)->name, (*p)->name);
 		assert_string_equal(cloud_provider_names[p - cloud_providers], (*p)->name);
 		assert_non_null((*p)->fence_agent.name);
 		assert_non_null((*p)->fence_agent.vendor_url);
 		assert_non_null((*p)->fence_agent.example_params);
 		assert_non_null((*p)->fence_agent.help);
 	}
-	assert_null(cloud_provider_find("nosuch"));
 }
 
-/* ADDRESSES() must mark exactly the providers that define address requests. */
+/* floatip offers every provider, so each must define address requests. */
 static void test_address_provider_list_matches_provider_tables(void **state)
 {
-	const char *const *name = floatip_provider_names;
+	const char *const *name = cloud_provider_names;
 
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
 		if ((*p)->floating_api && (*p)->floating_api->read_address.method)

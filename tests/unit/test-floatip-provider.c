@@ -37,7 +37,7 @@ static void test_floatip_accepts_newly_registered_provider(void **state)
 	struct fault fault = FAULT_INIT;
 	void *config = NULL;
 
-	assert_ptr_equal(params_find(&table, "provider")->choices, floatip_provider_names);
+	assert_ptr_equal(params_find(&table, "provider")->choices, cloud_provider_names);
 	assert_int_equal(params_read(&table, values_source,
 				     VALUES("provider", "newcloud", "ip", "192.0.2.1", "token", "t",
 					    "project", "p"),
