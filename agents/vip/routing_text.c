@@ -56,12 +56,7 @@ static bool keyword_lookup(const struct keyword *keywords, const char *word,
 /* Splits off the next word, in place. Returns it, or NULL at the end. */
 static char *next_word(char **rest)
 {
-	char *word;
-
-	do
-		word = strsep(rest, " \t\n");
-	while (word && !*word);
-	return word;
+	return strtok_r(*rest, " \t\n", rest);
 }
 
 static int copy_to_parse_buffer(const char *text, size_t length,
