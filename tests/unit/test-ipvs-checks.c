@@ -115,6 +115,8 @@ static void test_ftp_check_fetches_file_over_data_connection(void **state)
 		 40000},
 		{"a", "227 (10,0,0,1,156,64)\r\n150 go\r\n226 sent\r\n", NULL, OUTCOME_NONE, 40000},
 		{"a", "227 nowhere\r\n", NULL, OUTCOME_MALFORMED, 0},
+		{"a", "227\r\n", NULL, OUTCOME_MALFORMED, 0},
+		{"a", "22\r\n", NULL, OUTCOME_MALFORMED, 0},
 		{"a", "227 (10,0,0,1,256,64)\r\n", NULL, OUTCOME_MALFORMED, 0},
 		{"a", "229 (|||0|)\r\n", NULL, OUTCOME_MALFORMED, 0},
 		{"a", "229 (|||65536|)\r\n", NULL, OUTCOME_MALFORMED, 0},

@@ -205,11 +205,12 @@ static enum exchange_progress ftp_parse_port(struct exchange *exchange, const ch
 {
 	unsigned int a[4], high = 256, low = 256, port = 0;
 	char text[128];
-	const char *at;
+	const char *after_code, *at;
 
 	(void)snprintf(text, sizeof(text), "%.*s", (int)length, line);
+	after_code = text + strnlen(text, strlen("227 "));
 	at = strchr(text, '(');
-	at = at ? at + 1 : text + 4 + strcspn(text + 4, "0123456789");
+	at = at ? at + 1 : after_code + strcspn(after_code, "0123456789");
 	if (sscanf(at, "%3u,%3u,%3u,%3u,%3u,%3u", &a[0], &a[1], &a[2], &a[3], &high, &low) == 6 &&
 	    high < 256 && low < 256)
 		port = high << 8 | low;
