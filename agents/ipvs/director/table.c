@@ -114,7 +114,7 @@ int table_claim_configured_services(struct table_manager *table, const struct lb
 }
 
 /* A claim is unused once its service is in neither the configuration nor the kernel's table. */
-static int table_drop_unused_claims(struct table_manager *table)
+static int table_drop_unused_claims(struct table_manager *table, struct fault *fault)
 {
 	const struct ipvs_table *configured = &table->configured_services;
 	const struct ipvs_table *kept = configured->service_count ? configured : &table->desired;
@@ -124,7 +124,9 @@ static int table_drop_unused_claims(struct table_manager *table)
 		return 0;
 	ipvs_table_release(&table->owned_services);
 	r = ipvs_table_add_missing_services(&table->owned_services, kept, &table->owned_services);
-	return r ? r : table_save_owned_services(table);
+	if (!r)
+		r = table_save_owned_services(table);
+	return fault_set_errno(fault, r, "cannot write %s", table->owned_services_path);
 }
 
 static int table_open_ipvs_socket(struct table_manager *table, struct fault *fault)
@@ -169,7 +171,7 @@ static int table_apply_differences(struct table_manager *table, const struct ipv
 			    ipvs_apply_changes(&table->ipvs_socket, &changes, fault);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
-	return r ? r : table_drop_unused_claims(table);
+	return r ? r : table_drop_unused_claims(table, fault);
 }
 
 int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *ret_changes,
