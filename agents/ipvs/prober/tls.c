@@ -59,7 +59,7 @@ int tls_context_new(const struct lb_check *check, struct fault *warning, struct 
 		    struct tls_context **ret_tls)
 {
 	AUTO_TLS_CONTEXT struct tls_context *tls = calloc(1, sizeof(*tls));
-	int r = tls ? openssl_load_crypto(fault, &tls->libcrypto) : -ENOMEM;
+	int r = tls ? openssl_load_crypto(fault, &tls->libcrypto) : fault_no_memory(fault);
 
 	if (!r)
 		r = openssl_load_tls(fault, &tls->libssl);
