@@ -53,8 +53,12 @@ static size_t planned(struct scene *scene)
 
 	assert_int_equal(probe_plan_build(&scene->lb_config, &fault, &plan), 0);
 	for (size_t i = 0; i < plan.check_count; i++)
-		assert_ptr_equal(plan_find_check(&plan, plan.checks[i].dedup_key), &plan.checks[i]);
-	assert_null(plan_find_check(&plan, "no such check"));
+		assert_ptr_equal(plan_find_check(&plan,
+						 &(struct planned_check){
+							 .dedup_key = plan.checks[i].dedup_key}),
+				 &plan.checks[i]);
+	assert_null(plan_find_check(
+		&plan, &(struct planned_check){.dedup_key = (char[]){"no such check"}}));
 	return plan.check_count;
 }
 

@@ -114,7 +114,7 @@ static void generation_inherit_state(struct config_generation *g, struct config_
 {
 	for (size_t i = 0; i < g->plan.check_count; i++) {
 		const struct planned_check *old =
-			plan_find_check(&before->plan, g->plan.checks[i].dedup_key);
+			plan_find_check(&before->plan, &g->plan.checks[i]);
 
 		if (old)
 			g->check_results[i] = before->check_results[old - before->plan.checks];

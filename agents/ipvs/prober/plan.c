@@ -254,17 +254,13 @@ void probe_plan_release(struct probe_plan *plan)
 	*plan = PROBE_PLAN_INIT;
 }
 
-static int compare_dedup_key_to_check(const void *key, const void *check)
-{
-	return strcmp(key, ((const struct planned_check *)check)->dedup_key);
-}
-
-const struct planned_check *plan_find_check(const struct probe_plan *plan, const char *key)
+const struct planned_check *plan_find_check(const struct probe_plan *plan,
+					    const struct planned_check *check)
 {
 	if (!plan->check_count)
 		return NULL;
-	return bsearch(key, plan->checks, plan->check_count, sizeof(*plan->checks),
-		       compare_dedup_key_to_check);
+	return bsearch(check, plan->checks, plan->check_count, sizeof(*plan->checks),
+		       plan_compare_checks);
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)

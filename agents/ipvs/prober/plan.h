@@ -48,8 +48,9 @@ int probe_plan_build(const struct lb_config *lb_config, struct fault *fault,
 		     struct probe_plan *ret_plan);
 void probe_plan_release(struct probe_plan *plan);
 
-/* Returns the check with that key, or NULL. */
-const struct planned_check *plan_find_check(const struct probe_plan *plan, const char *key);
+/* Returns the plan's check with the same key as `check`, or NULL. */
+const struct planned_check *plan_find_check(const struct probe_plan *plan,
+					    const struct planned_check *check);
 
 /* Returns the service's n-th server, counting the fallbacks after the real servers, or NULL. */
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n);
