@@ -44,8 +44,7 @@ struct mysql_greeting {
 	uint32_t capabilities;
 	uint8_t scramble[MYSQL_SCRAMBLE_SIZE];
 	char auth_plugin[MYSQL_PLUGIN_NAME_MAX];
-	bool is_mariadb;
-	unsigned int version; /* 80022 for 8.0.22 */
+	bool has_replica_syntax; /* SHOW REPLICA STATUS is used: MySQL 8.0.22 or later */
 };
 
 /* A cursor over a packet's fields. The read functions return false or NULL if it is malformed. */
@@ -110,11 +109,9 @@ static void mysql_parse_version(const char *text, struct mysql_greeting *greetin
 {
 	unsigned int part[3] = {0, 0, 0};
 
-	greeting->is_mariadb = strstr(text, "MariaDB") != NULL;
-	if (greeting->is_mariadb && !strncmp(text, "5.5.5-", 6))
-		text += 6;
 	(void)sscanf(text, "%3u.%2u.%2u", &part[0], &part[1], &part[2]);
-	greeting->version = part[0] * 10000 + part[1] * 100 + part[2];
+	greeting->has_replica_syntax = !strstr(text, "MariaDB") &&
+				       part[0] * 10000 + part[1] * 100 + part[2] >= 80022;
 }
 
 /* Parses the server's greeting. Returns false if it is malformed, or from a server before 4.1. */
@@ -371,7 +368,7 @@ static enum exchange_progress mysql_next_query(struct exchange *exchange, enum m
 {
 	const struct lb_check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->private_state;
-	const bool old_syntax = state->greeting.is_mariadb || state->greeting.version < 80022;
+	const bool old_syntax = !state->greeting.has_replica_syntax;
 
 	if (done < MYSQL_STAGE_READ_ONLY && check->wanted_read_only >= 0)
 		mysql_send_query(exchange, MYSQL_STAGE_READ_ONLY, "SELECT @@global.read_only");
