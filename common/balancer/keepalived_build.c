@@ -161,13 +161,6 @@ static int add_checks(const struct check_block *from, const struct real_server *
 #define SERVERS_PER_SERVICE_MAX 4096
 #define TOTAL_SERVERS_MAX 131072
 
-/* One service of a virtual_server; a group yields several. */
-struct service_build {
-	const struct virtual_server *virtual_server;
-	struct lb_service *service;
-	bool is_first_service; /* warn about the servers only for the first service */
-};
-
 static void copy_forwarding_method(const struct ipvs_server *method, struct ipvs_server *server)
 {
 	server->forward_method = method->forward_method;
@@ -176,15 +169,15 @@ static void copy_forwarding_method(const struct ipvs_server *method, struct ipvs
 	server->tunnel_flags = method->tunnel_flags;
 }
 
-static bool server_family_is_allowed(const struct service_build *build,
+static bool server_family_is_allowed(const struct lb_service *service, bool warn,
 				     const struct config_reader *at, const struct lb_server *server)
 {
 	char text[INET_TEXT_MAX];
 
 	if (server->host_name || server->ipvs.forward_method == IPVS_TUNNEL ||
-	    server->ipvs.address.family == build->service->ipvs.key.family)
+	    server->ipvs.address.family == service->ipvs.key.family)
 		return true;
-	if (build->is_first_service)
+	if (warn)
 		reader_warn(
 			at,
 			"%s is ignored: its address family differs from the service's, which requires lb_kind TUN",
@@ -192,9 +185,9 @@ static bool server_family_is_allowed(const struct service_build *build,
 	return false;
 }
 
-static int add_real_server(const struct service_build *build, const struct real_server *from)
+static int add_real_server(const struct virtual_server *virtual, struct lb_service *service,
+			   bool warn, const struct real_server *from)
 {
-	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_server server = from->config, *to;
 	struct ipvs_server *s = &server.ipvs;
 	int r = 0;
@@ -203,10 +196,10 @@ static int add_real_server(const struct service_build *build, const struct real_
 		copy_forwarding_method(&virtual->lvs_method, s);
 	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit_on_failure,
 					   virtual->inherited.inhibit_on_failure, 0);
-	if (!server_family_is_allowed(build, &from->defined_at, &server))
+	if (!server_family_is_allowed(service, warn, &from->defined_at, &server))
 		return 0;
 	if (s->lower_threshold > s->upper_threshold) {
-		if (build->is_first_service)
+		if (warn)
 			reader_warn(
 				&from->defined_at,
 				"lthreshold %u is ignored: the kernel requires it to be below uthreshold",
@@ -214,14 +207,14 @@ static int add_real_server(const struct service_build *build, const struct real_
 		s->lower_threshold = 0;
 	}
 	/* Duplicates share one entry in the kernel, which is marked down if a check of either fails. */
-	to = reader_find_server(&from->defined_at, build->service, build->service->servers,
-				build->service->server_count, &server);
+	to = reader_find_server(&from->defined_at, service, service->servers, service->server_count,
+				&server);
 	if (!to) {
-		to = reader_add_server(&from->defined_at, build->service, false);
+		to = reader_add_server(&from->defined_at, service, false);
 		if (!to)
 			return -ENOMEM;
 		*to = server;
-	} else if (build->is_first_service) {
+	} else if (warn) {
 		reader_warn(
 			&from->defined_at,
 			"duplicate real_server: using the first one's weight and forwarding method, and the checks of both");
@@ -231,18 +224,18 @@ static int add_real_server(const struct service_build *build, const struct real_
 	return r;
 }
 
-static int add_sorry_server(const struct service_build *build)
+static int add_sorry_server(const struct virtual_server *virtual, struct lb_service *service,
+			    bool warn)
 {
-	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_server sorry = virtual->sorry_server, *to;
 
-	if ((!sorry.ipvs.address.family && !sorry.host_name) || build->service->fallback_count)
+	if ((!sorry.ipvs.address.family && !sorry.host_name) || service->fallback_count)
 		return 0;
 	if (!virtual->has_sorry_lvs_method)
 		copy_forwarding_method(&virtual->lvs_method, &sorry.ipvs);
-	if (!server_family_is_allowed(build, &virtual->defined_at, &sorry))
+	if (!server_family_is_allowed(service, warn, &virtual->defined_at, &sorry))
 		return 0;
-	to = reader_add_server(&virtual->defined_at, build->service, true);
+	to = reader_add_server(&virtual->defined_at, service, true);
 	if (!to)
 		return -ENOMEM;
 	*to = sorry;
@@ -250,37 +243,37 @@ static int add_sorry_server(const struct service_build *build)
 	return 0;
 }
 
-static int add_service(struct service_build *build, const struct ipvs_key *key)
+/* A group yields several services. `warn` is set for the first, so that a server's warnings appear once. */
+static int add_service(const struct virtual_server *virtual, const struct ipvs_key *key, bool warn)
 {
-	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_config *lb_config = virtual->defined_at.lb_config;
+	struct lb_service *service =
+		lb_config_find_service(lb_config, lb_config->service_count, key);
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
 
-	build->service = lb_config_find_service(lb_config, lb_config->service_count, key);
-	if (build->service) {
+	if (service) {
 		reader_warn(
 			&virtual->defined_at,
 			"%s is already defined in line %d: using the settings from there, and the real servers of both",
-			ipvs_key_text(key, text), build->service->line);
+			ipvs_key_text(key, text), service->line);
 	} else {
-		build->service = reader_add_service(&virtual->defined_at);
-		if (!build->service)
+		service = reader_add_service(&virtual->defined_at);
+		if (!service)
 			return -ENOMEM;
-		*build->service = virtual->config;
-		build->service->ipvs.key = *key;
+		*service = virtual->config;
+		service->ipvs.key = *key;
 	}
 	for (size_t i = 0; !r && i < virtual->server_count; i++)
-		r = add_real_server(build, &virtual->servers[i]);
+		r = add_real_server(virtual, service, warn, &virtual->servers[i]);
 	if (!r)
-		r = add_sorry_server(build);
-	if (!r && !build->service->server_count) {
+		r = add_sorry_server(virtual, service, warn);
+	if (!r && !service->server_count) {
 		reader_warn(&virtual->defined_at, "%s is ignored: it has no real servers",
 			    ipvs_key_text(key, text));
 		/* It was just added, so it is not indexed yet. */
 		lb_config->service_count--;
 	}
-	build->is_first_service = false;
 	return r;
 }
 
@@ -361,7 +354,6 @@ static const struct virtual_server_group *find_server_group(const struct keepali
 static int build_virtual_server(struct keepalived_parser *p, struct virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
-	struct service_build build = {.virtual_server = virtual, .is_first_service = true};
 	const struct virtual_server_group *group = virtual->group_name ?
 							   find_server_group(p, virtual) :
 							   NULL;
@@ -395,7 +387,7 @@ static int build_virtual_server(struct keepalived_parser *p, struct virtual_serv
 		key.protocol = key.fwmark ? 0 : s->key.protocol;
 		if (!key.family)
 			key.family = fwmark_address_family(virtual);
-		r = add_service(&build, &key);
+		r = add_service(virtual, &key, i == 0);
 	}
 	return r;
 }

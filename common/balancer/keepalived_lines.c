@@ -138,14 +138,9 @@ static void evaluate_host_condition(struct lexer *lexer, const char **line)
 	*line = *host && same != reverse ? host + strspn(host, " \t") : NULL;
 }
 
-struct variable_reference {
-	const char *value;
-	size_t value_length, reference_length;
-};
-
-/* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */
-static bool parse_variable_reference(const struct lexer *lexer, const char *text,
-				     struct variable_reference *ret_reference)
+/* Parses the reference at `text`, which starts with $. Returns its end, or NULL if it cannot be expanded. */
+static const char *parse_variable_reference(const struct lexer *lexer, const char *text,
+					    const char **ret_value, size_t *ret_length)
 {
 	const bool braces = text[1] == '{';
 	const char *name = text + 1 + braces;
@@ -157,21 +152,19 @@ static bool parse_variable_reference(const struct lexer *lexer, const char *text
 	if (!found && length == 7 && !strncmp(text, "${_RANDOM", 9)) {
 		const size_t range = strspn(end, " 0123456789"), blanks = strspn(end, " ");
 
-		ret_reference->value = range > blanks ? end + blanks : "0";
-		ret_reference->value_length = strspn(ret_reference->value, "0123456789");
-		ret_reference->reference_length = (size_t)(end - text) + range + 1;
-		return end[range] == '}';
+		*ret_value = range > blanks ? end + blanks : "0";
+		*ret_length = strspn(*ret_value, "0123456789");
+		return end[range] == '}' ? end + range + 1 : NULL;
 	}
 	if (!found || (braces ? *end != '}' : *end && !strchr(" \t,)\n", *end)))
-		return false;
+		return NULL;
 	end += braces;
 	/* A multi-line value is expanded only at the end of a line. */
 	if (strchr(found->value, '\n') && *end && *end != '\n')
-		return false;
-	*ret_reference = (struct variable_reference){.value = found->value,
-						     .value_length = strlen(found->value),
-						     .reference_length = (size_t)(end - text)};
-	return true;
+		return NULL;
+	*ret_value = found->value;
+	*ret_length = strlen(found->value);
+	return end;
 }
 
 static void warn_unexpanded_variables(const struct lexer *lexer, const char *line)
@@ -205,20 +198,22 @@ static int expand_variables(const struct lexer *lexer, const char *line, struct 
 		const size_t end = strcspn(ret_line->data, "\n");
 		const char *text = memchr(ret_line->data + from, '$', end - from);
 		AUTO_BUF struct buf resolved = BUF_INIT;
-		struct variable_reference reference;
+		const char *value, *rest;
+		size_t length;
 
 		if (!text && !substitutions)
 			warn_unexpanded_variables(lexer, line);
 		if (!text)
 			return substitutions > 0;
 		from = (size_t)(text - ret_line->data);
-		if (!parse_variable_reference(lexer, text, &reference)) {
+		rest = parse_variable_reference(lexer, text, &value, &length);
+		if (!rest) {
 			from++;
 			continue;
 		}
 		buf_add(&resolved, ret_line->data, from);
-		buf_add(&resolved, reference.value, reference.value_length);
-		buf_adds(&resolved, text + reference.reference_length);
+		buf_add(&resolved, value, length);
+		buf_adds(&resolved, rest);
 		if (++substitutions > SUBSTITUTIONS_MAX || resolved.length > EXPANDED_LINE_MAX)
 			return reader_error(lexer->reader, "the definition of %.40s is recursive",
 					    text);
