@@ -177,7 +177,7 @@ static void say_result(const struct pass_result *result, void *data)
 	(void)printf(
 		"outcome=%d held=%d brought=%zu deleted=%zu withheld=%zu files=%llu differed=%d "
 		"rotten=%zu: %s\n",
-		result->outcome, result->deletions_held, result->transferred_count,
+		result->outcome, result->withheld_deletions != 0, result->transferred_count,
 		result->deleted_count, result->withheld_deletions,
 		(unsigned long long)result->source_path_count, result->found_differences,
 		result->checksum_mismatches,

@@ -84,13 +84,6 @@ static void allowed(int result, const struct fault *fault, void *data)
 		(void)fprintf(stderr, "allow: %s\n", fault->reason);
 }
 
-static void allow(const struct here *here)
-{
-	struct fault fault = FAULT_INIT;
-
-	allowed(target_start_manual_sync(here->target, true, allowed, NULL, &fault), &fault, NULL);
-}
-
 static void readable(int fd, short events, void *data)
 {
 	struct here *here = data;
@@ -104,7 +97,7 @@ static void readable(int fd, short events, void *data)
 		if (!strcmp(here->line.data, "tell"))
 			tell(here);
 		else if (!strcmp(here->line.data, "allow"))
-			allow(here);
+			target_start_manual_sync(here->target, true, allowed, NULL);
 		else if (here->line.length > 1)
 			announce(here, here->line.data);
 		buf_clear(&here->line);

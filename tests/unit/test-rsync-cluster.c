@@ -85,11 +85,6 @@ bool quorum_is_confirmed(const struct quorum *quorum)
 	return true;
 }
 
-const char *quorum_events_text(unsigned quorum_events, char text[128])
-{
-	return "";
-}
-
 int clock_gettime(clockid_t clock_id, struct timespec *tp)
 {
 	*tp = (struct timespec){.tv_sec = the_world ? the_world->now : 0};

@@ -462,10 +462,10 @@ static void answered(int result, const struct fault *fault, void *data)
 static void test_sync_request_waits_for_large_files(void **state)
 {
 	struct world *w = *state;
-	struct fault fault = FAULT_INIT;
 	int result = 1;
 
-	assert_int_equal(target_start_manual_sync(w->target, true, answered, &result, &fault), 0);
+	target_start_manual_sync(w->target, true, answered, &result);
+	assert_int_equal(result, 1);
 	assert_true(the_pass.options.full_pass && the_pass.options.ignore_delete_limits);
 	scripted_large_files.facts.pending_count = 1;
 	ends_with(OUTCOME_DONE);
@@ -479,11 +479,23 @@ static void test_sync_request_waits_for_large_files(void **state)
 	assert_true(the_pass.options.full_pass && !the_pass.options.ignore_delete_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
-	assert_int_equal(target_start_manual_sync(w->target, false, answered, &result, &fault), 0);
+	target_start_manual_sync(w->target, false, answered, &result);
+	assert_int_equal(result, 0);
 	scripted_large_files.facts = (struct large_files_status){
 		.pending_count = 1, .failing = true, .progress_or_error = "no space"};
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, -EIO);
+}
+
+static void test_sync_request_fails_without_source(void **state)
+{
+	struct world *w = *state;
+	int result = 1;
+
+	target_follow(w->target, NULL, NULL);
+	target_start_manual_sync(w->target, false, answered, &result);
+	assert_int_equal(result, -EAGAIN);
+	assert_false(the_pass.runs);
 }
 
 /* A repair that never lasts is reported instead of "in sync". */
@@ -491,10 +503,9 @@ static void test_sync_fails_if_every_pass_still_repairs_files(void **state)
 {
 	const struct pass_result repaired = {.repaired_entries = 1};
 	struct world *w = *state;
-	struct fault fault = FAULT_INIT;
 	int result = 1;
 
-	assert_int_equal(target_start_manual_sync(w->target, false, answered, &result, &fault), 0);
+	target_start_manual_sync(w->target, false, answered, &result);
 	for (int i = 0; i < 4; i++) {
 		assert_true(the_pass.runs && the_pass.options.full_pass && result == 1);
 		the_pass.runs = false;
@@ -666,6 +677,7 @@ int main(void)
 		WITH_WORLD(test_pending_large_file_keeps_target_out_of_sync),
 		WITH_WORLD(test_copy_is_complete_after_large_files_arrive),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
+		WITH_WORLD(test_sync_request_fails_without_source),
 		WITH_WORLD(test_sync_fails_if_every_pass_still_repairs_files),
 		WITH_WORLD(test_failing_path_does_not_block_sync_of_other_paths),
 		WITH_WORLD(test_deletion_triggers_retry_of_sync_failed_on_full_disk),

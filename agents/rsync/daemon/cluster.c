@@ -95,29 +95,19 @@ static void cluster_on_peers_state(enum peers_state state, void *data)
 	c->ops->on_corosync_connection(state, c->callback_data);
 }
 
-static void cluster_on_quorum(unsigned events, const struct quorum_status *view, void *data)
-{
-	struct cluster *c = data;
-	char text[128];
-
-	log_line(&c->instance->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
-	c->ops->on_quorum(events, c->callback_data);
-}
-
 int cluster_open(struct cluster *c, struct instance *instance, const struct cluster_ops *ops,
 		 void *data, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.on_message = cluster_on_message,
 						   .on_members_changed = cluster_on_membership,
 						   .on_state_changed = cluster_on_peers_state};
-	static const struct quorum_ops quorum_ops = {.on_changed = cluster_on_quorum};
 	char name[CPG_GROUP_NAME_MAX];
 	int r;
 
 	*c = (struct cluster){.instance = instance, .ops = ops, .callback_data = data};
 	cpg_group_name("rsync", instance->resource, name);
 	r = peers_open(instance->loop, name, &peers_ops, c, &c->peers, fault);
-	return r ? r : quorum_open(instance->loop, c->peers, &quorum_ops, c, &c->quorum, fault);
+	return r ? r : quorum_open(instance->loop, c->peers, &ops->quorum, data, &c->quorum, fault);
 }
 
 int cluster_send_state(struct cluster *c, const struct lineage *lineage,

@@ -23,7 +23,7 @@ struct cluster_ops {
 	void (*on_membership)(bool source_left, void *data);
 
 	void (*on_corosync_connection)(enum peers_state state, void *data);
-	void (*on_quorum)(unsigned events, void *data); /* a mask of enum quorum_event */
+	struct quorum_ops quorum;
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
 	void (*on_all_states_received)(void *data);

@@ -238,9 +238,6 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 
 static void on_sync_request(struct control_request *request, const char *line, struct daemon *d)
 {
-	struct fault fault = FAULT_INIT;
-	int r;
-
 	if (!d->local_target) {
 		control_answer(request, -EINVAL,
 			       "this node is the source; run the command on a target");
@@ -252,10 +249,7 @@ static void on_sync_request(struct control_request *request, const char *line, s
 	}
 	d->sync_request = request;
 	publish_state_and_query_peers(d); /* for the paths that the source omits */
-	r = target_start_manual_sync(d->local_target, !strcmp(line, "allow"), requests_on_sync_done,
-				     d, &fault);
-	if (r)
-		requests_on_sync_done(r, &fault, d);
+	target_start_manual_sync(d->local_target, !strcmp(line, "allow"), requests_on_sync_done, d);
 }
 
 static void on_progress_request(struct control_request *request, struct daemon *d)
@@ -453,10 +447,12 @@ static void daemon_on_all_states_received(void *data)
  * While quorum is uncertain no new transfer starts. Running ones stop if that lasts longer than
  * Corosync needs to form a new membership.
  */
-static void daemon_on_quorum(unsigned events, void *data)
+static void daemon_on_quorum(unsigned events, const struct quorum_status *view, void *data)
 {
 	struct daemon *d = data;
+	char text[128];
 
+	log_line(&d->instance.log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	if (events & (QUORUM_LOST | QUORUM_DISCONNECTED | QUORUM_GRACE_EXPIRED))
 		role_change_on_quorum_lost(d);
 	if (events & QUORUM_CONFIRMED) {
@@ -554,7 +550,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 		.on_file_changes = follower_on_changes,
 		.on_membership = daemon_on_membership,
 		.on_corosync_connection = daemon_on_corosync_connection,
-		.on_quorum = daemon_on_quorum,
+		.quorum.on_changed = daemon_on_quorum,
 		.on_all_states_received = daemon_on_all_states_received};
 	struct loop *loop = d->instance.loop;
 	int r;

@@ -297,7 +297,6 @@ static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
 		reason, sizeof(reason),
 		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts, accept makes this node the source",
 		extra, p->local_path_count);
-	p->result.deletions_held = true;
 	p->result.withheld_deletions = extra;
 	pass_set_outcome(p, OUTCOME_DELETE_LIMIT, reason);
 }
@@ -749,7 +748,6 @@ static void pass_report_held_deletions(struct sync_pass *p)
 		return;
 	result->withheld_deletions =
 		p->transfer.deletions.withheld_deletions + p->installer.local_files_kept;
-	result->deletions_held = result->withheld_deletions != 0;
 	if (p->transfer.deletions.withheld_deletions)
 		(void)snprintf(result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
 			       "%s", p->transfer.deletions.hold_reason);

@@ -62,7 +62,6 @@ struct pass_options {
 
 struct pass_result {
 	enum sync_outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
-	bool deletions_held;	   /* deletions over the limit wait for the administrator */
 	bool was_full_pass;	   /* it was a full pass, or became one */
 	bool trash_evicted;	   /* the disk was full, and the trash has given way */
 	size_t transferred_count, deleted_count;
@@ -75,12 +74,12 @@ struct pass_result {
 	 */
 	const struct changes *blocked_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
-	bool waits_for_grace_period;	/* a deferred path only waits for its grace period to end */
-	size_t withheld_deletions;	/* deletions that were not done */
-	uint64_t source_path_count;	/* 0 if unknown */
-	bool found_differences;		/* a full pass found something to do */
-	size_t checksum_mismatches;	/* files that differ only in content */
-	char failure_reason[256];	/* or "" */
+	bool waits_for_grace_period; /* a deferred path only waits for its grace period to end */
+	size_t withheld_deletions;   /* deletions over the limit that wait for the administrator */
+	uint64_t source_path_count;  /* 0 if unknown */
+	bool found_differences;	     /* a full pass found something to do */
+	size_t checksum_mismatches;  /* files that differ only in content */
+	char failure_reason[256];    /* or "" */
 	char deletion_hold_reason[256]; /* or "" */
 };
 

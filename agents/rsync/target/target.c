@@ -331,9 +331,9 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 		t->source_path_count = result->source_path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
 	t->deletions_held =
-		result->deletions_held ||
+		result->withheld_deletions ||
 		(t->deletions_held && !t->pass_options.full_pass && !result->was_full_pass);
-	if (result->deletions_held)
+	if (result->withheld_deletions)
 		(void)snprintf(t->deletion_hold_reason, sizeof(t->deletion_hold_reason), "%s",
 			       result->deletion_hold_reason);
 	if (!t->pass_options.full_pass)
@@ -673,23 +673,20 @@ void target_on_source_sequence(struct sync_target *target, uint64_t sequence)
 		target_start_next_pass(target);
 }
 
-int target_start_manual_sync(struct sync_target *target, bool force,
-			     void (*done)(int result, const struct fault *fault, void *data),
-			     void *data, struct fault *fault)
+void target_start_manual_sync(struct sync_target *target, bool force,
+			      void (*done)(int result, const struct fault *fault, void *data),
+			      void *data)
 {
-	if (target->state == TARGET_NO_SOURCE)
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
-				 "cannot sync: no source is available");
-	if (target->sync_request.stage != MANUAL_SYNC_NONE)
-		return fault_set(fault, FAULT_GENERIC, -EBUSY,
-				 "another sync request is already running");
 	target->sync_request = (struct manual_sync){.stage = MANUAL_SYNC_WAITING,
 						    .done = done,
 						    .callback_data = data,
 						    .ignore_delete_limits = force};
+	if (target->state == TARGET_NO_SOURCE) {
+		target_answer_manual_sync(target, -EAGAIN, "cannot sync: no source is available");
+		return;
+	}
 	target_end_backoff(target);
 	target_start_next_pass(target);
-	return 0;
 }
 
 void target_reload(struct sync_target *target)

@@ -87,12 +87,12 @@ void target_on_source_sequence(struct sync_target *target, uint64_t sequence);
 
 /*
  * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source,
- * -EDQUOT if deletions are held, or -EIO. `force` lifts the deletion limits. Returns -EBUSY
- * if another request is pending.
+ * -EDQUOT if deletions are held, or -EIO. `force` lifts the deletion limits. done() may be
+ * called before this returns. No other request may be pending.
  */
-int target_start_manual_sync(struct sync_target *target, bool force,
-			     void (*done)(int result, const struct fault *fault, void *data),
-			     void *data, struct fault *fault);
+void target_start_manual_sync(struct sync_target *target, bool force,
+			      void (*done)(int result, const struct fault *fault, void *data),
+			      void *data);
 
 /* Applies the configuration after the daemon has reread it. */
 void target_reload(struct sync_target *target);
