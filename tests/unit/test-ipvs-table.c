@@ -12,6 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -226,6 +228,20 @@ static void test_ipvs_table_is_reread_after_kernel_error(void **state)
 	end(&table);
 }
 
+static void test_failed_write_of_owned_services_is_repeated(void **state)
+{
+	struct table_manager table;
+	size_t changes;
+
+	begin(state, "", &table);
+	assert_int_equal(mkdir(kernel.path, 0700), 0);
+	assert_int_equal(set(&table, WEB ONE, &changes), -EISDIR);
+	assert_int_equal(rmdir(kernel.path), 0);
+	assert_int_equal(set(&table, WEB ONE, &changes), 0);
+	expect(WEB ONE, WEB);
+	end(&table);
+}
+
 /* A killed daemon has left its services, and the file that lists them. */
 static void test_ipvs_services_of_killed_daemon_are_removed(void **state)
 {
@@ -247,6 +263,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_updates_single_real_server_in_table,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ipvs_table_is_reread_after_kernel_error,
+						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_failed_write_of_owned_services_is_repeated,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ipvs_services_of_killed_daemon_are_removed,
 						scratch_setup, scratch_teardown),

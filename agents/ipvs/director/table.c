@@ -44,13 +44,29 @@ void table_manager_close(struct table_manager *table)
 	ipvs_table_release(&table->owned_services);
 }
 
-static int table_save_owned_services(const struct table_manager *table)
+/*
+ * Makes the services of both tables the owned ones. The list in memory changes only after the file, so
+ * that a failed write is repeated.
+ */
+static int table_set_owned_services(struct table_manager *table, const struct ipvs_table *kept,
+				    const struct ipvs_table *added, struct fault *fault)
 {
+	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
+	int r = ipvs_table_add_missing_services(&owned, kept, &owned);
 
-	ipvs_table_print(&table->owned_services, &text);
-	return buf_error(&text) ? -ENOMEM :
-				  file_replace(table->owned_services_path, text.data, text.length);
+	if (!r)
+		r = ipvs_table_add_missing_services(&owned, added, &owned);
+	ipvs_table_print(&owned, &text);
+	if (r || buf_error(&text))
+		return fault_no_memory(fault);
+	r = file_replace(table->owned_services_path, text.data, text.length);
+	if (r)
+		return fault_set_errno(fault, r, "cannot write %s", table->owned_services_path);
+	ipvs_table_release(&table->owned_services);
+	table->owned_services = owned;
+	owned = IPVS_TABLE_INIT;
+	return 0;
 }
 
 /*
@@ -65,19 +81,12 @@ static int table_claim_services(struct table_manager *table, const struct ipvs_t
 	AUTO_CLOSE int lock = -1;
 	int r = ipvs_table_add_missing_services(&added, services, &table->owned_services);
 
-	if (!r && added.service_count) {
-		r = kernel_claims_lock(table->owned_services_path, &deadline, &lock, fault);
-		if (!r)
-			r = read_other_resources_services(table->owned_services_path, &added, NULL,
-							  fault);
-		if (r)
-			return r;
-		r = ipvs_table_add_missing_services(&table->owned_services, &added,
-						    &table->owned_services);
-		if (!r)
-			r = table_save_owned_services(table);
-	}
-	return fault_set_errno(fault, r, "cannot write %s", table->owned_services_path);
+	if (r || !added.service_count)
+		return r ? fault_no_memory(fault) : 0;
+	r = kernel_claims_lock(table->owned_services_path, &deadline, &lock, fault);
+	if (!r)
+		r = read_other_resources_services(table->owned_services_path, &added, NULL, fault);
+	return r ? r : table_set_owned_services(table, &table->owned_services, &added, fault);
 }
 
 static int table_from_lb_config(const struct lb_config *lb_config, struct ipvs_table *services,
@@ -118,15 +127,10 @@ static int table_drop_unused_claims(struct table_manager *table, struct fault *f
 {
 	const struct ipvs_table *configured = &table->configured_services;
 	const struct ipvs_table *kept = configured->service_count ? configured : &table->desired;
-	int r;
 
 	if (table->owned_services.service_count == kept->service_count)
 		return 0;
-	ipvs_table_release(&table->owned_services);
-	r = ipvs_table_add_missing_services(&table->owned_services, kept, &table->owned_services);
-	if (!r)
-		r = table_save_owned_services(table);
-	return fault_set_errno(fault, r, "cannot write %s", table->owned_services_path);
+	return table_set_owned_services(table, kept, &IPVS_TABLE_INIT, fault);
 }
 
 static int table_open_ipvs_socket(struct table_manager *table, struct fault *fault)
