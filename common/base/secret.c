@@ -188,7 +188,7 @@ const char *secret_keep_first_word(struct secret *secret)
 	}
 	memmove(secret->text, begin, length);
 	secret->text[length] = '\0';
-	return secret->text;
+	return length ? secret->text : NULL;
 }
 
 int secret_find_value(const struct secret *secret, const char *name, struct secret *ret_value)

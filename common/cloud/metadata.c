@@ -53,8 +53,7 @@ static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fau
 	if (!r && !secret_keep_first_word(&response))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the metadata service returned an empty session token");
-	return r ? r :
-		   secret_copy(secret_keep_first_word(&response), fault, &cloud->metadata_token);
+	return r ? r : secret_copy(response.text, fault, &cloud->metadata_token);
 }
 
 static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query *query,

@@ -25,6 +25,7 @@ static void test_secret_token_is_first_word_without_quotes(void **state)
 		{"abc", "abc"},		{"abc\n", "abc"}, {"\n \tabc def\nghi", "abc"},
 		{"abc\r\nmore", "abc"}, {"", NULL},	  {" \r\n\t", NULL},
 		{"\"abc\" \n", "abc"},	{"'abc'", "abc"}, {"\"", "\""},
+		{"''", NULL},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
