@@ -420,8 +420,10 @@ static int config_check_path(const char *name, const char *path, struct fault *f
 	if (!path)
 		return 0;
 	if (strpbrk(path, "\n\r%#") || length >= 1024)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "%s must not contain line feeds, %% or # ('%.60s')", name, path);
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"%s must not contain line feeds, %% or #, or exceed 1023 bytes ('%.60s')",
+			name, path);
 	if (length < 2 || path[length - 1] == '/' || strstr(path, "//") || strstr(path, "/../") ||
 	    strstr(path, "/./"))
 		return fault_set(
