@@ -99,8 +99,7 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 				 .th_flags = TH_ACK,
 				 .th_win = htons(TICKLE_TCP_WINDOW)};
 	struct iovec payload = {&segment, sizeof(segment)};
-	struct sockaddr_in to4 = {.sin_family = AF_INET};
-	struct sockaddr_in6 to6 = {.sin6_family = AF_INET6};
+	struct sockaddr_storage to;
 	struct in_pktinfo source4 = {.ipi_ifindex = 0};
 	struct in6_pktinfo source6 = {.ipi6_ifindex = 0};
 	/* The ancillary data selects the source address, and thereby the routing rules. */
@@ -114,16 +113,12 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 			return -errno;
 		(void)setsockopt(*fd, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
 	}
+	message.msg_name = &to;
+	message.msg_namelen = sockaddr_from_inet(&c->remote, 0, &to);
 	if (c->local.family == AF_INET) {
-		message.msg_name = &to4;
-		message.msg_namelen = sizeof(to4);
-		memcpy(&to4.sin_addr, c->remote.bytes, sizeof(struct in_addr));
 		memcpy(&source4.ipi_spec_dst, c->local.bytes, sizeof(struct in_addr));
 		tickle_ack_set_cmsg(&message, IPPROTO_IP, IP_PKTINFO, &source4, sizeof(source4));
 	} else {
-		message.msg_name = &to6;
-		message.msg_namelen = sizeof(to6);
-		memcpy(&to6.sin6_addr, c->remote.bytes, sizeof(struct in6_addr));
 		memcpy(&source6.ipi6_addr, c->local.bytes, sizeof(struct in6_addr));
 		if (inet_is_link_local(&c->local) || inet_is_link_local(&c->remote))
 			source6.ipi6_ifindex = (unsigned int)index;

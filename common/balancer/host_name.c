@@ -37,16 +37,13 @@ int host_name_resolve(const char *name, int family, struct inet_list *list)
 	if (r)
 		return r == EAI_AGAIN ? -EAGAIN : r == EAI_MEMORY ? -ENOMEM : -ENOENT;
 	for (const struct addrinfo *info = found; !r && info; info = info->ai_next) {
-		const void *ipv4 = &((const struct sockaddr_in *)info->ai_addr)->sin_addr;
-		const void *ipv6 = &((const struct sockaddr_in6 *)info->ai_addr)->sin6_addr;
-		struct inet *address;
+		struct inet resolved, *address;
 
-		if (info->ai_family != AF_INET && info->ai_family != AF_INET6)
+		if (!inet_from_sockaddr(info->ai_addr, &resolved))
 			continue;
 		address = ARRAY_APPEND(list->items, list->count);
 		if (address)
-			*address = inet_from_bytes(info->ai_family,
-						   info->ai_family == AF_INET ? ipv4 : ipv6);
+			*address = resolved;
 		else
 			r = -ENOMEM;
 	}

@@ -140,6 +140,38 @@ struct inet inet_subnet(const struct inet *address, int bits)
 	return network;
 }
 
+socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
+			     struct sockaddr_storage *name)
+{
+	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)name;
+	struct sockaddr_in *ipv4 = (struct sockaddr_in *)name;
+
+	memset(name, 0, sizeof(*name));
+	name->ss_family = (sa_family_t)address->family;
+	if (address->family == AF_INET) {
+		ipv4->sin_port = htons(port);
+		memcpy(&ipv4->sin_addr, address->bytes, sizeof(ipv4->sin_addr));
+		return sizeof(*ipv4);
+	}
+	ipv6->sin6_port = htons(port);
+	memcpy(&ipv6->sin6_addr, address->bytes, sizeof(ipv6->sin6_addr));
+	return sizeof(*ipv6);
+}
+
+bool inet_from_sockaddr(const struct sockaddr *name, struct inet *ret_address)
+{
+	const struct sockaddr_in6 *ipv6 = (const void *)name;
+	const struct sockaddr_in *ipv4 = (const void *)name;
+
+	if (name && name->sa_family == AF_INET)
+		*ret_address = inet_from_bytes(AF_INET, &ipv4->sin_addr);
+	else if (name && name->sa_family == AF_INET6)
+		*ret_address = inet_from_bytes(AF_INET6, &ipv6->sin6_addr);
+	else
+		return false;
+	return true;
+}
+
 struct inet inet_broadcast(const struct inet *inet)
 {
 	struct inet broadcast = inet_from_bytes(AF_INET, inet->bytes);

@@ -52,6 +52,13 @@ uint64_t inet_hash(const struct inet *inet);
 /* Returns the address, without a prefix, for 4 or 16 bytes in network order. */
 struct inet inet_from_bytes(int family, const void *bytes);
 
+/* Fills in a socket address. Returns its length. */
+socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
+			     struct sockaddr_storage *name);
+
+/* Returns false if `name` is NULL, or neither IPv4 nor IPv6. */
+bool inet_from_sockaddr(const struct sockaddr *name, struct inet *ret_address);
+
 size_t inet_address_size(int family); /* bytes: 4 or 16 */
 int inet_address_bits(int family);    /* 32 or 128 */
 

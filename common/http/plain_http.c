@@ -34,8 +34,6 @@ static int plain_http_parse_host(const char *host, struct sockaddr_storage *ret_
 	char address[INET_TEXT_MAX];
 	const char *end = *host == '[' ? strchr(host, ']') : host + strcspn(host, ":");
 	const char *begin = host + (*host == '[');
-	struct sockaddr_in6 *in6 = (struct sockaddr_in6 *)ret_name;
-	struct sockaddr_in *in4 = (struct sockaddr_in *)ret_name;
 	long long port = PLAIN_HTTP_PORT;
 	struct inet inet;
 
@@ -47,14 +45,7 @@ static int plain_http_parse_host(const char *host, struct sockaddr_storage *ret_
 	if (inet_parse(address, &inet) || inet.prefix != INET_NO_PREFIX ||
 	    (*end && (*end != ':' || num_parse(end + 1, 1, 65535, &port))))
 		return -EINVAL;
-	*ret_name = (struct sockaddr_storage){.ss_family = (sa_family_t)inet.family};
-	if (inet.family == AF_INET) {
-		in4->sin_port = htons((uint16_t)port);
-		memcpy(&in4->sin_addr, inet.bytes, sizeof(in4->sin_addr));
-	} else {
-		in6->sin6_port = htons((uint16_t)port);
-		memcpy(&in6->sin6_addr, inet.bytes, sizeof(in6->sin6_addr));
-	}
+	(void)sockaddr_from_inet(&inet, (uint16_t)port, ret_name);
 	return 0;
 }
 

@@ -62,24 +62,6 @@ struct probe {
  * creating a new one.
  */
 
-socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
-			     struct sockaddr_storage *name)
-{
-	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)name;
-	struct sockaddr_in *ipv4 = (struct sockaddr_in *)name;
-
-	memset(name, 0, sizeof(*name));
-	name->ss_family = (sa_family_t)address->family;
-	if (address->family == AF_INET) {
-		ipv4->sin_port = htons(port);
-		memcpy(&ipv4->sin_addr, address->bytes, sizeof(ipv4->sin_addr));
-		return sizeof(*ipv4);
-	}
-	ipv6->sin6_port = htons(port);
-	memcpy(&ipv6->sin6_addr, address->bytes, sizeof(ipv6->sin6_addr));
-	return sizeof(*ipv6);
-}
-
 static int probe_socket_new(int family, enum transport transport)
 {
 	const int flags = SOCK_CLOEXEC | SOCK_NONBLOCK;

@@ -60,7 +60,3 @@ void probe_cancel(struct probe *probe);
  * Returns 0, or -errno if waiting fails.
  */
 int probe_loop_step(struct probe_loop *loop, int milliseconds);
-
-/* Fills in a socket address. Returns its length. */
-socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
-			     struct sockaddr_storage *name);

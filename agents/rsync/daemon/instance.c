@@ -52,19 +52,6 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 	return 0;
 }
 
-static bool address_from_sockaddr(const struct sockaddr *from, struct inet *ret_address)
-{
-	if (from && from->sa_family == AF_INET)
-		*ret_address = inet_from_bytes(
-			AF_INET, &((const struct sockaddr_in *)(const void *)from)->sin_addr);
-	else if (from && from->sa_family == AF_INET6)
-		*ret_address = inet_from_bytes(
-			AF_INET6, &((const struct sockaddr_in6 *)(const void *)from)->sin6_addr);
-	else
-		return false;
-	return true;
-}
-
 /*
  * Rates from 1 to 4 how likely an address is to belong to this node permanently. A virtual IP for
  * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
@@ -81,7 +68,7 @@ static int rate_address_permanence(const struct node *own, const struct ifaddrs 
 			return 4;
 	if (a->ifa_flags & IFF_LOOPBACK)
 		return 1;
-	if (!address_from_sockaddr(a->ifa_netmask, &other))
+	if (!inet_from_sockaddr(a->ifa_netmask, &other))
 		return 3;
 	return other.bytes[inet_address_size(other.family) - 1] == 0xff ? 2 : 3;
 }
@@ -98,7 +85,7 @@ static bool instance_pick_address_in_net(const struct node *own, const struct in
 		struct inet address;
 		int rating;
 
-		if (!address_from_sockaddr(a->ifa_addr, &address) ||
+		if (!inet_from_sockaddr(a->ifa_addr, &address) ||
 		    !inet_in_net(&address, network, network->prefix))
 			continue;
 		rating = rate_address_permanence(own, a, &address);
@@ -129,7 +116,7 @@ static int instance_find_listen_address(struct instance *i, struct fault *fault)
 	if (!inet_parse(own->address, &i->listen_address))
 		return 0;
 	if (!getaddrinfo(own->address, NULL, NULL, &found)) {
-		known = address_from_sockaddr(found->ai_addr, &i->listen_address);
+		known = inet_from_sockaddr(found->ai_addr, &i->listen_address);
 		freeaddrinfo(found);
 	}
 	if (known)
