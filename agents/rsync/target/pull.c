@@ -550,7 +550,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 
 static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data);
 
-static void pull_start_idle_rsync(struct pull *idle)
+static void pull_start_prewarmed(struct pull *idle)
 {
 	static const struct child_ops ops = {.on_exited = pull_on_idle_rsync_exit};
 
@@ -566,7 +566,7 @@ static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data)
 	idle->child = NULL;
 	loop_timer_clear(&idle->idle_restart_timer);
 	if (!idle->prewarmed)
-		pull_start_idle_rsync(idle);
+		pull_start_prewarmed(idle);
 }
 
 /* Ends the idle rsync with an empty list, since killing it would log an error on the source. */
@@ -685,7 +685,7 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_idle_rsync(*idle_rsync, pull))
 		return;
 	pull_kill(idle_rsync);
-	pull_start_idle_rsync(pull);
+	pull_start_prewarmed(pull);
 	*idle_rsync = TAKE_PTR(pull);
 }
 
