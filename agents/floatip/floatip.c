@@ -235,10 +235,7 @@ static const char *floatip_record_get(const struct call *call, const struct floa
 	return record_get(&call->run_record, floatip_record_key(config, prefix, key));
 }
 
-/*
- * This server's IDs do not change while the resource is started, so they are cached in the run
- * record.
- */
+/* This server's IDs do not change while the resource is started, so they are cached in the run record. */
 static void floatip_load_server_ids(struct floatip_session *f, const struct call *call)
 {
 	struct cloud_config *c = &f->cloud_config;

@@ -30,9 +30,7 @@ static void read_configured_ipvs_timeouts(const struct ipvs_config *config,
 
 	if (!stored ||
 	    sscanf(stored, "%ld %ld %ld", &ret_seconds[0], &ret_seconds[1], &ret_seconds[2]) != 3) {
-		/*
-		 * Ignore errors: the daemon reports an invalid configuration file when it reads it.
-		 */
+		/* Ignore errors: the daemon reports an invalid configuration file when it reads it. */
 		if (config->config_file && lb_config_from_params(config, &lb_config, &fault))
 			lb_config_release(&lb_config);
 		ret_seconds[0] = lb_config.timeout_tcp_s;

@@ -31,8 +31,5 @@ struct notify_config {
 extern const char *const notify_types[];
 extern const struct param notify_params[];
 
-/*
- * Validates the syntax of the parameters `track` and `priority`. Returns 0, or -EINVAL with the
- * fault set.
- */
+/* Validates the syntax of the parameters `track` and `priority`. Returns 0, or -EINVAL with the fault set. */
 int notify_check_params(const void *config, struct fault *fault);

@@ -44,9 +44,7 @@ struct corosync_timeouts {
 
 struct corosync_timeouts corosync_effective_timeouts(const struct record *settings);
 
-/*
- * The timeouts that docs/failover-time.md recommends for a single site, and the commands that set them.
- */
+/* The timeouts that docs/failover-time.md recommends for a single site, and the commands that set them. */
 struct corosync_timeouts corosync_recommended_timeouts(const struct record *settings);
 
 #define SET_TOKEN_PCS_COMMAND                                                                       \

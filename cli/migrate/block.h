@@ -57,9 +57,7 @@ void mark_line_converted(const json_t *line);
 
 void mark_block_converted(const json_t *line);
 
-/*
- * Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately.
- */
+/* Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately. */
 void line_warn(struct plan *plan, const json_t *line, const char *text);
 #define line_warnf(plan, line, ...) line_warn(plan, line, plan_sprintf(plan, __VA_ARGS__))
 void report_invalid_value(struct plan *plan, const json_t *line);

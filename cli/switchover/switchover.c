@@ -392,10 +392,7 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	struct move *move = &s->move;
 	int r = move_resolve_resource(move, line->operands[0], &s->fault);
 
-	/*
-	 * Report another switchover first: it may be the reason why the resource is not active
-	 * anywhere.
-	 */
+	/* Report another switchover first: it may be the reason why the resource is not active anywhere. */
 	if (move->resource && check_no_other_switchover(&move->before->cib, &s->fault))
 		return -EBUSY;
 	if (r)

@@ -55,9 +55,7 @@ int host_name_resolve(const char *name, int family, struct inet_list *list)
 #define HOSTS_FILE_SIZE_MAX (4U << 20) /* bytes */
 #define HOSTS_BLANKS " \t\r"
 
-/*
- * Skips whitespace and returns the length of the next word; 0 at a comment or the end of the line.
- */
+/* Skips whitespace and returns the length of the next word; 0 at a comment or the end of the line. */
 static size_t next_word(const char **text)
 {
 	*text += strspn(*text, HOSTS_BLANKS);

@@ -47,9 +47,7 @@ struct lb_service {
 	struct ipvs_service ipvs;
 	struct lb_server *servers, *fallbacks; /* owned by the configuration */
 	size_t server_count, fallback_count;
-	/*
-	 * the fallbacks are used if the total weight of healthy servers is below this; at least 1
-	 */
+	/* the fallbacks are used if the total weight of healthy servers is below this; at least 1 */
 	int quorum_weight;
 	/* quorum is regained at quorum_weight + hysteresis, and lost below quorum_weight - hysteresis */
 	int hysteresis;

@@ -86,9 +86,7 @@ static char *first_word(const struct config_reader *at, const char *name, char *
 	return text;
 }
 
-/*
- * Extracts the text between the outermost quotes, or all of it if unquoted. Empty text gives NULL.
- */
+/* Extracts the text between the outermost quotes, or all of it if unquoted. Empty text gives NULL. */
 static int parse_quoted(const struct ldirectord_parser *p, char *text, const char **ret_value)
 {
 	char *end = text + strlen(text);
@@ -287,10 +285,7 @@ static int set_netmask(struct ldirectord_parser *p, char *value)
 	const char *word = first_word(p->reader, p->option->name, value);
 	struct ipvs_service *service = &p->section.ipvs;
 
-	/*
-	 * A valid mask depends on the family, and the address is parsed only at the end of the
-	 * section.
-	 */
+	/* A valid mask depends on the family, and the address is parsed only at the end of the section. */
 	service->key.family = p->section.is_ipv6 ? AF_INET6 : AF_INET;
 	return reader_parse_netmask(p->reader, word, service);
 }

@@ -393,9 +393,7 @@ struct real_server_line {
 	uint16_t port; /* as configured; 0 if omitted */
 };
 
-/*
- * Parses "REQUEST", "ANSWER". The answer starts at the last quote that follows a comma or a space.
- */
+/* Parses "REQUEST", "ANSWER". The answer starts at the last quote that follows a comma or a space. */
 static int parse_request_and_answer(struct real_server_line *real, const char *text,
 				    const char *end)
 {

@@ -19,10 +19,7 @@ enum check_trait {
 	TRAIT_NEEDS_COMMAND = 1 << 2,
 	TRAIT_NEEDS_PAYLOAD = 1 << 3,	  /* needs `request` or `reply_pattern` */
 	TRAIT_QUERY_NEEDS_LOGIN = 1 << 4, /* needs a login for any query */
-	/*
-	 * `request` names a file to fetch; TLS is then unsupported, and the login defaults to
-	 * anonymous
-	 */
+	/* `request` names a file to fetch; TLS is then unsupported, and the login defaults to anonymous */
 	TRAIT_DOWNLOADS_FILE = 1 << 5,
 	TRAIT_HAPROXY_AGENT_CHECK = 1 << 6, /* queries an agent program, not the service itself */
 };

@@ -217,9 +217,7 @@ struct cloud_power_api {
 	struct cloud_request read_status, power_on, power_off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
 	bool send_power_on_once; /* a repeated "on" would restart a booting server, so it is sent once */
-	/*
-	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
-	 */
+	/* power-off is accepted even for a server that is off, so "busy" means a pending operation */
 	bool off_is_idempotent;
 	const char *server_object_field; /* in the response to `read_status`; NULL: all of it */
 	const char *state_field; /* path of the state within a server, there and in a list */

@@ -83,8 +83,5 @@ bool quorum_is_confirmed(const struct quorum *quorum);
 bool quorum_grace_is_expired(const struct quorum *quorum);
 const struct quorum_status *quorum_status(const struct quorum *quorum);
 
-/*
- * Formats a mask of enum quorum_event for the log, such as "quorate=0, members left". Returns
- * `text`.
- */
+/* Formats a mask of enum quorum_event for the log, such as "quorate=0, members left". Returns `text`. */
 const char *quorum_events_text(unsigned quorum_events, char text[128]);

@@ -195,10 +195,7 @@ static int control_server_bind(const char *path, struct stat *ret_identity, int 
 	if (r)
 		return r;
 	(void)unlink(name.sun_path);
-	/*
-	 * fchmod(2) before bind(2) creates the file with this mode, so it is never accessible to
-	 * others.
-	 */
+	/* fchmod(2) before bind(2) creates the file with this mode, so it is never accessible to others. */
 	if (fchmod(fd, 0600) < 0 || bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0)
 		return -errno;
 	if (listen(fd, CONTROL_CLIENTS_MAX) < 0 || lstat(name.sun_path, ret_identity) < 0 ||

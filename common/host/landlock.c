@@ -70,10 +70,7 @@ int landlock_apply_ruleset(int rules)
 {
 	if (!syscall(SYS_landlock_restrict_self, rules, 0))
 		return 0;
-	/*
-	 * Without CAP_SYS_ADMIN, as in a container, Landlock requires no_new_privs, which disables
-	 * setuid.
-	 */
+	/* Without CAP_SYS_ADMIN, as in a container, Landlock requires no_new_privs, which disables setuid. */
 	if (errno != EPERM || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ||
 	    syscall(SYS_landlock_restrict_self, rules, 0) < 0)
 		return -errno;

@@ -60,9 +60,7 @@ static int launch_switch_user(const struct launch_options *launch)
 	return privileges_set_ids(launch->user, launch->group, launch->groups, launch->group_count);
 }
 
-/*
- * Runs in the child, so only async-signal-safe calls are allowed. Returns only on failure: -errno.
- */
+/* Runs in the child, so only async-signal-safe calls are allowed. Returns only on failure: -errno. */
 static int launch_exec(const struct launch_options *launch, int rules, pid_t parent)
 {
 	/* Switch users first, because doing so resets PR_SET_PDEATHSIG. */

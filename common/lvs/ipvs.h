@@ -19,10 +19,7 @@
 
 #define IPVS_NAME_MAX 16 /* bytes of a scheduler's or persistence engine's name, with the NUL */
 
-/*
- * Identifies a virtual service: by fwmark if that is not 0, otherwise by protocol, address and
- * port.
- */
+/* Identifies a virtual service: by fwmark if that is not 0, otherwise by protocol, address and port. */
 struct ipvs_key {
 	int family; /* address family of the clients' packets: AF_INET or AF_INET6 */
 	uint32_t fwmark;

@@ -61,9 +61,7 @@ enum power_goal {
 	GOAL_POWER_ON,
 	GOAL_POWER_OFF,	     /* the machine is off, and no power-on is pending */
 	GOAL_OFF_FOR_REBOOT, /* the machine has been seen off at least once */
-	/*
-	 * The machine no longer reports "off", so a later off action cannot overlook this power-on.
-	 */
+	/* The machine no longer reports "off", so a later off action cannot overlook this power-on. */
 	GOAL_ON_AFTER_REBOOT,
 };
 
@@ -552,9 +550,7 @@ static long long poll_interval_ms(const struct fence_run *run, unsigned int poll
 	return sent && c->power_wait > interval ? c->power_wait : interval;
 }
 
-/*
- * Switches all plugs concurrently, and polls until each is in the power state that `goal` requires.
- */
+/* Switches all plugs concurrently, and polls until each is in the power state that `goal` requires. */
 static int poll_until_goal(struct fence_run *run, enum power_goal goal)
 {
 	run->last_error = FAULT_INIT;

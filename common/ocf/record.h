@@ -39,9 +39,7 @@ struct record {
 int record_parse(struct record *record, const char *text, size_t length);
 int record_format(const struct record *record, struct buf *text);
 
-/*
- * Returns the value, or NULL. It stays valid until the key is set again or the record is released.
- */
+/* Returns the value, or NULL. It stays valid until the key is set again or the record is released. */
 const char *record_get(const struct record *record, const char *key);
 
 /* Parses the value like num_parse(), or returns -ENOENT. Sets the result only on success. */

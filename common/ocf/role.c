@@ -19,10 +19,7 @@
 #define ROLE_SCORE_STANDBY 5
 #define ROLE_ATTRIBUTE_NAME_MAX 300
 #define RECORD_KEY_DEMOTED "demoted" /* run record key: the last role change was a demotion */
-/*
- * Run record key with which earlier releases noted that the node attribute RESOURCE-degraded is
- * set.
- */
+/* Run record key with which earlier releases noted that the node attribute RESOURCE-degraded is set. */
 #define RECORD_KEY_LEGACY_DEGRADED "notice"
 
 struct role_assessment {

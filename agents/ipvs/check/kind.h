@@ -32,9 +32,7 @@ struct check_type {
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
 	size_t state_size;   /* size of exchange->private_state in bytes */
 
-	/*
-	 * Called once connected. NULL if connecting is the whole check, or the server speaks first.
-	 */
+	/* Called once connected. NULL if connecting is the whole check, or the server speaks first. */
 	enum exchange_progress (*begin)(struct exchange *exchange);
 	/*
 	 * Called when more data is in exchange->in. With TRANSPORT_TCP, also called with `end` set when

@@ -101,9 +101,7 @@ static enum exchange_progress pgsql_check_begin(struct exchange *exchange)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-/*
- * Reads the one-byte reply to the TLS request. Anything after it is unauthenticated and discarded.
- */
+/* Reads the one-byte reply to the TLS request. Anything after it is unauthenticated and discarded. */
 static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 {
 	const char answer = exchange->in.length ? exchange->in.data[0] : '\0';

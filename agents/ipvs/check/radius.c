@@ -76,10 +76,7 @@ static void radius_add_attribute(struct buf *out, enum radius_attribute type, co
 	buf_add(out, value, length);
 }
 
-/*
- * Appends User-Password: each 16-byte block is masked with the MD5 of the secret and the previous
- * block.
- */
+/* Appends User-Password: each 16-byte block is masked with the MD5 of the secret and the previous block. */
 static void radius_add_password(struct buf *out, const struct lb_check *check,
 				const uint8_t authenticator[RADIUS_AUTHENTICATOR_SIZE])
 {

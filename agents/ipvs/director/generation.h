@@ -56,9 +56,7 @@ int generation_new(const struct generation_context *context, struct lb_config *l
 		   struct fault *fault);
 void generation_free(struct config_generation **generation);
 
-/*
- * Frees *current, which was passed to generation_new() as `before`, and puts `next` in its place.
- */
+/* Frees *current, which was passed to generation_new() as `before`, and puts `next` in its place. */
 void generation_replace(struct config_generation **current, struct config_generation *next);
 
 /* Reads all check results. Returns whether every check has a result. */

@@ -17,10 +17,7 @@
 struct local_host {
 	bool is_standby;
 	bool expire_quiescent_template; /* net.ipv4.vs.expire_quiescent_template is set */
-	/*
-	 * this node's addresses; filled only on a standby, if a server uses direct routing or a
-	 * tunnel
-	 */
+	/* this node's addresses; filled only on a standby, if a server uses direct routing or a tunnel */
 	struct addr_list addresses;
 };
 

@@ -26,9 +26,7 @@ struct table_manager {
 	struct ipvs ipvs_socket; /* connected when it is first needed */
 	struct deadline deadline;
 	struct ipvs_table desired, owned_services;
-	/*
-	 * all configured services, which stay owned even while they are withdrawn from the kernel
-	 */
+	/* all configured services, which stay owned even while they are withdrawn from the kernel */
 	struct ipvs_table configured_services;
 	/* the last update succeeded, so the kernel should match `desired` */
 	bool kernel_matches_desired;

@@ -97,9 +97,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 			bytraffic_adjust_weight_factor(b);
 		mean += b->weight_factor * servers[i].configured_weight / weights;
 	}
-	/*
-	 * Only ratios matter. Normalize the mean to 1, so that the factors cannot drift to a limit.
-	 */
+	/* Only ratios matter. Normalize the mean to 1, so that the factors cannot drift to a limit. */
 	for (size_t i = 0; i < count; i++) {
 		struct bytraffic_server *s = &servers[i];
 

@@ -14,10 +14,7 @@ static long sum_healthy_weights(const struct lb_service *service,
 		const struct lb_server *server = &service->servers[i];
 		const struct server_availability *state = &available[server->id];
 
-		/*
-		 * Use configured weights, so that slow start and balance=bytraffic cannot affect
-		 * quorum.
-		 */
+		/* Use configured weights, so that slow start and balance=bytraffic cannot affect quorum. */
 		if (state->alive && !state->omit_from_table && state->weight)
 			sum += server->ipvs.weight;
 	}

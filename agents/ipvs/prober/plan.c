@@ -26,9 +26,7 @@ static void dedup_key_add_number(struct buf *key, long long number)
 	buf_add(key, digits, length);
 }
 
-/*
- * Appends a string preceded by its length, so that different lists of strings give different keys.
- */
+/* Appends a string preceded by its length, so that different lists of strings give different keys. */
 static void dedup_key_add_text(struct buf *key, const char *text)
 {
 	const size_t length = text ? strlen(text) : 0;

@@ -233,10 +233,7 @@ int bootstrap_check_and_copy_history(struct context *ctx, const struct config_no
 	return context_is_dual_primary(ctx) ? 0 : bootstrap_report_divergence(ctx, primary->name);
 }
 
-/*
- * An empty server may be the first primary only when all others have answered that they are empty,
- * too.
- */
+/* An empty server may be the first primary only when all others have answered that they are empty, too. */
 static enum bootstrap_comparison bootstrap_compare_with_peer(struct context *ctx,
 							     const struct config_node *node)
 {

@@ -50,10 +50,7 @@ static int gtid_append(struct gtid_set *set, const struct gtid_range *range)
 	return 0;
 }
 
-/*
- * Sorts and merges overlapping or adjacent ranges, keeping the server ID of the range that ends
- * later.
- */
+/* Sorts and merges overlapping or adjacent ranges, keeping the server ID of the range that ends later. */
 static void gtid_normalize(struct gtid_set *set)
 {
 	size_t kept = 0;
@@ -136,9 +133,7 @@ static const char *gtid_parse_uuid(struct gtid_range *range, const char *text)
 	return text + GTID_UUID_LENGTH;
 }
 
-/*
- * A tag starts with a letter or underscore, and applies to the ranges after it, until the next tag.
- */
+/* A tag starts with a letter or underscore, and applies to the ranges after it, until the next tag. */
 static const char *gtid_parse_tag(struct gtid_range *range, const char *text)
 {
 	size_t length = 0;

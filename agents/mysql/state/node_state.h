@@ -95,10 +95,7 @@ void watermark_release(struct gtid_watermark *mark);
 int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermark *previous,
 		   const char *instance, const struct deadline *deadline);
 
-/*
- * Builds an identifier for the data files from an inode number and birth time, which no copy
- * preserves.
- */
+/* Builds an identifier for the data files from an inode number and birth time, which no copy preserves. */
 void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE]);
 
 /*

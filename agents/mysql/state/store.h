@@ -47,10 +47,7 @@ int repl_store_publish_disk_copy(const struct repl_store *store, const struct re
 typedef void repl_state_copy_add_fn(struct repl_state_copies *, const char *,
 				    const struct repl_state *);
 
-/*
- * Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it
- * modifies.
- */
+/* Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it modifies. */
 void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
 				 repl_state_copy_add_fn *add);
 

@@ -11,10 +11,7 @@
 #define SCORE_NEVER_PROMOTE (-1000000)
 /* Timeout for the content sizes of all nodes, some of which may be offline. */
 #define ELECTION_CONTENT_SIZE_TIMEOUT_S 10
-/*
- * After this time any node may be promoted, since constraints may exclude the one with the
- * most content.
- */
+/* After this time any node may be promoted, since constraints may exclude the one with the most content. */
 #define FIRST_ELECTION_TIMEOUT_S 20
 
 /* Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. */

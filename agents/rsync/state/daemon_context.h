@@ -12,10 +12,7 @@ struct daemon_context {
 	const struct lineage *lineage;			 /* the history of the local copy */
 	struct unreplicated_scan *unreplicated_scan;	 /* may be NULL */
 	const struct log *log;
-	/*
-	 * The openssl option that verifies the source's certificate, or NULL
-	 * (rsync/daemon/certificate.h).
-	 */
+	/* The openssl option that verifies the source's certificate, or NULL (rsync/daemon/certificate.h). */
 	const char *tls_verify_option;
 	/* prefix for files in the run directory, such as BASE.rsyncd.conf */
 	const char *run_file_prefix;

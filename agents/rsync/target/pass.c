@@ -160,10 +160,7 @@ static bool pass_start_adopting_files(struct sync_pass *p)
 	return true;
 }
 
-/*
- * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
- * too.
- */
+/* Files keep their ctime when a directory is moved here, so the ctime of that directory is checked too. */
 static bool file_predates_receipts(const struct sync_pass *p, const struct fs_entry *e)
 {
 	AUTO_FS_ENTRY struct fs_entry root = FS_ENTRY_INIT;
