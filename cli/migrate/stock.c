@@ -503,7 +503,8 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-		if (cib_parse_bool(cib_own_instance_attr(change->cib, node, "maintenance"), false))
+		if (cib_node_attr_nvpair_if_true(change->cib, xml_attr_or_empty(node, "uname"),
+						 "maintenance"))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->must_stop_first || xml_has_tag(set, "meta_attributes"))
