@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "cluster/tools.h"
+#include "host/pacemaker_tools.h"
 
 struct buf;
 struct deadline;

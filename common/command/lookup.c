@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/tools.h"
 #include "command/lookup.h"
 
 #include <ctype.h>
@@ -9,6 +8,7 @@
 #include <string.h>
 
 #include "base/line.h"
+#include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/call.h"
 #include "ocf/siblings.h"

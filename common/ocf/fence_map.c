@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/tools.h"
 #include "ocf/fence_map.h"
 
 #include <errno.h>
@@ -12,6 +11,7 @@
 
 #include "base/hash.h"
 #include "base/line.h"
+#include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"

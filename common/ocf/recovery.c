@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/tools.h"
 #include "ocf/recovery.h"
 
 #include <errno.h>
@@ -18,6 +17,7 @@
 #include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "host/launch.h"
+#include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"

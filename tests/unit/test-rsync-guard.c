@@ -47,6 +47,8 @@ static void test_deletions_above_limit_need_approval(void **state)
 	}
 }
 
+#define WITH_TOKEN(number) .has_generation_token = true, .generation = (number)
+
 static void test_refuses_unsafe_source_directory(void **state)
 {
 	static const struct {
@@ -57,50 +59,20 @@ static void test_refuses_unsafe_source_directory(void **state)
 	} rows[] = {
 		{{.exists = true}, 0, false, false, ""},
 		{{.exists = true, .empty = true}, 0, false, false, ""},
-		{{.exists = true, .has_generation_token = true, .generation = 5},
-		 5,
-		 false,
-		 false,
-		 ""},
-		{{.exists = true, .has_generation_token = true, .generation = 6},
-		 5,
-		 false,
-		 false,
-		 ""},
+		{{.exists = true, WITH_TOKEN(5)}, 5, false, false, ""},
+		{{.exists = true, WITH_TOKEN(6)}, 5, false, false, ""},
 		{{.exists = false}, 0, false, true, "does not exist"},
-		{{.exists = true,
-		  .was_replaced = true,
-		  .has_generation_token = true,
-		  .generation = 5},
+		{{.exists = true, .was_replaced = true, WITH_TOKEN(5)},
 		 5,
 		 false,
 		 true,
 		 "unmounted or replaced"},
 		{{.exists = true}, 5, false, true, "token"},
 		{{.exists = true, .empty = true}, 5, false, true, "token"},
-		{{.exists = true, .empty = true, .has_generation_token = true, .generation = 5},
-		 5,
-		 false,
-		 true,
-		 "empty"},
-		{{.exists = true, .has_generation_token = true, .generation = 4},
-		 5,
-		 false,
-		 true,
-		 "older copy"},
-		{{.exists = true, .has_generation_token = true, .generation = 5},
-		 5,
-		 true,
-		 true,
-		 "mounted"},
-		{{.exists = true,
-		  .is_mountpoint = true,
-		  .has_generation_token = true,
-		  .generation = 5},
-		 5,
-		 true,
-		 false,
-		 ""},
+		{{.exists = true, .empty = true, WITH_TOKEN(5)}, 5, false, true, "empty"},
+		{{.exists = true, WITH_TOKEN(4)}, 5, false, true, "older copy"},
+		{{.exists = true, WITH_TOKEN(5)}, 5, true, true, "mounted"},
+		{{.exists = true, .is_mountpoint = true, WITH_TOKEN(5)}, 5, true, false, ""},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -122,27 +94,18 @@ static void test_source_directory_may_be_emptied_but_not_unmounted(void **state)
 		struct directory_state view;
 		int result;
 	} rows[] = {
-		{{.exists = true, .has_generation_token = true, .generation = 5},
-		 SERVED_DIR_UNCHANGED},
+		{{.exists = true, WITH_TOKEN(5)}, SERVED_DIR_UNCHANGED},
 		{{.exists = true, .has_generation_token = true, .generation = 5, .empty = true},
 		 SERVED_DIR_EMPTIED},
-		{{.exists = true, .has_generation_token = true, .generation = 4}, -ESTALE},
+		{{.exists = true, WITH_TOKEN(4)}, -ESTALE},
 		{{.exists = true}, SERVED_DIR_TOKEN_MISSING},
 		{{.exists = true, .empty = true}, SERVED_DIR_EMPTIED},
 		{{.was_replaced = true}, SERVED_DIR_EMPTIED},
 		{{.was_replaced = true, .remounted = true}, -ENOENT},
 		{{.exists = true, .was_replaced = true}, SERVED_DIR_REPLACED},
 		{{.exists = true, .was_replaced = true, .empty = true}, SERVED_DIR_EMPTIED},
-		{{.exists = true,
-		  .was_replaced = true,
-		  .has_generation_token = true,
-		  .generation = 5},
-		 SERVED_DIR_REPLACED},
-		{{.exists = true,
-		  .was_replaced = true,
-		  .has_generation_token = true,
-		  .generation = 4},
-		 -ESTALE},
+		{{.exists = true, .was_replaced = true, WITH_TOKEN(5)}, SERVED_DIR_REPLACED},
+		{{.exists = true, .was_replaced = true, WITH_TOKEN(4)}, -ESTALE},
 		{{.exists = true, .was_replaced = true, .remounted = true}, -ESTALE},
 		{{.exists = true, .was_replaced = true, .remounted = true, .empty = true}, -ESTALE},
 	};
@@ -158,8 +121,7 @@ static void test_source_directory_may_be_emptied_but_not_unmounted(void **state)
 
 static void test_refuses_target_that_lost_its_generation_token(void **state)
 {
-	struct directory_state view = {
-		.exists = true, .empty = true, .has_generation_token = true, .generation = 4};
+	struct directory_state view = {.exists = true, .empty = true, WITH_TOKEN(4)};
 	struct fault fault = FAULT_INIT;
 
 	/* A pass repairs an older or empty copy. A directory without its token is not that copy. */

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "cluster/node_attribute.h"
-#include "cluster/tools.h"
+#include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "mysql/config.h"
 #include "mysql/state/node_state.h"

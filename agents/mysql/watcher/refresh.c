@@ -15,12 +15,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cluster/tools.h"
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "host/lockfile.h"
+#include "host/pacemaker_tools.h"
 #include "mysql/decide.h"
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
