@@ -461,6 +461,7 @@ struct conversion_script {
 	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, change_step,
 		start_step;
 	json_t *referenced_primitives; /* see find_referenced_primitives() */
+	bool node_in_maintenance;
 	bool use_crmsh;
 };
 
@@ -490,7 +491,8 @@ static json_t *find_referenced_primitives(const struct cib *cib)
 }
 
 static const char *conversion_blocker(const struct agent_conversion *change,
-				      const struct stock_agent *agent, const json_t *referenced)
+				      const struct stock_agent *agent,
+				      const struct conversion_script *script)
 {
 	const struct cib_resource *resource = change->resource;
 
@@ -502,10 +504,8 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_meta_attr(change->cib, resource, "maintenance"), false) ||
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
-	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-		if (cib_node_attr_nvpair_if_true(change->cib, xml_attr_or_empty(node, "uname"),
-						 "maintenance"))
-			return "a node is in maintenance mode, so the old agent would not stop it there";
+	if (script->node_in_maintenance)
+		return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->must_stop_first || xml_has_tag(set, "meta_attributes"))
 			continue;
@@ -517,7 +517,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	}
 	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->must_stop_first && json_object_get(referenced, resource->id))
+	if (agent->must_stop_first && json_object_get(script->referenced_primitives, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->find_conversion_blocker(change);
 }
@@ -631,7 +631,7 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 				   struct conversion_script *script)
 {
 	const struct cib_resource *resource = change->resource;
-	const char *obstacle = conversion_blocker(change, agent, script->referenced_primitives);
+	const char *obstacle = conversion_blocker(change, agent, script);
 
 	if (obstacle) {
 		plan_add_problem(change->plan, "%s: not converted: %s", resource->id, obstacle);
@@ -725,6 +725,10 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 					   .use_crmsh = crm};
 	size_t count = 0;
 
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		if (cib_node_attr_nvpair_if_true(cib, xml_attr_or_empty(node, "uname"),
+						 "maintenance"))
+			script.node_in_maintenance = true;
 	/* Load all metadata first, because the validations may outlast the deadline. */
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		const struct stock_agent *agent = stock_agent_of(primitive);
