@@ -47,14 +47,14 @@ struct context {
 #define RECORD_RESYNC_REASON "resync"	  /* why the node waits for a full copy */
 #define RECORD_REINIT_REQUESTED "reinit"  /* the administrator has requested a full copy */
 #define RECORD_REPAIR_STATUS "repair"	  /* "yes" during repair_replica(), or "failed" */
-#define RECORD_FAIL_COUNT_BEFORE_REPORT "fail_count" /* the watcher's report of a failure */
+#define RECORD_FAIL_COUNT_BEFORE_REPORT "fail_count" /* before the watcher reported a failure */
 #define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
 #define RECORD_PRIMARY_CRASHED "crashed" /* see dual_primary_needs_peer_vote() */
 #define RECORD_REPAIR_ERROR "problem"	 /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
-#define RECORD_PENDING_PROMOTION "promoting"	 /* the epoch in which it waits for the applier */
+#define RECORD_PENDING_PROMOTION "promoting"	 /* its epoch, while it waits for the applier */
 
 /*
  * Reads node_list, the password and the state file, without connecting. Returns 0, or -errno with

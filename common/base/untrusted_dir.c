@@ -95,7 +95,7 @@ int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, siz
 struct dir_removal {
 	dev_t root_st_dev;
 	int top_dir_fd;	      /* the directory that is being removed */
-	bool hit_depth_limit; /* a directory at that depth was moved to the top */
+	bool hit_depth_limit; /* a directory at REMOVE_DEPTH_MAX was moved to the top */
 };
 
 static int remove_recursive(struct dir_removal *removal, int dir, const char *name, int depth);

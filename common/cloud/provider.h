@@ -83,7 +83,7 @@ struct cloud_address_api {
 	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
 	struct cloud_request next_page_request; /* if `find_ip_id` cannot request later pages */
 	const char *default_ip_id;     /* {ip_id} if there is no `find_ip_id` request, or NULL */
-	bool ip_id_lists_route_tables; /* each of them must lead to this server */
+	bool ip_id_lists_route_tables; /* each table must lead to this server */
 
 	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */

@@ -45,7 +45,7 @@ struct call {
 	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
 
-	void *host_check_cache; /* results of check_host, reused later in the same start */
+	void *host_check_cache; /* the agent's data for later steps of the same action */
 	void (*free_host_check_cache)(void *cache); /* may be NULL */
 };
 

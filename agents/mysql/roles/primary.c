@@ -30,7 +30,7 @@
 #define RECORD_REJOIN_BLOCKED_SINCE "hold_since"
 
 #define SYNC_REJOIN_DELAY_MS 20000
-#define ACK_TIMEOUT_MARGIN_MS 6000	   /* reserved to detect a stall and store the new state */
+#define ACK_TIMEOUT_MARGIN_MS 6000 /* of ack_timeout: to detect a stall and store the state */
 #define SECOND_PRIMARY_STALL_DELAY_MS 2000 /* so that both primaries do not react concurrently */
 #define LOCAL_CONNECT_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20

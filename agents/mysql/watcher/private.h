@@ -137,7 +137,7 @@ struct health {
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_since_promotion;
 	long long committed_at;
-	long long max_session_id_at_outage; /* when this node became unreachable */
+	long long max_session_id_at_outage; /* when this node became unreachable; else -1 */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long primary_failed_at, last_epoch_as_primary;

@@ -75,11 +75,11 @@ struct pass_result {
 	const struct changes *blocked_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
 	bool waits_for_grace_period; /* a deferred path only waits for its grace period to end */
-	size_t withheld_deletions;   /* deletions over the limit that wait for the administrator */
-	uint64_t source_path_count;  /* 0 if unknown */
-	bool found_differences;	     /* a full pass found something to do */
-	size_t checksum_mismatches;  /* files that differ only in content */
-	char failure_reason[256];    /* or "" */
+	size_t withheld_deletions; /* over a limit, also conflict_limit; wait for the administrator */
+	uint64_t source_path_count;	/* 0 if unknown */
+	bool found_differences;		/* a full pass found something to do */
+	size_t checksum_mismatches;	/* files that differ only in content */
+	char failure_reason[256];	/* or "" */
 	char deletion_hold_reason[256]; /* or "" */
 };
 
