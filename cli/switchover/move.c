@@ -99,7 +99,7 @@ static void swap_promotion_scores(const struct cluster_state *before, struct pla
 	}
 }
 
-static bool change_omits_constraint(const xmlNode *node, const void *omitted_ids)
+static bool constraint_is_omitted(const xmlNode *node, const void *omitted_ids)
 {
 	for (const char *const *id = omitted_ids; *id; id++)
 		if (xml_has_tag(node->parent, "constraints") && xml_attr_equals(node, "id", *id))
@@ -113,7 +113,7 @@ static int print_changed_cib(const struct cib *cib, const char *added_xml,
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
 
-	xml_print(cib->root, change_omits_constraint, omitted_ids, added_xml ? &copy : text);
+	xml_print(cib->root, constraint_is_omitted, omitted_ids, added_xml ? &copy : text);
 	if (!added_xml)
 		return 0;
 	/* xml_print() writes every end tag, and escapes "<" elsewhere. */

@@ -212,7 +212,7 @@ static int pass_with_prewarmed(struct here *here)
 {
 	const int r = loop_add_signal_handler(here->ctx.loop, SIGUSR1, pass_by_prewarmed, here);
 
-	here->options.idle_rsync = &here->idle;
+	here->options.prewarmed = &here->idle;
 	if (!r)
 		pass_prewarm_rsync(&here->ctx, &here->options);
 	return r;

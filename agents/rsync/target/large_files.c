@@ -237,7 +237,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	struct fault fault = FAULT_INIT;
 
 	options.full_pass = options.ignore_delete_limits = options.break_hard_links = false;
-	options.idle_rsync = NULL;
+	options.prewarmed = NULL;
 	options.large_files = NULL;
 	options.announced_paths = &slot->pass_paths;
 	options.large_file_slot = (struct pass_large_file_slot){
@@ -351,7 +351,7 @@ uint64_t large_files_size_threshold(const struct large_files *queue)
 	const uint64_t free_bytes = queue ? disk_free_bytes(config->directory) : 0;
 	uint64_t limit = queue ? LARGE_FILES_THRESHOLD : 0;
 
-	/* Powers of two keep the limit stable, since it is on the command line of the idle rsync. */
+	/* Powers of two keep the limit stable, since it is on the command line of the prewarmed rsync. */
 	while (limit > LARGE_FILES_THRESHOLD_MIN &&
 	       (limit > free_bytes / 4 ||
 		(config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))

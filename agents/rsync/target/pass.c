@@ -98,7 +98,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options)
 {
-	/* These values must match those in pass_start_pull(), or the idle rsync will not be used. */
+	/* These values must match those in pass_start_pull(), or the prewarmed rsync will not be used. */
 	const struct pull_options pull = {.kind = PULL_FETCH_PATHS,
 					  .pass_options = options,
 					  .directory = ctx->config->directory,

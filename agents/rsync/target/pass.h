@@ -55,7 +55,7 @@ struct pass_options {
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long changes_missed_since;
 	struct pass_large_file_slot large_file_slot;
-	struct pull **idle_rsync;	 /* see pull_prewarm(); may be NULL */
+	struct pull **prewarmed;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */
 };
@@ -91,7 +91,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 	       void (*done)(const struct pass_result *result, void *data), void *data,
 	       struct sync_pass **ret_pass, struct fault *fault);
 
-/* Starts an idle rsync for the next batch from this source. */
+/* Starts a prewarmed rsync for the next batch from this source. */
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options);
 
 void pass_pause(const struct sync_pass *pass, bool pause); /* suspends or resumes its rsync */

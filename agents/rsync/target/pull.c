@@ -546,20 +546,20 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	pull_finish(pull);
 }
 
-/* The idle rsync ------------------------------------------------------------------------------- */
+/* The prewarmed rsync -------------------------------------------------------------------------- */
 
-static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data);
+static void pull_on_prewarmed_exit(int status, bool timed_out, void *data);
 
 static void pull_start_prewarmed(struct pull *idle)
 {
-	static const struct child_ops ops = {.on_exited = pull_on_idle_rsync_exit};
+	static const struct child_ops ops = {.on_exited = pull_on_prewarmed_exit};
 
 	idle->prewarmed = true;
 	if (!pull_spawn(idle, &ops, NULL))
 		loop_timer_set(&idle->idle_restart_timer, PULL_IDLE_RESTART_INTERVAL_MS);
 }
 
-static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data)
+static void pull_on_prewarmed_exit(int status, bool timed_out, void *data)
 {
 	struct pull *idle = data;
 
@@ -569,8 +569,8 @@ static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data)
 		pull_start_prewarmed(idle);
 }
 
-/* Ends the idle rsync with an empty list, since killing it would log an error on the source. */
-static void pull_restart_idle_rsync(void *data)
+/* Ends the prewarmed rsync with an empty list, since killing it would log an error on the source. */
+static void pull_restart_prewarmed(void *data)
 {
 	struct pull *idle = data;
 
@@ -591,7 +591,7 @@ static void pull_on_response_timeout(void *data)
 	child_terminate(pull->child);
 }
 
-static bool pull_can_reuse_idle_rsync(const struct pull *idle, const struct pull *pull)
+static bool pull_can_reuse_prewarmed(const struct pull *idle, const struct pull *pull)
 {
 	struct stat own, wanted;
 
@@ -628,12 +628,13 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      .file_list = BUF_INIT};
 	(void)snprintf(pull->host, sizeof(pull->host), source->family == AF_INET6 ? "[%s]" : "%s",
 		       inet_text_no_prefix(source, address));
-	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_idle_rsync, pull);
+	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_prewarmed, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
 	if (!stages)
 		r = trusted_path_open(options->directory, &pull->work_dir_fd, fault);
-	else if (!options->paths) /* an idle rsync starts before the staging directory is opened */
+	else if (
+		!options->paths) /* a prewarmed rsync starts before the staging directory is opened */
 		r = private_dir_open(options->directory, "", &pull->work_dir_fd, fault);
 	else if ((pull->work_dir_fd = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
 		r = private_dir_set_fault(options->directory, "", -errno, fault);
@@ -654,8 +655,8 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
 	const bool batch = options->kind == PULL_FETCH_PATHS && !options->pass_options->full_pass;
-	struct pull **idle_rsync = options->pass_options->idle_rsync;
-	CLEANUP(pull_kill) struct pull *idle = batch && idle_rsync ? TAKE_PTR(*idle_rsync) : NULL;
+	struct pull **prewarmed = options->pass_options->prewarmed;
+	CLEANUP(pull_kill) struct pull *idle = batch && prewarmed ? TAKE_PTR(*prewarmed) : NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(ctx, options, &pull, fault);
 
@@ -663,7 +664,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 		return r;
 	pull->ops = ops;
 	pull->callback_data = data;
-	pull->prewarmed = pull_can_reuse_idle_rsync(idle, pull);
+	pull->prewarmed = pull_can_reuse_prewarmed(idle, pull);
 	if (pull->prewarmed) {
 		pull->child = TAKE_PTR(idle->child);
 		child_set_callbacks(pull->child, &pull_child_ops, pull);
@@ -679,14 +680,14 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 
 void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options)
 {
-	struct pull **idle_rsync = options->pass_options->idle_rsync;
+	struct pull **prewarmed = options->pass_options->prewarmed;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 
-	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_idle_rsync(*idle_rsync, pull))
+	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_prewarmed(*prewarmed, pull))
 		return;
-	pull_kill(idle_rsync);
+	pull_kill(prewarmed);
 	pull_start_prewarmed(pull);
-	*idle_rsync = TAKE_PTR(pull);
+	*prewarmed = TAKE_PTR(pull);
 }
 
 void pull_stop(struct pull *pull)

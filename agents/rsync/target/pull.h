@@ -27,7 +27,8 @@ enum pull_kind {
 
 struct pull_options {
 	enum pull_kind kind;
-	const struct pass_options *pass_options; /* the source, slot and idle rsync; borrowed */
+	const struct pass_options
+		*pass_options; /* the source, slot and prewarmed rsync; borrowed */
 	const char *directory; /* absolute path of the directory, or of a new snapshot */
 	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
 	bool fetch_replaced_list; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
@@ -71,7 +72,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
 /*
- * Keeps an rsync in pass_options.idle_rsync that has logged in to the source and waits for its list. A later pull
+ * Keeps an rsync in pass_options.prewarmed that has logged in to the source and waits for its list. A later pull
  * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
  * It holds the directory open on both nodes. End it with pull_kill().
  */

@@ -101,7 +101,7 @@ struct sync_target {
 	unsigned checksum_sample_round;
 	struct recent_deletions recent_deletions, old_release_deletions;
 
-	struct pull *idle_rsync;	 /* for the next batch */
+	struct pull *prewarmed;		 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry_timer, verify_timer, defer_timer;
 	long long out_of_sync_since; /* in monotonic seconds; 0: in sync */
@@ -432,7 +432,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.mid_pass_changes_missed = &t->has_missed_changes,
 		.blocked_paths = &t->blocked_paths,
 		.changes_missed_since = full ? t->changes_missed_since : 0,
-		.idle_rsync = &t->idle_rsync,
+		.prewarmed = &t->prewarmed,
 		.large_files = t->large_files,
 		.checksum_sample_round = t->checksum_sample_round,
 	};
@@ -585,7 +585,7 @@ static void target_unfollow(struct sync_target *t)
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
 	loop_timer_clear(&t->defer_timer);
-	pull_kill(&t->idle_rsync);
+	pull_kill(&t->prewarmed);
 	large_files_clear(t->large_files);
 	if (t->pass)
 		pass_stop(t->pass);
