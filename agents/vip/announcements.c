@@ -34,7 +34,8 @@ struct announcements {
 	struct net_snapshot *snapshot;
 	const struct wanted_addr_list *wanted_addrs;
 	int packet_fd, addr_event_fd;
-	bool *addr_deleted;	    /* parallel to `wanted_addrs` */
+	bool *addr_deleted; /* parallel to `wanted_addrs` */
+	size_t remaining_addr_count;
 	struct inet *scratch_addrs; /* space for the addresses of one interface */
 	int all_routers_send_count;
 	struct deadline next_all_routers_send; /* not before this time */
@@ -100,8 +101,10 @@ static void announcements_on_addr_deleted(const struct addr *addr, void *data)
 	const struct inet_list *ip = &a->snapshot->config->ip;
 	const struct inet *ours = inet_list_find(ip, &addr->inet);
 
-	if (ours && a->wanted_addrs->items[ours - ip->items].ifindex == addr->ifindex)
-		a->addr_deleted[ours - ip->items] = true;
+	if (!ours || a->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
+		return;
+	a->remaining_addr_count -= !a->addr_deleted[ours - ip->items];
+	a->addr_deleted[ours - ip->items] = true;
 }
 
 /*
@@ -118,7 +121,7 @@ static bool announcements_wait(struct announcements *a, const struct deadline *d
 		if (!deadline_poll_fd(due, a->addr_event_fd, POLLIN) &&
 		    addr_watch_read(a->addr_event_fd, announcements_on_addr_deleted, a))
 			return false;
-		if (!memchr(a->addr_deleted, false, a->wanted_addrs->count))
+		if (!a->remaining_addr_count)
 			return false;
 	} while (!passed);
 	return true;
@@ -198,6 +201,7 @@ int announcements_send(struct call *call, struct net_snapshot *snapshot,
 					      .wanted_addrs = wanted,
 					      .addr_event_fd = -1,
 					      .addr_deleted = deleted,
+					      .remaining_addr_count = wanted->count,
 					      .scratch_addrs = addresses};
 	int r;
 
