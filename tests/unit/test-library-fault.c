@@ -69,10 +69,10 @@ static void test_fault_prefix_is_prepended_to_reason(void **state)
 	struct fault fault = FAULT_INIT;
 	char text[2 * FAULT_REASON_MAX + 1] = "";
 
-	fault_prepend(&fault, "to nothing: ");
+	fault_prepend(&fault, "ignored: ");
 	assert_int_equal(fault.kind, FAULT_NONE);
 	assert_string_equal(fault.reason, "");
-	fault_prepend(NULL, "to nobody: ");
+	fault_prepend(NULL, "ignored: ");
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "it broke");
 	fault_prepend(&fault, "%s, ", "inside\n");
 	fault_prepend(&fault, "outside, ");

@@ -25,7 +25,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 					     .score = -5,
 					     .deletions_held = true,
 					     .has_conflicts = true,
-					     .message = "a sentence"};
+					     .message = "sync failed"};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct rsync_status read;
 
@@ -36,7 +36,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 	assert_int_equal(read.generation, 1ULL << 40);
 	assert_int_equal(read.lag_s, 3);
 	assert_int_equal(read.score, -5);
-	assert_string_equal(read.message, "a sentence");
+	assert_string_equal(read.message, "sync failed");
 	assert_int_equal(rsync_status_parse("", &read), -EPROTO);
 	assert_int_equal(rsync_status_parse("source=1 quorate=x", &read), -EPROTO);
 }
