@@ -109,8 +109,8 @@ const json_t *primary_node_report(enum agent_with_daemon agent, const json_t *st
 }
 
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
-bool daemon_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
-				  const json_t *node)
+bool node_report_is_replicating(enum agent_with_daemon agent, const json_t *status,
+				const json_t *node)
 {
 	const char *role = json_string_or_empty(node, "role");
 
@@ -131,7 +131,7 @@ static const char *mysql_replica_problem(const json_t *status, const json_t *nod
 	if (json_get_number(node, "errant") > 0)
 		return "it has errant transactions";
 	/* A switchover is the way to leave a primary that its replicas cannot reach. */
-	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node) &&
+	if (!node_report_is_replicating(DAEMON_MYSQL, status, node) &&
 	    !*json_string_or_empty(primary_node_report(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
@@ -145,7 +145,7 @@ static const char *rsync_target_problem(const json_t *status, const json_t *node
 		return "its daemon is not responding";
 	if (json_get_bool(node, "held"))
 		return "deletions are held on it";
-	if (!daemon_status_is_replicating(DAEMON_RSYNC, status, node))
+	if (!node_report_is_replicating(DAEMON_RSYNC, status, node))
 		return "it is not replicating from the source";
 	if (!json_get_bool(node, "whole") ||
 	    !json_equal(json_object_get(node, "generation"), json_object_get(source, "generation")))
@@ -251,7 +251,7 @@ static void add_replication_problems(const struct resource_state *resource, cons
 		if (json_get_bool(report, "stale"))
 			add_problem(problems, "not responding on %s", node);
 		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
-			 !daemon_status_is_replicating(agent, status, report))
+			 !node_report_is_replicating(agent, status, report))
 			add_problem(problems, "not replicating on %s", node);
 	}
 }

@@ -48,8 +48,8 @@ const char *daemon_status_replica_problem(enum agent_with_daemon agent, const js
 					  const json_t *node);
 
 /* Returns whether the node receives and applies changes from a primary or source, in sync or not. */
-bool daemon_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
-				  const json_t *node);
+bool node_report_is_replicating(enum agent_with_daemon agent, const json_t *status,
+				const json_t *node);
 
 /* Returns whether an ipvs real server is drained or in maintenance. */
 bool real_server_is_drained(const json_t *server);

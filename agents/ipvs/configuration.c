@@ -340,7 +340,8 @@ static int apply_common_params(const struct ipvs_config *config, struct config_r
 
 	lb_config->ignores_node_loss = !config->membership;
 	lb_config->ignores_cluster_quorum = config->no_quorum != 0;
-	lb_config->has_expire_quiescent_template = config->expire_quiescent_template != PARAM_UNSET;
+	lb_config->expire_quiescent_template_is_set = config->expire_quiescent_template !=
+						      PARAM_UNSET;
 	lb_config->drain_timeout_s = config->drain_limit / 1000;
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		lb_config->services[i].notify_on_stop |= config->omega;

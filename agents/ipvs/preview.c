@@ -261,7 +261,7 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 
 		server.unresolved = false; /* list it anyway, under its host name */
 		serves |= available.alive;
-		if (!wanted_server_entry(&server, &available, &entry))
+		if (!wanted_table_make_server(&server, &available, &entry))
 			continue;
 		ipvsadm_print_server(&service->ipvs.key, &entry,
 				     servers[i].unresolved ? server.host_name : NULL, text);

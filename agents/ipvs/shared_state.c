@@ -97,8 +97,8 @@ static int kernel_setting_write(struct ipvs *ipvs, size_t id, long value, struct
 }
 
 /* Returns 0, or -EBUSY with the fault set if another resource requires a different value. */
-static int kernel_settings_conflict(const struct kernel_claim *own,
-				    const struct kernel_claims *others, struct fault *fault)
+static int kernel_settings_check_conflict(const struct kernel_claim *own,
+					  const struct kernel_claims *others, struct fault *fault)
 {
 	for (size_t n = 0; n < others->count; n++)
 		for (size_t i = 0; i < KERNEL_SETTING_COUNT; i++) {
@@ -272,7 +272,7 @@ static bool sync_daemon_meets_claim(const struct ipvs_sync_daemon *running,
 				    const struct kernel_claim *claim)
 {
 	return claim->sync_daemon.interface[0] &&
-	       ipvs_sync_runs_as_wanted(running, &claim->sync_daemon);
+	       ipvs_sync_matches_config(running, &claim->sync_daemon);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
@@ -484,7 +484,7 @@ int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
 	 */
 	if (!r && !strcmp(call->action, "start") &&
 	    !record_get(&call->run_record, RECORD_KEY_IPVS_ROLE)) {
-		if (kernel_settings_conflict(&own, &others, &conflict))
+		if (kernel_settings_check_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
 		if (sync_params_check_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
@@ -551,8 +551,8 @@ int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
 	 * that fails, their own monitors report it.
 	 */
 	for (size_t i = 0; i < others.count; i++)
-		if (kernel_settings_conflict(&own, &(struct kernel_claims){&others.items[i], 1},
-					     NULL))
+		if (kernel_settings_check_conflict(
+			    &own, &(struct kernel_claims){&others.items[i], 1}, NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
 	if (!kernel_claim_store(NULL, &call->run_record))
@@ -575,7 +575,7 @@ int shared_kernel_state_check(struct call *call, struct ipvs *ipvs,
 	 */
 	if (kernel_settings_check(ipvs, &own, setting) > 0 &&
 	    !kernel_claims_read_others(call->agent, call->record_path, &others, NULL))
-		(void)kernel_settings_conflict(&own, &others, setting);
+		(void)kernel_settings_check_conflict(&own, &others, setting);
 	return sync_daemon_check(ipvs, &own, sync, &call->fault);
 }
 

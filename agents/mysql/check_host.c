@@ -273,7 +273,7 @@ static bool directory_is_empty(const char *path)
 static int check_host_datadir(struct call *call, const struct mysql_config *c)
 {
 	char resource[PROCESS_RESOURCE_NAME_MAX], tables[PATH_MAX + 8];
-	const pid_t other = process_find_of_other_resource(c, resource);
+	const pid_t other = process_find_foreign(c, resource);
 	struct stat st;
 
 	if (other)

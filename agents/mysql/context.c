@@ -124,7 +124,7 @@ const struct config_node *context_remote_primary(const struct context *ctx)
 	return config_find_node(&ctx->nodes, ctx->repl.primary);
 }
 
-bool context_is_in_sync(const struct context *ctx)
+bool context_in_sync_set(const struct context *ctx)
 {
 	return node_names_has(&ctx->repl.sync_set, ctx->local_node);
 }
@@ -139,7 +139,7 @@ bool context_is_primary(const struct context *ctx)
 	if (!context_is_dual_primary(ctx))
 		return named && !ahead;
 	/* A takeover stores its epoch before quorate.state, and a monitor may run in between. */
-	return context_is_in_sync(ctx) && (!ahead || (named && ahead == 1));
+	return context_in_sync_set(ctx) && (!ahead || (named && ahead == 1));
 }
 
 bool replicates_from(const struct server_status *status, const struct config_node *node)
@@ -313,7 +313,7 @@ int context_reconnect_within(struct context *ctx, pid_t server, long long ms)
 	return r;
 }
 
-int context_execute_with_string(struct context *ctx, const char *statement, const char *text)
+int context_execute_with_literal(struct context *ctx, const char *statement, const char *text)
 {
 	AUTO_BUF struct buf quoted = BUF_INIT;
 
@@ -351,7 +351,7 @@ int context_read_repl_state(struct context *ctx)
 	if (r)
 		return r;
 	ctx->repl = repl_state_select_latest(&copies);
-	ctx->cib_option_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
+	ctx->cib_repl_state_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
 	ctx->nodes_without_newer_state = copies.nodes_with_disk_copy;
 	(void)node_names_add(&ctx->nodes_without_newer_state, ctx->local_node);
 	ctx->latest_state_holders = copies.attrd_copy_holders;
@@ -432,21 +432,21 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    !node_names_has_all(&ctx->latest_state_holders, &ctx->cluster_members)) {
 		struct repl_state announced = *next;
 
-		r = repl_store_announce(MAKE_REPL_STORE(ctx), &ctx->cluster_members, &announced);
+		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->cluster_members, &announced);
 		if (r)
 			return r;
-		ctx->cib_option_stale |= !repl_state_same_topology(&announced, &ctx->repl);
+		ctx->cib_repl_state_stale |= !repl_state_same_topology(&announced, &ctx->repl);
 		ctx->repl = announced;
 		ctx->latest_state_holders = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
 			r = repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	}
-	if (!r && ctx->cib_option_stale)
+	if (!r && ctx->cib_repl_state_stale)
 		r = repl_store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
 	if (r)
 		return r;
-	ctx->cib_option_stale = false;
+	ctx->cib_repl_state_stale = false;
 	if (repl_state_same_topology(&ctx->repl, &ctx->datadir_state.repl))
 		return 0;
 	return context_save_node_state(ctx, STATE_PRIMARY);

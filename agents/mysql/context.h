@@ -37,7 +37,7 @@ struct context {
 	struct repl_state repl;
 	struct node_names latest_state_holders; /* their attribute holds this version of `repl` */
 	struct node_names nodes_without_newer_state; /* known to have written no later version */
-	bool cib_option_stale;		   /* the cluster option in the CIB differs from `repl` */
+	bool cib_repl_state_stale;	   /* the cluster option in the CIB differs from `repl` */
 	struct node_names login_denied_by; /* replicas that denied the login of the primary */
 	struct node_names cluster_members; /* from context_require_quorum() */
 };
@@ -98,7 +98,7 @@ void context_log_and_clear_fault(struct context *ctx, int priority);
 /* Returns the node that ctx->repl names as primary; NULL if that is this node or none. */
 const struct config_node *context_remote_primary(const struct context *ctx);
 
-bool context_is_in_sync(const struct context *ctx);
+bool context_in_sync_set(const struct context *ctx);
 
 /* Returns whether the replication state allows this node to accept writes. */
 bool context_is_primary(const struct context *ctx);
@@ -143,7 +143,7 @@ int context_reconnect_within(struct context *ctx, pid_t server, long long ms);
 #define context_execute(ctx, ...) context_query(ctx, NULL, __VA_ARGS__)
 
 /* Executes `statement` followed by `text` as an SQL string. NULL stands for a failed allocation. */
-int context_execute_with_string(struct context *ctx, const char *statement, const char *text);
+int context_execute_with_literal(struct context *ctx, const char *statement, const char *text);
 
 /* Sets a generic fault, and evaluates to the error. */
 #define context_fail(ctx, error, ...) fault_set((ctx)->fault, FAULT_GENERIC, error, __VA_ARGS__)

@@ -164,10 +164,11 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 	if (detect_primary_failure(o, fault))
 		return (struct role_decision){.state = ROLE_FAILED,
 					      .needs_repair = context_has_role(&o->ctx, "standby")};
-	struct role_decision health = {
-		.state = ROLE_DEGRADED,
-		.needs_repair = primary_needs_repair(&o->ctx) || o->data_verdict != DATA_VERIFIED ||
-				run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
+	struct role_decision health = {.state = ROLE_DEGRADED,
+				       .needs_repair =
+					       primary_needs_reconcile(&o->ctx) ||
+					       o->data_verdict != DATA_VERIFIED ||
+					       run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
 
 	/* Exit code 191 would stay in the status after the problem has ended. */
 	if (*primary_problem_text(o->ctx.status.primary_problem)) {
@@ -276,7 +277,7 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 				    "a replication delay is set, which would hold up a failover");
 	if (status_may_reorder_commits(status))
 		return REPORT_FAULT(fault, "several GTID domains are being applied in parallel");
-	if (!context_is_in_sync(ctx) || !status->semisync_replica)
+	if (!context_in_sync_set(ctx) || !status->semisync_replica)
 		return REPORT_FAULT(fault, "not in sync with primary %s", ctx->repl.primary);
 	return false;
 }
@@ -344,7 +345,7 @@ static struct decision decide_primary_action(const struct observation *o, enum r
 
 bool decide_may_discard_data(const struct observation *o)
 {
-	return !o->ctx.repl.revision || !context_is_in_sync(&o->ctx) ||
+	return !o->ctx.repl.revision || !context_in_sync_set(&o->ctx) ||
 	       o->data_verdict != DATA_VERIFIED;
 }
 
@@ -360,7 +361,7 @@ static bool needs_to_follow_primary(const struct observation *o)
 		return true;
 	if (!status->receiving)
 		return !status_is_reconnecting(status);
-	return !status->semisync_replica || (status->applying && !context_is_in_sync(ctx));
+	return !status->semisync_replica || (status->applying && !context_in_sync_set(ctx));
 }
 
 /* Returns whether the node cannot vote until it has applied a relay log from before its start. */
@@ -383,7 +384,7 @@ static struct decision decide_at_start(const struct observation *o)
 			       DECISION(FOLLOW_PRIMARY, "the server has started") :
 			       DECISION(PREPARE_FOR_ELECTION, "there is no primary");
 	case FOLLOW_OK:
-		if (context_is_dual_primary(ctx) || !context_is_in_sync(ctx) ||
+		if (context_is_dual_primary(ctx) || !context_in_sync_set(ctx) ||
 		    o->data_verdict != DATA_VERIFIED)
 			return DECISION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
@@ -417,7 +418,7 @@ static struct decision decide_at_notification(const struct observation *o)
 		if (context_is_dual_primary(ctx) ||
 		    (o->trigger == TRIGGER_PRE_DEMOTE && ctx->status.receiving))
 			return DECISION_NO_ACTION;
-		return DECISION(PREPARE_VOTE, "an election follows");
+		return DECISION(FINALIZE_VOTE, "an election follows");
 	}
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "a node was promoted");
@@ -442,12 +443,12 @@ static struct decision decide_promotability(const struct observation *o)
 	if (replica_catch_up_pending(ctx) && !ctx->status.receiving && !applied &&
 	    (ctx->status.applying ? !replica_unapplied_count(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
-	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_is_in_sync(ctx) &&
+	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_in_sync_set(ctx) &&
 	    o->data_verdict == DATA_VERIFIED)
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION_NO_ACTION;
-	if (context_is_in_sync(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
+	if (context_in_sync_set(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
 	    !replica_catch_up_pending(ctx))
 		return DECISION(MARK_PROMOTABLE, "the replica is still in the in-sync set");
 	return DECISION(CHECK_PROMOTABLE, "a promotion may not be possible");
@@ -468,7 +469,7 @@ static struct decision decide_after_follow(const struct observation *o)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow_result == FOLLOW_DIVERGED &&
 	    !replica_has_data_error(status, o->data_verdict)) {
-		if (status->io_errno != IO_THREAD_SOURCE_FATAL || status->errant_count)
+		if (status->io_errno != IO_ERRNO_SOURCE_FATAL || status->errant_count)
 			return decide_repair_or_fail(o,
 						     "the replica has diverged from the primary");
 		if (!decide_may_await_copy(o))
@@ -526,7 +527,7 @@ static struct decision decide_replica_action(const struct observation *o)
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
 	if (replica_has_data_error(&ctx->status, o->data_verdict))
-		return context_is_in_sync(ctx) ?
+		return context_in_sync_set(ctx) ?
 			       DECISION_NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
 	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
@@ -641,7 +642,7 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
-	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
+	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_in_sync_set(ctx)) ||
 	    replica_has_data_error(status, o->data_verdict))
 		return SCORE_UNPROMOTABLE;
 	if (ctx->datadir_state.may_lack_commits || o->disk_full)
@@ -681,7 +682,7 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 	if (!context_is_clustered(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;
 	/* Receiving the minimum position is enough to join the in-sync set, but not to serve reads. */
-	if (receives_from_primary(ctx) && context_is_in_sync(ctx) &&
+	if (receives_from_primary(ctx) && context_in_sync_set(ctx) &&
 	    repl_state_min_position_reached(&ctx->repl, &status->executed_gtids))
 		return READABLE_YES;
 	return READABLE_DURING_GRACE;

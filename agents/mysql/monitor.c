@@ -152,7 +152,7 @@ static void observe_unresponsive(struct observation *o)
 			(o->trigger == TRIGGER_OTHER_ACTION ||
 			 startup_makes_progress(call, o->server_pid));
 	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
-		o->server_recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
+		o->server_recovering = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 	if (o->query_error != -EUSERS)
 		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
@@ -186,7 +186,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		o->trigger = TRIGGER_WATCHER_MONITOR;
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
-		o->server_recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
+		o->server_recovering = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 		o->storage_state = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
@@ -277,7 +277,7 @@ static int act_read_repl_state(struct observation *o)
 	r = context_reconnect_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 	if (!r && (status->may_vote || status->applying || !status->has_source ||
 		   ctx->repl.election_forced))
-		r = replica_publish_may_vote(ctx);
+		r = replica_set_voter_flag(ctx);
 	return r;
 }
 
@@ -305,7 +305,7 @@ static int act_apply_relay_log(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 
-	if (!replica_apply_relay_log(ctx) && !replica_publish_may_vote(ctx))
+	if (!replica_apply_relay_log(ctx) && !replica_set_voter_flag(ctx))
 		*ctx->fault = replication;
 	return 0;
 }
@@ -353,7 +353,7 @@ static bool candidate_needs_relay_log(struct observation *o)
 	return needed;
 }
 
-static int act_prepare_vote(struct observation *o)
+static int act_finalize_vote(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	int r = replica_stop_receiver(ctx);
@@ -361,7 +361,7 @@ static int act_prepare_vote(struct observation *o)
 	/* The readers' grace period starts with the stop of the receiver; a monitor may come late. */
 	(void)timer_track_condition(ctx->call, RECORD_READER_GRACE_SINCE, true);
 	if (!r && ctx->status.applying)
-		r = replica_publish_may_vote(ctx);
+		r = replica_set_voter_flag(ctx);
 	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_relay_log(o))
 		return r;
 	r = sessions_unblock_applier(ctx);
@@ -377,7 +377,7 @@ static int act_prepare_vote(struct observation *o)
 	fault_prepend(ctx->fault, "declining the promotion for now: ");
 	context_log_and_clear_fault(ctx, LOG_WARNING);
 	/* The new score aborts the transition before the promote action, unless it arrives too late. */
-	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == ATTRIBUTE_RESULT_SENT)
+	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == ATTRIBUTE_UPDATE_SENT)
 		(void)poll(NULL, 0, ATTRIBUTE_DELIVERY_DELAY_MS);
 	return 0;
 }
@@ -413,7 +413,7 @@ static int act_prepare_for_election(struct context *ctx)
 	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl))
 		r = replica_apply_relay_log(ctx);
 	if (!r)
-		r = replica_publish_may_vote(ctx);
+		r = replica_set_voter_flag(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
 	if (r && r != -ESTALE && r != -EINPROGRESS &&
 	    !replica_has_data_error(&ctx->status, eligibility_data_verdict(ctx)))
@@ -564,8 +564,8 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_lift_write_fence(ctx);
 	case ACTION_STOP_RECEIVER:
 		return replica_stop_receiver(ctx);
-	case ACTION_PREPARE_VOTE:
-		return act_prepare_vote(o);
+	case ACTION_FINALIZE_VOTE:
+		return act_finalize_vote(o);
 	case ACTION_PREPARE_FOR_ELECTION:
 		return act_prepare_for_election(ctx);
 	case ACTION_REQUEST_COPY:

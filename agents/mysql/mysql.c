@@ -84,7 +84,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	 */
 	if (demote && r == -ECONNREFUSED &&
 	    (run_record_value(ctx, RECORD_IN_CRASH_RECOVERY) ||
-	     watcher_client_query_bool(call, QUERY_SERVER_RECOVERING)))
+	     watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx->status.read_only ? 0 : demote_server(ctx);
@@ -324,7 +324,7 @@ static bool notify_await_recovery(const struct context *ctx)
 			wait = deadline_in(0);
 	}
 	while (run_record_value(ctx, RECORD_UNPROMOTABLE) &&
-	       watcher_client_query_bool(ctx->call, QUERY_SERVER_RECOVERING)) {
+	       watcher_client_query_bool(ctx->call, QUERY_RECOVERY_RUNNING)) {
 		if (deadline_passed(&wait))
 			return false;
 		(void)poll(NULL, 0, NOTIFY_POLL_INTERVAL_MS);
@@ -420,7 +420,7 @@ static const struct role_ops mysql_role_ops = {
 	.reload = mysql_reload,
 	.promotion_score = promotion_score,
 	.promote_skips_score_update = true,
-	.standby_has_process = true,
+	.standby_is_observable = true,
 };
 
 static const struct action mysql_actions[] = {

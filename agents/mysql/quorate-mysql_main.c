@@ -53,10 +53,10 @@ static int reinit_start_and_wait(const char *socket, struct fault *fault)
 	while (!r && !(r = reinit_query_watcher(socket, false, &answer, fault))) {
 		const size_t length = strcspn(answer.data, " ");
 		const char *stage = answer.data + length + (answer.data[length] == ' ');
-		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
+		const bool in_sync = !strcmp(stage, REINIT_STAGE_IN_SYNC);
 
 		if (!strncmp(first.data, answer.data, length) &&
-		    (in_sync || !strcmp(stage, REINIT_CATCHING_UP)))
+		    (in_sync || !strcmp(stage, REINIT_STAGE_CATCHING_UP)))
 			return fault_set(
 				fault, FAULT_GENERIC, -ECANCELED,
 				"a failover or a restart cancelled the copy; the data are unchanged");
@@ -169,7 +169,7 @@ static int force_election_write_state(const struct repl_store *store,
 	if (before->freshness != FRESHNESS_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
 	if (!r)
-		r = repl_store_announce(store, &members, next);
+		r = repl_store_write_attrd(store, &members, next);
 	return r ? r : repl_store_write_cib_option(store, next);
 }
 

@@ -44,8 +44,8 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 
 /* Returns whether a watcher answers one of these queries with yes. */
 bool watcher_client_query_bool(const struct call *call, const char *query);
-#define QUERY_SERVER_RECOVERING "recovering" /* restarts or repairs the server, or stops writes */
-#define QUERY_PRIMARY_UNHEALTHY "unhealthy"  /* see health_local_primary_has_failed() */
+#define QUERY_RECOVERY_RUNNING "recovering" /* restarts or repairs the server, or stops writes */
+#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_local_primary_has_failed() */
 #define QUERY_NODE_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */

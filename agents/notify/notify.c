@@ -29,7 +29,7 @@ struct notify_observation {
 	enum notify_state recorded_state, wanted_state;
 };
 
-static const char *notify_local_node_name(void)
+static const char *local_node_name_or_empty(void)
 {
 	return call_local_node_name() ?: "";
 }
@@ -55,7 +55,7 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 	bool complete = true;
 
 	*ret_health = (struct notify_health){
-		.priority = notify_base_priority(config->priority, notify_local_node_name())};
+		.priority = notify_base_priority(config->priority, local_node_name_or_empty())};
 	while (notify_next_track_entry(&rest, &tracker) > 0) {
 		AUTO_BUF struct buf value = BUF_INIT;
 		struct fault fault = FAULT_INIT;
@@ -121,7 +121,8 @@ static int notify_effective_priority(struct call *call, const struct notify_conf
 
 	if (config->type == NOTIFY_TYPE_GROUP)
 		return 0;
-	if (notify_base_priority(config->priority, notify_local_node_name()) == VRRP_OWNER_PRIORITY)
+	if (notify_base_priority(config->priority, local_node_name_or_empty()) ==
+	    VRRP_OWNER_PRIORITY)
 		return VRRP_OWNER_PRIORITY;
 	(void)notify_query_health(call, config, &health);
 	return notify_clamped_priority(&health);
@@ -140,7 +141,7 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
 
 	if (notify_recorded_state(call) == state)
 		return;
-	if (notify_runs_on_node(config->nodes, notify_local_node_name())) {
+	if (notify_runs_on_node(config->nodes, local_node_name_or_empty())) {
 		log_line(&call->log, LOG_INFO, "entering the %s state", notify_state_names[state]);
 		if (any->command && config->name) {
 			buf_adds(&command, any->command);

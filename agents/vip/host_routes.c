@@ -362,7 +362,7 @@ void host_routes_set_waived(struct call *call, bool waived)
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
-bool host_routes_waived_are_missing(struct call *call, const struct vip_config *config)
+bool host_routes_any_waived_missing(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_RECORD struct record waived = RECORD_INIT;

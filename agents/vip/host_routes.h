@@ -47,4 +47,4 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 void host_routes_set_waived(struct call *call, bool waived);
 
 /* Returns whether a waived route is still missing, other than one that the addresses create. */
-bool host_routes_waived_are_missing(struct call *call, const struct vip_config *config);
+bool host_routes_any_waived_missing(struct call *call, const struct vip_config *config);

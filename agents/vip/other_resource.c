@@ -30,14 +30,15 @@ int other_resources_list_active(struct call *call, struct net_snapshot *snapshot
 		struct call *other = &others->items[others->count];
 		const struct vip_config *theirs;
 
-		*other = (struct call){.agent = call->agent, .lock_fd = -1, .original_netns = -1};
+		*other =
+			(struct call){.agent = call->agent, .lock_fd = -1, .original_netns_fd = -1};
 		(void)STR_CONCAT(other->record_path, records.items[i].file_path);
 		(void)STR_CONCAT(other->instance, records.items[i].name);
 		call_load_record(other);
 		theirs = other->config_at_start;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
 		    (vip_has_active_address(theirs, &snapshot->addrs) ||
-		     vip_has_active_address(theirs, &snapshot->same_ip_of_other_owners)))
+		     vip_has_active_address(theirs, &snapshot->foreign_duplicates)))
 			others->count++;
 		else
 			call_release(other);

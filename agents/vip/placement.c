@@ -140,8 +140,8 @@ static bool placement_load_other_record(const char *path, const struct vip_confi
 		       config->network_namespace ?: "");
 }
 
-bool placement_in_other_resource(const struct call *call, const struct vip_config *config,
-				 const struct inet *address, const struct link *link)
+bool placed_by_other_resource(const struct call *call, const struct vip_config *config,
+			      const struct inet *address, const struct link *link)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 

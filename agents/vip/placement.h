@@ -50,8 +50,8 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 			  const struct link *link);
 
 /* Returns whether the run record of another resource in this network namespace does so. */
-bool placement_in_other_resource(const struct call *call, const struct vip_config *config,
-				 const struct inet *address, const struct link *link);
+bool placed_by_other_resource(const struct call *call, const struct vip_config *config,
+			      const struct inet *address, const struct link *link);
 
 /* Reads the index and the VRF that an interface had at the start. Returns whether they are recorded. */
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link);

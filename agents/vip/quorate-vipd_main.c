@@ -55,7 +55,7 @@ struct tcp_tracker {
 	bool reported_ready; /* the agent has been told that the start has succeeded */
 	bool holds_vips;     /* the addresses were on this node at the last poll */
 	/* The connections of the addresses' previous owner; dropped after the last tickle ACKs. */
-	struct connection_list inherited;
+	struct connection_list inherited_conns;
 	size_t tickle_round;	   /* rounds of tickle ACKs sent since the takeover */
 	struct buf last_sent_list; /* empty if it must be sent again */
 	struct fault poll_fault;   /* the error of the last poll, if any */
@@ -192,8 +192,8 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
 				"only the first %d TCP connections are tracked",
 				CONNECTION_LIST_MAX);
-	for (size_t i = 0; !r && i < tracker->inherited.count; i++)
-		r = connection_list_add(&list, &tracker->inherited.items[i]);
+	for (size_t i = 0; !r && i < tracker->inherited_conns.count; i++)
+		r = connection_list_add(&list, &tracker->inherited_conns.items[i]);
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
@@ -217,12 +217,12 @@ static void tracker_send_tickle_acks(void *data)
 	struct call *call = &tracker->call;
 
 	if (tracker_read_addresses(call, &snapshot) ||
-	    tickle_ack_send(&tracker->inherited, &snapshot.addrs, &call->fault))
+	    tickle_ack_send(&tracker->inherited_conns, &snapshot.addrs, &call->fault))
 		log_line(&call->log, LOG_WARNING, "tickle_ack: %s", call->fault.reason);
 	if (tracker->tickle_round < ARRAY_SIZE(tickle_delays_ms))
 		loop_timer_set(&tracker->tickle_timer, tickle_delays_ms[tracker->tickle_round++]);
 	else
-		connection_list_release(&tracker->inherited);
+		connection_list_release(&tracker->inherited_conns);
 }
 
 /* Runs every tickle_interval, and when the agent has added or removed the addresses. */
@@ -242,11 +242,12 @@ static void tracker_poll_addresses(void *data)
 	tracker->holds_vips = vip_has_active_address(config, &snapshot.addrs);
 	if (tracker->holds_vips && !held_vips)
 		buf_release(&tracker->last_sent_list);
-	if (tracker->holds_vips && !held_vips && tracker->inherited.count) {
+	if (tracker->holds_vips && !held_vips && tracker->inherited_conns.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
 			"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
-			tracker->inherited.count, tracker->inherited.count > 1 ? "s" : "");
+			tracker->inherited_conns.count,
+			tracker->inherited_conns.count > 1 ? "s" : "");
 		tracker->tickle_round = 0;
 		tracker_send_tickle_acks(tracker);
 	}
@@ -264,7 +265,8 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 	if (tracker->holds_vips && from.nodeid != peers_self(tracker->peers).nodeid)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
 		buf_release(&tracker->last_sent_list);
-	else if (!tracker->holds_vips && connection_list_decode(bytes, length, &tracker->inherited))
+	else if (!tracker->holds_vips &&
+		 connection_list_decode(bytes, length, &tracker->inherited_conns))
 		log_line(&tracker->call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
 			 from.nodeid);
@@ -308,7 +310,7 @@ static void tracker_handle_request(struct control_request *request, const char *
 		control_answer(request, -EINVAL, "unknown request");
 		return;
 	}
-	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited.count);
+	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_conns.count);
 	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
 		control_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
 	else if (tracker->poll_fault.kind != FAULT_NONE)
@@ -390,7 +392,7 @@ int main(int argc, char **argv)
 		loop_timer_clear(&tracker.tickle_timer);
 		peers_close(&tracker.peers);
 	}
-	connection_list_release(&tracker.inherited);
+	connection_list_release(&tracker.inherited_conns);
 	buf_release(&tracker.last_sent_list);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);

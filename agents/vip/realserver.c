@@ -313,8 +313,8 @@ static bool ipv6_addrlabel_is_ours(const struct call *call, const struct vip_con
 			    addr_record_key(ADDRLABEL_KEY_PREFIX, address, key))));
 }
 
-static int vip_addrlabel_change(struct call *call, struct net_snapshot *snapshot,
-				struct inet address, bool add)
+static int ipv6_addrlabel_change(struct call *call, struct net_snapshot *snapshot,
+				 struct inet address, bool add)
 {
 	address.prefix = inet_address_bits(AF_INET6);
 	return addrlabel_change(&snapshot->netlink, &address,
@@ -335,7 +335,7 @@ int ipv6_addrlabel_add(struct call *call, struct net_snapshot *snapshot, const s
 
 	if (address->family != AF_INET6 || !(config->lvs_ipv6_addrlabel || implied))
 		return 0;
-	r = vip_addrlabel_change(call, snapshot, *address, true);
+	r = ipv6_addrlabel_change(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
 	r = record_set(&call->run_record, addr_record_key(ADDRLABEL_KEY_PREFIX, address, key),
@@ -349,7 +349,7 @@ void ipv6_addrlabel_remove(struct call *call, struct net_snapshot *snapshot)
 
 	for (size_t i = 0; i < config->ip.count; i++)
 		if (ipv6_addrlabel_is_ours(call, config, &config->ip.items[i]) &&
-		    vip_addrlabel_change(call, snapshot, config->ip.items[i], false) < 0)
+		    ipv6_addrlabel_change(call, snapshot, config->ip.items[i], false) < 0)
 			log_line(&call->log, LOG_WARNING, "lvs_ipv6_addrlabel: %s",
 				 call->fault.reason);
 	record_remove_by_prefix(&call->run_record, ADDRLABEL_KEY_PREFIX);

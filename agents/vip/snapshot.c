@@ -43,8 +43,8 @@ bool net_snapshot_expected_link(struct net_snapshot *snapshot, const struct call
 	return true;
 }
 
-static bool is_same_ip_of_other_owner(struct net_snapshot *snapshot, const struct call *call,
-				      const struct addr *addr)
+static bool is_foreign_duplicate(struct net_snapshot *snapshot, const struct call *call,
+				 const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
 	struct link expected = {.vrf_index = 0}, link;
@@ -61,12 +61,12 @@ static bool is_same_ip_of_other_owner(struct net_snapshot *snapshot, const struc
 	    !snapshot->nic_index)
 		return link.vrf_index && config->table == PARAM_UNSET;
 	return inet_is_link_local(&addr->inet) || link.vrf_index != expected.vrf_index ||
-	       placement_in_other_resource(call, config, &addr->inet, &link);
+	       placed_by_other_resource(call, config, &addr->inet, &link);
 }
 
 static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *others = &snapshot->same_ip_of_other_owners;
+	struct addr_list *addrs = &snapshot->addrs, *others = &snapshot->foreign_duplicates;
 	size_t kept = 0;
 	int r;
 
@@ -74,7 +74,7 @@ static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *c
 	addr_list_release(others);
 	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
 	for (size_t i = 0; !r && i < addrs->count; i++) {
-		if (!is_same_ip_of_other_owner(snapshot, call, &addrs->items[i]))
+		if (!is_foreign_duplicate(snapshot, call, &addrs->items[i]))
 			addrs->items[kept++] = addrs->items[i];
 		else if (ARRAY_APPEND(others->items, others->count))
 			others->items[others->count - 1] = addrs->items[i];
@@ -229,7 +229,7 @@ void net_snapshot_release(struct net_snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
-	addr_list_release(&snapshot->same_ip_of_other_owners);
+	addr_list_release(&snapshot->foreign_duplicates);
 	link_list_release(&snapshot->links);
 	route_list_release(&snapshot->routes4);
 	route_list_release(&snapshot->routes6);

@@ -33,7 +33,7 @@ struct start_context {
 	struct call *call;
 	const struct vip_config *config;
 	struct net_snapshot snapshot;
-	struct wanted_addr_list wanted;
+	struct wanted_addr_list wanted_addrs;
 	struct conflict_probe probe; /* closing it takes 16 ms, so that follows the announcement */
 	size_t src_route_index;	     /* the current destination in `src` */
 };
@@ -41,7 +41,7 @@ struct start_context {
 static void start_context_release(struct start_context *start)
 {
 	net_snapshot_release(&start->snapshot);
-	wanted_addr_list_release(&start->wanted);
+	wanted_addr_list_release(&start->wanted_addrs);
 	probe_close(&start->probe);
 }
 
@@ -138,7 +138,7 @@ static int start_select_links(struct start_context *start)
 		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->routes4);
 	if (!r && needs_routes)
 		r = route_list(&snapshot->netlink, AF_INET6, table, fault, &snapshot->routes6);
-	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted);
+	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted_addrs);
 }
 
 static int start_init_and_select_links(struct start_context *start, struct call *call,
@@ -155,11 +155,11 @@ static int start_init_and_select_links(struct start_context *start, struct call 
 /* Stores the placements in the in-memory run record. Returns 0 or -errno. */
 static int start_record_addr_placements(struct start_context *start)
 {
-	const struct addr *addrs = start->wanted.items;
+	const struct addr *addrs = start->wanted_addrs.items;
 	int r = 0;
 
 	placement_clear(start->call);
-	for (size_t i = 0; !r && i < start->wanted.count; i++)
+	for (size_t i = 0; !r && i < start->wanted_addrs.count; i++)
 		r = placement_store(start->call, &addrs[i],
 				    net_snapshot_link(&start->snapshot, addrs[i].ifindex));
 	return r;
@@ -181,12 +181,13 @@ static int start_check_links(struct start_context *start)
 	struct fault fault = FAULT_INIT;
 	int r = 0;
 
-	for (size_t i = 0; i < start->wanted.count; i++) {
+	for (size_t i = 0; i < start->wanted_addrs.count; i++) {
 		const struct link *link;
 
-		if (wanted_addr_first_on_link(&start->wanted, i) != i)
+		if (wanted_addr_first_on_link(&start->wanted_addrs, i) != i)
 			continue;
-		link = net_snapshot_link_with_parent(snapshot, start->wanted.items[i].ifindex);
+		link = net_snapshot_link_with_parent(snapshot,
+						     start->wanted_addrs.items[i].ifindex);
 		if (health_of_link(start->config, &snapshot->links, link, &fault) == ROLE_ACTIVE)
 			continue;
 		if (link_is_up(link)) {
@@ -209,11 +210,12 @@ static int start_bring_up_links(struct start_context *start)
 	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
 	if (r == HOST_ROUTES_LOST && !call->promotable)
 		return -ENETUNREACH;
-	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
+	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
 		const struct link *link =
-			net_snapshot_link(&start->snapshot, start->wanted.items[i].ifindex);
+			net_snapshot_link(&start->snapshot, start->wanted_addrs.items[i].ifindex);
 
-		if (link && wanted_addr_first_on_link(&start->wanted, i) == i && !link_is_up(link))
+		if (link && wanted_addr_first_on_link(&start->wanted_addrs, i) == i &&
+		    !link_is_up(link))
 			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
 	}
 	return r < 0 ? r : 0;
@@ -230,8 +232,8 @@ static int start_check_addr_conflicts(struct start_context *start)
 	const struct address_claim *owner;
 	int r = 0;
 
-	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i];
+	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i];
 		const struct addr *existing = start_find_addr(start, wanted);
 		const bool enabled = wanted->inet.family == AF_INET ? config->run_arping :
 								      !config->nodad;
@@ -269,8 +271,8 @@ static int start_delete_mismatched_addrs(struct start_context *start)
 
 	if (!wrong)
 		return fault_no_memory(&call->fault);
-	for (size_t i = 0; i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i], *a = NULL;
+	for (size_t i = 0; i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i], *a = NULL;
 
 		while ((a = addr_list_find_next(addrs, &wanted->inet, 0, a))) {
 			const bool standby = start->config->lvs_support &&
@@ -293,8 +295,8 @@ static int start_add_addrs(struct start_context *start)
 {
 	int r = 0;
 
-	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i];
+	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i];
 		const struct addr *existing = start_find_addr(start, wanted);
 
 		r = ipv6_addrlabel_add(start->call, &start->snapshot, &wanted->inet);
@@ -320,9 +322,10 @@ static int start_recheck_addr_owner(struct start_context *start)
 
 	start->snapshot.addrs = ADDR_LIST_INIT;
 	r = net_snapshot_reread_addrs(&start->snapshot, call);
-	for (size_t i = 0; !r && !appeared && i < start->wanted.count; i++)
-		appeared = start_find_addr(start, &start->wanted.items[i]) &&
-			   !addr_list_find_next(&before, &start->wanted.items[i].inet, 0, NULL);
+	for (size_t i = 0; !r && !appeared && i < start->wanted_addrs.count; i++)
+		appeared =
+			start_find_addr(start, &start->wanted_addrs.items[i]) &&
+			!addr_list_find_next(&before, &start->wanted_addrs.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
 	placement_clear(call);
@@ -361,7 +364,7 @@ static int start_announce_addrs(struct start_context *start)
 	int r = 0;
 
 	if (start->config->arp_count)
-		r = announcements_send(start->call, &start->snapshot, &start->wanted);
+		r = announcements_send(start->call, &start->snapshot, &start->wanted_addrs);
 	if (r)
 		fault_prepend(&start->call->fault, "announcement failed: ");
 	return r;
@@ -369,16 +372,16 @@ static int start_announce_addrs(struct start_context *start)
 
 static void start_log_addresses(struct start_context *start)
 {
-	const struct addr *first = &start->wanted.items[0];
+	const struct addr *first = &start->wanted_addrs.items[0];
 	char address[INET_TEXT_MAX], link[LINK_NAME_MAX + 8];
 
 	(void)inet_text(&first->inet, address);
 	(void)ifindex_to_name(first->ifindex, link);
-	if (start->wanted.count == 1)
+	if (start->wanted_addrs.count == 1)
 		log_line(&start->call->log, LOG_INFO, "added %s to %s", address, link);
 	else
 		log_line(&start->call->log, LOG_INFO, "added %zu addresses (the first is %s on %s)",
-			 start->wanted.count, address, link);
+			 start->wanted_addrs.count, address, link);
 }
 
 int start_addresses(struct call *call, const struct vip_config *config)
@@ -394,7 +397,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 		r = start_record_addr_placements(&start);
 	if (r)
 		return r;
-	host_routes_record_at_start(call, &start.snapshot, &start.wanted);
+	host_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
@@ -421,7 +424,7 @@ int start_check_network_ready(struct call *call, const void *config)
 		return lost;
 	if (r || lost || host_routes_verify(call, &start.snapshot))
 		return READY_BUT_IMPAIRED;
-	return host_routes_waived_are_missing(call, config) ? READY_BUT_IMPAIRED : 0;
+	return host_routes_any_waived_missing(call, config) ? READY_BUT_IMPAIRED : 0;
 }
 
 void remember_routes_for_start(struct call *call, const struct vip_config *config)
@@ -430,7 +433,7 @@ void remember_routes_for_start(struct call *call, const struct vip_config *confi
 	const struct fault fault = call->fault;
 
 	if (!start_select_links(&start)) {
-		host_routes_record_current(call, &start.snapshot, &start.wanted);
+		host_routes_record_current(call, &start.snapshot, &start.wanted_addrs);
 		host_routes_save_at_stop(call, &start.snapshot);
 	}
 	call->fault = fault;
@@ -463,7 +466,7 @@ int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *co
 	AUTO_START_CONTEXT struct start_context start;
 	int r = start_init_and_select_links(&start, call, config);
 
-	return r ? r : realserver_add_standby_addrs(call, &start.snapshot, &start.wanted);
+	return r ? r : realserver_add_standby_addrs(call, &start.snapshot, &start.wanted_addrs);
 }
 
 int reannounce_addrs(struct call *call, const struct vip_config *config)

@@ -39,7 +39,7 @@ static int socket_filter_ifindex(const struct call *call, struct net_snapshot *s
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_list_find_next(&snapshot->same_ip_of_other_owners, address, 0, NULL))
+	if (!addr_list_find_next(&snapshot->foreign_duplicates, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
 	(void)net_snapshot_expected_link(snapshot, call, address, &expected);
 	return inet_is_link_local(address) ? expected.index : expected.vrf_index;

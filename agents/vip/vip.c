@@ -168,7 +168,7 @@ static int monitor_check_addr_conflicts(struct call *call, const struct vip_conf
 					const struct net_snapshot *snapshot)
 {
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
-		.local_links = &snapshot->links, .host_holds_addresses = true, .fd = -1};
+		.local_links = &snapshot->links, .assigned_locally = true, .fd = -1};
 	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct address_claim *owner;
@@ -277,7 +277,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 struct vip_observation {
 	enum role_state state;
 	struct link_list changed_links;
-	enum vipd_health vipd_state; /* checked only by a monitor, and only with tickle_ack */
+	enum vipd_health vipd_health; /* checked only by a monitor, and only with tickle_ack */
 	struct fault vipd_fault;
 	bool vipd_restart_failed; /* vipd_fault explains why */
 };
@@ -311,9 +311,9 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 		observed->state = ROLE_ABSENT;
 	}
 	if (!vip_needs_vipd(call, config, observed->state))
-		observed->vipd_state = VIPD_HEALTHY;
+		observed->vipd_health = VIPD_HEALTHY;
 	else if (!observed->vipd_restart_failed)
-		observed->vipd_state = vipd_query_health(call, &observed->vipd_fault);
+		observed->vipd_health = vipd_query_health(call, &observed->vipd_fault);
 	return 0;
 }
 
@@ -322,9 +322,9 @@ static struct role_decision vip_decide(const void *config, const void *observati
 {
 	const struct vip_observation *observed = observation;
 	struct role_decision decision = {.state = observed->state,
-					 .needs_repair = observed->vipd_state == VIPD_DOWN};
+					 .needs_repair = observed->vipd_health == VIPD_DOWN};
 
-	if (observed->vipd_state == VIPD_HEALTHY || observed->state == ROLE_DEGRADED)
+	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_DEGRADED)
 		return decision;
 	*fault = observed->vipd_fault;
 	decision.state = observed->state == ROLE_ACTIVE ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
@@ -425,7 +425,7 @@ static bool monitor_links_usable(struct call *call, const struct vip_config *con
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct fault fault = call->fault;
-	const bool impaired = host_routes_waived_are_missing(call, config);
+	const bool impaired = host_routes_any_waived_missing(call, config);
 	bool failed;
 	int readiness;
 
@@ -521,15 +521,15 @@ static int vip_enter_netns(struct call *call, const void *config)
 	const struct vip_config *c = config;
 	int r;
 
-	if (call->original_netns >= 0 && setns(call->original_netns, CLONE_NEWNET) < 0)
+	if (call->original_netns_fd >= 0 && setns(call->original_netns_fd, CLONE_NEWNET) < 0)
 		return fault_set(&call->fault, FAULT_PERM, -errno,
 				 "cannot return to the original network namespace: %s",
 				 strerror(errno));
 	if (!c->network_namespace)
 		return 0;
-	if (call->original_netns < 0)
-		call->original_netns = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
-	if (call->original_netns < 0)
+	if (call->original_netns_fd < 0)
+		call->original_netns_fd = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
+	if (call->original_netns_fd < 0)
 		return fault_set(
 			&call->fault, FAULT_GENERIC, -EIO,
 			"cannot open /proc/thread-self/ns/net; check that /proc is mounted");

@@ -23,11 +23,10 @@
 static int read_cib_for_check(const char *file, struct check_input *input,
 			      struct findings *findings, struct fault *fault)
 {
-	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_timestamp_s);
+	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_read_at_s);
 
 	if (r != -ENOTCONN || file ||
-	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib,
-		     &input->cib_timestamp_s))
+	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->cib_read_at_s))
 		return r;
 	findings->current_rule = "cluster-stopped";
 	findings_add(

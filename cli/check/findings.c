@@ -189,7 +189,7 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
  * Returns whether `crm_resource --clear` deletes this constraint and no other. It deletes the resource's
  * move and all its bans, whose ids it derives from known names.
  */
-static bool crm_clear_deletes_only_location(const xmlNode *location)
+static bool is_sole_move_constraint(const xmlNode *location)
 {
 	const char *resource = xml_attr_or_empty(location, "rsc");
 	const xmlNode *nodes = xml_child(location->parent->parent, "nodes");
@@ -245,7 +245,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 			     "cibadmin --delete --xpath '//*[@id=\"%s\"]/nvpair[@id-ref=\"%s\"]'",
 			     xml_attr_or_empty(element->parent, "id"),
 			     xml_get_attr(element, "id-ref"));
-	else if (starts_with(id, "cli-") && crm_clear_deletes_only_location(element))
+	else if (starts_with(id, "cli-") && is_sole_move_constraint(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_attr_or_empty(element, "rsc"));
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
@@ -331,7 +331,7 @@ void findings_release(struct findings *findings)
 	findings->count = 0;
 }
 
-void report_findings(const struct findings *findings, struct buf *text)
+void findings_print(const struct findings *findings, struct buf *text)
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct finding *finding = &findings->items[i];
@@ -346,7 +346,7 @@ void report_findings(const struct findings *findings, struct buf *text)
 	}
 }
 
-void report_finding_count(size_t count, const char *not_examined, struct buf *text)
+void findings_print_count(size_t count, const char *not_examined, struct buf *text)
 {
 	if (count || not_examined)
 		buf_addf(text, "%zu finding%s.\n", count, count == 1 ? "" : "s");
@@ -362,8 +362,8 @@ void findings_report_text(const struct findings *findings, const struct record *
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
-	report_findings(findings, text);
-	report_finding_count(findings->count, findings->skipped_checks_note, text);
+	findings_print(findings, text);
+	findings_print_count(findings->count, findings->skipped_checks_note, text);
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",

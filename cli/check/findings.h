@@ -115,8 +115,8 @@ void findings_release(struct findings *findings);
 #define AUTO_FINDINGS CLEANUP(findings_release)
 
 /* Append each finding with its fixes, and the closing lines. not_examined may be NULL. */
-void report_findings(const struct findings *findings, struct buf *text);
-void report_finding_count(size_t count, const char *not_examined, struct buf *text);
+void findings_print(const struct findings *findings, struct buf *text);
+void findings_print_count(size_t count, const char *not_examined, struct buf *text);
 
 /* Returns a new array of the findings. */
 json_t *findings_to_json(const struct findings *findings);

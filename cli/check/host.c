@@ -196,9 +196,9 @@ static long long latest_operation_time_s(const xmlNode *node)
 static void rule_future_timestamps(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(node, input->cib.status, "node_state") {
-		const long long ahead = latest_operation_time_s(node) - input->cib_timestamp_s;
+		const long long ahead = latest_operation_time_s(node) - input->cib_read_at_s;
 
-		if (!input->cib_timestamp_s || ahead <= CLOCK_SKEW_MAX_S)
+		if (!input->cib_read_at_s || ahead <= CLOCK_SKEW_MAX_S)
 			continue;
 		findings_add(
 			findings,

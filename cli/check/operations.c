@@ -14,7 +14,7 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-static bool op_is_promoted(const xmlNode *op)
+static bool op_has_promoted_role(const xmlNode *op)
 {
 	return role_is_promoted(xml_get_attr(op, "role"));
 }
@@ -41,7 +41,7 @@ static const xmlNode *find_monitor(const struct resource_check *check, const cha
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    op_is_promoted(op) == !!role && !xml_attr_equals(op, "role", "Stopped"))
+		    op_has_promoted_role(op) == !!role && !xml_attr_equals(op, "role", "Stopped"))
 			return op;
 	return NULL;
 }
@@ -78,7 +78,7 @@ static void suggest_op_change(const struct resource_check *check, const xmlNode 
 static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && op_is_promoted(op) == !!role)
+		if (xml_attr_equals(op, "name", name) && op_has_promoted_role(op) == !!role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
@@ -177,7 +177,7 @@ static void rule_monitor_missing_or_clashing(const struct resource_check *check)
 static bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
-	       op_is_promoted(a) == op_is_promoted(b);
+	       op_has_promoted_role(a) == op_has_promoted_role(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
@@ -232,7 +232,7 @@ static bool resource_uses_action(const struct resource_check *check, const xmlNo
 	const char *name = xml_attr_or_empty(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
-		return !op_is_promoted(recommended) || check->resource->promotable;
+		return !op_has_promoted_role(recommended) || check->resource->promotable;
 	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
@@ -260,8 +260,8 @@ static void rule_op_timeout_too_short(const struct resource_check *check)
 				     check->resource->id);
 		findings_append_text(check->findings, "%s %s%s %s instead of %s",
 				     count++ ? "," : "", name,
-				     op_is_promoted(recommended) ? " (Promoted)" : "", timeout,
-				     wanted);
+				     op_has_promoted_role(recommended) ? " (Promoted)" : "",
+				     timeout, wanted);
 		if (op)
 			suggest_op_change(check, op, "timeout", wanted);
 		else

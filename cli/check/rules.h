@@ -16,8 +16,8 @@ struct check_input {
 	struct agent_catalog agent_catalog;
 	struct record corosync_settings; /* see cluster/corosync_conf.h */
 	struct record host_facts;	 /* facts about one node's host (host/host.h) */
-	long long cib_timestamp_s; /* when the configuration was read, in seconds since 1970 */
-	struct deadline deadline;  /* for Pacemaker's tools */
+	long long cib_read_at_s;  /* when the configuration was read, in seconds since 1970 */
+	struct deadline deadline; /* for Pacemaker's tools */
 	struct dependencies dependencies;
 	struct cluster_state cluster_state;
 	struct buf crm_verify_output;

@@ -22,7 +22,7 @@
  * docs/command.md and quorate(8) state these numbers.
  */
 #define CIB_NODES_MAX 1000
-#define RESOURCE_INSTANCES_MAX 8000
+#define TOTAL_INSTANCES_MAX 8000
 #define INSTANCES_PER_RESOURCE_MAX 1000
 #define INSTANCE_NODE_PAIRS_MAX 1000000
 #define EXPANDED_CONSTRAINTS_MAX 50000
@@ -46,7 +46,7 @@ struct size_limit {
 
 struct cib_size {
 	const struct cib *cib;
-	long long *member_counts; /* of each tag or template, by cib_element_index() */
+	long long *tag_member_counts; /* of each tag or template, by cib_element_index() */
 	long long elements, nodes, instances, max_instances_per_resource, expanded_constraints,
 		status_entries;
 };
@@ -107,7 +107,7 @@ static void count_status_entries(struct cib_size *size)
 
 static long long tag_member_count(const struct cib_size *size, const char *id)
 {
-	return MAX(size->member_counts[cib_element_index(size->cib, id)], 1);
+	return MAX(size->tag_member_counts[cib_element_index(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
@@ -203,10 +203,10 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 {
 	const struct size_limit limits[] = {
 		{size->nodes, CIB_NODES_MAX, "nodes"},
-		{size->instances, RESOURCE_INSTANCES_MAX, "resource instances"},
+		{size->instances, TOTAL_INSTANCES_MAX, "resource instances"},
 		{size->max_instances_per_resource, INSTANCES_PER_RESOURCE_MAX,
 		 "instances in one group, clone or bundle"},
-		{size->instances > RESOURCE_INSTANCES_MAX ? 0 : size->instances * size->nodes,
+		{size->instances > TOTAL_INSTANCES_MAX ? 0 : size->instances * size->nodes,
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
 		{size->expanded_constraints, EXPANDED_CONSTRAINTS_MAX,
 		 "constraints, with sets, tags and patterns expanded"},
@@ -223,7 +223,7 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
 	AUTO_FREE long long *counts = calloc(cib->element_count + 1, sizeof(long long));
 	const xmlNode *nodes = cib_section(cib, "nodes");
-	struct cib_size size = {.cib = cib, .member_counts = counts};
+	struct cib_size size = {.cib = cib, .tag_member_counts = counts};
 	long long remote = 0;
 
 	if (!counts)

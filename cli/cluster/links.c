@@ -74,7 +74,7 @@ static void dependencies_add(const struct cib *cib, struct dependencies *list,
 			ARRAY_PUSH(list->items, list->count, link);
 }
 
-static struct constraint_side side_of_ref(const xmlNode *reference)
+static struct constraint_side side_of_resource_ref(const xmlNode *reference)
 {
 	const xmlNode *set = reference->parent;
 
@@ -100,7 +100,8 @@ static void dependencies_add_set_pair(const struct cib *cib, struct dependencies
 			if (!resource_set_is_sequential(prerequisites) ||
 			    !xml_next_sibling(prerequisite, "resource_ref"))
 				dependencies_add(cib, list, source, prerequisites,
-						 side_of_ref(dependent), side_of_ref(prerequisite));
+						 side_of_resource_ref(dependent),
+						 side_of_resource_ref(prerequisite));
 		if (resource_set_is_sequential(dependents))
 			break;
 	}
@@ -116,10 +117,10 @@ static void dependencies_add_sets(const struct cib *cib, struct dependencies *li
 
 		XML_EACH(member, resource_set_is_sequential(set) ? set : NULL, "resource_ref")
 			if (xml_next_sibling(member, "resource_ref"))
-				dependencies_add(
-					cib, list, source, set,
-					side_of_ref(xml_next_sibling(member, "resource_ref")),
-					side_of_ref(member));
+				dependencies_add(cib, list, source, set,
+						 side_of_resource_ref(
+							 xml_next_sibling(member, "resource_ref")),
+						 side_of_resource_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
 		if (xml_has_tag(source, "rsc_order"))
 			dependencies_add_set_pair(cib, list, source, set, previous);

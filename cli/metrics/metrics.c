@@ -24,7 +24,7 @@
 struct metrics_collector {
 	const struct command_line *command_line;
 	json_t *exposition;
-	struct cluster_state state;
+	struct cluster_state cluster_state;
 	char local_node[256];
 };
 
@@ -44,14 +44,15 @@ static void metrics_record_query_result(struct metrics_collector *m, const char 
 static void metrics_collect_fencing(struct metrics_collector *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
-	const char *error = xml_get_attr(state_section(&m->state, "fence_history"), "status");
-	AUTO_JSON json_t *failures = fencing_read_failures(&m->state, &deadline);
+	const char *error =
+		xml_get_attr(state_section(&m->cluster_state, "fence_history"), "status");
+	AUTO_JSON json_t *failures = fencing_read_failures(&m->cluster_state, &deadline);
 	struct fault fault = FAULT_INIT;
 	const int r = error ? fault_set(&fault, FAULT_GENERIC, -EIO, "%s", error) : 0;
 
 	metrics_record_query_result(m, "fencing", "", r, &fault);
 	if (!r)
-		samples_add_fencing(m->exposition, &m->state, failures);
+		samples_add_fencing(m->exposition, &m->cluster_state, failures);
 }
 
 static void metrics_collect_cluster(struct metrics_collector *m)
@@ -64,19 +65,20 @@ static void metrics_collect_cluster(struct metrics_collector *m)
 
 	if (r != -E2BIG) {
 		fault = FAULT_INIT;
-		r = state_read(NULL, &deadline, &fault, &m->state);
+		r = state_read(NULL, &deadline, &fault, &m->cluster_state);
 	}
 	if (!r)
-		state_detect_staleness(&m->state, &deadline);
-	if (!r && m->state.stale_reason)
-		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale_reason);
+		state_detect_staleness(&m->cluster_state, &deadline);
+	if (!r && m->cluster_state.stale_reason)
+		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s",
+			      m->cluster_state.stale_reason);
 	metrics_record_query_result(m, "pacemaker", "", r, &fault);
 	if (r) {
-		state_release(&m->state);
+		state_release(&m->cluster_state);
 		return;
 	}
 	local_node_name(&deadline, m->local_node);
-	samples_add_cluster(m->exposition, &m->state);
+	samples_add_cluster(m->exposition, &m->cluster_state);
 	metrics_collect_fencing(m);
 }
 
@@ -129,8 +131,8 @@ static void metrics_collect_agent(struct metrics_collector *m, enum agent_with_d
 		metrics_record_query_result(m, daemon_agent_short_name(agent), "", r, &FAULT_INIT);
 	for (size_t i = 0; i < daemons.count; i++)
 		metrics_collect_daemon(m, agent, daemons.items[i].resource_name);
-	for (size_t i = 0; i < m->state.instance_count; i++) {
-		const struct instance_state *instance = &m->state.instances[i];
+	for (size_t i = 0; i < m->cluster_state.instance_count; i++) {
+		const struct instance_state *instance = &m->cluster_state.instances[i];
 
 		XML_EACH(node, instance->element, "node")
 			if (xml_attr_equals(node, "name", m->local_node) &&
@@ -195,7 +197,7 @@ static int metrics_run(const struct command_line *line)
 		metrics_collect_agent(&m, agent);
 	exposition_print(m.exposition, &text);
 	json_decref(m.exposition);
-	state_release(&m.state);
+	state_release(&m.cluster_state);
 	if (!path)
 		return command_print(line, &text);
 	r = metrics_write(path, &text);

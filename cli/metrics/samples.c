@@ -189,7 +189,7 @@ static void add_mysql_server_samples(const struct daemon_sampler *s, const json_
 	} else {
 		add_daemon_sample(
 			s, "mysql_replicating",
-			daemon_status_is_replicating(s->agent, s->status, local),
+			node_report_is_replicating(s->agent, s->status, local),
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");

@@ -141,8 +141,7 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 					real->host_name ?:
 						inet_text_no_prefix(&real->ipvs.address, text));
 	}
-	if (plan_add_dedup_key(plan, "service",
-			       plan_append_word(plan, balancer->id, address ?: "")))
+	if (plan_mark_seen(plan, "service", plan_append_word(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->ipvs_services, plan->ipvs_service_count,
 			   (struct plan_ipvs_service){balancer->id, balancer->params[0].value,
 						      address});
@@ -222,7 +221,7 @@ static void add_configured_host_addresses(const json_t *lines, json_t *hosts)
 }
 
 /* Returns whether the i-th address is the oldest of a subnet. The kernel lists IPv6 addresses newest first. */
-static bool is_first_addr_of_subnet(const struct addr_list *list, size_t i)
+static bool is_primary_addr_of_subnet(const struct addr_list *list, size_t i)
 {
 	const struct addr *addr = &list->items[i];
 
@@ -245,7 +244,7 @@ static void add_local_host_addresses(json_t *hosts)
 	    addr_list(&netlink, AF_UNSPEC, NULL, &list))
 		return;
 	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].ifindex == LO_IFINDEX || is_first_addr_of_subnet(&list, i))
+		if (list.items[i].ifindex == LO_IFINDEX || is_primary_addr_of_subnet(&list, i))
 			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
@@ -343,7 +342,7 @@ static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_
 				plan->top_resources[i].id, balancer);
 }
 
-void balancer_scale_location_scores(struct plan *plan, size_t first)
+void balancer_boost_vip_preferences(struct plan *plan, size_t first)
 {
 	for (size_t i = 0; i < plan->top_resource_count; i++) {
 		const char *rsc = plan->top_resources[i].id;

@@ -92,7 +92,7 @@ static void print_pcs_constraint(const struct plan_constraint *constraint, struc
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
-	case PROMOTE_NOTIFY_CLONE_WITH_RSC:
+	case NOTIFY_CLONE_FOLLOWS_RSC:
 		buf_addf(
 			text,
 			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
@@ -247,7 +247,7 @@ static void print_crm_constraint(const struct plan_constraint *constraint, size_
 	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == PROMOTE_NOTIFY_CLONE_WITH_RSC)
+	else if (constraint->kind == NOTIFY_CLONE_FOLLOWS_RSC)
 		buf_addf(
 			text,
 			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"

@@ -209,7 +209,7 @@ void plan_finish_after_last_file(struct plan *plan)
 
 	vrrp_convert(plan);
 	balancer_colocate_addresses(plan);
-	balancer_scale_location_scores(plan, first_vrrp_constraint);
+	balancer_boost_vip_preferences(plan, first_vrrp_constraint);
 	ha_cf_apply_to_groups(plan);
 	/* In keepalived a priority difference of 1 moves an address; stickiness would prevent that. */
 	for (size_t i = 0; i < plan->constraint_count; i++)

@@ -23,7 +23,7 @@ static bool record_line_and_check_repeat(struct plan *plan, char *const *words)
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_add_dedup_key(plan, "line", buf_text_or_exit(&line));
+	return !plan_mark_seen(plan, "line", buf_text_or_exit(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */

@@ -17,9 +17,9 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .tracker_uses = json_object(),
+			      .used_trackers = json_object(),
 			      .nat_real_servers = json_object(),
-			      .dedup_keys = json_object(),
+			      .seen_keys = json_object(),
 			      .used_ids = json_object(),
 			      .ha_cf_nodes = json_object(),
 			      .ping_hosts = BUF_INIT};
@@ -30,9 +30,9 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->tracker_uses);
+	json_decref(plan->used_trackers);
 	json_decref(plan->nat_real_servers);
-	json_decref(plan->dedup_keys);
+	json_decref(plan->seen_keys);
 	json_decref(plan->used_ids);
 	json_decref(plan->ha_cf_nodes);
 	buf_release(&plan->ping_hosts);
@@ -75,9 +75,9 @@ const char *plan_append_word(struct plan *plan, const char *list, const char *wo
 	return plan_sprintf(plan, "%s%s%s", list, *list ? " " : "", word);
 }
 
-bool plan_add_dedup_key(struct plan *plan, const char *list, const char *text)
+bool plan_mark_seen(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_to_set(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_to_set(plan->seen_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_reserve_id(struct plan *plan, const char *name)
@@ -213,7 +213,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 
-	if (!plan_add_dedup_key(plan, "link", key))
+	if (!plan_mark_seen(plan, "link", key))
 		return false;
 	ARRAY_PUSH(plan->constraints, plan->constraint_count, *constraint);
 	return true;
@@ -231,15 +231,15 @@ void plan_record_warning(struct plan *plan, const char *position, const char *te
 {
 	if (position)
 		text = plan_sprintf(plan, "%s: %s", position, text);
-	if (plan_add_dedup_key(plan, "message", text))
+	if (plan_mark_seen(plan, "message", text))
 		ARRAY_PUSH(plan->warnings, plan->warning_count, text);
 }
 
 void plan_record_problem(struct plan *plan, const char *message)
 {
 	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
-	(void)plan_add_dedup_key(plan, "message", message);
-	if (plan_add_dedup_key(plan, "problem", message))
+	(void)plan_mark_seen(plan, "message", message);
+	if (plan_mark_seen(plan, "problem", message))
 		ARRAY_PUSH(plan->problems, plan->problem_count, message);
 }
 

@@ -54,7 +54,7 @@ enum constraint_kind {
 	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
 	LOCATION_PREFERS,	  /* prefers the node `target` */
 	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	PROMOTE_NOTIFY_CLONE_WITH_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	NOTIFY_CLONE_FOLLOWS_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct plan_constraint {
@@ -73,9 +73,9 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *tracker_uses; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *used_trackers; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
-	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
+	json_t *seen_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_top_resource *top_resources;
@@ -98,7 +98,7 @@ void plan_init(struct plan *plan);
 void plan_release(struct plan *plan);
 
 /* Returns true the first time that it is called with this text for this list. */
-bool plan_add_dedup_key(struct plan *plan, const char *list, const char *text);
+bool plan_mark_seen(struct plan *plan, const char *list, const char *text);
 
 /* These return a string that the plan owns. */
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);

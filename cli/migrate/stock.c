@@ -460,7 +460,7 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 struct conversion_script {
 	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, change_step,
 		start_step;
-	json_t *referenced_primitives; /* see find_referenced_primitives() */
+	json_t *id_ref_primitives; /* see find_id_ref_primitives() */
 	bool node_in_maintenance;
 	bool use_crmsh;
 };
@@ -473,11 +473,11 @@ static void conversion_script_release(struct conversion_script *script)
 	buf_release(&script->verify_stopped_step);
 	buf_release(&script->change_step);
 	buf_release(&script->start_step);
-	json_release(&script->referenced_primitives);
+	json_release(&script->id_ref_primitives);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
-static json_t *find_referenced_primitives(const struct cib *cib)
+static json_t *find_id_ref_primitives(const struct cib *cib)
 {
 	json_t *ids = json_object();
 
@@ -517,7 +517,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	}
 	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->must_stop_first && json_object_get(script->referenced_primitives, resource->id))
+	if (agent->must_stop_first && json_object_get(script->id_ref_primitives, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->find_conversion_blocker(change);
 }
@@ -721,7 +721,7 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 					   .verify_stopped_step = BUF_INIT,
 					   .change_step = BUF_INIT,
 					   .start_step = BUF_INIT,
-					   .referenced_primitives = find_referenced_primitives(cib),
+					   .id_ref_primitives = find_id_ref_primitives(cib),
 					   .use_crmsh = crm};
 	size_t count = 0;
 

@@ -352,8 +352,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_to_set(track->plan->tracker_uses, tracker->id);
-		json_add_to_set(track->plan->tracker_uses,
+		json_add_to_set(track->plan->used_trackers, tracker->id);
+		json_add_to_set(track->plan->used_trackers,
 				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -515,13 +515,13 @@ void vrrp_ban_trackers_where_unused(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->tracker_uses, id))
+		if (!json_object_get(plan->used_trackers, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
 			if (node &&
-			    !json_object_get(plan->tracker_uses, plan_append_word(plan, id, node)))
+			    !json_object_get(plan->used_trackers, plan_append_word(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
 		}
@@ -642,7 +642,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", line_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_constrain(plan, unit->rsc, PROMOTE_NOTIFY_CLONE_WITH_RSC, resource.id, 0);
+	plan_constrain(plan, unit->rsc, NOTIFY_CLONE_FOLLOWS_RSC, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
 		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
 			       unit->peers[first].trackers[i].id, 0);

@@ -174,13 +174,13 @@ static void print_failure(const json_t *item, struct buf *text)
 
 const struct screen_section screen_sections[] = {
 	{"Nodes", "nodes", "name", .text_key = "state"},
-	{"Fencing", "fencing.devices", "resource", .print = print_other_resource},
-	{"Addresses", "addresses", "resource", .print = print_vip_resource},
-	{"Balancers", "balancers", "resource", .print = print_ipvs_resource},
-	{"Directories", "directories", "resource", .print = print_rsync_resource},
-	{"Databases", "databases", "resource", .print = print_mysql_resource},
-	{"Others", "others", "resource", .print = print_other_resource},
-	{"Failures", "failures", "resource", .print = print_failure},
+	{"Fencing", "fencing.devices", "resource", .print_item = print_other_resource},
+	{"Addresses", "addresses", "resource", .print_item = print_vip_resource},
+	{"Balancers", "balancers", "resource", .print_item = print_ipvs_resource},
+	{"Directories", "directories", "resource", .print_item = print_rsync_resource},
+	{"Databases", "databases", "resource", .print_item = print_mysql_resource},
+	{"Others", "others", "resource", .print_item = print_other_resource},
+	{"Failures", "failures", "resource", .print_item = print_failure},
 	{"Notices", "notices", "subject", .text_key = "text"},
 	{.heading = NULL},
 };
@@ -190,8 +190,8 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 {
 	const json_t *conditions = json_object_get(item, "conditions");
 
-	if (list->print)
-		list->print(item, text);
+	if (list->print_item)
+		list->print_item(item, text);
 	else
 		buf_adds(text, json_string_or_empty(item, list->text_key));
 	if (!strcmp(list->json_path, "nodes") &&

@@ -10,7 +10,7 @@ struct buf;
 /* A list in the summary. Each of its items is one row. */
 struct screen_section {
 	const char *heading, *json_path, *name_key;
-	void (*print)(const json_t *item, struct buf *text);
+	void (*print_item)(const json_t *item, struct buf *text);
 	const char *text_key; /* without a function, the member to print */
 };
 

@@ -20,7 +20,7 @@
 #include "cli/switchover/constraint.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
-#define TESTED_CONSTRAINTS_MAX 12
+#define SUSPECT_CONSTRAINTS_MAX 12
 /* time for an rsync target to report its progress, in addition to --max-lag */
 #define RSYNC_REPORT_GRACE_MS 3000
 #define RSYNC_POLL_INTERVAL_MS 200
@@ -199,7 +199,7 @@ static const char *find_blocking_constraint(const struct move *move,
 		    !xml_get_attr(suspect, "rsc-pattern") &&
 		    !refers_to_moved_resource(move, suspect, "with-rsc"))
 			continue;
-		if (tested++ == TESTED_CONSTRAINTS_MAX)
+		if (tested++ == SUSPECT_CONSTRAINTS_MAX)
 			break;
 		r = simulate_move_to_candidate(move, constraint, xml_get_attr(suspect, "id"), NULL,
 					       &end);

@@ -107,8 +107,9 @@ static bool constraint_is_omitted(const xmlNode *node, const void *omitted_ids)
 	return false;
 }
 
-static int print_changed_cib(const struct cib *cib, const char *added_xml,
-			     const char *const omitted_ids[], struct fault *fault, struct buf *text)
+static int print_simulation_cib(const struct cib *cib, const char *added_xml,
+				const char *const omitted_ids[], struct fault *fault,
+				struct buf *text)
 {
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
@@ -136,7 +137,7 @@ int placement_simulate(const struct placement *from, const char *added_xml,
 	const char *const argv[] = {"crm_simulate", "--quiet",	     "--simulate", "--xml-file",
 				    input_path,	    "--save-output", output_path,  NULL};
 	AUTO_CLOSE int input = -1, output = -1;
-	int r = print_changed_cib(&from->cib, added_xml, omitted_ids, fault, &text);
+	int r = print_simulation_cib(&from->cib, added_xml, omitted_ids, fault, &text);
 
 	if (r)
 		return r;

@@ -22,8 +22,8 @@
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define MOVE_VERIFY_TIMEOUT_MS 30000
 /* how long the command waits for the remover after a signal, and after a timeout or an error */
-#define SIGNAL_CLEANUP_TIMEOUT_MS 30000
-#define ERROR_CLEANUP_TIMEOUT_MS 10000
+#define REMOVER_WAIT_ON_SIGNAL_MS 30000
+#define REMOVER_WAIT_ON_ERROR_MS 10000
 
 #define DEFAULT_MOVE_TIMEOUT_MS 300000
 #define DEFAULT_MAX_LAG_MS 10000
@@ -33,7 +33,7 @@ enum switchover_result {
 	SWITCHOVER_REFUSED, /* nothing was changed */
 	SWITCHOVER_FAILED,  /* the move was started, but did not succeed */
 	SWITCHOVER_UNCHANGED,
-	SWITCHOVER_DRY_RUN,
+	SWITCHOVER_PLAN_ONLY,
 	SWITCHOVER_MOVED,
 };
 
@@ -266,7 +266,7 @@ static void await_background_move(const struct switchover *s, struct constraint_
 				  int error)
 {
 	const struct deadline deadline =
-		deadline_in(error == -EINTR ? SIGNAL_CLEANUP_TIMEOUT_MS : ERROR_CLEANUP_TIMEOUT_MS);
+		deadline_in(error == -EINTR ? REMOVER_WAIT_ON_SIGNAL_MS : REMOVER_WAIT_ON_ERROR_MS);
 	const char *to = s->move.to;
 
 	(void)fprintf(
@@ -409,7 +409,7 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	report_plan(s);
 	warn_about_long_writes(s);
 	if (command_has_option(line, "dry-run")) {
-		s->result = SWITCHOVER_DRY_RUN;
+		s->result = SWITCHOVER_PLAN_ONLY;
 		return 0;
 	}
 	r = move_resource(s);
@@ -421,7 +421,7 @@ static json_t *switchover_to_json(const struct switchover *s, const char *error)
 {
 	static const char *const results[] = {
 		[SWITCHOVER_REFUSED] = "refused",     [SWITCHOVER_FAILED] = "failed",
-		[SWITCHOVER_UNCHANGED] = "unchanged", [SWITCHOVER_DRY_RUN] = "dry-run",
+		[SWITCHOVER_UNCHANGED] = "unchanged", [SWITCHOVER_PLAN_ONLY] = "dry-run",
 		[SWITCHOVER_MOVED] = "moved",
 	};
 	const struct move *move = &s->move;
@@ -448,7 +448,7 @@ static int switchover_report_result(const struct command_line *line, const struc
 		json_dump_and_free(switchover_to_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
 		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
-	else if (s->result == SWITCHOVER_DRY_RUN)
+	else if (s->result == SWITCHOVER_PLAN_ONLY)
 		buf_adds(&text, "Dry run: nothing was changed.\n");
 	else if (s->result == SWITCHOVER_MOVED)
 		buf_addf(&text, "%s is %s on %s. The switchover took %.1f s.\n", move->resource,

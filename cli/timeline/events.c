@@ -21,7 +21,7 @@
 
 #define FENCE_ERROR_AGE_MAX_MS 60000
 /* precedes the result of an agent that printed no error */
-#define FALLBACK_FENCE_ERROR_PREFIX "the agent "
+#define GENERIC_FENCE_ERROR_PREFIX "the agent "
 
 /* Adds a fraction of a second of any length. Returns the text after it. */
 static const char *timestamp_parse_fraction(const char *text, struct timestamp *stamp)
@@ -253,7 +253,7 @@ static bool parse_fence_agent_result(struct fence_agent_errors *errors, const ch
 		return true;
 	} else if (!entry || !*event->node_or_reason) {
 		copy_until_last_match(rest, " | ", result);
-		(void)STR_CONCAT(event->node_or_reason, FALLBACK_FENCE_ERROR_PREFIX, result);
+		(void)STR_CONCAT(event->node_or_reason, GENERIC_FENCE_ERROR_PREFIX, result);
 	}
 	event->kind = EVENT_FENCE_DEVICE_ERROR;
 	return true;
@@ -269,7 +269,7 @@ static bool fill_fence_error_text(const char *line, struct event *error)
 	const char *text;
 
 	if (error->kind != EVENT_FENCE_DEVICE_ERROR ||
-	    !starts_with(error->node_or_reason, FALLBACK_FENCE_ERROR_PREFIX))
+	    !starts_with(error->node_or_reason, GENERIC_FENCE_ERROR_PREFIX))
 		return false;
 	(void)STR_CONCAT(prefix, " ", error->error_source.device, "[", error->error_source.pid,
 			 "] [ ");

@@ -182,8 +182,8 @@ static bool failover_includes_event(const struct failover *failover, const struc
 		event->kind == EVENT_PROMOTE_FAILED);
 }
 
-static void failover_add_for_node(struct failover_search *search, struct cluster_member *member,
-				  const struct event *event)
+static void failover_start_for_node(struct failover_search *search, struct cluster_member *member,
+				    const struct event *event)
 {
 	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
 	const bool crashed = member->membership == MEMBERSHIP_LEFT &&
@@ -234,7 +234,7 @@ static void track_node_failure(struct failover_search *search, struct cluster_me
 		return;
 	}
 	if (!failover || !event_continues_failover(failover, event))
-		failover_add_for_node(search, member, event);
+		failover_start_for_node(search, member, event);
 	failover = &search->failovers->items[member->failover_index];
 	if (event->kind == EVENT_NODE_LOST) {
 		failover->node_lost = true;

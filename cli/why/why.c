@@ -21,7 +21,7 @@
 #define WHY_COMMAND_TIMEOUT_MS 60000
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
-static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnosis)
+static const xmlNode *find_stop_causing_outage(const struct diagnosis *diagnosis)
 {
 	const struct scheduler_result *schedule = diagnosis->schedule;
 	const bool promotable = diagnosis->resource->promotable;
@@ -49,7 +49,7 @@ static void explain_active_resource(const struct diagnosis *diagnosis,
 {
 	struct findings *stopping = &explanation->stopping_findings;
 	const bool promotable = diagnosis->resource->promotable;
-	const xmlNode *stop = find_stop_of_last_instance(diagnosis);
+	const xmlNode *stop = find_stop_causing_outage(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
 	size_t count = 0;
 
@@ -164,7 +164,7 @@ static void explain_daemon_problems(const struct diagnosis *diagnosis,
 }
 
 /* crm_mon lists no instance of a resource that the scheduler ignores as invalid. */
-static size_t explain_ignored_resources(const struct cluster_snapshot *snapshot, const char *name,
+static size_t explain_invalid_resources(const struct cluster_snapshot *snapshot, const char *name,
 					struct findings *findings)
 {
 	size_t count = 0;
@@ -292,7 +292,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 			explain_daemon_problems(&diagnosis, daemons,
 						&explanation->informational_text);
 	}
-	count += explain_ignored_resources(&snapshot, name, findings);
+	count += explain_invalid_resources(&snapshot, name, findings);
 	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
 	explain_failed_fencing(&snapshot, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
@@ -328,10 +328,10 @@ static int print_explanation(const struct command_line *line, const struct expla
 	} else {
 		if (line->operands[0])
 			buf_adds(&text, explanation->informational_text.data);
-		report_findings(&explanation->findings, &text);
-		report_findings(&explanation->stopping_findings, &text);
-		report_findings(&explanation->instance_findings, &text);
-		report_finding_count(count, explanation->findings.skipped_checks_note, &text);
+		findings_print(&explanation->findings, &text);
+		findings_print(&explanation->stopping_findings, &text);
+		findings_print(&explanation->instance_findings, &text);
+		findings_print_count(count, explanation->findings.skipped_checks_note, &text);
 	}
 	if (command_print(line, &text))
 		return CLI_EXIT_CLUSTER_UNREADABLE;

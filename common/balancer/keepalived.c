@@ -42,9 +42,9 @@ static int read_string_or_unset(struct keepalived_parser *p, const struct keepal
 
 #define NOTE_VRRP_REPLACED "Pacemaker replaces VRRP"
 #define NOTE_DAEMON_TUNING "it configures keepalived's own processes"
-#define NOTE_USE_STATUS_JSON "use quorate-ipvs status --json for monitoring"
-#define NOTE_ONLY_IPVS_READ "only virtual_server is read"
-#define NOTE_NEVER_FLUSHED "services that this resource did not create are never removed"
+#define NOTE_NO_SNMP_OR_DBUS "use quorate-ipvs status --json for monitoring"
+#define NOTE_NOT_LOAD_BALANCING "only virtual_server is read"
+#define NOTE_NO_LVS_FLUSH "services that this resource did not create are never removed"
 #define NOTE_GROUPS_ARE_SPLIT "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
@@ -55,9 +55,9 @@ static const struct keyword_def global_keywords[] = {
 	{"lvs_timeouts", "the kernel's defaults", .read_line = read_lvs_timeouts},
 	{"script_user", "root", .read_line = read_string_or_unset,
 	 TARGET_FIELD(globals, script_user)},
-	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
-	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
-	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_NEVER_FLUSHED},
+	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
+	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
+	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
 	{"lvs_sync_daemon", .read_line = warn_and_skip,
 	 .note = "use the resource's sync_* parameters"},
 	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
@@ -79,19 +79,19 @@ static const struct keyword_def global_keywords[] = {
 	SKIPPED_KEYWORD("no_email_faults", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("notify_fifo", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("notify_fifo_script", NOTE_USE_NOTIFY_PARAM),
-	SKIPPED_KEYWORD("snmp_socket", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_traps", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_keepalived", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_rfc", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_rfcv2", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_rfcv3", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_snmp_checker", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("snmp_vs_stats_update_interval", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("snmp_rs_stats_update_interval", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("enable_dbus", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("dbus_service_name", NOTE_USE_STATUS_JSON),
-	SKIPPED_KEYWORD("dbus_no_interface_name", NOTE_USE_STATUS_JSON),
+	SKIPPED_KEYWORD("snmp_socket", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_traps", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_keepalived", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_rfc", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_rfcv2", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_rfcv3", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_snmp_checker", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("snmp_vs_stats_update_interval", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("snmp_rs_stats_update_interval", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("enable_dbus", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("dbus_service_name", NOTE_NO_SNMP_OR_DBUS),
+	SKIPPED_KEYWORD("dbus_no_interface_name", NOTE_NO_SNMP_OR_DBUS),
 	{.name = NULL},
 };
 
@@ -267,19 +267,19 @@ static const struct keyword_def top_level_keywords[] = {
 	SKIPPED_KEYWORD("instance", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("use_pid_dir", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("child_wait_time", NOTE_DAEMON_TUNING),
-	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"track_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"garp_group", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"static_routes", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"static_rules", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
-	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_ONLY_IPVS_READ},
+	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"track_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"garp_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_routes", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_rules", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
 	{.name = NULL},
 };
 

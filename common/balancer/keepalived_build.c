@@ -127,7 +127,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	return 0;
 }
 
-static bool check_targets_real_server(const struct check_block *from)
+static bool check_has_own_target(const struct check_block *from)
 {
 	const struct lb_check *connection = &from->config;
 
@@ -146,7 +146,7 @@ static int add_checks(const struct check_block *from, const struct real_server *
 
 	to->needs_rise_at_start |= inherited_value(from->inherited.alpha, server->inherited.alpha,
 						   virtual->inherited.alpha, 0) == 1;
-	if (!r && check_targets_real_server(from))
+	if (!r && check_has_own_target(from))
 		r = reader_add_check(&from->defined_at, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
 		apply_connect_options(&from->smtp_hosts[i], server, virtual, &check);

@@ -259,7 +259,7 @@ int read_weight_factor(struct keepalived_parser *p, const struct keepalived_line
 
 /* Blocks --------------------------------------------------------------------------------------- */
 
-#define SUGGESTION_LENGTH_MAX 40 /* longest word for which a correction is suggested */
+#define MISSPELLING_LENGTH_MAX 40 /* longest word for which a correction is suggested */
 
 const struct keepalived_line *parser_next_line(struct keepalived_parser *p)
 {
@@ -290,10 +290,10 @@ static const struct keyword_def *find_keyword(const struct block_type *type, con
 	return NULL;
 }
 
-/* Returns the case-insensitive edit distance. `b` has at most SUGGESTION_LENGTH_MAX characters. */
+/* Returns the case-insensitive edit distance. `b` has at most MISSPELLING_LENGTH_MAX characters. */
 static size_t edit_distance(const char *a, const char *b)
 {
-	size_t row[SUGGESTION_LENGTH_MAX + 1];
+	size_t row[MISSPELLING_LENGTH_MAX + 1];
 	const size_t length = strlen(b);
 
 	for (size_t i = 0; i <= length; i++)
@@ -317,7 +317,7 @@ static const char *suggest_keyword(const struct block_type *type, const char *wo
 	size_t best = length / 3 + 1;
 	const char *found = NULL;
 
-	if (length > SUGGESTION_LENGTH_MAX)
+	if (length > MISSPELLING_LENGTH_MAX)
 		return NULL;
 	for (const struct keyword_def *const *keys = type->keyword_tables; *keys; keys++)
 		for (const struct keyword_def *key = *keys; key->name; key++) {

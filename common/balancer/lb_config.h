@@ -80,8 +80,8 @@ struct lb_config {
 	size_t service_count, server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
 	long timeout_tcp_s, timeout_fin_s, timeout_udp_s;
-	bool autoreload;		    /* reload when one of `files_read` changes */
-	bool has_expire_quiescent_template; /* the parameter expire_quiescent_template is set */
+	bool autoreload;		       /* reload when one of `files_read` changes */
+	bool expire_quiescent_template_is_set; /* the parameter expire_quiescent_template is set */
 	/* NULL-terminated list of the configuration files read, or NULL */
 	const char **files_read;
 	long long drain_timeout_s; /* maximum drain time in seconds; 0: unlimited */

@@ -394,8 +394,8 @@ struct real_server_line {
 };
 
 /* Parses "REQUEST", "ANSWER". The answer starts at the last quote that follows a comma or a space. */
-static int parse_request_and_answer(struct real_server_line *real, const char *text,
-				    const char *end)
+static int parse_request_and_receive(struct real_server_line *real, const char *text,
+				     const char *end)
 {
 	struct lb_config *lb_config = real->defined_at.lb_config;
 	const char *second = end - 1, *first, *request = NULL, *answer = NULL;
@@ -485,7 +485,7 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 
 	if (!plain)
 		return -ENOMEM;
-	if (quote && parse_request_and_answer(real, quote, end))
+	if (quote && parse_request_and_receive(real, quote, end))
 		return -EINVAL;
 	if (quote)
 		memset(quote, ' ', (size_t)(end - quote) + 1);

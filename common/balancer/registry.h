@@ -44,8 +44,8 @@ enum check_trait {
 	ROW(TEXT, text, TRAIT_NEEDS_PAYLOAD, "simpletcp")                                          \
 	ROW(EXTERNAL, external, TRAIT_NEEDS_COMMAND, "external")                                   \
 	ROW(AGENT, agent, TRAIT_HAPROXY_AGENT_CHECK, "agent")                                      \
-	ROW(ON, on, 0, "on")                                                                       \
-	ROW(OFF, off, 0, "off")
+	ROW(ON, always_up, 0, "on")                                                                \
+	ROW(OFF, always_down, 0, "off")
 
 #define CHECK_KIND_ENUM_ITEM(ID, ...) CHECK_##ID,
 enum check_kind {

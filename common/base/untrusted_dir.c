@@ -93,7 +93,7 @@ int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, siz
 }
 
 struct dir_removal {
-	dev_t root_st_dev;
+	dev_t top_dir_device;
 	int top_dir_fd;	      /* the directory that is being removed */
 	bool hit_depth_limit; /* a directory at REMOVE_DEPTH_MAX was moved to the top */
 };
@@ -137,7 +137,7 @@ static int remove_recursive(struct dir_removal *removal, int dir, const char *na
 	/* Empty the directory even if it cannot be removed itself. */
 	if (untrusted_dir_open_subdir(dir, name, &fd))
 		return r;
-	if (fstat(fd, &st) < 0 || st.st_dev != removal->root_st_dev)
+	if (fstat(fd, &st) < 0 || st.st_dev != removal->top_dir_device)
 		return -EXDEV;
 	if (depth == REMOVE_DEPTH_MAX) { /* the next round removes it from the top */
 		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
@@ -175,7 +175,7 @@ int untrusted_dir_remove_entry(int dir, const char *name)
 	if (fstat(dir, &st) < 0)
 		return -errno;
 	do {
-		removal = (struct dir_removal){.root_st_dev = st.st_dev};
+		removal = (struct dir_removal){.top_dir_device = st.st_dev};
 		r = remove_recursive(&removal, dir, name, 0);
 	} while (r == -EAGAIN && removal.hit_depth_limit);
 	return r;

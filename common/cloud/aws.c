@@ -214,7 +214,7 @@ static const struct cloud_power_api aws_power_api = {
 	.name_field = "tagSet.item[key=Name].value",
 	.list_response_required_field = "DescribeInstancesResponse.requestId",
 	.check_login = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
-	.read_status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
+	.read_server = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
 	.power_on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.power_off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
 						  "&InstanceId.1={server}"),

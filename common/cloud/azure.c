@@ -519,7 +519,7 @@ static const struct cloud_power_api azure_power_api = {
 	.id_field = "name",
 	.name_field = "name",
 	.check_login = {"GET", .path = VM_LIST_PATH},
-	.read_status = {"GET", .path = VM_PATH("/instanceView")},
+	.read_server = {"GET", .path = VM_PATH("/instanceView")},
 	.power_on = {"POST", .path = VM_PATH("/start"), .ok_statuses = {200, 202}},
 	.power_off = {"POST",
 		      .path = RESOURCE_GROUP_VMS_PATH

@@ -55,7 +55,7 @@ static const struct cloud_power_api digitalocean_power_api = {
 	.list_total_field = "meta.total",
 	.next_page_field = "links.pages.next",
 	.check_login = {"GET", .path = "/v2/droplets?per_page=1"},
-	.read_status = {"GET", .path = "/v2/droplets/{server}"},
+	.read_server = {"GET", .path = "/v2/droplets/{server}"},
 	.power_on = {"POST", .path = "/v2/droplets/{server}/actions",
 		     .body = "{\"type\":\"power_on\"}", .ok_statuses = {201}},
 	.power_off = {"POST", .path = "/v2/droplets/{server}/actions",

@@ -32,7 +32,7 @@
 #define THIS_INSTANCE_TEMPLATE "{zone}/instances/{server}"
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
-#define OWNER_PATH PROJECT_PATH "/zones/{owner}"
+#define OWNER_INSTANCE_PATH PROJECT_PATH "/zones/{owner}"
 #define ZONE_OPERATION_PATH PROJECT_PATH "/zones/{operation_zone}/operations/{operation_id}"
 #define NIC_JSON_PATH "networkInterfaces[name={nic}]"
 #define NICS_MAX 16
@@ -318,7 +318,7 @@ static int gcp_change_external_ip(struct cloud *cloud, bool assign, struct fault
 
 	if (assign)
 		return api_request(cloud, &cloud->address_api->assign, fault, ret_json);
-	r = gcp_get(cloud, OWNER_PATH, fault, &holder);
+	r = gcp_get(cloud, OWNER_INSTANCE_PATH, fault, &holder);
 	if (r < 0)
 		return r;
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
@@ -426,9 +426,10 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 				  json_t **ret_json)
 {
 	struct template_vars *v = &cloud->variables;
-	struct cloud_request update = {
-		"PATCH", .path = OWNER_PATH "/updateNetworkInterface?networkInterface={owner_nic}",
-		.body_is_literal = true};
+	struct cloud_request update = {"PATCH",
+				       .path = OWNER_INSTANCE_PATH
+				       "/updateNetworkInterface?networkInterface={owner_nic}",
+				       .body_is_literal = true};
 	AUTO_JSON json_t *instance = NULL, *interface = NULL;
 	AUTO_FREE char *text = NULL;
 	char path[TEMPLATE_VAR_SIZE];
@@ -440,7 +441,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 			       v->server);
 	if (assign || !cloud->acquiring_address)
 		memcpy(v->owner_nic, v->nic, sizeof(v->owner_nic));
-	r = gcp_get(cloud, OWNER_PATH, fault, &instance);
+	r = gcp_get(cloud, OWNER_INSTANCE_PATH, fault, &instance);
 	if (r)
 		return r;
 	(void)snprintf(path, sizeof(path), "networkInterfaces[name=%.40s]", v->owner_nic);
@@ -693,7 +694,7 @@ static const struct cloud_address_api gcp_floating_api = {
 			.error_message =
 				"{ip} would replace {found_value} on this server; remove that address, because an interface can have only one",
 		},
-	.unassign = {"POST", .path = OWNER_PATH
+	.unassign = {"POST", .path = OWNER_INSTANCE_PATH
 			     "/deleteAccessConfig"
 			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
 	.read_address_hook = gcp_fetch_address,
@@ -722,7 +723,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.list_items_field = "items",
 	.id_field = "name",
 	.name_field = "name",
-	.read_status = {"GET", .path = INSTANCE_PATH},
+	.read_server = {"GET", .path = INSTANCE_PATH},
 	.power_on = {"POST", .path = INSTANCE_PATH "/start"},
 	.power_off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},

@@ -47,7 +47,7 @@ static const struct cloud_power_api hetzner_power_api = {
 	.list_total_field = "meta.pagination.total_entries",
 	.next_page_field = "meta.pagination.next_page",
 	.check_login = {"GET", .path = "/servers?per_page=1"},
-	.read_status = {"GET", .path = "/servers/{server}"},
+	.read_server = {"GET", .path = "/servers/{server}"},
 	.power_on = {"POST", .path = "/servers/{server}/actions/poweron", .ok_statuses = {201}},
 	.power_off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok_statuses = {201}},
 	.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok_statuses = {201}},

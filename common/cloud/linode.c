@@ -51,7 +51,7 @@ static const struct cloud_power_api linode_power_api = {
 	.list_total_field = "results",
 	.check_can_list_all_servers = linode_check_user_unrestricted,
 	.check_login = {"GET", .path = "/linode/instances?page_size=25"},
-	.read_status = {"GET", .path = "/linode/instances/{server}"},
+	.read_server = {"GET", .path = "/linode/instances/{server}"},
 	.power_on = {"POST", .path = "/linode/instances/{server}/boot"},
 	.power_off = {"POST", .path = "/linode/instances/{server}/shutdown"},
 	.state_field = "status",

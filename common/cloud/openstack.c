@@ -331,7 +331,7 @@ static const struct cloud_power_api openstack_power_api = {
 	.id_field = "id",
 	.name_field = "name",
 	.check_login = {"GET", .path = "/servers?limit=1"},
-	.read_status = {"GET", .path = "/servers/{server}"},
+	.read_server = {"GET", .path = "/servers/{server}"},
 	.power_on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
 		     .ok_statuses = {202}},
 	.power_off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",

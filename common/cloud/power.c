@@ -243,7 +243,7 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 	do {
 		AUTO_JSON json_t *response = NULL;
 		char text[TEMPLATE_VAR_SIZE];
-		int r = api_request(cloud, &api->read_status, fault, &response);
+		int r = api_request(cloud, &api->read_server, fault, &response);
 		const json_t *server = json_at(response, api->server_object_field ?: "");
 
 		if (r < 0 || r == API_OUTCOME_UNKNOWN)
@@ -373,7 +373,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	const char *state =
 		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
 
-	ret_operation->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
+	ret_operation->response_shows_not_off = state && !state_is_one_of(api->off_states, state);
 	ret_operation->can_be_polled = !r && api->poll_operation.method &&
 				       api_save_operation_id(cloud, response);
 	memcpy(ret_operation->id, cloud->variables.operation_id, sizeof(ret_operation->id));

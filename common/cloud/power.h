@@ -22,7 +22,7 @@ enum power_state {
 };
 
 struct power_operation {
-	bool server_not_off_yet;
+	bool response_shows_not_off;
 	bool can_be_polled;
 	char id[TEMPLATE_VAR_SIZE], status_url[OPERATION_URL_SIZE];
 };

@@ -214,12 +214,12 @@ struct cloud_power_api {
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_field;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
-	struct cloud_request read_status, power_on, power_off, poll_operation;
+	struct cloud_request read_server, power_on, power_off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
 	bool send_power_on_once; /* a repeated "on" would restart a booting server, so it is sent once */
 	/* power-off is accepted even for a server that is off, so "busy" means a pending operation */
 	bool off_is_idempotent;
-	const char *server_object_field; /* in the response to `read_status`; NULL: all of it */
+	const char *server_object_field; /* in the response to `read_server`; NULL: all of it */
 	const char *state_field; /* path of the state within a server, there and in a list */
 	const char *off_response_state_field;		  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */

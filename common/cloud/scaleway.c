@@ -67,7 +67,7 @@ static const struct cloud_power_api scaleway_power_api = {
 	.name_field = "name",
 	.first_page_token = "1",
 	.check_login = {"GET", .path = ZONE_PATH "/servers?per_page=1"},
-	.read_status = {"GET", .path = ZONE_PATH "/servers/{server}"},
+	.read_server = {"GET", .path = ZONE_PATH "/servers/{server}"},
 	.power_on = {"POST", .path = ZONE_PATH "/servers/{server}/action",
 		     .body = "{\"action\":\"poweron\"}", .ok_statuses = {202}},
 	.power_off = {"POST", .path = ZONE_PATH "/servers/{server}/action",

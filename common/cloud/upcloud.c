@@ -29,7 +29,7 @@ static const struct cloud_power_api upcloud_power_api = {
 	.id_field = "uuid",
 	.name_field = "hostname",
 	.check_login = {"GET", .path = "/server?limit=1"},
-	.read_status = {"GET", .path = "/server/{server}"},
+	.read_server = {"GET", .path = "/server/{server}"},
 	.power_on = {"POST", .path = "/server/{server}/start",
 		     .body = "{\"server\":{\"start_type\":\"async\"}}"},
 	.power_off = {"POST", .path = "/server/{server}/stop",

@@ -45,7 +45,7 @@ static const struct cloud_power_api vultr_power_api = {
 	.list_total_field = "meta.total",
 	.next_page_field = "meta.links.next",
 	.check_login = {"GET", .path = "/v2/instances?per_page=1"},
-	.read_status = {"GET", .path = "/v2/instances/{server}"},
+	.read_server = {"GET", .path = "/v2/instances/{server}"},
 	.power_on = {"POST", .path = "/v2/instances/{server}/start", .ok_statuses = {204}},
 	.send_power_on_once = true,
 	.power_off = {"POST", .path = "/v2/instances/{server}/halt", .ok_statuses = {204}},

@@ -33,7 +33,7 @@
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEADER_SIZE 4
 static const char peers_data_header[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
-static const char peers_new_releases_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
+static const char peers_extension_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
 static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
@@ -231,7 +231,7 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
 				   length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
-		 !memcmp(bytes, peers_new_releases_header, PEERS_HEADER_SIZE))
+		 !memcmp(bytes, peers_extension_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
 				       peers->ops_data);
 }
@@ -480,9 +480,9 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return peers_send_with_header(peers, peers_data_header, bytes, length);
 }
 
-int peers_send_to_new_releases(struct peers *peers, const void *bytes, size_t length)
+int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_send_with_header(peers, peers_new_releases_header, bytes, length);
+	return peers_send_with_header(peers, peers_extension_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)

@@ -7,7 +7,7 @@
 #include "base/attr.h"
 #include "cluster/cmap_session.h"
 
-#define QDEVICE_SYNC_TIMEOUT_MS 30000 /* corosync's default for quorum.device.sync_timeout */
+#define QDEVICE_DEFAULT_SYNC_MS 30000 /* corosync's default for quorum.device.sync_timeout */
 
 bool stall_may_have_changed_ring(const struct ring_timing *timing, long long pause)
 {
@@ -42,7 +42,7 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
 static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 {
 	struct ring_timing *timing = data;
-	uint32_t token = 0, consensus = 0, device = QDEVICE_SYNC_TIMEOUT_MS;
+	uint32_t token = 0, consensus = 0, device = QDEVICE_DEFAULT_SYNC_MS;
 	AUTO_FREE char *model = NULL;
 	cs_error_t error = cmap_get_uint32(cmap, "runtime.config.totem.token", &token);
 

@@ -43,15 +43,15 @@ struct loop {
 	struct loop_timer *timers; /* sorted by due time */
 	int timer_fd;		   /* timerfd for the first timer */
 	struct loop_timer stall_check_timer;
-	long long last_run_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
+	long long last_ran_at_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
 };
 
 /* Reports a stall of this process to the stall handlers. Called before any event is handled. */
 static void loop_detect_stall(struct loop *loop)
 {
-	const long long now = clock_ms(CLOCK_BOOTTIME), stall = now - loop->last_run_ms;
+	const long long now = clock_ms(CLOCK_BOOTTIME), stall = now - loop->last_ran_at_ms;
 
-	loop->last_run_ms = now;
+	loop->last_ran_at_ms = now;
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++) {
 		const struct loop_stall_handler *handler = &loop->stall_handlers[i];
 
@@ -118,7 +118,7 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 	    loop_watch(loop, loop->timer_fd, POLLIN, loop_fire_timers, loop))
 		return fault_set_errno(fault, -ENOMEM, "cannot create the event loop");
 	(void)signal(SIGPIPE, SIG_IGN);
-	loop->last_run_ms = clock_ms(CLOCK_BOOTTIME);
+	loop->last_ran_at_ms = clock_ms(CLOCK_BOOTTIME);
 	*ret_loop = TAKE_PTR(loop);
 	return 0;
 }
@@ -144,7 +144,7 @@ void loop_free(struct loop **loop)
 
 void loop_run(struct loop *loop)
 {
-	loop->last_run_ms = clock_ms(CLOCK_BOOTTIME);
+	loop->last_ran_at_ms = clock_ms(CLOCK_BOOTTIME);
 	qb_loop_run(loop->qb_loop);
 }
 

@@ -49,7 +49,7 @@ struct control_server {
 	struct loop_timer accept_retry_timer;
 };
 
-static struct control_client *control_server_unused_client(struct control_server *server)
+static struct control_client *control_server_find_free_slot(struct control_server *server)
 {
 	for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++)
 		if (server->clients[i].fd < 0)
@@ -63,7 +63,7 @@ static void control_server_accept_if_room(void *data)
 	struct control_server *server = data;
 
 	(void)loop_modify_watch(server->loop, server->listen_fd,
-				control_server_unused_client(server) ? POLLIN : 0);
+				control_server_find_free_slot(server) ? POLLIN : 0);
 }
 
 static void control_client_drop(void *data)
@@ -160,7 +160,7 @@ static void control_client_on_ready(int fd, short events, void *data)
 
 static void control_server_add_client(struct control_server *server, int fd)
 {
-	struct control_client *client = control_server_unused_client(server);
+	struct control_client *client = control_server_find_free_slot(server);
 
 	if (!client || control_check_peer_uid(fd) ||
 	    loop_watch(server->loop, fd, POLLIN, control_client_on_ready, client)) {

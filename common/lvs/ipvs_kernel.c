@@ -291,7 +291,7 @@ bool ipvs_sync_same_settings(const struct ipvs_sync_daemon *a, const struct ipvs
 	       one.ttl == two.ttl && inet_same_address(&one.mcast_group, &two.mcast_group);
 }
 
-bool ipvs_sync_runs_as_wanted(const struct ipvs_sync_daemon *running,
+bool ipvs_sync_matches_config(const struct ipvs_sync_daemon *running,
 			      const struct ipvs_sync_daemon *wanted)
 {
 	struct ipvs_sync_daemon exact = *wanted;

@@ -45,7 +45,7 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 const char *ipvs_sync_role_text(enum ipvs_sync_role role);
 
 /* In `wanted`, 0 stands for the kernel's default. */
-bool ipvs_sync_runs_as_wanted(const struct ipvs_sync_daemon *running,
+bool ipvs_sync_matches_config(const struct ipvs_sync_daemon *running,
 			      const struct ipvs_sync_daemon *wanted);
 
 /* Returns whether two requested daemons have the same settings, whatever their roles. */

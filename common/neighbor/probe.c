@@ -211,7 +211,7 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 	size_t i = hash_index_first(&probe->targets_by_address,
 				    probe_target_hash(link->index, &claim->claimed_ip));
 
-	if ((claim->is_probe && probe->host_holds_addresses) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->assigned_locally) || probe_sender_is_local(probe, claim))
 		return;
 	for (; i < probe->target_count; i = hash_index_next(&probe->targets_by_address, i)) {
 		struct probe_target *target = &probe->targets[i];
@@ -294,7 +294,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 	if (!probe->unanswered_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
-	if (!error && !probe->host_holds_addresses)
+	if (!error && !probe->assigned_locally)
 		error = probe_join_solicited_node_groups(probe);
 	half = deadline_capped(deadline, milliseconds / 2);
 	end = deadline_capped(deadline, milliseconds);

@@ -34,10 +34,10 @@ struct probe_target {
 	struct address_claim first_claim; /* the first claim received; zeroed if there was none */
 };
 
-/* One conflict check. The caller sets `local_links` and `host_holds_addresses`. */
+/* One conflict check. The caller sets `local_links` and `assigned_locally`. */
 struct conflict_probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
-	bool host_holds_addresses;
+	bool assigned_locally;
 
 	int fd; /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *targets; /* may use different interfaces */

@@ -103,7 +103,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 	if (r)
 		log_line(&call->log, LOG_WARNING, "cannot update node attribute %s: %s", name,
 			 fault.reason);
-	return r ? r : ATTRIBUTE_RESULT_SENT;
+	return r ? r : ATTRIBUTE_UPDATE_SENT;
 }
 
 int cached_attribute_set(struct call *call, const char *name, const char *value)

@@ -15,14 +15,14 @@
 
 struct call;
 
-#define ATTRIBUTE_RESULT_SENT 1 /* attrd_updater ran and succeeded */
+#define ATTRIBUTE_UPDATE_SENT 1 /* attrd_updater ran and succeeded */
 
 /*
  * Sets the attribute, or deletes it if the value is NULL or empty. Switches the process back to its
  * original network namespace, and removes secrets from the environment before it forks. Does not
  * change call->fault.
  *
- * Returns 0 if there was nothing to do, ATTRIBUTE_RESULT_SENT, or -errno. A failure is logged as a warning,
+ * Returns 0 if there was nothing to do, ATTRIBUTE_UPDATE_SENT, or -errno. A failure is logged as a warning,
  * is retried by the next call, and should not fail the operation.
  */
 int cached_attribute_set(struct call *call, const char *name, const char *value);

@@ -168,7 +168,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 			      .run_record = RECORD_INIT,
 			      .started_at_ns = clock_ns(CLOCK_MONOTONIC),
 			      .lock_fd = -1,
-			      .original_netns = -1};
+			      .original_netns_fd = -1};
 	call->is_probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
 	/* Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only promotable. */
 	call->promotable = (promotable && !strcmp(promotable, "true")) ||
@@ -391,8 +391,8 @@ void call_unsetenv_secrets(const struct call *call)
 
 void call_leave_namespace(const struct call *call)
 {
-	if (call->original_netns >= 0)
-		(void)setns(call->original_netns, CLONE_NEWNET);
+	if (call->original_netns_fd >= 0)
+		(void)setns(call->original_netns_fd, CLONE_NEWNET);
 }
 
 void call_drop_host_check_cache(struct call *call)
@@ -410,5 +410,5 @@ void call_release(struct call *call)
 	record_release(&call->run_record);
 	record_release(&call->host_defaults);
 	cleanup_close(&call->lock_fd);
-	cleanup_close(&call->original_netns);
+	cleanup_close(&call->original_netns_fd);
 }

@@ -42,8 +42,8 @@ struct call {
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attribute_cache_path[512];	       /* see ocf/attribute_cache.h */
 	char cleaner_marker_path[520];	       /* identifies the failure cleaner (ocf/recovery.h) */
-	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
-	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
+	int lock_fd; /* descriptor of the instance lock, or -1; closed by call_release() */
+	int original_netns_fd; /* the namespace before enter_namespace(), or -1; closed likewise */
 
 	void *host_check_cache; /* the agent's data for later steps of the same action */
 	void (*free_host_check_cache)(void *cache); /* may be NULL */

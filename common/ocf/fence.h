@@ -28,9 +28,9 @@ struct param;
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
 enum fence_exit_code {
-	FENCE_EXIT_OK = 0,     /* success; for status, the plug is on */
-	FENCE_EXIT_FAILED = 1, /* failed, or could not be verified */
-	FENCE_EXIT_IS_OFF = 2, /* only for status: the plug is off */
+	FENCE_EXIT_OK = 0,	   /* success; for status, the plug is on */
+	FENCE_EXIT_FAILED = 1,	   /* failed, or could not be verified */
+	FENCE_EXIT_STATUS_OFF = 2, /* only for status: the plug is off */
 };
 
 enum fence_state {
@@ -42,8 +42,8 @@ enum fence_state {
 };
 
 enum fence_method {
-	FENCE_OFF_AND_ON,
-	FENCE_CYCLE,
+	FENCE_METHOD_ONOFF,
+	FENCE_METHOD_CYCLE,
 };
 
 /* Parameters common to all fence agents; see FENCE_PARAMS in ocf/fence_params.h. */
@@ -66,12 +66,12 @@ struct fence {
 	struct fault fault;
 	void *agent_session;   /* private to the agent, between open and close */
 	long long min_poll_ms; /* minimum ms between status requests, to respect an API quota */
-	bool operation_may_be_pending; /* set by set_power() if another power operation may still be pending */
+	bool other_op_may_be_pending; /* set by set_power() if another power operation may still be pending */
 	unsigned int failure_logs_left;	    /* see fence_trace_request() */
 	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
 	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *error_report_node;
+	const char *error_report_target;
 	struct deadline error_report_not_before; /* a request that fails later is reported, once */
 };
 

@@ -89,7 +89,7 @@ int fence_input_parse(struct fence_input *input, const char *text, size_t length
 
 		r = input_parse_line(input, text, (size_t)(stop - text));
 		if (r == -EINVAL) {
-			input->malformed_line = input->malformed_line ?: number;
+			input->malformed_lineno = input->malformed_lineno ?: number;
 			r = 0;
 		}
 		text = stop + 1;

@@ -23,7 +23,7 @@ struct fault;
 struct fence_input {
 	char *pairs; /* owned; a sequence of NAME NUL VALUE NUL */
 	size_t length;
-	int malformed_line; /* number of the first line that is not NAME=VALUE, or 0 */
+	int malformed_lineno; /* number of the first line that is not NAME=VALUE, or 0 */
 };
 
 #define FENCE_INPUT_INIT ((struct fence_input){.pairs = NULL})
@@ -48,7 +48,7 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 
 /*
  * Adds one pair per line of text. Skips comments and empty lines, and strips surrounding whitespace
- * and one pair of double quotes around the value. Notes the first malformed line in input->malformed_line.
+ * and one pair of double quotes around the value. Notes the first malformed line in input->malformed_lineno.
  * Returns 0 or -E2BIG.
  */
 int fence_input_parse(struct fence_input *input, const char *text, size_t length);

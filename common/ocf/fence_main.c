@@ -154,16 +154,16 @@ static int main_check_param_names(struct fence *fence, const struct fence_input 
 			&fence->fault, FAULT_ARGS, FENCE_EXIT_FAILED,
 			"unknown parameter '%.40s' and no action given: refusing to run the default action, reboot",
 			name);
-	if (!requested && input->malformed_line)
+	if (!requested && input->malformed_lineno)
 		return fault_set(
 			&fence->fault, FAULT_ARGS, FENCE_EXIT_FAILED,
 			"line %d is not NAME=VALUE and no action given: refusing to run the default action, reboot",
-			input->malformed_line);
+			input->malformed_lineno);
 	for (size_t n = 1; name; name = fence_input_find_unknown(input, fence->agent, n++))
 		log_line(&fence->log, LOG_WARNING, "unknown parameter '%.40s' has no effect", name);
-	if (input->malformed_line)
+	if (input->malformed_lineno)
 		log_line(&fence->log, LOG_WARNING, "line %d of the input is not NAME=VALUE",
-			 input->malformed_line);
+			 input->malformed_lineno);
 	return 0;
 }
 
@@ -215,7 +215,7 @@ static void main_report_error(struct fence *fence, int code)
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
-static const char *choose_error_report_node(const char *action, const struct fence_input *input)
+static const char *choose_error_report_target(const char *action, const struct fence_input *input)
 {
 	if (!main_under_pacemaker())
 		return NULL;
@@ -257,7 +257,7 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.error_report_node = choose_error_report_node(fence.action, &input);
+		fence.error_report_target = choose_error_report_target(fence.action, &input);
 		fence.error_report_not_before = deadline_in(ERROR_REPORT_DELAY_MS);
 		code = main_run_action(&fence, &input);
 	}

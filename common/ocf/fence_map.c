@@ -37,7 +37,7 @@ struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
-	struct buf unevaluated;
+	struct buf complex_locations;
 	bool is_opt_in_cluster;	     /* the same applies to all devices */
 	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
@@ -283,10 +283,10 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 	return !restricted;
 }
 
-static bool has_unevaluated_constraint(const struct fencing_constraints *cluster,
-				       const char *device)
+static bool has_complex_location(const struct fencing_constraints *cluster, const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->unevaluated.data, cluster->unevaluated.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->complex_locations.data,
+			       cluster->complex_locations.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -319,7 +319,7 @@ static bool location_bans_allow_mapping(const struct fence_map *map,
 		others++;
 	}
 	if (others == 1 && !mapping->in_host_list &&
-	    has_unevaluated_constraint(cluster, mapping->device->id.data))
+	    has_complex_location(cluster, mapping->device->id.data))
 		return false;
 	return users || !others;
 }
@@ -465,8 +465,8 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated);
+		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->complex_locations);
+		read_xml_attribute(tag, "rsc-pattern", &cluster->complex_locations);
 	} else if (location && location_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
@@ -492,13 +492,13 @@ static int fence_map_allocate(struct fence_map *map)
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
-		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated = BUF_INIT};
+		.levels = BUF_INIT, .bans = BUF_INIT, .complex_locations = BUF_INIT};
 	int r = fence_map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
 	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.unevaluated))
+	    buf_error(&cluster.complex_locations))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
 		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
@@ -511,7 +511,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
-	buf_release(&cluster.unevaluated);
+	buf_release(&cluster.complex_locations);
 	if (r)
 		fence_map_release(map);
 	return r;

@@ -99,7 +99,7 @@ struct fence_run {
  * the CLOCK_MONOTONIC time of the request, in nanoseconds.
  */
 
-static bool pending_power_on_path(struct fence *fence, const char *plug, char path[PATH_MAX])
+static bool power_on_marker_path(struct fence *fence, const char *plug, char path[PATH_MAX])
 {
 	AUTO_BUF struct buf identity = BUF_INIT;
 
@@ -111,12 +111,12 @@ static bool pending_power_on_path(struct fence *fence, const char *plug, char pa
 }
 
 /* Records a power-on for the plug. Call it before sending the request. */
-static void pending_power_on_set(struct fence *fence, const char *plug)
+static void power_on_marker_create(struct fence *fence, const char *plug)
 {
 	char path[PATH_MAX], text[24];
 	int r;
 
-	if (!pending_power_on_path(fence, plug, path))
+	if (!power_on_marker_path(fence, plug, path))
 		return;
 	(void)snprintf(text, sizeof(text), "%lld", clock_ns(CLOCK_MONOTONIC));
 	r = file_ensure_directory(call_run_directory());
@@ -128,22 +128,22 @@ static void pending_power_on_set(struct fence *fence, const char *plug)
 				   strerror(-r));
 }
 
-static void pending_power_on_clear(struct fence *fence, const char *plug)
+static void power_on_marker_remove(struct fence *fence, const char *plug)
 {
 	char path[PATH_MAX];
 
-	if (pending_power_on_path(fence, plug, path))
+	if (power_on_marker_path(fence, plug, path))
 		file_remove(path);
 }
 
 /* Returns whether a recorded power-on may still take effect. */
-static bool pending_power_on_exists(struct fence *fence, const char *plug)
+static bool power_on_is_pending(struct fence *fence, const char *plug)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[PATH_MAX];
 	long long sent, now;
 
-	if (!pending_power_on_path(fence, plug, path) || file_read(path, 64, &text))
+	if (!power_on_marker_path(fence, plug, path) || file_read(path, 64, &text))
 		return false;
 	now = clock_ns(CLOCK_MONOTONIC);
 	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * NS_PER_MS, now, &sent);
@@ -329,7 +329,7 @@ static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
 		    power_state_names[*ret_state]);
 	if (*ret_state == FENCE_ON)
-		pending_power_on_clear(fence, plug->name);
+		power_on_marker_remove(fence, plug->name);
 	plug->machine_missing = *ret_state == FENCE_NOT_FOUND;
 	if (!plug->machine_missing)
 		return 0;
@@ -386,18 +386,18 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 			      enum fence_state wanted, enum fence_state state)
 {
 	struct fence *fence = run->fence;
-	const bool was_pending = wanted == FENCE_ON && pending_power_on_exists(fence, plug->name);
+	const bool was_pending = wanted == FENCE_ON && power_on_is_pending(fence, plug->name);
 	const bool repeats = plug->power_requested && plug->request_result == FENCE_ACCEPTED &&
 			     !plug->off_sent_while_off;
 	int r;
 
 	if (wanted == FENCE_ON)
-		pending_power_on_set(fence, plug->name);
+		power_on_marker_create(fence, plug->name);
 	plug->power_requested = true;
 	plug->state_at_request = state;
 	r = run->ops->set_power(fence, plug->name, wanted);
 	if (wanted == FENCE_ON && !was_pending && (r < 0 || r == FENCE_BUSY))
-		pending_power_on_clear(fence, plug->name);
+		power_on_marker_remove(fence, plug->name);
 	if (r < 0)
 		return r;
 	save_last_error(run);
@@ -458,7 +458,7 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 
 	if (plug->machine_missing)
 		return true;
-	if (pending_power_on_exists(fence, plug->name)) {
+	if (power_on_is_pending(fence, plug->name)) {
 		(void)fault_set(&run->last_error, FAULT_GENERIC, 0,
 				"an earlier power-on request may still take effect");
 		return false;
@@ -476,13 +476,13 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 	fence->deadline =
 		deadline_capped(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->status_latency_ms);
 	plug->off_sent_while_off = true;
-	fence->operation_may_be_pending = false;
+	fence->other_op_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
 	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = outer;
 	plug->must_stay_off_until =
-		deadline_in(fence->operation_may_be_pending ?
+		deadline_in(fence->other_op_may_be_pending ?
 				    MIN(POWER_OFF_CONFIRM_DELAY_MS, deadline_left_ms(&outer) / 2) :
 				    0);
 	return false;
@@ -497,8 +497,8 @@ static enum fence_state power_goal_state(enum power_goal goal)
  * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
  * -errno.
  */
-static int plug_poll_and_request_power(struct fence_run *run, struct plug_progress *plug,
-				       enum power_goal goal)
+static int plug_step_toward_goal(struct fence_run *run, struct plug_progress *plug,
+				 enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
 	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->power_requested;
@@ -551,7 +551,7 @@ static long long poll_interval_ms(const struct fence_run *run, unsigned int poll
 }
 
 /* Switches all plugs concurrently, and polls until each is in the power state that `goal` requires. */
-static int poll_until_goal(struct fence_run *run, enum power_goal goal)
+static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 {
 	run->last_error = FAULT_INIT;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
@@ -563,8 +563,7 @@ static int poll_until_goal(struct fence_run *run, enum power_goal goal)
 		bool sent = false, all_reached = true;
 
 		for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-			const int r = p->goal_reached ? 0 :
-							plug_poll_and_request_power(run, p, goal);
+			const int r = p->goal_reached ? 0 : plug_step_toward_goal(run, p, goal);
 
 			if (r == -ETIMEDOUT && run->last_error.kind)
 				return power_timeout_error(run, power_goal_state(goal));
@@ -591,7 +590,7 @@ static int action_on_or_off(struct fence_run *run)
 {
 	const enum power_goal goal = strcmp(run->fence->action, "on") ? GOAL_POWER_OFF :
 									GOAL_POWER_ON;
-	const int r = poll_until_goal(run, goal);
+	const int r = switch_plugs_and_wait(run, goal);
 
 	if (!r)
 		(void)printf("Success: Powered %s\n", goal == GOAL_POWER_OFF ? "OFF" : "ON");
@@ -627,7 +626,7 @@ static void power_back_on(struct fence_run *run)
 								run->status_latency_ms * 3 / 2));
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
-	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
+	if (switch_plugs_and_wait(run, GOAL_ON_AFTER_REBOOT)) {
 		fault_prepend(&fence->fault,
 			      "the node is fenced, but power-on was not confirmed: ");
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
@@ -636,12 +635,13 @@ static void power_back_on(struct fence_run *run)
 
 static int action_reboot(struct fence_run *run)
 {
-	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->power_cycle;
+	const bool cycle = fence_config(run->fence)->method == FENCE_METHOD_CYCLE &&
+			   run->ops->power_cycle;
 	int r = cycle ? request_for_each_plug(run, run->ops->power_cycle) : -ENOTSUP;
 
 	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
-		r = poll_until_goal(run, GOAL_OFF_FOR_REBOOT);
+		r = switch_plugs_and_wait(run, GOAL_OFF_FOR_REBOOT);
 		if (!r)
 			power_back_on(run);
 	}
@@ -668,7 +668,7 @@ static int action_status(struct fence_run *run)
 		any_on = any_on || state != FENCE_OFF;
 	}
 	(void)printf("Status: %s\n", any_on ? "ON" : "OFF");
-	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_IS_OFF;
+	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_STATUS_OFF;
 }
 
 static int verify_plugs_exist(struct fence_run *run, const char *text)

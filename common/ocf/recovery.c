@@ -47,14 +47,14 @@ struct failure_cleaner {
 	int marker_fd;	 /* a successful start adds a line */
 	pid_t attrd_pid; /* fail counts do not outlive this process */
 	struct deadline fail_count_wait_deadline, next_pacemaker_query;
-	struct deadline yield_to_peer_until, yield_to_peer_at_most_until;
+	struct deadline yield_to_peer_until, yield_to_peer_limit;
 	struct deadline retry_not_before; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long peer_failure_timestamp_sum, peer_ready_timestamp_sum; /* as last read */
 	bool may_serve_impaired;
 	bool ready_announced;  /* the other nodes know that this node is ready again */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
-	bool ran_nowhere_at_last_query;
+	bool inactive_at_last_query;
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
@@ -109,7 +109,7 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *clean
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64];
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(name);
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ARGV(name);
 	AUTO_BUF struct buf output = BUF_INIT;
 	const char *node, *value;
 	unsigned long long sum = 0;
@@ -173,7 +173,7 @@ static bool cleaner_yields_retry_to_peer(struct failure_cleaner *cleaner)
 		cleaner->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
 	cleaner->peer_failure_timestamp_sum = peer_failures;
 	return !deadline_passed(&cleaner->yield_to_peer_until) &&
-	       !deadline_passed(&cleaner->yield_to_peer_at_most_until);
+	       !deadline_passed(&cleaner->yield_to_peer_limit);
 }
 
 static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *reason)
@@ -188,7 +188,7 @@ static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *
 		return;
 	}
 	cleaner->node_was_unready = false;
-	cleaner->ran_nowhere_at_last_query = false;
+	cleaner->inactive_at_last_query = false;
 	cleaner->fail_count_wait_deadline = deadline_in(0);
 }
 
@@ -205,11 +205,11 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 {
 	struct call *call = cleaner->call;
 	AUTO_BUF struct buf located = BUF_INIT;
-	const bool ran_nowhere = cleaner->ran_nowhere_at_last_query;
+	const bool ran_nowhere = cleaner->inactive_at_last_query;
 	char path[CLEANER_MARKER_PATH_MAX];
 	int r;
 
-	cleaner->ran_nowhere_at_last_query = false;
+	cleaner->inactive_at_last_query = false;
 	cleaner->next_pacemaker_query = deadline_in(
 		readiness < 0 ? PACEMAKER_POLL_WHILE_UNREADY_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
@@ -237,7 +237,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!ran_nowhere) {
-		cleaner->ran_nowhere_at_last_query = true;
+		cleaner->inactive_at_last_query = true;
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return true;
 	}
@@ -309,7 +309,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		.node = call_local_node_name(),
 		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
-		.yield_to_peer_at_most_until = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
+		.yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
 		.retry_not_before = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
 		.is_hard_error = hard};
 	pid_t child;
@@ -330,7 +330,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 	call->action = action;
 	call_drop_host_check_cache(call);
 	call_unsetenv_secrets(call);
-	detach_this_process("quorate-recover", cleaner.marker_fd, call->original_netns);
+	detach_this_process("quorate-recover", cleaner.marker_fd, call->original_netns_fd);
 	cleaner.attrd_pid = node_attribute_attrd_pid();
 	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
 	cleaner.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&cleaner);

@@ -22,8 +22,8 @@
  * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
  * file is deleted or replaced, so a resource has at most one.
  *
- * A start that is killed cannot leave the process. AGENT-RESOURCE.recovery.start exists while a start runs;
- * if the stop that Pacemaker runs next finds that file, it leaves the process instead.
+ * A start that is killed cannot launch the process. AGENT-RESOURCE.recovery.start exists while a start runs;
+ * if the stop that Pacemaker runs next finds that file, it launches the process instead.
  */
 #pragma once
 

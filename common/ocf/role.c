@@ -572,7 +572,7 @@ int role_monitor(struct call *call)
 	if (r)
 		return r;
 	if (check.decision.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
-	    !check.ops->standby_has_process)
+	    !check.ops->standby_is_observable)
 		check.decision.state = ROLE_STANDBY;
 	return role_report_monitor_result(call, config, &check);
 }

@@ -107,7 +107,7 @@ struct role_ops {
 	 * Set if a standby is visible on the host, for example as a process. An instance that is
 	 * observed as ABSENT is then reported as stopped, even if the run record says standby.
 	 */
-	bool standby_has_process;
+	bool standby_is_observable;
 
 	/* Returns the promotion score in any state but ABSENT. If NULL: 10 when active, else 5. */
 	int (*promotion_score)(struct call *call, const void *config, enum role_state state);

@@ -13,7 +13,7 @@
 #include "base/fault.h"
 #include "base/library.h"
 
-#define XML_SONAME "libexpat.so.1"
+#define EXPAT_SONAME "libexpat.so.1"
 #define XML_DEPTH_MAX 64
 #define XML_TEXT_MAX 65536 /* maximum size of one element's text */
 
@@ -125,7 +125,7 @@ int xml_to_json(const char *bytes, size_t length, struct fault *fault, json_t **
 	CLEANUP(xml_release)
 	struct xml_reader reader = {.open_elements[0].text = BUF_INIT};
 	const struct library_symbol symbols[] = {EXPAT_FUNCTIONS(EXPAT_SYMBOL)};
-	const int r = library_load(XML_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	const int r = library_load(EXPAT_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 
 	if (r)
 		return r;

@@ -251,7 +251,7 @@ static int verify_local_instance_in_account(struct cloud *cloud, const struct lo
  * if a server named `plug` is also running in another region, otherwise 0. A region that does not
  * respond does not prevent fencing.
  */
-static int instance_require_unique_name(struct fence *fence, const char *plug)
+static int verify_server_name_unique(struct fence *fence, const char *plug)
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
@@ -371,7 +371,7 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 	if (!r && state == POWER_NOT_FOUND)
 		r = power_resolve_plug(&session->cloud, name, &fence->fault, &state);
 	if (!r && state != POWER_NOT_FOUND && !plug && strcmp(fence->action, "status"))
-		r = instance_require_unique_name(fence, name);
+		r = verify_server_name_unique(fence, name);
 	if (!r && state != POWER_NOT_FOUND && !plug)
 		session_add_plug(session, name);
 	else if (!r && state != POWER_NOT_FOUND)
@@ -472,10 +472,9 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	 * only if the provider's status does not show pending operations. If it does show them, a
 	 * refusal without a pending operation means that the server is already off.
 	 */
-	fence->operation_may_be_pending =
-		r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
-		(!r && plug->last_operation.server_not_off_yet) ||
-		(r == API_BUSY && !cloud->provider->power_api->busy_field);
+	fence->other_op_may_be_pending = r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
+					 (!r && plug->last_operation.response_shows_not_off) ||
+					 (r == API_BUSY && !cloud->provider->power_api->busy_field);
 	if (r == API_BUSY) {
 		const long long gap = cloud->provider->power_api->min_change_interval_ms;
 		const long long wait = cloud_busy_backoff_ms(cloud, plug->busy_refusals++);
@@ -658,6 +657,6 @@ const struct agent agent = {
 	.params = fence_cloud_params,
 	.config_size = sizeof(struct fence_cloud_config),
 	.fence_ops = &fence_cloud_ops,
-	.get_variant = fence_cloud_variant,
+	.get_variant = fence_cloud_get_variant,
 	.check_variant_config = fence_cloud_check_config,
 };

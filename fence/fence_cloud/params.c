@@ -172,7 +172,7 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 	*rows = (struct param){.name = NULL};
 }
 
-bool fence_cloud_variant(size_t n, struct agent_variant *ret_variant)
+bool fence_cloud_get_variant(size_t n, struct agent_variant *ret_variant)
 {
 	const struct cloud_provider *provider = cloud_providers[0];
 	struct agent_variant *v = ret_variant;

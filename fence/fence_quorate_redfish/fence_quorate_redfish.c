@@ -112,7 +112,7 @@ static int session_send_reset(struct fence *fence, const char *plug, const char 
 	if (r)
 		return r;
 	r = bmc_send_reset(bmc, types, &fence->fault);
-	fence->operation_may_be_pending = r > 0 || bmc->reset_is_queued;
+	fence->other_op_may_be_pending = r > 0 || bmc->reset_is_queued;
 	return r;
 }
 

@@ -64,7 +64,7 @@ static void fuzz_reports(const uint8_t *data, size_t size)
 	buf_add(&other, data + size / 2, size - size / 2);
 	demand(ranking_prefers_local_node(&own, &other, 1) ==
 	       ranking_prefers_local_node(&own, (const struct buf[]){other, other}, 2));
-	(void)health_reports_list_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
+	(void)health_reports_have_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(a == b && whole.listed_count == pieces.listed_count &&
 	       whole.deleted_count == pieces.deleted_count);
 	demand(a <= whole.listed_count + whole.deleted_count);
-	demand(whole.file_count == pieces.file_count && whole.full_disk == pieces.full_disk);
+	demand(whole.file_count == pieces.file_count && whole.disk_full == pieces.disk_full);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);
 	rsync_output_release(&pieces);

@@ -330,7 +330,7 @@ static int call_probe(struct scene *scene, bool held)
 {
 	AUTO_LINK_LIST struct link_list own = LINK_LIST_INIT;
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
-		.fd = -1, .local_links = &own, .host_holds_addresses = held};
+		.fd = -1, .local_links = &own, .assigned_locally = held};
 	const struct inet source = scene_inet(scene, 2);
 	char address[INET_TEXT_MAX], text[LINK_ADDRESS_TEXT_MAX];
 	const bool several = strchr(scene->argv[0], ',');

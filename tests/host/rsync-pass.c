@@ -212,7 +212,7 @@ static int pass_with_prewarmed(struct here *here)
 {
 	const int r = loop_add_signal_handler(here->ctx.loop, SIGUSR1, pass_by_prewarmed, here);
 
-	here->options.prewarmed = &here->idle;
+	here->options.prewarmed_pull = &here->idle;
 	if (!r)
 		pass_prewarm_rsync(&here->ctx, &here->options);
 	return r;
@@ -231,7 +231,7 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.local_generation = (uint64_t)here->known,
 		.last_source_path_count = (uint64_t)here->files,
 		.changes_missed_since = here->since,
-		.recent_deletion_count = (size_t)here->gone,
+		.recent_loss_deletions = (size_t)here->gone,
 		.source_address = here->address,
 		.port = here->config->port,
 		.announced_paths = &here->paths,

@@ -13,7 +13,7 @@ static const struct cloud_address_api address = {
 };
 
 static const struct cloud_power_api power = {
-	.read_status = {"GET", .path = "/servers/{server}", .ok_statuses = {200}},
+	.read_server = {"GET", .path = "/servers/{server}", .ok_statuses = {200}},
 	.required_params = "zone",
 };
 

@@ -511,7 +511,7 @@ static void test_every_provider_sets_required_table_fields(void **state)
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++) {
 		const struct cloud_power_api *api = (*p)->power_api;
 
-		assert_non_null(api->read_status.method);
+		assert_non_null(api->read_server.method);
 		assert_non_null(api->power_on.method);
 		assert_non_null(api->power_off.method);
 		assert_non_null(api->check_login.method);

@@ -54,7 +54,7 @@ static void read_metadata(struct agent_catalog *catalog)
 static void check(const struct planted *mistake, struct findings *findings)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.cib_timestamp_s = NOW, .deadline = deadline_in(TIME_MS)};
+	struct check_input input = {.cib_read_at_s = NOW, .deadline = deadline_in(TIME_MS)};
 	struct buf texts[ARRAY_SIZE(sound)] = {BUF_INIT, BUF_INIT, BUF_INIT};
 	struct fault fault = FAULT_INIT;
 
@@ -133,7 +133,7 @@ static void expect_level(const char *level, const char *timeout, const char *fin
 	assert_int_equal(agent_catalog_add(&catalog, "ocf:other:proxy", DEEP, strlen(DEEP)), 0);
 	rules_run(&(const struct check_input){.cib = cib,
 					      .agent_catalog = catalog,
-					      .cib_timestamp_s = NOW},
+					      .cib_read_at_s = NOW},
 		  &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		if (!strcmp(findings.items[i].rule_name, "timeout-short"))

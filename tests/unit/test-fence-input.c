@@ -96,7 +96,7 @@ static void test_fence_agent_reports_unknown_parameters(void **state)
 		for (size_t n = 0; (name = fence_input_find_unknown(&input, &table, n)); n++)
 			buf_addf(&names, "%s ", name);
 		assert_string_equal(names.data, cases[i].names);
-		assert_int_equal(input.malformed_line, cases[i].malformed_line);
+		assert_int_equal(input.malformed_lineno, cases[i].malformed_line);
 	}
 }
 

@@ -269,8 +269,8 @@ static void test_reboot_succeeds_even_if_power_on_fails(void **state)
 
 static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_state wanted)
 {
-	fence->operation_may_be_pending = find(name)->state == FENCE_OFF;
-	return fence->operation_may_be_pending ? FENCE_BUSY : device_set_power(fence, name, wanted);
+	fence->other_op_may_be_pending = find(name)->state == FENCE_OFF;
+	return fence->other_op_may_be_pending ? FENCE_BUSY : device_set_power(fence, name, wanted);
 }
 
 /* The device shows nothing of a power-on from elsewhere, but is too busy for the off request. */
@@ -303,7 +303,7 @@ static void test_power_off_waits_for_pending_power_on_from_this_node(void **stat
 
 static void test_reboot_uses_power_cycle_only_if_supported(void **state)
 {
-	device.config.method = FENCE_CYCLE;
+	device.config.method = FENCE_METHOD_CYCLE;
 	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_true(device.was_off[0]);
 	device.was_off[0] = false;
@@ -323,7 +323,7 @@ static void test_status_reports_power_state(void **state)
 	assert_int_equal(act("status", "a", 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "Status: ON\n");
 	device.plugs[0].state = FENCE_OFF;
-	assert_int_equal(act("status", "a", 100), FENCE_EXIT_IS_OFF);
+	assert_int_equal(act("status", "a", 100), FENCE_EXIT_STATUS_OFF);
 	assert_string_equal(device.said, "Status: OFF\n");
 	assert_int_equal(act("status", "a,b", 100), FENCE_EXIT_OK);
 	device.plugs[0].state = FENCE_IN_TRANSITION;
@@ -340,7 +340,7 @@ static void test_missing_machine_fails_unless_missing_as_off(void **state)
 	assert_int_equal(act("off", "c", 100), FENCE_EXIT_FAILED);
 	device.config.missing_as_off = true;
 	assert_int_equal(act("off", "c", 100), FENCE_EXIT_OK);
-	assert_int_equal(act("status", "c", 100), FENCE_EXIT_IS_OFF);
+	assert_int_equal(act("status", "c", 100), FENCE_EXIT_STATUS_OFF);
 	device.status_error = -EIO;
 	assert_int_equal(act("off", "c", 100), FENCE_EXIT_FAILED);
 }
@@ -380,7 +380,7 @@ static void test_refuses_to_fence_machine_mapped_to_two_nodes(void **state)
 	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:a,b"), FENCE_EXIT_FAILED);
 	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
 		assert_int_equal(act_mapped(actions[i], "x", "a", "x:a;y:a,b"), FENCE_EXIT_FAILED);
-	device.config.method = FENCE_CYCLE;
+	device.config.method = FENCE_METHOD_CYCLE;
 	device.ops.power_cycle = device_cycle;
 	assert_int_equal(act_mapped("reboot", "x", "a", "x:a;y:a"), FENCE_EXIT_FAILED);
 	device.plugs[0].state = FENCE_OFF;

@@ -170,9 +170,9 @@ static void test_director_report_lists_client_side_interface(void **state)
 	health_report_add_interface(&links, &address, "eth0");
 	health_report_build(&empty, false, &links, NOW, &reports[0]);
 	report("A DDDD", 1, &reports[1]);
-	assert_true(health_reports_list_interface(reports, 1, &address, "eth0"));
-	assert_false(health_reports_list_interface(reports, 1, &address, "eth1"));
-	assert_false(health_reports_list_interface(reports, 2, &address,
+	assert_true(health_reports_have_interface(reports, 1, &address, "eth0"));
+	assert_false(health_reports_have_interface(reports, 1, &address, "eth1"));
+	assert_false(health_reports_have_interface(reports, 2, &address,
 						   "eth0")); /* the active one decides */
 	assert_false(ranking_prefers_local_node(&reports[0], &reports[1], 1));
 	buf_release(&reports[0]);

@@ -207,7 +207,7 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 	assert_int_equal(scene.state.weight, 7);
 }
 
-static void add(struct server_overrides *list, enum override_mode mode, const char *server)
+static void add(struct server_overrides *list, enum admin_override mode, const char *server)
 {
 	struct server_override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
 
@@ -215,7 +215,7 @@ static void add(struct server_overrides *list, enum override_mode mode, const ch
 	assert_int_equal(overrides_set(list, &override), 0);
 }
 
-static enum override_mode found(const struct server_overrides *list, const char *server)
+static enum admin_override found(const struct server_overrides *list, const char *server)
 {
 	const struct server_override *m;
 	struct inet address;

@@ -38,14 +38,14 @@ static void finds_create_database(void **state)
 	assert_int_equal(scan(&search, &log), 0);
 	assert_true(search.create_found[0]);
 	assert_false(search.create_found[1]);
-	assert_false(binlog_creates_all_databases(&search));
+	assert_false(db_creation_search_found_all(&search));
 	assert_int_equal(search.first_file_time, BINLOG_FILE_TIME);
 	assert_false(search.files_purged);
 
 	begin(&log, 1); /* a later file's list of earlier transactions does not indicate a purge */
 	binlog_file_add_query(&log, "news", "CREATE DATABASE /*!32312 IF NOT EXISTS*/ news");
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(binlog_creates_all_databases(&search));
+	assert_true(db_creation_search_found_all(&search));
 	assert_false(search.files_purged);
 }
 
@@ -72,13 +72,13 @@ static void tolerates_arbitrary_bytes(void **state)
 		struct buf cut = {.data = log.data, .length = length};
 
 		assert_int_equal(scan(&search, &cut), 0);
-		assert_false(binlog_creates_all_databases(&search));
+		assert_false(db_creation_search_found_all(&search));
 	}
 	binlog_file_add(&log, 2, "\0\0\0\0\0\0\0\0\377\0\0\377\377", 13);
 	binlog_file_add(&log, 2, "", 0);
 	binlog_file_add(&log, 163, "", 0);
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(binlog_creates_all_databases(&search));
+	assert_true(db_creation_search_found_all(&search));
 }
 
 int main(void)

@@ -82,7 +82,7 @@ static void test_full_copy_is_flushed_before_marked_complete(void **state)
 	struct scratch *scratch = *state;
 	char datadir[SCRATCH_PATH_MAX];
 	const struct mysql_config config = {.datadir = datadir};
-	AUTO_STAGING struct staging staging = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	struct call call = {.lock_fd = -1};
 
@@ -107,7 +107,7 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 {
 	char datadirs[2][SCRATCH_PATH_MAX];
 	const struct mysql_config configs[] = {{.datadir = datadirs[0]}, {.datadir = datadirs[1]}};
-	AUTO_STAGING struct staging from = STAGING_INIT, to = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging from = STAGING_INIT, to = STAGING_INIT;
 	struct scratch *scratch = *state;
 	struct call call = {.lock_fd = -1};
 

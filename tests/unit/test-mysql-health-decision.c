@@ -40,7 +40,7 @@ static void set_up(struct scene *s, const char *nodes)
 		entry->received_at = NOW - 500;
 		entry->report.may_vote = true;
 		entry->report.health =
-			(struct peer_health){.can_take_over = i, .reached_nodes = names(nodes)};
+			(struct peer_health){.can_take_over = i, .reachable_nodes = names(nodes)};
 		(void)snprintf(entry->report.vote.node, NODE_NAME_MAX, "%c", (int)('a' + i));
 	}
 	s->facts = (struct health_facts){.local_node = "a",
@@ -59,8 +59,8 @@ static struct peer_report *report(struct scene *s, char node)
 
 static void block(struct scene *s, char from, const char *to)
 {
-	node_names_remove(&report(s, from)->health.reached_nodes, to);
-	assert_int_equal(node_names_add(&report(s, from)->health.unreached_nodes, to), 0);
+	node_names_remove(&report(s, from)->health.reachable_nodes, to);
+	assert_int_equal(node_names_add(&report(s, from)->health.unreachable_nodes, to), 0);
 }
 
 static void hang_storage(struct scene *s, const char *nodes)
@@ -195,7 +195,7 @@ static void test_unreachable_primary_stays_while_commits_succeed(void **state)
 	struct scene s;
 
 	close_port(&s, "a,b,c");
-	s.facts.has_new_clients = true;
+	s.facts.reachable_by_clients = true;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
 	s.facts.health_timeout_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
@@ -205,7 +205,7 @@ static void test_unreachable_primary_stays_while_commits_succeed(void **state)
 
 	close_port(&s, "a,b");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
-	s.facts.has_new_clients = true;
+	s.facts.reachable_by_clients = true;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 }
 
@@ -276,8 +276,9 @@ static void test_peer_report_includes_health_field_only_when_needed(void **state
 	assert_int_equal(peer_report_parse(&read, text.data, text.length), 0);
 	assert_int_equal(read.health.problem, PROBLEM_LOCK_WAIT);
 	assert_true(read.health.can_take_over);
-	assert_true(node_names_equal(&read.health.reached_nodes, &sent.health.reached_nodes));
-	assert_true(node_names_equal(&read.health.unreached_nodes, &sent.health.unreached_nodes));
+	assert_true(node_names_equal(&read.health.reachable_nodes, &sent.health.reachable_nodes));
+	assert_true(
+		node_names_equal(&read.health.unreachable_nodes, &sent.health.unreachable_nodes));
 }
 
 int main(void)

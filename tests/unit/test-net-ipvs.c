@@ -126,12 +126,12 @@ static void test_compares_ipvs_sync_daemon_settings(void **state)
 	runs.port = 8848;
 	runs.ttl = 1;
 	assert_int_equal(inet_parse("224.0.0.81", &runs.mcast_group), 0);
-	assert_true(ipvs_sync_runs_as_wanted(&runs, &wanted));
+	assert_true(ipvs_sync_matches_config(&runs, &wanted));
 	runs.sync_id = 8;
-	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
+	assert_false(ipvs_sync_matches_config(&runs, &wanted));
 	runs.sync_id = 7;
 	runs.ttl = 2;
-	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
+	assert_false(ipvs_sync_matches_config(&runs, &wanted));
 }
 
 static int take_family(const struct nlmsghdr *message, void *data)

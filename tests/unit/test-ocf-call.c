@@ -192,7 +192,7 @@ static void test_detects_probe_and_promotable_clone(void **state)
 	assert_true(call.is_probe);
 	assert_false(call.promotable);
 	assert_int_equal(call.lock_fd, -1);
-	assert_int_equal(call.original_netns, -1);
+	assert_int_equal(call.original_netns_fd, -1);
 	call = begin(fake, "start");
 	assert_false(call.is_probe);
 	fake_let("CRM_meta_interval", "0");

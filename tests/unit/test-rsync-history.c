@@ -51,7 +51,7 @@ static void test_tracks_recently_received_files(void **state)
 	history_record_path_arrival(&history, "b");
 	assert_true(history_path_arrived_recently(&history, "a"));
 	assert_int_equal(history_count_recent_arrivals(&history), 2);
-	path_times_drop(&history.new_path_arrivals, "a");
+	path_times_drop(&history.path_arrival_times, "a");
 	assert_false(history_path_arrived_recently(&history, "a"));
 	assert_int_equal(history_count_recent_arrivals(&history), 1);
 	history_release(&history);

@@ -131,7 +131,7 @@ static void test_extracts_error_from_rsync_output(void **state)
 	rsync_output_release(&report);
 	hear("rsync: write failed on \"/x\": No space left on device (28)\nrsync error: more\n",
 	     true, &report, &heard, 9);
-	assert_true(report.full_disk);
+	assert_true(report.disk_full);
 	assert_non_null(strstr(report.error, "write failed"));
 	assert_null(strstr(report.error, "more"));
 	rsync_output_release(&report);

@@ -637,7 +637,7 @@ static void deletes(size_t losses, size_t pruned)
 static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
-	assert_int_equal(the_pass.options.recent_deletion_count, losses);
+	assert_int_equal(the_pass.options.recent_loss_deletions, losses);
 	assert_int_equal(the_pass.options.recent_release_deletions, pruned);
 }
 

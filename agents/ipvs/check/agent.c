@@ -15,7 +15,7 @@
 
 static enum exchange_progress agent_check_begin(struct exchange *exchange)
 {
-	const char *request = exchange->target->check->request;
+	const char *request = exchange->check_target->check->request;
 
 	if (request && *request)
 		buf_addf(&exchange->out, "%s\n", request);

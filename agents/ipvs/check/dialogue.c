@@ -95,7 +95,7 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 
 static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 {
-	const char *host = exchange->target->check->vhost_or_helo;
+	const char *host = exchange->check_target->check->vhost_or_helo;
 	const struct dialogue_step steps[] = {{"220", "HELO", .argument = host ? host : "quorate"},
 					      {"250", .command = "QUIT"},
 					      {0}};
@@ -128,7 +128,7 @@ const struct check_type check_type_nntp = {.name = "nntp",
 
 static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const struct dialogue_step greeting[] = {{"+OK", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {{"+OK", "USER", .argument = check->login},
 					      {"+OK", "PASS",
@@ -158,8 +158,8 @@ static void imap_add_argument(struct buf *out, const char *text)
 static enum exchange_progress imap_login(struct exchange *exchange, const char *line, size_t length)
 {
 	buf_adds(&exchange->out, "a LOGIN");
-	imap_add_argument(&exchange->out, exchange->target->check->login);
-	imap_add_argument(&exchange->out, exchange->target->check->password);
+	imap_add_argument(&exchange->out, exchange->check_target->check->login);
+	imap_add_argument(&exchange->out, exchange->check_target->check->password);
 	buf_adds(&exchange->out, "\r\n");
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -170,8 +170,8 @@ static enum exchange_progress imap_receive(struct exchange *exchange, bool end)
 	static const struct dialogue_step login[] = {
 		{"* OK", .on_reply = imap_login}, {"a OK", .command = "z LOGOUT"}, {0}};
 
-	return dialogue_receive(exchange->target->check->login ? login : greeting, REPLY_TAGGED,
-				exchange);
+	return dialogue_receive(exchange->check_target->check->login ? login : greeting,
+				REPLY_TAGGED, exchange);
 }
 
 const struct check_type check_type_imap = {.name = "imap",
@@ -245,8 +245,8 @@ static enum exchange_progress ftp_on_transfer_complete(struct exchange *exchange
 
 static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 {
-	const struct lb_check *check = exchange->target->check;
-	const bool ipv6 = exchange->target->address.family == AF_INET6;
+	const struct lb_check *check = exchange->check_target->check;
+	const bool ipv6 = exchange->check_target->address.family == AF_INET6;
 	const struct dialogue_step greeting[] = {{"220", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {
 		{"220", "USER", .argument = check->login},
@@ -273,7 +273,7 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 	state->file_received = !length;
 	if (length) {
 		exchange_add_content(exchange, bytes, length);
-		return ftp_match_content(exchange, exchange->target->pattern != NULL);
+		return ftp_match_content(exchange, exchange->check_target->pattern != NULL);
 	}
 	/*
 	 * If no data arrived, the file is empty or the server refused it: wait for its reply on the

@@ -65,7 +65,7 @@ static bool dns_make_reverse_name(const char *text, char name[NS_MAXDNAME])
 
 static enum exchange_progress dns_check_begin(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const char *name = check->request ? check->request : ".";
 	struct __res_state resolver = {.options = RES_RECURSE};
 	ns_type type = dns_parse_type(check->dns_type);
@@ -122,7 +122,7 @@ static void dns_add_record_text(struct buf *text, const ns_msg *message, const n
 static enum exchange_progress dns_match_records(struct exchange *exchange, const uint8_t *bytes,
 						size_t length, bool truncated)
 {
-	const struct pattern *pattern = exchange->target->pattern;
+	const struct pattern *pattern = exchange->check_target->pattern;
 	AUTO_BUF struct buf text = BUF_INIT;
 	ns_msg message;
 	ns_rr record;
@@ -151,7 +151,7 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 {
 	static const char *const errors[] = {"no error",     "format error",	"server failure",
 					     "no such name", "not implemented", "refused"};
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	HEADER header;
 
 	/* Ignore datagrams that are not a response to this query: anyone could have sent them. */
@@ -168,7 +168,7 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 									   "unknown error code");
 	if (check->allow_empty_answer)
 		return exchange_succeed(exchange);
-	if (header.tc && exchange->target->pattern && exchange->stage == DNS_OVER_UDP) {
+	if (header.tc && exchange->check_target->pattern && exchange->stage == DNS_OVER_UDP) {
 		exchange->stage = DNS_OVER_TCP;
 		exchange->wants_reconnect = true;
 		return EXCHANGE_IN_PROGRESS;

@@ -38,7 +38,7 @@ enum exchange_progress exchange_begin(struct exchange *exchange, const struct ch
 				      const struct check_target *target)
 {
 	exchange->check_type = type;
-	exchange->target = target;
+	exchange->check_target = target;
 	if (type->state_size && !exchange->private_state) {
 		exchange->private_state = calloc(1, type->state_size);
 		if (!exchange->private_state)
@@ -125,7 +125,7 @@ bool exchange_find_line(const struct exchange *exchange, size_t at, size_t *ret_
 enum exchange_progress exchange_match_pattern(struct exchange *exchange, const char *bytes,
 					      size_t length, bool more)
 {
-	const struct check_target *target = exchange->target;
+	const struct check_target *target = exchange->check_target;
 	const bool unwanted = target->url && target->url->negate_body_regex;
 	int r;
 
@@ -164,7 +164,7 @@ void exchange_add_content(struct exchange *exchange, const char *bytes, size_t l
 {
 	struct buf *content = &exchange->content_to_match;
 
-	if (exchange->target->pattern)
+	if (exchange->check_target->pattern)
 		buf_add(content, bytes, MIN(length, EXCHANGE_CONTENT_MAX - content->length));
 }
 

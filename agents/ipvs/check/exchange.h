@@ -40,7 +40,7 @@ struct check_target {
 
 struct exchange {
 	const struct check_type *check_type;
-	const struct check_target *target;
+	const struct check_target *check_target;
 	struct buf in;		     /* received and not consumed */
 	struct buf out;		     /* data to send; the caller empties it */
 	struct buf content_to_match; /* the page, file or rows received so far, for the pattern */

@@ -198,7 +198,7 @@ static size_t http_store_body(struct exchange *exchange, size_t at)
 		state->framing.bytes_left -= (long long)length;
 	}
 	state->body_bytes += length;
-	if (http_expected_digest(exchange->target))
+	if (http_expected_digest(exchange->check_target))
 		MD5Update(&state->md5, (const uint8_t *)bytes, length);
 	exchange_add_content(exchange, bytes, length);
 	return length;
@@ -281,7 +281,7 @@ static void http_add_path(struct buf *out, const char *path)
 
 static enum exchange_progress http_check_begin(struct exchange *exchange)
 {
-	const struct check_target *target = exchange->target;
+	const struct check_target *target = exchange->check_target;
 	const struct lb_check *check = target->check;
 	struct http_state *state = exchange->private_state;
 	const char *configured = target->url ? target->url->path : check->request;
@@ -361,7 +361,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 	if (!http_parse_location(exchange, head, location, sizeof(location)))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "status %d",
 				       state->framing.status);
-	path = http_redirect_path(exchange->target, location);
+	path = http_redirect_path(exchange->check_target, location);
 	if (!path)
 		return exchange_finish(exchange, OUTCOME_OK, "redirected to %s", location);
 	if (++state->redirect_count > HTTP_REDIRECTS_MAX)
@@ -375,7 +375,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 /* Evaluates the status of the final response. `head` is 0 while its headers are incomplete. */
 static enum exchange_progress http_check_status(struct exchange *exchange, int status, size_t head)
 {
-	const struct check_target *target = exchange->target;
+	const struct check_target *target = exchange->check_target;
 	const char *accepted =
 		target->url && target->url->status_codes ? target->url->status_codes : "200-299";
 	const bool needs_body = target->pattern || http_expected_digest(target);
@@ -425,8 +425,8 @@ static enum exchange_progress http_receive_headers(struct exchange *exchange)
 static enum exchange_progress http_receive_body(struct exchange *exchange, bool end)
 {
 	struct http_state *state = exchange->private_state;
-	const char *wanted = http_expected_digest(exchange->target);
-	const bool matching = exchange->target->pattern && !wanted;
+	const char *wanted = http_expected_digest(exchange->check_target);
+	const bool matching = exchange->check_target->pattern && !wanted;
 	const int r = http_parse_body(exchange, &state->framing);
 	char digest[MD5_DIGEST_STRING_LENGTH];
 

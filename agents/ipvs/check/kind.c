@@ -10,8 +10,8 @@ const struct check_type check_type_sctp = {.name = "sctp", .transport = TRANSPOR
 const struct check_type check_type_external = {.name = "external", .transport = TRANSPORT_PROGRAM};
 
 /* These have a fixed result. */
-const struct check_type check_type_on = {.name = "on", .transport = TRANSPORT_NONE};
-const struct check_type check_type_off = {.name = "off", .transport = TRANSPORT_NONE};
+const struct check_type check_type_always_up = {.name = "on", .transport = TRANSPORT_NONE};
+const struct check_type check_type_always_down = {.name = "off", .transport = TRANSPORT_NONE};
 
 #define CHECK_TYPE_TABLE_ENTRY(ID, table, ...) [CHECK_##ID] = &check_type_##table,
 

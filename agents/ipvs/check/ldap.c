@@ -67,14 +67,14 @@ static void ldap_send(struct exchange *exchange, uint8_t id, uint8_t tag, const 
 
 static const char *ldap_base_dn(const struct exchange *exchange)
 {
-	const char *base = exchange->target->check->request;
+	const char *base = exchange->check_target->check->request;
 
 	return base ? base + (*base == '/') : ""; /* ldirectord allows a leading slash */
 }
 
 static enum exchange_progress ldap_check_begin(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	AUTO_BUF struct buf bind = BUF_INIT;
 
 	ldap_append_element(&bind, LDAP_INTEGER, "\3", 1);
@@ -148,7 +148,7 @@ static enum exchange_progress ldap_on_response(struct exchange *exchange,
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the LDAP %s failed with result %d",
 				       searching ? "search" : "bind", (uint8_t)code.value[0]);
-	if (!searching && (*ldap_base_dn(exchange) || exchange->target->pattern)) {
+	if (!searching && (*ldap_base_dn(exchange) || exchange->check_target->pattern)) {
 		ldap_search(exchange);
 		return EXCHANGE_IN_PROGRESS;
 	}

@@ -274,7 +274,7 @@ struct mysql_state {
 /* Appends the fields that start both the TLS request and the login packet. */
 static void mysql_add_capabilities(const struct exchange *exchange, struct buf *payload)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const uint32_t capabilities = CLIENT_LONG_PASSWORD | CLIENT_PROTOCOL_41 |
 				      CLIENT_SECURE_CONNECTION | CLIENT_PLUGIN_AUTH |
 				      (check->tls ? CLIENT_SSL : 0) |
@@ -287,7 +287,7 @@ static void mysql_add_capabilities(const struct exchange *exchange, struct buf *
 
 static void mysql_login(struct exchange *exchange, uint8_t sequence)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const struct mysql_state *state = exchange->private_state;
 	const char *plugin = state->greeting.auth_plugin;
 	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
@@ -319,10 +319,10 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 
 	if (!mysql_parse_greeting(packet, &state->greeting))
 		return exchange_malformed(exchange, "the greeting is not from a MySQL server");
-	if (!exchange->target->check->login)
+	if (!exchange->check_target->check->login)
 		return exchange_succeed(exchange);
 	state->lag_s = -1;
-	if (!exchange->target->check->tls) {
+	if (!exchange->check_target->check->tls) {
 		mysql_login(exchange, 1);
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -350,7 +350,7 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 
 static enum exchange_progress mysql_finish_check(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const struct mysql_state *state = exchange->private_state;
 
 	if (state->lag_s < 0)
@@ -366,7 +366,7 @@ static enum exchange_progress mysql_finish_check(struct exchange *exchange)
 /* Sends the next query after the completed stage `done`, or finishes the check. */
 static enum exchange_progress mysql_next_query(struct exchange *exchange, enum mysql_stage done)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const struct mysql_state *state = exchange->private_state;
 	const bool old_syntax = !state->greeting.has_replica_syntax;
 
@@ -404,7 +404,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	if (!plugin || reader.bytes_left < MYSQL_SCRAMBLE_SIZE)
 		return exchange_malformed(exchange, "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
-	if (!mysql_add_auth_response(&auth, plugin, exchange->target->check->password,
+	if (!mysql_add_auth_response(&auth, plugin, exchange->check_target->check->password,
 				     state->greeting.scramble))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "unsupported authentication plugin %s", plugin);
@@ -415,7 +415,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 						  const struct mysql_packet *packet)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const char *password = lb_check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
@@ -438,7 +438,7 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 
 static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	struct mysql_state *state = exchange->private_state;
 	const struct mysql_result *result = &state->result;
 

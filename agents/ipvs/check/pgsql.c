@@ -22,7 +22,7 @@
 #define PGSQL_SQLSTATE_BAD_DATABASE "3D"
 
 enum pgsql_stage {
-	PGSQL_TLS_REQUESTED,
+	PGSQL_STAGE_TLS_REQUEST,
 	PGSQL_STAGE_TLS,
 	PGSQL_STAGE_LOGIN,
 	PGSQL_STAGE_QUERY
@@ -74,7 +74,7 @@ static void pgsql_send(struct exchange *exchange, char type, const struct buf *p
 
 static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const char *login = check->login ? check->login : PGSQL_DEFAULT_USER;
 	const char *database = check->database ? check->database : login;
 	const char *const words[] = {"user",   login, "database", database, "application_name",
@@ -94,10 +94,10 @@ static enum exchange_progress pgsql_check_begin(struct exchange *exchange)
 {
 	static const char request[] = {0, 0, 0, 8, 4, (char)0xd2, 0x16, 0x2f};
 
-	if (!exchange->target->check->tls)
+	if (!exchange->check_target->check->tls)
 		return pgsql_begin_login(exchange);
 	buf_add(&exchange->out, request, sizeof(request));
-	exchange->stage = PGSQL_TLS_REQUESTED;
+	exchange->stage = PGSQL_STAGE_TLS_REQUEST;
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -116,7 +116,7 @@ static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 	}
 	if (answer != 'N')
 		return exchange_malformed(exchange, "the response is not from a PostgreSQL server");
-	if (exchange->target->check->verify_tls)
+	if (exchange->check_target->check->verify_tls)
 		return exchange_finish(exchange, OUTCOME_TLS_FAILED,
 				       "the server does not offer TLS");
 	return pgsql_begin_login(exchange);
@@ -144,8 +144,9 @@ static enum exchange_progress pgsql_on_error(struct exchange *exchange,
 {
 	const char *code = pgsql_error_field(message, 'C');
 
-	if (!exchange->target->check->login && (!strncmp(code, PGSQL_SQLSTATE_BAD_LOGIN, 2) ||
-						!strncmp(code, PGSQL_SQLSTATE_BAD_DATABASE, 2)))
+	if (!exchange->check_target->check->login &&
+	    (!strncmp(code, PGSQL_SQLSTATE_BAD_LOGIN, 2) ||
+	     !strncmp(code, PGSQL_SQLSTATE_BAD_DATABASE, 2)))
 		return exchange_succeed(exchange);
 	return exchange_finish(exchange, OUTCOME_BAD_STATUS, "%s", pgsql_error_field(message, 'M'));
 }
@@ -175,7 +176,7 @@ static enum exchange_progress pgsql_begin_scram(struct exchange *exchange, const
 static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, uint32_t method,
 						    const char *bytes, size_t length)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const struct pgsql_state *state = exchange->private_state;
 	const char *password = lb_check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
@@ -232,7 +233,7 @@ static void pgsql_add_row(struct buf *text, const struct pgsql_message *row)
 static enum exchange_progress pgsql_on_ready(struct exchange *exchange)
 {
 	const struct pgsql_state *state = exchange->private_state;
-	const char *request = exchange->target->check->request;
+	const char *request = exchange->check_target->check->request;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (exchange->stage == PGSQL_STAGE_QUERY && !state->row_count)
@@ -265,7 +266,7 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 		return pgsql_on_ready(exchange);
 	case 'D':
 		state->row_count++;
-		if (exchange->target->pattern &&
+		if (exchange->check_target->pattern &&
 		    exchange->content_to_match.length < EXCHANGE_INPUT_BYTES_MAX)
 			pgsql_add_row(&exchange->content_to_match, message);
 		return EXCHANGE_IN_PROGRESS;
@@ -324,13 +325,13 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 		state->result_bytes += PGSQL_HEADER_SIZE + message.length;
 	}
 	if (!state->bytes_to_skip && exchange->in.length - at >= PGSQL_HEADER_SIZE &&
-	    message.type == 'D' && !exchange->target->pattern) {
+	    message.type == 'D' && !exchange->check_target->pattern) {
 		state->row_count++;
 		state->bytes_to_skip = PGSQL_HEADER_SIZE + message.length;
 		at = pgsql_skip_message(exchange, at);
 	}
 	exchange_consume(exchange, at);
-	if (state->row_count && !exchange->target->pattern &&
+	if (state->row_count && !exchange->check_target->pattern &&
 	    state->result_bytes > PGSQL_RESULT_BYTES_MAX)
 		return exchange_succeed(exchange);
 	return EXCHANGE_IN_PROGRESS;
@@ -341,7 +342,7 @@ static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 	static const char terminate[] = {'X', 0, 0, 0, 4};
 	struct pgsql_state *state = exchange->private_state;
 
-	if (exchange->stage == PGSQL_TLS_REQUESTED)
+	if (exchange->stage == PGSQL_STAGE_TLS_REQUEST)
 		return end ? EXCHANGE_IN_PROGRESS : pgsql_on_tls_reply(exchange);
 	if (exchange->stage == PGSQL_STAGE_TLS) {
 		buf_clear(&exchange->in);

@@ -41,7 +41,7 @@ static enum exchange_progress ping_check_begin(struct exchange *exchange)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
 	memcpy(packet.cookie, cookie, PING_COOKIE_SIZE);
 	memcpy(&packet.id, cookie, sizeof(packet.id));
-	if (exchange->target->address.family == AF_INET6)
+	if (exchange->check_target->address.family == AF_INET6)
 		packet.type = ICMP6_ECHO_REQUEST; /* the kernel computes the checksum */
 	else
 		packet.checksum = ping_checksum(&packet);
@@ -51,7 +51,7 @@ static enum exchange_progress ping_check_begin(struct exchange *exchange)
 
 static enum exchange_progress ping_receive(struct exchange *exchange, bool end)
 {
-	const bool ipv6 = exchange->target->address.family == AF_INET6;
+	const bool ipv6 = exchange->check_target->address.family == AF_INET6;
 	const uint8_t *bytes = (const uint8_t *)exchange->in.data;
 	size_t length = exchange->in.length, header = 0;
 	struct ping_packet packet;

@@ -100,7 +100,7 @@ static void radius_add_password(struct buf *out, const struct lb_check *check,
 static enum exchange_progress radius_check_begin(struct exchange *exchange)
 {
 	static const uint8_t placeholder[RADIUS_AUTHENTICATOR_SIZE];
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const char *login = check->login ? check->login : "";
 	uint8_t *header = exchange->private_state; /* kept to match and verify the reply */
 	struct buf *out = &exchange->out;
@@ -129,7 +129,7 @@ static bool radius_is_signed_reply(const struct exchange *exchange, const uint8_
 				   size_t length)
 {
 	const uint8_t *header = exchange->private_state;
-	const char *secret = radius_secret(exchange->target->check);
+	const char *secret = radius_secret(exchange->check_target->check);
 	uint8_t digest[RADIUS_AUTHENTICATOR_SIZE];
 	MD5_CTX md5;
 

@@ -21,7 +21,7 @@ enum sip_stage {
 
 static enum exchange_progress sip_check_begin(struct exchange *exchange)
 {
-	const struct check_target *target = exchange->target;
+	const struct check_target *target = exchange->check_target;
 	char *call_id = exchange->private_state;
 	struct buf *out = &exchange->out;
 	char address[INET_TEXT_MAX], anonymous[INET_TEXT_MAX + 16];
@@ -64,7 +64,7 @@ static enum exchange_progress sip_on_status_line(struct exchange *exchange, cons
 static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 {
 	const char *call_id = exchange->private_state;
-	const bool stream = exchange->target->check->use_tcp;
+	const bool stream = exchange->check_target->check->use_tcp;
 	/* Any host can send a datagram, so ignore those without the request's Call-ID. */
 	const bool is_response =
 		stream || memmem(exchange->in.data, exchange->in.length, call_id, strlen(call_id));

@@ -7,11 +7,11 @@
 
 static enum exchange_progress text_check_begin(struct exchange *exchange)
 {
-	const char *request = exchange->target->check->request;
+	const char *request = exchange->check_target->check->request;
 
 	if (request && *request)
 		buf_addf(&exchange->out, "%s%s", request,
-			 exchange->target->check->omit_line_ending ? "" : "\r\n");
+			 exchange->check_target->check->omit_line_ending ? "" : "\r\n");
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -27,7 +27,7 @@ static enum exchange_progress text_check_match_lines(struct exchange *exchange, 
 	exchange_consume(exchange, at);
 	if (!end)
 		return EXCHANGE_IN_PROGRESS;
-	if (!exchange->in.length && !exchange->target->pattern)
+	if (!exchange->in.length && !exchange->check_target->pattern)
 		return exchange_finish(exchange, OUTCOME_CLOSED_EARLY,
 				       "the connection closed without a response");
 	return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length, false);
@@ -35,7 +35,7 @@ static enum exchange_progress text_check_match_lines(struct exchange *exchange, 
 
 static enum exchange_progress text_check_receive(struct exchange *exchange, bool end)
 {
-	if (exchange->target->check->omit_line_ending)
+	if (exchange->check_target->check->omit_line_ending)
 		return text_check_match_lines(exchange, end);
 	if (!exchange->in.length && !end)
 		return EXCHANGE_IN_PROGRESS;

@@ -46,7 +46,7 @@ static bool udp_matches_hex(const char *pattern, const char *bytes, size_t lengt
 
 static enum exchange_progress udp_check_begin(struct exchange *exchange)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 	const char *request = check->request ? check->request : "";
 
 	if (check->payload_is_hex)
@@ -60,7 +60,7 @@ static enum exchange_progress udp_check_begin(struct exchange *exchange)
 
 static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 {
-	const struct lb_check *check = exchange->target->check;
+	const struct lb_check *check = exchange->check_target->check;
 
 	if (!check->payload_is_hex)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,

@@ -115,7 +115,7 @@ static bool director_apply_server_change(struct director *d, size_t id)
 	director_update_server_state(d, id, clock_ns(CLOCK_MONOTONIC));
 	if (!service_has_quorum(service, g->server_availability, true))
 		return false;
-	serves = wanted_server_entry(server->config, &g->server_availability[id], &wanted);
+	serves = wanted_table_make_server(server->config, &g->server_availability[id], &wanted);
 	return table_apply_server_change(&d->table, &service->ipvs.key, &server->config->ipvs,
 					 serves ? &wanted : NULL);
 }
@@ -377,8 +377,8 @@ int director_reload(struct director *d, struct fault *fault)
 		lb_config_release(&pending_config);
 		return r;
 	}
-	if (!d->config_files_hash) /* record the files' initial state, for autoreload */
-		d->config_files_hash = director_hash_file_stats(pending_config.files_read);
+	if (!d->config_stat_hash) /* record the files' initial state, for autoreload */
+		d->config_stat_hash = director_hash_file_stats(pending_config.files_read);
 	lb_config_release(&d->pending_config);
 	d->pending_config = pending_config;
 	d->has_pending_config = true;
@@ -389,13 +389,13 @@ int director_reload(struct director *d, struct fault *fault)
 static void director_autoreload(struct director *d)
 {
 	const struct lb_config *lb_config = &d->active_generation->lb_config;
-	const uint64_t before = d->config_files_hash;
+	const uint64_t before = d->config_stat_hash;
 	struct fault fault = FAULT_INIT;
 
 	if (!lb_config->autoreload || d->next_generation || d->has_pending_config)
 		return;
-	d->config_files_hash = director_hash_file_stats(lb_config->files_read);
-	if (d->config_files_hash == before)
+	d->config_stat_hash = director_hash_file_stats(lb_config->files_read);
+	if (d->config_stat_hash == before)
 		return;
 	log_line(&d->log, LOG_INFO, "the configuration file has changed; reloading");
 	if (director_reload(d, &fault))

@@ -48,7 +48,7 @@ struct director {
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
 	struct config_generation *active_generation; /* in effect; NULL during the start */
 	struct control_request *reload_request; /* answered when `next_generation` takes effect */
-	uint64_t config_files_hash;		/* for autoreload */
+	uint64_t config_stat_hash;		/* for autoreload */
 	struct loop_timer initial_checks_timer, tick_timer;
 	unsigned int tick_count;
 

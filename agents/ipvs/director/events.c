@@ -138,7 +138,7 @@ void events_report_server_weight(const struct notifier *notifier,
 		 format_server_for_log(server, text, sizeof(text)),
 		 state->omit_from_table ? "was removed from the table at weight" : "now has weight",
 		 state->weight < 0 ? server->config->ipvs.weight : state->weight,
-		 state->override ? ": " : "", override_mode_text(state->override));
+		 state->override ? ": " : "", admin_override_text(state->override));
 }
 
 void events_report_service_quorum(struct notifier *notifier, const struct config_generation *g,

@@ -175,12 +175,12 @@ static bool generation_same_checks(const struct config_generation *g,
 static int refuse_broken_client_cert(const struct probe_plan *plan, const struct probe_plan *old,
 				     struct fault *fault)
 {
-	if (!plan->certificate_fault.kind || old->certificate_fault.kind)
+	if (!plan->client_cert_fault.kind || old->client_cert_fault.kind)
 		return 0;
 	for (size_t i = 0; i < old->check_count; i++)
 		if (old->checks[i].target.check->client_cert.file)
 			return fault_set(fault, FAULT_ARGS, -EINVAL, "%s",
-					 plan->certificate_fault.reason);
+					 plan->client_cert_fault.reason);
 	return 0;
 }
 

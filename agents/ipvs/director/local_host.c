@@ -128,5 +128,5 @@ bool must_remove_failed_servers(const struct local_host *host, const struct lb_c
 				const struct lb_service *service)
 {
 	return (service->ipvs.flags & IP_VS_SVC_F_PERSISTENT) && !host->expire_quiescent_template &&
-	       !lb_config->has_expire_quiescent_template;
+	       !lb_config->expire_quiescent_template_is_set;
 }

@@ -198,7 +198,7 @@ static void membership_update_quorum(struct membership *m)
 	if (m->quorum_state == before)
 		return;
 	if (m->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(m->quorum_event_mask & ~harmless, m->quorum_loss_reason);
+		(void)quorum_events_text(m->seen_quorum_events & ~harmless, m->quorum_loss_reason);
 		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 m->quorum_loss_reason);
 	}
@@ -213,8 +213,8 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	struct membership *m = data;
 
 	if (events & QUORUM_CONFIRMED)
-		m->quorum_event_mask = 0;
-	m->quorum_event_mask |= events;
+		m->seen_quorum_events = 0;
+	m->seen_quorum_events |= events;
 	membership_update_quorum(m);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(m);

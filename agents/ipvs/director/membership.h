@@ -83,7 +83,7 @@ struct membership {
 	struct cluster_nodes cluster_nodes;
 	struct blocking_job *node_list_job;
 	struct loop_timer node_list_retry_timer, connect_timer;
-	unsigned int quorum_event_mask;
+	unsigned int seen_quorum_events;
 	struct buf sent_health_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[COROSYNC_NODES_MAX];
 	struct buf remote_health_reports[COROSYNC_NODES_MAX]; /* indexed like `remote_directors` */

@@ -18,14 +18,14 @@
 #define OVERRIDE_LINE_MAX 160
 #define OVERRIDES_FILE_SIZE_MAX (1U << 20) /* bytes */
 
-const char *override_mode_text(enum override_mode mode)
+const char *admin_override_text(enum admin_override mode)
 {
 	static const char *const texts[] = {"", "drain", "maint"};
 
 	return (unsigned int)mode < ARRAY_SIZE(texts) ? texts[mode] : "";
 }
 
-enum override_mode override_mode_parse(const char *text)
+enum admin_override admin_override_parse(const char *text)
 {
 	if (!strcmp(text, "drain"))
 		return OVERRIDE_DRAIN;
@@ -110,7 +110,7 @@ static int override_parse_line(char *line, struct server_override *override)
 	/* A later release may add fields. */
 	if (!words[4] || (next && !line_is_key_value_list(next)))
 		return -EINVAL;
-	*override = (struct server_override){.mode = override_mode_parse(words[0])};
+	*override = (struct server_override){.mode = admin_override_parse(words[0])};
 	if (!override->mode ||
 	    !ipvs_parse_address(words[1], strlen(words[1]), &override->address) ||
 	    num_parse(words[2], 0, 65535, &port) ||
@@ -150,7 +150,7 @@ void overrides_print(const struct server_overrides *list, struct buf *text)
 	for (size_t i = 0; i < list->count; i++) {
 		const struct server_override *item = &list->items[i];
 
-		buf_addf(text, "%s %s %u %lld %lld\n", override_mode_text(item->mode),
+		buf_addf(text, "%s %s %u %lld %lld\n", admin_override_text(item->mode),
 			 inet_text_no_prefix(&item->address, address), item->port, item->created_at,
 			 item->drain_limit_s);
 	}

@@ -22,14 +22,14 @@ struct buf;
 struct fault;
 struct log;
 
-enum override_mode {
+enum admin_override {
 	OVERRIDE_NONE,
 	OVERRIDE_DRAIN,
 	OVERRIDE_MAINT
 };
 
 struct server_override {
-	enum override_mode mode;
+	enum admin_override mode;
 	struct inet address;
 	uint16_t port;		 /* 0: all ports */
 	long long created_at;	 /* Unix time */
@@ -81,8 +81,8 @@ int overrides_load(struct server_overrides *list, const char *path, const struct
 		   struct fault *fault);
 int overrides_save(const struct server_overrides *list, const char *path, struct fault *fault);
 
-const char *override_mode_text(enum override_mode mode);  /* "drain", "maint", "" */
-enum override_mode override_mode_parse(const char *text); /* OVERRIDE_NONE for other words */
+const char *admin_override_text(enum admin_override mode);  /* "drain", "maint", "" */
+enum admin_override admin_override_parse(const char *text); /* OVERRIDE_NONE for other words */
 
 #define AUTO_OVERRIDES CLEANUP(overrides_release)
 

@@ -17,7 +17,7 @@
 #define SETPRIV_PATH "/usr/bin/setpriv"
 
 struct external_check {
-	struct external_checks *all_checks;
+	struct external_checks *owner;
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
@@ -124,7 +124,7 @@ static void external_check_record_outcome(struct external_check *program,
 	*program->result = state->result;
 	external_check_schedule(program);
 	if (changed != CHECK_STATE_SAME)
-		program->all_checks->on_result_change(program->all_checks->callback_data);
+		program->owner->on_result_change(program->owner->callback_data);
 }
 
 static void external_check_on_exit(int status, bool timed_out, void *data)
@@ -151,7 +151,7 @@ static void external_check_start_program(void *data)
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
 	options.argv = argv;
 	if (!r)
-		r = child_start(program->all_checks->loop, &options, &program->child, &fault);
+		r = child_start(program->owner->loop, &options, &program->child, &fault);
 	if (!r)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",
@@ -172,7 +172,7 @@ int external_checks_start(struct external_checks *programs, const struct probe_p
 		if (!plan->checks[i].runs_program)
 			continue;
 		programs->count++;
-		*program = (struct external_check){.all_checks = programs,
+		*program = (struct external_check){.owner = programs,
 						   .target = target,
 						   .state = {.check = target->check,
 							     .result = results[i]},

@@ -29,7 +29,7 @@ enum reported_health {
 	SERVER_REPORTED_UP,
 };
 
-#define HEALTH_REPORT_INTERFACE_ENTRY 3 /* the state of an interface's entry */
+#define INTERFACE_REPORTED_IN_USE 3 /* the state of an interface's entry */
 
 static int compare_entry_keys(const void *a, const void *b)
 {
@@ -39,9 +39,9 @@ static int compare_entry_keys(const void *a, const void *b)
 /* Writing a report ---------------------------------------------------------------------------- */
 
 /* Returns the time in which every director notices a change of the server's state, in ms. */
-static long long health_check_cycle_ms(const struct lb_server *server)
+static long long health_settle_time_ms(const struct lb_server *server)
 {
-	long long longest = HEALTH_CHECK_CYCLE_MIN_MS;
+	long long longest = HEALTH_SETTLE_TIME_MIN_MS;
 
 	for (size_t i = 0; i < server->check_count; i++) {
 		const struct lb_check *check = server->checks[i];
@@ -58,7 +58,7 @@ static enum reported_health server_health_to_report(const struct lb_server *serv
 						    const struct server_state *state, long long now)
 {
 	if (!state->state_known || state->override ||
-	    (now - state->changed_at) / NS_PER_MS < health_check_cycle_ms(server))
+	    (now - state->changed_at) / NS_PER_MS < health_settle_time_ms(server))
 		return SERVER_HEALTH_NOT_REPORTED;
 	if (!state->alive)
 		return SERVER_REPORTED_DOWN;
@@ -117,7 +117,7 @@ static struct health_report_entry make_interface_report_entry(const struct inet 
 		hash_update(HASH_SEED, address->bytes, inet_address_size(address->family));
 
 	return (struct health_report_entry){htobe64(hash), htobe64(hash_text(name)),
-					    HEALTH_REPORT_INTERFACE_ENTRY};
+					    INTERFACE_REPORTED_IN_USE};
 }
 
 void health_report_add_interface(struct buf *entries, const struct inet *address, const char *name)
@@ -180,7 +180,7 @@ static uint8_t health_report_lookup_state(const struct buf *report,
 	return entry ? entry->state : 0;
 }
 
-bool health_reports_list_interface(const struct buf *others, size_t count,
+bool health_reports_have_interface(const struct buf *others, size_t count,
 				   const struct inet *address, const char *name)
 {
 	const struct health_report_entry key = make_interface_report_entry(address, name);
@@ -191,9 +191,8 @@ bool health_reports_list_interface(const struct buf *others, size_t count,
 			continue;
 		if (health_report_header(&others[i])->role_is_active)
 			return health_report_lookup_state(&others[i], &key) ==
-			       HEALTH_REPORT_INTERFACE_ENTRY;
-		listed |= health_report_lookup_state(&others[i], &key) ==
-			  HEALTH_REPORT_INTERFACE_ENTRY;
+			       INTERFACE_REPORTED_IN_USE;
+		listed |= health_report_lookup_state(&others[i], &key) == INTERFACE_REPORTED_IN_USE;
 	}
 	return listed;
 }

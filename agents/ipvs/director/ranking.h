@@ -27,7 +27,7 @@ struct config_generation;
 struct inet;
 
 #define HEALTH_REPORT_VERSION 1
-#define HEALTH_CHECK_CYCLE_MIN_MS 10000
+#define HEALTH_SETTLE_TIME_MIN_MS 10000
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
@@ -43,7 +43,7 @@ void health_report_add_interface(struct buf *entries, const struct inet *address
  * Returns whether the active director reports that interface for the virtual address. While none is
  * active, as during a move, any director's report counts.
  */
-bool health_reports_list_interface(const struct buf *others, size_t count,
+bool health_reports_have_interface(const struct buf *others, size_t count,
 				   const struct inet *address, const char *name);
 
 /*

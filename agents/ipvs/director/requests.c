@@ -60,7 +60,7 @@ static void status_print_server(const struct config_generation *g, size_t id,
 
 	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->is_fallback ? '~' : '-',
 		 ipvs_server_text(&server->config->ipvs, name),
-		 state->override ? override_mode_text(state->override) :
+		 state->override ? admin_override_text(state->override) :
 				   status_state_name(state->state_known, state->alive),
 		 status_format_age(state->changed_at, age), status_effective_weight(server, state));
 	if (entry)
@@ -122,8 +122,8 @@ static void answer_monitor(const struct director *d, struct control_request *req
 		if (g->plan.servers[i].config->unresolved)
 			buf_addf(&text, "nameless %s\n", g->plan.servers[i].config->host_name);
 	}
-	if (g->plan.certificate_fault.kind)
-		buf_addf(&text, "certificate %s\n", g->plan.certificate_fault.reason);
+	if (g->plan.client_cert_fault.kind)
+		buf_addf(&text, "certificate %s\n", g->plan.client_cert_fault.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
@@ -168,7 +168,7 @@ static json_t *status_json_server(const struct config_generation *g, size_t id,
 			 status_state_name(state->state_known, state->alive), "since",
 			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
 			 "code", outcome_code_text(state->check_outcome), "reason",
-			 state->check_reason, "manual", override_mode_text(state->override),
+			 state->check_reason, "manual", admin_override_text(state->override),
 			 "in_table", entry != NULL, "weight",
 			 status_effective_weight(server, state), "connections",
 			 !entry ? NULL :
@@ -377,7 +377,7 @@ static bool reported_vip_interface_is_usable(struct host_network *network,
 
 		/* Packets for an address on the loopback arrive on some other interface. */
 		if (link_has_carrier(link) &&
-		    health_reports_list_interface(others, count, address, link->name))
+		    health_reports_have_interface(others, count, address, link->name))
 			return !(link->flags & IFF_LOOPBACK) ||
 			       route_has_carrier(network, *address);
 	}
@@ -506,7 +506,7 @@ static void answer_reload(struct director *d, struct control_request *request)
 static int set_server_override(struct director *d, char *const *words, struct fault *fault)
 {
 	const struct config_generation *g = d->active_generation;
-	struct server_override override = {.mode = override_mode_parse(words[0]),
+	struct server_override override = {.mode = admin_override_parse(words[0]),
 					   .created_at = time(NULL),
 					   .drain_limit_s = g->lb_config.drain_timeout_s};
 	int r;
@@ -558,7 +558,7 @@ void director_answer_request(struct control_request *request, const char *line, 
 	else if (!strcmp(words[0], "through"))
 		service_probe_begin(&d->service_probe, d->loop, &d->active_generation->lb_config,
 				    request);
-	else if (override_mode_parse(words[0]) || !strcmp(words[0], "undrain"))
+	else if (admin_override_parse(words[0]) || !strcmp(words[0], "undrain"))
 		control_answer_with_error(request, set_server_override(d, words, &fault), &fault);
 	else
 		control_answer(request, -EINVAL, "unknown request");

@@ -47,8 +47,9 @@ enum service_health service_health(const struct lb_service *service,
 		       SERVICE_DOWN;
 }
 
-bool wanted_server_entry(const struct lb_server *server, const struct server_availability *state,
-			 struct ipvs_server *ret_server)
+bool wanted_table_make_server(const struct lb_server *server,
+			      const struct server_availability *state,
+			      struct ipvs_server *ret_server)
 {
 	const bool serves = state->alive && !state->omit_from_table;
 
@@ -67,7 +68,7 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 {
 	struct ipvs_server added;
 
-	if (!wanted_server_entry(server, state, &added))
+	if (!wanted_table_make_server(server, state, &added))
 		return 0;
 	return ipvs_service_add_server(to, &added) ? 0 : -ENOMEM;
 }

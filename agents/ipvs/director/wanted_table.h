@@ -35,8 +35,9 @@ enum service_health service_health(const struct lb_service *service,
 				   const struct server_availability *available, bool quorum);
 
 /* Computes a server's table entry. Returns false if it should not be in the table. */
-bool wanted_server_entry(const struct lb_server *server, const struct server_availability *state,
-			 struct ipvs_server *ret_server);
+bool wanted_table_make_server(const struct lb_server *server,
+			      const struct server_availability *state,
+			      struct ipvs_server *ret_server);
 
 /*
  * Computes the table, which the caller releases. `quorum` holds each service's previous quorum

@@ -21,7 +21,7 @@ struct server_state {
 	/* outcome of the first failed check; if none failed, of the last check */
 	enum outcome_code check_outcome;
 	char check_reason[OUTCOME_REASON_MAX];
-	enum override_mode override;
+	enum admin_override override;
 	bool drain_complete;  /* set by the caller */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
 	int weight;	      /* effective weight, or -1 for the configured one */

@@ -67,7 +67,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 
 static int parallel_probes_while_down(const struct lb_check *check)
 {
-	return (int)MIN(1 + (check->timeout_ms - 1) / PROBE_INTERVAL_WHILE_DOWN_MS,
+	return (int)MIN(1 + (check->timeout_ms - 1) / DOWN_PROBE_INTERVAL_MAX_MS,
 			PARALLEL_PROBES_WHILE_DOWN_MAX);
 }
 
@@ -81,7 +81,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 	const struct lb_check *check = state->check;
 	const long long period = state->result.alive ?
 					 check->interval_ms :
-					 MIN(check->interval_ms, PROBE_INTERVAL_WHILE_DOWN_MS);
+					 MIN(check->interval_ms, DOWN_PROBE_INTERVAL_MAX_MS);
 	const long long interval = state->probe_started_at + period * NS_PER_MS;
 	const long long overdue =
 		MAX(check->timeout_ms * NS_PER_MS / 4, 4 * state->mean_duration_ns);
@@ -92,7 +92,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 		return 0;
 	if (state->running_probe_count && !state->result.alive)
 		return state->running_probe_count < parallel_probes_while_down(check) ?
-			       state->probe_started_at + PROBE_INTERVAL_WHILE_DOWN_MS * NS_PER_MS :
+			       state->probe_started_at + DOWN_PROBE_INTERVAL_MAX_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
 	if (state->running_probe_count &&
 	    state->running_probe_count + state->rise_fall_count >= rise_or_fall_threshold(state))

@@ -12,7 +12,7 @@
  *    duration, further probes start in parallel, up to `fall`. Each has its full timeout, so a
  *    slow server gets as many chances as with sequential probes.
  *  - A success cancels all running probes.
- *  - A server that is down is probed once per interval but at least every PROBE_INTERVAL_WHILE_DOWN_MS, in
+ *  - A server that is down is probed once per interval but at least every DOWN_PROBE_INTERVAL_MAX_MS, in
  *    parallel if necessary, so that neither a long interval nor a long timeout prolongs an outage.
  */
 #pragma once
@@ -26,7 +26,7 @@
 struct lb_check;
 
 #define RECHECK_DELAY_MAX_MS 500
-#define PROBE_INTERVAL_WHILE_DOWN_MS 10000
+#define DOWN_PROBE_INTERVAL_MAX_MS 10000
 #define PROBE_TIME_NEVER LLONG_MAX
 
 /* The part of the state that the director reads, and that survives a reload. */

@@ -186,7 +186,7 @@ static int plan_load_pattern_and_tls(struct probe_plan *plan, struct planned_che
 	if (regex && *regex && !target->check->payload_is_hex)
 		r = pattern_compile(regex, fault, &check->pattern);
 	if (!r && target->check->tls)
-		r = tls_context_new(target->check, &plan->certificate_fault, fault, &check->tls);
+		r = tls_context_new(target->check, &plan->client_cert_fault, fault, &check->tls);
 	target->pattern = check->pattern;
 	target->tls_context = check->tls;
 	check->runs_program = check_type_of(target->check)->transport == TRANSPORT_PROGRAM;

@@ -38,7 +38,7 @@ struct probe_plan {
 	size_t check_count;
 	struct planned_server *servers; /* owned, by lb_server.id */
 	size_t server_count;
-	struct fault certificate_fault; /* set if a file of the client certificate is unusable */
+	struct fault client_cert_fault; /* set if a file of the client certificate is unusable */
 };
 
 #define PROBE_PLAN_INIT ((struct probe_plan){.checks = NULL})

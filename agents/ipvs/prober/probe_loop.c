@@ -220,8 +220,9 @@ static enum exchange_progress probe_connect(struct probe *probe)
 
 	if (probe->transport == TRANSPORT_NONE)
 		return exchange_finish(&probe->exchange,
-				       probe->check_type == &check_type_on ? OUTCOME_OK :
-									     OUTCOME_BAD_STATUS,
+				       probe->check_type == &check_type_always_up ?
+					       OUTCOME_OK :
+					       OUTCOME_BAD_STATUS,
 				       "not checked; the result is fixed by the configuration");
 	r = probe_socket_open(probe, probe->target->port, &probe->fd);
 	if (r < 0)

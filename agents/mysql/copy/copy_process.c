@@ -100,7 +100,7 @@ int copy_process_open_socket(const char *host, int port, bool listens)
 int copy_check_prerequisites(struct context *ctx, const struct dialect *dialect)
 {
 	const bool backup = ctx->config->resync == RESYNC_MARIABACKUP;
-	AUTO_STAGING struct staging staging = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
 	int r;
 
 	if (backup != (dialect->flavour == GTID_MARIADB))
@@ -138,7 +138,7 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 
 int copy_check_datadir_layout(struct copy_process *process)
 {
-	AUTO_STAGING struct staging staging = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
 	const int r = staging_open(&staging, &process->call, process->ctx.config);
 
 	return r ? r : staging_check_installable(&staging);
@@ -171,7 +171,7 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
  */
 static bool repair_needs_restart(struct context *ctx)
 {
-	AUTO_STAGING struct staging staging = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
 
 	if (!process_find(ctx->config))
 		return true;

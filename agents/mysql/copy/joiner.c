@@ -368,7 +368,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 	(void)snprintf(list, sizeof(list), "%s:%d", donor->address, donor->port);
 	ctx->deadline = deadline_in(CLONE_TIMEOUT_MS);
 	if (!r)
-		r = context_execute_with_string(ctx, "SET GLOBAL clone_valid_donor_list=", list);
+		r = context_execute_with_literal(ctx, "SET GLOBAL clone_valid_donor_list=", list);
 	if (r && sql_error_number(ctx->sql) == SQL_UNKNOWN_VARIABLE)
 		r = fault_set(
 			ctx->fault, FAULT_ARGS, r,
@@ -382,7 +382,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone_from_donor(struct joiner *j)
 {
-	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
+	AUTO_STAGING_DIRS struct staging sibling = STAGING_SIBLING_DIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(j->copy_path)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
@@ -428,7 +428,7 @@ int joiner_receive_copy(struct copy_process *process)
 int joiner_request_reinit(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
-	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
+	AUTO_STAGING_DIRS struct staging sibling = STAGING_SIBLING_DIR_INIT;
 	struct call *call = &process->call;
 	long long size = 0;
 	int r = joiner_check_preconditions(&j, true);

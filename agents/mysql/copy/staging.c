@@ -190,7 +190,7 @@ static bool staging_install_is_pending(const struct staging *s)
 
 bool staging_has_complete_copy(const struct mysql_config *config)
 {
-	AUTO_STAGING struct staging s = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging s = STAGING_INIT;
 
 	return !staging_resolve_paths(&s, config) && staging_install_is_pending(&s);
 }
@@ -203,7 +203,7 @@ void staging_discard(const struct staging *s)
 
 void staging_invalidate(const struct mysql_config *config)
 {
-	AUTO_STAGING struct staging s = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging s = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 
 	if (staging_resolve_paths(&s, config) || entry_exists(s.datadir_fd, INSTALL_PHASE_FILE))
@@ -713,7 +713,7 @@ static int staging_replace_data(struct server_file_layout *layout, int root, int
 
 int staging_install(struct call *call, const struct mysql_config *config)
 {
-	AUTO_STAGING struct staging s = STAGING_INIT;
+	AUTO_STAGING_DIRS struct staging s = STAGING_INIT;
 	AUTO_STAGING_LAYOUT struct server_file_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = staging_open(&s, call, config);

@@ -48,14 +48,14 @@ struct staging {
 };
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
-#define STAGING_BESIDE_DATADIR_INIT                                                                \
+#define STAGING_SIBLING_DIR_INIT                                                                   \
 	((struct staging){.datadir_fd = -1, .parent_fd = -1, .force_sibling_dir = true})
-#define AUTO_STAGING CLEANUP(staging_close)
+#define AUTO_STAGING_DIRS CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
-/* Moves the copy from a STAGING_BESIDE_DATADIR_INIT into the staging directory. */
+/* Moves the copy from a STAGING_SIBLING_DIR_INIT into the staging directory. */
 int staging_move_from_sibling_dir(const struct staging *staging, const struct staging *sibling);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */

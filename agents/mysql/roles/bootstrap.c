@@ -144,7 +144,7 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	context_log(ctx, LOG_INFO,
 		    "existing databases predate the binary log; setting its initial position to %s",
 		    state.data);
-	r = context_execute_with_string(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
+	r = context_execute_with_literal(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
 	return r ? r : context_read_server_status(ctx);
 }
 
@@ -330,7 +330,7 @@ static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfil
 	r = db_creation_search_binlogs(&search, logs, ctx->fault);
 	if (r || search.files_purged || !search.database_count)
 		return r ? r : 1;
-	return binlog_creates_all_databases(&search) &&
+	return db_creation_search_found_all(&search) &&
 	       rows_number(&oldest, 0, "time", search.first_file_time) >= search.first_file_time;
 }
 
@@ -372,8 +372,8 @@ static int bootstrap_purge_logs(struct context *ctx)
 	for (int i = 0; !r && i < BINLOG_PURGE_TRIES && rows_count(&logs) != 1; i++) {
 		if (i)
 			(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
-		r = context_execute_with_string(ctx, "PURGE BINARY LOGS TO ",
-						rows_get_or_empty(&last, 0, "File"));
+		r = context_execute_with_literal(ctx, "PURGE BINARY LOGS TO ",
+						 rows_get_or_empty(&last, 0, "File"));
 		if (!r)
 			r = context_query(ctx, &logs, "SHOW BINARY LOGS");
 	}

@@ -115,14 +115,14 @@ int dual_primary_join(struct context *ctx)
 	if (!writes)
 		return -EAGAIN;
 	/* Joining requires being in the in-sync set and acknowledging commits. */
-	if (!context_is_in_sync(ctx) || strcmp(ctx->repl.primary, other) != 0 ||
+	if (!context_in_sync_set(ctx) || strcmp(ctx->repl.primary, other) != 0 ||
 	    !status->receiving || !status->applying || !status->semisync_replica)
 		return context_fail(ctx, -EBUSY,
 				    "%s accepts writes, and this node is not in sync with it yet",
 				    other);
 	r = eligibility_require_verified(ctx);
 	if (!r)
-		r = replica_publish_may_vote(ctx);
+		r = replica_set_voter_flag(ctx);
 	if (r)
 		return r;
 	r = context_await_position(ctx, NULL, &theirs.executed_gtids, ctx->apply_timeout_ms);

@@ -63,7 +63,7 @@ bool eligibility_may_vote(const struct context *ctx)
 	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
 	 */
 	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_REPLICATING &&
-	    !context_is_in_sync(ctx))
+	    !context_in_sync_set(ctx))
 		return false;
 	return data_may_vote(&facts);
 }

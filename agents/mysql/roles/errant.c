@@ -29,7 +29,7 @@
 #include "mysql/watcher_client.h"
 
 #define BINLOG_INDEX_PATH_FILE "quorate.binlog" /* holds the path of the binary log's index */
-#define ERRANT_FILES_PER_SECOND_MAX 99		/* a counter in their names tells them apart */
+#define ERRANT_FILE_COUNTER_MAX 99		/* a counter in their names tells them apart */
 #define CRASH_BINLOG_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define CRASH_BINLOG_COPIES_MAX 3
 #define ERRANT_SQL_BYTES_MAX (256U << 20)
@@ -123,7 +123,7 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 	int r = -EEXIST;
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
-	for (int n = 1; r == -EEXIST && n <= ERRANT_FILES_PER_SECOND_MAX; n++) {
+	for (int n = 1; r == -EEXIST && n <= ERRANT_FILE_COUNTER_MAX; n++) {
 		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
 			       timestamp, n, suffix);
 		r = untrusted_dir_create_file(e->datadir_fd, e->output_name, ret_fd);
@@ -450,7 +450,8 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
 		return UNSAFE_TABLE_NAME_MESSAGE;
 	if (tail->has_statement_events)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_count < tail->missing_gtid_count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_trx_count < tail->missing_gtid_count &&
+	    strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -479,7 +480,7 @@ static int errant_save_and_undo(struct errant_job *e)
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_count == tail->missing_gtid_count))
+	if (r || (!obstacle && tail->maintenance_trx_count == tail->missing_gtid_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -504,7 +505,7 @@ int errant_scan_and_save(struct context *ctx, const struct server_status *primar
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	if (r || e.tail_scan.maintenance_count == e.tail_scan.missing_gtid_count)
+	if (r || e.tail_scan.maintenance_trx_count == e.tail_scan.missing_gtid_count)
 		return r;
 	return errant_save_or_defer(&e);
 }
@@ -624,7 +625,7 @@ static uint64_t count_maintenance_statements(struct errant_job *e, const struct 
 		if (logfile_open(&e->binlogs, files->names[files->count - i], &fd) ||
 		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
-		count += tail.maintenance_count;
+		count += tail.maintenance_trx_count;
 	}
 	return count;
 }
@@ -655,7 +656,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 		r = context_execute(ctx, "RESET MASTER");
 	}
 	if (!r)
-		r = context_execute_with_string(ctx, "SET GLOBAL gtid_purged=", text);
+		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_purged=", text);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "removed %" PRIu64
@@ -681,7 +682,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->datadir_state.may_lack_commits &&
-	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.missing_gtid_count))
+	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.missing_gtid_count))
 		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

@@ -46,7 +46,7 @@ static int scheduled_events_query(struct context *ctx, struct rows *events)
 	return context_query(ctx, events, "%s", ctx->dialect->scheduler_events_query);
 }
 
-int events_list_disabled(struct context *ctx, struct repl_state *next)
+int events_record_disabled(struct context *ctx, struct repl_state *next)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
 	AUTO_BUF struct buf list = BUF_INIT;

@@ -63,8 +63,7 @@ static bool replica_is_broken(const struct context *ctx, const char *node,
 		return true;
 	return !theirs->read_only || theirs->has_repl_filter ||
 	       (theirs->sql_errno && !theirs->applying) ||
-	       theirs->io_errno == IO_THREAD_SOURCE_FATAL ||
-	       status_has_errant(theirs, &ctx->status);
+	       theirs->io_errno == IO_ERRNO_SOURCE_FATAL || status_has_errant(theirs, &ctx->status);
 }
 
 /*
@@ -356,7 +355,7 @@ static int primary_update_sync_set(struct context *ctx, struct sync_set_facts fa
 		r = primary_take_over_sync_set(ctx, &facts);
 	if (r || !context_is_primary(ctx) || strcmp(ctx->repl.primary, ctx->local_node) != 0)
 		return r;
-	if (ctx->cib_option_stale)
+	if (ctx->cib_repl_state_stale)
 		context_log(
 			ctx, LOG_WARNING,
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
@@ -425,7 +424,7 @@ static bool primary_has_all_replicas(const struct context *ctx)
 	       (status->receiving || !context_is_dual_primary(ctx));
 }
 
-bool primary_needs_repair(const struct context *ctx)
+bool primary_needs_reconcile(const struct context *ctx)
 {
 	return !primary_has_all_replicas(ctx) || ctx->status.commits_awaiting_ack > 0 ||
 	       run_record_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
@@ -515,7 +514,7 @@ int primary_publish_disabled_events(struct context *ctx)
 	 * for a replica.
 	 */
 	ctx->deadline = deadline_capped(&action_deadline, LOCAL_CONNECT_TIMEOUT_MS);
-	r = events_list_disabled(ctx, &listed);
+	r = events_record_disabled(ctx, &listed);
 	ctx->deadline = action_deadline;
 	if (r || !strcmp(listed.disabled_events, ctx->repl.disabled_events))
 		return r;

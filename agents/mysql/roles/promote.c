@@ -336,7 +336,7 @@ static void promotion_timing_end_phase(struct promotion_timing *timing, const ch
 static int promote_replay_and_verify_data(struct context *ctx)
 {
 	const bool behind = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
-			    !ctx->status.applying && context_is_in_sync(ctx);
+			    !ctx->status.applying && context_in_sync_set(ctx);
 	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
 
 	return r ? r : eligibility_require_verified(ctx);

@@ -47,7 +47,7 @@ static bool recovery_primary_was_replaced(struct context *ctx)
 {
 	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
 	const bool later = ahead > 0 ||
-			   (!ahead && context_is_dual_primary(ctx) && !context_is_in_sync(ctx));
+			   (!ahead && context_is_dual_primary(ctx) && !context_in_sync_set(ctx));
 	const bool replaced = later && strcmp(ctx->repl.primary, ctx->local_node) != 0 &&
 			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
 
@@ -247,7 +247,7 @@ int recovery_start_former_primary(struct context *ctx)
 		r = context_reconnect(ctx, process_find(ctx->config));
 	if (r || !recovery_was_primary(ctx) || ctx->status.has_source)
 		return r;
-	return replica_publish_may_vote(ctx);
+	return replica_set_voter_flag(ctx);
 }
 
 /*

@@ -91,7 +91,7 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 	}
 	text = gtid_text(&position);
 	if (!r)
-		r = context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", text);
+		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", text);
 	/* Enable strict mode even if the agent did not start the server. */
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 }
@@ -103,9 +103,10 @@ int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, co
 	if (!r)
 		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
-		r = context_execute_with_string(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
+		r = context_execute_with_literal(ctx,
+						 "SET GLOBAL gtid_binlog_state=", binlog_state);
 	if (!r && position)
-		r = context_execute_with_string(ctx, "SET GLOBAL gtid_slave_pos=", position);
+		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", position);
 	return r;
 }
 
@@ -166,7 +167,7 @@ int replica_stop_other_channels(struct context *ctx)
 			ctx, LOG_WARNING,
 			"stopping replication channel '%s', which would write to a replica; set it up on the primary",
 			name);
-		r = context_execute_with_string(
+		r = context_execute_with_literal(
 			ctx, mariadb ? "STOP SLAVE " : "STOP REPLICA FOR CHANNEL ", name);
 	}
 	return r;
@@ -579,7 +580,7 @@ int replica_reset_former_primary(struct context *ctx)
 	int r;
 
 	if (!context_is_dual_primary(ctx) || ctx->datadir_state.server_state != STATE_PRIMARY ||
-	    context_is_in_sync(ctx) || !status->has_source || status->applying ||
+	    context_in_sync_set(ctx) || !status->has_source || status->applying ||
 	    status->receiving || status->receiver_connecting || status->may_vote)
 		return 0;
 	r = replica_require_space(ctx);
@@ -635,7 +636,7 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
 	return r ? r : replica_stop_replication(ctx);
 }
 
-int replica_publish_may_vote(struct context *ctx)
+int replica_set_voter_flag(struct context *ctx)
 {
 	/* During a replay, the server's position does not include the rest of the relay log. */
 	const bool may_vote = eligibility_may_vote(ctx) &&

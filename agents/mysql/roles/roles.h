@@ -71,7 +71,7 @@ int demote_publish_final_position(struct context *ctx);
 long long primary_commit_stall_ms(const struct context *ctx);
 
 /* Returns whether ctx->status or the stored state calls for primary_reconcile(). No I/O. */
-bool primary_needs_repair(const struct context *ctx);
+bool primary_needs_reconcile(const struct context *ctx);
 
 /*
  * Releases stalled commits and maintains the in-sync set. Connects only if there is work. If
@@ -183,7 +183,7 @@ int replica_reset_former_primary(struct context *ctx);
  * Sets relay_log_purge, from which the other nodes read whether this server may vote (`may_vote` in
  * server/status.h). Call it only when no unapplied relay log from before the server's start remains.
  */
-int replica_publish_may_vote(struct context *ctx);
+int replica_set_voter_flag(struct context *ctx);
 
 /* standby.c ------------------------------------------------------------------------------------ */
 
@@ -390,7 +390,7 @@ int bootstrap_archive_binlogs(struct context *ctx);
 /* events.c ------------------------------------------------------------------------------------- */
 
 /* Sets next->disabled_events from the local server, which must be the primary. */
-int events_list_disabled(struct context *ctx, struct repl_state *next);
+int events_record_disabled(struct context *ctx, struct repl_state *next);
 
 /*
  * Enables the events of a new primary. Also turns the event scheduler on if the agent turned it off

@@ -283,7 +283,7 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
 	int r = 0;
 
 	if (errant && verified && ctx->datadir_state.server_state == STATE_REPLICATING &&
-	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync(ctx))
+	    ctx->status.has_source && ctx->repl.revision && context_in_sync_set(ctx))
 		return context_fail(
 			ctx, -EAGAIN,
 			"not replicating from %s: it lacks transactions of this in-sync replica",
@@ -378,7 +378,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	if (gtid_copy(&ctx->status.received_gtids, &ctx->status.executed_gtids) && !r)
 		r = fault_no_memory(ctx->fault);
 	ctx->status.errant_count = 0;
-	return r ? r : replica_publish_may_vote(ctx);
+	return r ? r : replica_set_voter_flag(ctx);
 }
 
 /*
@@ -388,7 +388,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 static int follow_start_replication(struct context *ctx, const char *statement)
 {
 	const struct server_status *status = &ctx->status;
-	const bool was_refused = status->io_errno == IO_THREAD_SOURCE_FATAL;
+	const bool was_refused = status->io_errno == IO_ERRNO_SOURCE_FATAL;
 	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
 	if (!r)
@@ -401,10 +401,10 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (!r && !status->may_vote)
 		r = follow_wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
-		r = replica_publish_may_vote(ctx);
+		r = replica_set_voter_flag(ctx);
 	if (r || status->receiving)
 		return r;
-	r = status->io_errno == IO_THREAD_SOURCE_FATAL &&
+	r = status->io_errno == IO_ERRNO_SOURCE_FATAL &&
 			    (ctx->config->resync != RESYNC_NONE || watcher_is_installed()) ?
 		    -ESTALE :
 		    -EIO;
@@ -463,7 +463,7 @@ static bool empty_replica_is_refused(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	return status->io_errno == IO_THREAD_SOURCE_FATAL && !status->executed_gtids.count &&
+	return status->io_errno == IO_ERRNO_SOURCE_FATAL && !status->executed_gtids.count &&
 	       !status->receiving && ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 

@@ -431,7 +431,7 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 
 /* Completeness --------------------------------------------------------------------------------- */
 
-bool binlog_creates_all_databases(const struct db_creation_search *search)
+bool db_creation_search_found_all(const struct db_creation_search *search)
 {
 	for (size_t i = 0; i < search->database_count; i++)
 		if (!search->create_found[i])
@@ -491,7 +491,7 @@ int db_creation_search_binlogs(struct db_creation_search *search,
 	for (size_t i = 0; !r && i < files.count; i++) {
 		AUTO_CLOSE int fd = -1;
 
-		if (search->files_read && binlog_creates_all_databases(search))
+		if (search->files_read && db_creation_search_found_all(search))
 			break;
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)

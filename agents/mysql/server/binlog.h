@@ -209,7 +209,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd);
 int db_creation_search_binlogs(struct db_creation_search *search,
 			       const struct logfile_location *logs, struct fault *fault);
 
-bool binlog_creates_all_databases(const struct db_creation_search *search);
+bool db_creation_search_found_all(const struct db_creation_search *search);
 
 struct binlog_gap_check {
 	/* Borrowed; advanced by each later transaction that is read in one of its domains. */

@@ -319,8 +319,8 @@ int gtid_copy(struct gtid_set *set, const struct gtid_set *other)
 }
 
 /* Appends to `left` the parts of `range` that `theirs` lacks. */
-static int gtid_subtract_range(const struct gtid_range *range, const struct gtid_set *theirs,
-			       struct gtid_set *left)
+static int gtid_append_difference(const struct gtid_range *range, const struct gtid_set *theirs,
+				  struct gtid_set *left)
 {
 	struct gtid_range piece = *range;
 	int r = 0;
@@ -352,7 +352,7 @@ int gtid_subtract(const struct gtid_set *mine, const struct gtid_set *theirs,
 	int r = 0;
 
 	for (size_t i = 0; !r && i < mine->count; i++)
-		r = gtid_subtract_range(&mine->ranges[i], theirs, &left);
+		r = gtid_append_difference(&mine->ranges[i], theirs, &left);
 	if (r)
 		return r;
 	gtid_normalize(&left);

@@ -41,7 +41,7 @@ static void scan_add_missing_transaction(struct log_scan *scan, const char *text
 	const struct scanned_transaction *trx = &scan->current_transaction;
 
 	scan->missing_gtid_count++;
-	scan->maintenance_count += trx->changes_no_data;
+	scan->maintenance_trx_count += trx->changes_no_data;
 	scan->has_statement_events |= trx->has_statement_event && !trx->changes_no_data;
 	scan->has_unsafe_table_name |= trx->has_unsafe_table_name;
 	if (trx->irreversible && !trx->changes_no_data && !scan->first_irreversible_ordinal)
@@ -260,7 +260,8 @@ static int errant_tail_add_event(struct mysql_errant_tail *tail,
 		current->committed = true;
 		break;
 	case BINLOG_QUERY:
-		tail->maintenance_count += current->errant && binlog_query_is_maintenance(event);
+		tail->maintenance_trx_count += current->errant &&
+					       binlog_query_is_maintenance(event);
 		current->has_statement_event |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}

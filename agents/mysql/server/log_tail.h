@@ -51,7 +51,7 @@ struct log_scan {
 	 * `received_gtids` stays empty.
 	 */
 	const struct binlog_state *known_history;
-	uint64_t maintenance_count; /* number of transactions that change no data */
+	uint64_t maintenance_trx_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t first_irreversible_ordinal;
 	bool known_gtid_after_errant; /* a transaction in `known_history` follows an errant one */
@@ -107,8 +107,8 @@ struct mysql_errant_tail {
 	uint64_t start_offset;
 	uint64_t file_size;
 	uint64_t transaction_count;
-	uint64_t maintenance_count; /* errant ones in the whole file that change no data */
-	bool include_known_gtids;   /* the tail may include transactions in `known` */
+	uint64_t maintenance_trx_count; /* errant ones in the whole file that change no data */
+	bool include_known_gtids;	/* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */
 	char first_gtid[MYSQL_GTID_TEXT_MAX], last_gtid[MYSQL_GTID_TEXT_MAX];
 };

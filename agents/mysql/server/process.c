@@ -419,7 +419,7 @@ static int process_match_cmdline(pid_t pid, void *data)
  * A server that was just started does not hold the lock yet, and the action that started it may
  * have been killed. This also finds such a server, by the --datadir option on its command line.
  */
-static pid_t process_find_of_any_resource(const struct mysql_config *config)
+static pid_t process_find_by_datadir(const struct mysql_config *config)
 {
 	pid_t pid = process_find_lock_holder(config);
 
@@ -465,7 +465,7 @@ bool process_is_unkillable(const struct mysql_config *config)
 
 pid_t process_find(const struct mysql_config *config)
 {
-	const pid_t pid = process_find_of_any_resource(config);
+	const pid_t pid = process_find_by_datadir(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
 	if (!pid || pid_is_unkillable(config, pid) || process_is_of_other_resource(pid, owner))
@@ -473,10 +473,10 @@ pid_t process_find(const struct mysql_config *config)
 	return pid;
 }
 
-pid_t process_find_of_other_resource(const struct mysql_config *config,
-				     char resource[PROCESS_RESOURCE_NAME_MAX])
+pid_t process_find_foreign(const struct mysql_config *config,
+			   char resource[PROCESS_RESOURCE_NAME_MAX])
 {
-	const pid_t pid = process_find_of_any_resource(config);
+	const pid_t pid = process_find_by_datadir(config);
 
 	return pid && process_is_of_other_resource(pid, resource) ? pid : 0;
 }
@@ -851,7 +851,7 @@ static int remove_socket_and_pid_file(const struct mysql_config *config)
 	AUTO_CLOSE int fd = process_connect(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	if (fd < 0 && !process_find_of_other_resource(config, owner)) {
+	if (fd < 0 && !process_find_foreign(config, owner)) {
 		remove_unless_in_datadir(config, config->socket);
 		remove_unless_in_datadir(config, config->pid_file);
 	}

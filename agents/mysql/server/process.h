@@ -36,8 +36,8 @@ bool process_is_unkillable(const struct mysql_config *config);
 #define PROCESS_RESOURCE_NAME_MAX 256 /* bytes of a resource's name with its NUL */
 
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */
-pid_t process_find_of_other_resource(const struct mysql_config *config,
-				     char resource[PROCESS_RESOURCE_NAME_MAX]);
+pid_t process_find_foreign(const struct mysql_config *config,
+			   char resource[PROCESS_RESOURCE_NAME_MAX]);
 
 /* Both describe how the server was started. */
 bool process_started_by_agent(pid_t server);

@@ -19,8 +19,8 @@
 #include "host/spawn.h"
 #include "mysql/config.h"
 
-#define BINLOG_RETENTION_MIN_S 86400  /* lets a node catch up after an overnight outage */
-#define MYSQL_GTID_BY_DEFAULT_SINCE 9 /* later MySQL 9 releases enable GTIDs by default */
+#define BINLOG_RETENTION_MIN_S 86400	/* lets a node catch up after an overnight outage */
+#define MYSQL_GTID_DEFAULT_ON_VERSION 9 /* later MySQL 9 releases enable GTIDs by default */
 
 #define SETTING_OFF_PATTERN "@(|0|off|false|no)"
 #define SETTING_ON_PATTERN "!(" SETTING_OFF_PATTERN ")"
@@ -302,7 +302,7 @@ static const char *settings_find_rule_value(const struct setting_rule *rule,
 			return rows_get(settings, i, "Value");
 	}
 	if (scope->server_running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
-				      scope->major_version >= MYSQL_GTID_BY_DEFAULT_SINCE))
+				      scope->major_version >= MYSQL_GTID_DEFAULT_ON_VERSION))
 		return NULL;
 	return scope->flavour == GTID_MARIADB ? rule->mariadb_default : rule->mysql_default;
 }

@@ -17,8 +17,8 @@
 
 #define SQL_GTID_OUT_OF_ORDER 1950   /* ER_GTID_STRICT_OUT_OF_ORDER */
 #define SQL_PRIOR_COMMIT_FAILED 1964 /* ER_PRIOR_COMMIT_FAILED, with parallel appliers */
-/* MySQL 8 reports IO_THREAD_SOURCE_FATAL under its own number. */
-#define IO_THREAD_SOURCE_FATAL_MYSQL 13114
+/* MySQL 8 reports IO_ERRNO_SOURCE_FATAL under its own number. */
+#define IO_ERRNO_SOURCE_FATAL_MYSQL 13114
 /* The status variables of the current and the old semi-synchronous plugins. */
 #define SEMISYNC_SOURCE_PREFIX "rpl_semi_sync_@(source|master)_"
 #define SEMISYNC_REPLICA_PREFIX "rpl_semi_sync_@(replica|slave)_"
@@ -80,8 +80,8 @@ static void status_read_channel(struct server_status *status, const struct diale
 	status->has_apply_delay = rows_number(rows, 0, "SQL_Delay", 0) > 0;
 	status->lag_s = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
 	status->io_errno = rows_number(rows, 0, "Last_IO_Errno", 0);
-	if (status->io_errno == IO_THREAD_SOURCE_FATAL_MYSQL)
-		status->io_errno = IO_THREAD_SOURCE_FATAL;
+	if (status->io_errno == IO_ERRNO_SOURCE_FATAL_MYSQL)
+		status->io_errno = IO_ERRNO_SOURCE_FATAL;
 	status->sql_errno = rows_number(rows, 0, "Last_SQL_Errno", 0);
 	status->source_port = rows_number(rows, 0, d->source_port_column, 0);
 	(void)STR_CONCAT(status->source_host, rows_get_or_empty(rows, 0, d->source_host_column));

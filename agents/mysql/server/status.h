@@ -18,7 +18,7 @@ struct sql;
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
 
 #define STATUS_LAG_UNKNOWN (-1)
-#define IO_THREAD_SOURCE_FATAL 1236 /* io_errno: the source cannot send the transactions */
+#define IO_ERRNO_SOURCE_FATAL 1236 /* io_errno: the source cannot send the transactions */
 
 /*
  * `may_vote` says whether the server may vote in an election. It is the value of relay_log_purge:

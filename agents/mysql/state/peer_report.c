@@ -78,14 +78,14 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	if (report->unapplied_transactions || report->longest_write_s)
 		buf_addf(text, " backlog=%lld longest_write=%lld", report->unapplied_transactions,
 			 report->longest_write_s);
-	if (!health->problem && !health->can_take_over && !health->reached_nodes.count &&
-	    !health->unreached_nodes.count)
+	if (!health->problem && !health->can_take_over && !health->reachable_nodes.count &&
+	    !health->unreachable_nodes.count)
 		return;
 	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name,
 		 health->can_take_over);
-	node_names_print(&health->reached_nodes, text);
+	node_names_print(&health->reachable_nodes, text);
 	buf_adds(text, ":");
-	node_names_print(&health->unreached_nodes, text);
+	node_names_print(&health->unreachable_nodes, text);
 }
 
 /* Returns a copy of a message without its header, or NULL if it is invalid or of another version. */
@@ -133,8 +133,8 @@ static void peer_report_parse_health(struct peer_report *report, char *text)
 		if (!strcmp(parts[1], primary_problems[i].name))
 			health.problem = (enum primary_problem)i;
 	health.can_take_over = !strcmp(parts[2], "1");
-	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reached_nodes, parts[3]) &&
-	    !node_names_parse(&health.unreached_nodes, parts[4]))
+	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reachable_nodes, parts[3]) &&
+	    !node_names_parse(&health.unreachable_nodes, parts[4]))
 		report->health = health;
 }
 

@@ -54,8 +54,9 @@ const char *primary_problem_text_with_port(long long problem, const struct confi
 /* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED", and only while something is wrong. */
 struct peer_health {
 	enum primary_problem problem;
-	bool can_take_over;				  /* its storage and its applier work */
-	struct node_names reached_nodes, unreached_nodes; /* by a new connection from this node */
+	bool can_take_over; /* its storage and its applier work */
+	struct node_names reachable_nodes,
+		unreachable_nodes; /* by a new connection from this node */
 };
 
 struct peer_query {

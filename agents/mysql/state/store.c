@@ -108,7 +108,7 @@ static const char *repl_store_attribute_name(const struct repl_store *store, con
 
 static struct pcmk_tool attribute_query_tool(const char *name)
 {
-	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
+	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ARGV(name),
 				  .name = ATTRD_UPDATER_PATH,
 				  .missing_is_ok = true};
 }
@@ -211,8 +211,8 @@ static int repl_store_run_write_tools(const struct repl_store *store, struct pcm
 				 pcmk_tools_run(tools, store->deadline, store->fault);
 }
 
-int repl_store_announce(const struct repl_store *store, const struct node_names *members,
-			struct repl_state *repl)
+int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
+			   struct repl_state *repl)
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -33,8 +33,8 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
  * Increments the revision and sets the state as a private node attribute of every node in
  * `members`. Returns after pacemaker-attrd has applied all of these updates.
  */
-int repl_store_announce(const struct repl_store *store, const struct node_names *members,
-			struct repl_state *repl);
+int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
+			   struct repl_state *repl);
 
 int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl);
 

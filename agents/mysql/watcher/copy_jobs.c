@@ -278,8 +278,8 @@ static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
 		return "stopping replication";
 	if (s->poll_results.data_verdict == DATA_VERIFIED &&
 	    node_names_has(&s->repl.sync_set, w->local_node))
-		return REINIT_IN_SYNC;
-	return REINIT_CATCHING_UP;
+		return REINIT_STAGE_IN_SYNC;
+	return REINIT_STAGE_CATCHING_UP;
 }
 
 /*

@@ -353,7 +353,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 		if (report->health.problem == PROBLEM_STORAGE)
 			return true;
 		for (size_t k = 0; k < w->reports.count; k++)
-			if (node_names_has(&w->reports.entries[k].report.health.unreached_nodes,
+			if (node_names_has(&w->reports.entries[k].report.health.unreachable_nodes,
 					   report->vote.node))
 				return true;
 	}
@@ -383,9 +383,9 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 		const int result = health_check_result(&h->login_tests[i]);
 
 		if (result == CHECK_FAILED)
-			(void)node_names_add(&report->unreached_nodes, node);
+			(void)node_names_add(&report->unreachable_nodes, node);
 		else if (result != CHECK_UNKNOWN && suspect)
-			(void)node_names_add(&report->reached_nodes, node);
+			(void)node_names_add(&report->reachable_nodes, node);
 	}
 	report->can_take_over = suspect && !health_check_result(&h->storage_test) &&
 				!report->problem && s->has_status &&
@@ -413,8 +413,8 @@ static void health_evaluate(struct watcher *w)
 		.storage_failed = health_storage_is_failing(h),
 		.storage_test_pending = health_storage_test_is_pending(h),
 		.committed_since_promotion = !h->no_commit_since_promotion,
-		.has_new_clients = h->max_session_id_at_outage >= 0 &&
-				   max_session_id > h->max_session_id_at_outage,
+		.reachable_by_clients = h->max_session_id_at_outage >= 0 &&
+					max_session_id > h->max_session_id_at_outage,
 	};
 	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
 	const struct config_node *self = config_find_node(&h->nodes, w->local_node);
@@ -488,7 +488,7 @@ void health_tick(struct watcher *w)
 		h->committed_at = clock_ms(CLOCK_MONOTONIC);
 		h->no_commit_since_promotion |= w->server.has_status;
 	}
-	if (watcher_server_hangs(w) || (w->server.poll_error && health_storage_failed_recently(h)))
+	if (server_is_hung(w) || (w->server.poll_error && health_storage_failed_recently(h)))
 		health_start_storage_test(w);
 	health_report_crash_if_due(w);
 }

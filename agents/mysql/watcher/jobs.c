@@ -21,7 +21,7 @@ bool server_is_writable(const struct watcher *w)
 	return w->server.pid && w->server.has_status && !w->server.status.read_only;
 }
 
-bool watcher_server_hangs(const struct watcher *w)
+bool server_is_hung(const struct watcher *w)
 {
 	return w->server.pid && clock_ms(CLOCK_MONOTONIC) - w->server.answered_at > POLL_TIMEOUT_MS;
 }

@@ -39,7 +39,8 @@ static void output_row_release(struct output_row *row)
 	buf_release(&row->errant_position);
 }
 
-static struct output_row output_row(const struct cluster_status *s, const struct peer_entry *entry)
+static struct output_row output_row_build(const struct cluster_status *s,
+					  const struct peer_entry *entry)
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 	/* Without a primary, the in-sync set is shown as the local node has stored it. */
@@ -107,7 +108,7 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 {
 	static const char *const semisync_labels[] = {"-", "waits",
 						      "acknowledges"}; /* enum semisync_role */
-	CLEANUP(output_row_release) struct output_row row = output_row(s, entry);
+	CLEANUP(output_row_release) struct output_row row = output_row_build(s, entry);
 	const struct peer_report *r = &entry->report;
 	char lag[24] = "-", problem[PROBLEM_TEXT_MAX];
 
@@ -196,7 +197,7 @@ static json_t *output_json_failover(const struct peer_entry *primary)
 
 static json_t *output_json_node(const struct cluster_status *s, const struct peer_entry *entry)
 {
-	CLEANUP(output_row_release) struct output_row row = output_row(s, entry);
+	CLEANUP(output_row_release) struct output_row row = output_row_build(s, entry);
 	const struct peer_report *r = &entry->report;
 	char problem[PROBLEM_TEXT_MAX];
 

@@ -566,7 +566,7 @@ void poll_tick(struct watcher *w)
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
-	if (!watcher_server_hangs(w))
+	if (!server_is_hung(w))
 		return;
 	if (!w->write_fence_or_start_job)
 		background_monitor_tick(w);

@@ -225,7 +225,7 @@ struct watcher {
 bool server_is_writable(const struct watcher *w);
 
 /* Returns whether the server is running, but has not answered for longer than a poll waits. */
-bool watcher_server_hangs(const struct watcher *w);
+bool server_is_hung(const struct watcher *w);
 
 enum watcher_task {
 	TASK_WRITE_FENCE = 1,	   /* write_fence_evaluate() */

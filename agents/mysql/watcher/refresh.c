@@ -42,7 +42,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
-	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->poll_error;
+	const int result = server_is_hung(w) ? -ETIMEDOUT : s->poll_error;
 	const bool step_down = status->must_step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,

@@ -187,7 +187,7 @@ static void requests_on_request(struct control_request *request, const char *lin
 			       server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
 							 server_job_on_recovery_done),
 			       "");
-	else if (!strcmp(line, QUERY_SERVER_RECOVERING))
+	else if (!strcmp(line, QUERY_RECOVERY_RUNNING))
 		control_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
 		control_answer(request, health_local_primary_has_failed(w) ? 0 : -ENOENT, "");

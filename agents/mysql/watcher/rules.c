@@ -48,7 +48,7 @@ static bool primary_is_unreachable(const struct health_facts *f)
 
 		if (!report || !strcmp(node, f->local_node))
 			continue;
-		if (!node_names_has(&report->health.unreached_nodes, f->local_node))
+		if (!node_names_has(&report->health.unreachable_nodes, f->local_node))
 			return false;
 		failed = true;
 	}
@@ -74,7 +74,7 @@ static bool node_can_take_over(const struct health_facts *f, const char *node)
 
 		if (!strcmp(name, node) || (!strcmp(name, f->local_node) && acks->count > 2))
 			continue;
-		if (!voter || !node_names_has(&voter->health.reached_nodes, node) ||
+		if (!voter || !node_names_has(&voter->health.reachable_nodes, node) ||
 		    (!voter->may_vote && strcmp(name, f->local_node) != 0))
 			return false;
 	}
@@ -136,7 +136,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
 	 * is only one other node, which may be the one at fault.
 	 */
-	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->has_new_clients &&
+	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->reachable_by_clients &&
 		     (f->since_commit_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 ||
 		      !f->health_timeout_ms);
 	/* If the previous failover has not helped, neither would the next. */

@@ -24,7 +24,7 @@ enum write_fence_decision {
 
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts);
 
-/* The last word of the commit probe since a commit was seen. */
+/* The commit probe's latest result since a commit was last seen. */
 enum commit_probe_outcome {
 	COMMIT_PROBE_NO_ERROR, /* it succeeded, was not tried, or had no connection */
 	COMMIT_PROBE_OVERDUE,  /* the server has not answered */
@@ -47,7 +47,7 @@ struct health_facts {
 	bool storage_failed;	   /* a test write fails or hangs */
 	bool storage_test_pending; /* the first test write is in progress */
 	bool committed_since_promotion;
-	bool has_new_clients; /* a remote client has connected while no node could */
+	bool reachable_by_clients; /* a remote client has connected while no node could */
 };
 
 struct health_decision {

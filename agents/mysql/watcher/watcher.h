@@ -11,8 +11,8 @@
 #include "command/command.h"
 
 /* The last two stages in the answer to "reinit progress". */
-#define REINIT_CATCHING_UP "catching up with the primary"
-#define REINIT_IN_SYNC "in sync"
+#define REINIT_STAGE_CATCHING_UP "catching up with the primary"
+#define REINIT_STAGE_IN_SYNC "in sync"
 
 /* "daemon BASE": runs until SIGTERM. BASE is the path prefix of its files (daemon/daemon_ctl.h). */
 int watcher_run(const struct command_line *line);

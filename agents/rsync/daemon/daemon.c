@@ -392,7 +392,7 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 
 	/* Only a live source counts. After a crash every target stalls, and one must take over. */
 	if (source && source->node == now->node && follower_is_stalled(d))
-		d->local_copy.up_to_date = false;
+		d->local_copy.known_up_to_date = false;
 	election_on_node_state(d, now);
 	d->local_copy.pass_history.source_refilled = source &&
 						     source->state.flags & NODE_FLAG_DIR_REFILLED;

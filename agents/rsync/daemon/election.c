@@ -79,7 +79,7 @@ static void election_measure_content_size(struct daemon *d)
 
 static bool election_may_have_missed_changes(const struct daemon *d)
 {
-	return !d->local_copy.up_to_date && !d->local_copy.accepted_by_admin &&
+	return !d->local_copy.known_up_to_date && !d->local_copy.accepted_by_admin &&
 	       d->local_copy.state.lineage.position.generation;
 }
 
@@ -130,7 +130,7 @@ static void election_query_attributes(struct daemon *d)
 {
 	static const struct child_ops ops = {.on_output = election_on_query_output,
 					     .on_exited = election_on_query_done};
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->local_copy.state_path));
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ARGV(basename(d->local_copy.state_path));
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 

@@ -39,7 +39,7 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->local_copy;
-	struct lineage lineage = copy->receipt_validity.source_lineage;
+	struct lineage lineage = copy->receipt_context.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
 	const bool urgent = changed || copy->state.missed_change_position.generation;
@@ -70,7 +70,7 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 		d->sampled_sequence = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change_position = copy->receipt_validity.source_lineage.last_change_position;
+	own->last_change_position = copy->receipt_context.source_lineage.last_change_position;
 	lineage_set_sequence(own, sequence);
 	if (position_is_after(&own->position, &copy->flushed_lineage.position))
 		local_copy_checkpoint_soon(copy, false);
@@ -86,7 +86,7 @@ static void follower_record_pass(struct daemon *d, const struct target_status *s
 	struct sync_position *own = &copy->state.lineage.position,
 			     *missed = &copy->state.missed_change_position;
 	const bool same =
-		position_same_generation(own, &copy->receipt_validity.source_lineage.position);
+		position_same_generation(own, &copy->receipt_context.source_lineage.position);
 
 	if (same)
 		follower_set_sequence(d, status->applied_sequence);
@@ -96,7 +96,7 @@ static void follower_record_pass(struct daemon *d, const struct target_status *s
 	if (missed->generation)
 		local_copy_checkpoint_soon(copy, true);
 	missed->generation = 0;
-	copy->up_to_date = true;
+	copy->known_up_to_date = true;
 }
 
 static void follower_on_pass_done(const struct target_status *status, bool completed, void *data)
@@ -156,7 +156,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct sync_position *own = &state->lineage.position,
 				   *position = &entry->lineage.position;
 	const enum lineage_relation relation =
-		lineage_compare(&state->lineage, &d->local_copy.receipt_validity.source_lineage);
+		lineage_compare(&state->lineage, &d->local_copy.receipt_context.source_lineage);
 	const struct followed_source source = {.generation = position->generation,
 					       .sequence = position->sequence,
 					       .address = entry->state.address,
@@ -178,7 +178,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
 	d->sampled_sequence = d->confirmed_sequence = local.sequence;
-	d->local_copy.receipt_validity.last_confirmed_position = state->last_confirmed_position;
+	d->local_copy.receipt_context.last_confirmed_position = state->last_confirmed_position;
 	target_follow(d->local_target, &source, &local);
 }
 
@@ -201,7 +201,7 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 void follower_update_source(struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
-	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
+	struct lineage *source = &d->local_copy.receipt_context.source_lineage;
 	struct state_file *state = &d->local_copy.state;
 	bool same;
 
@@ -249,7 +249,7 @@ bool follower_is_stalled(const struct daemon *d)
 /* Call when the source has left without a demotion, before follower_update_source(). */
 void follower_on_source_lost(struct daemon *d)
 {
-	const struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
+	const struct lineage *source = &d->local_copy.receipt_context.source_lineage;
 	struct state_file *state = &d->local_copy.state;
 
 	if (!d->local_target || !source->position.generation)
@@ -265,7 +265,7 @@ void follower_on_source_lost(struct daemon *d)
 void follower_on_changes(const struct sync_message *changes, void *data)
 {
 	struct daemon *d = data;
-	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
+	struct lineage *source = &d->local_copy.receipt_context.source_lineage;
 
 	if (!d->local_target || !d->follows_source ||
 	    changes->generation != source->position.generation)

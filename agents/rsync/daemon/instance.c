@@ -57,8 +57,8 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
  * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
  * or /128) is probably a floating IP.
  */
-static int rate_address_permanence(const struct node *own, const struct ifaddrs *a,
-				   const struct inet *address)
+static int listen_address_preference(const struct node *own, const struct ifaddrs *a,
+				     const struct inet *address)
 {
 	struct inet other;
 
@@ -88,7 +88,7 @@ static bool instance_pick_address_in_net(const struct node *own, const struct in
 		if (!inet_from_sockaddr(a->ifa_addr, &address) ||
 		    !inet_in_net(&address, network, network->prefix))
 			continue;
-		rating = rate_address_permanence(own, a, &address);
+		rating = listen_address_preference(own, a, &address);
 		if (rating > best) {
 			best = rating;
 			*ret_address = address;

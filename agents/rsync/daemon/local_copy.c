@@ -53,8 +53,8 @@ int local_copy_load_state(struct local_copy *copy, struct instance *instance, st
 		r = 0;
 	}
 	copy->flushed_lineage = copy->state.lineage;
-	copy->receipt_validity.flushed_position = copy->flushed_lineage.position;
-	copy->receipt_validity.unclean_shutdown = copy->state.unclean_shutdown;
+	copy->receipt_context.flushed_position = copy->flushed_lineage.position;
+	copy->receipt_context.unclean_shutdown = copy->state.unclean_shutdown;
 	return r;
 }
 
@@ -156,7 +156,7 @@ void local_copy_open(struct local_copy *copy)
 {
 	loop_timer_init(&copy->checkpoint_timer, copy->instance->loop, checkpoint_job_start, copy);
 	copy->instance->ctx.pass_history = &copy->pass_history;
-	copy->instance->ctx.receipt_validity = &copy->receipt_validity;
+	copy->instance->ctx.receipt_context = &copy->receipt_context;
 	copy->instance->ctx.lineage = &copy->state.lineage;
 	copy->pass_history.legacy_source_until_ns = copy->state.legacy_source_until_ns;
 	copy->state.unclean_shutdown = true;
@@ -168,9 +168,9 @@ void local_copy_close(struct local_copy *copy)
 	struct fault fault = FAULT_INIT;
 
 	history_release(&copy->pass_history);
-	if (!copy->instance || !copy->instance->ctx.receipt_validity)
+	if (!copy->instance || !copy->instance->ctx.receipt_context)
 		return;
-	copy->state.unclean_shutdown = copy->receipt_validity.unclean_shutdown;
+	copy->state.unclean_shutdown = copy->receipt_context.unclean_shutdown;
 	if (local_copy_checkpoint(copy, &fault))
 		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
@@ -182,9 +182,9 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	state->lineage = *lineage;
 	state->last_confirmed_position = state->missed_change_position =
 		(struct sync_position){.generation = 0};
-	state->was_source = state->may_have_conflicts = copy->receipt_validity.unclean_shutdown =
+	state->was_source = state->may_have_conflicts = copy->receipt_context.unclean_shutdown =
 		copy->accepted_by_admin = false;
-	copy->up_to_date = true;
+	copy->known_up_to_date = true;
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
 }
 
@@ -250,7 +250,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 		 "%s is older than its state file; it may have been restored", directory);
 	lineage_set_sequence(
 		lineage, position_same_generation(&stamp, &lineage->position) ? stamp.sequence : 0);
-	copy->up_to_date = false;
+	copy->known_up_to_date = false;
 	local_copy_checkpoint_soon(copy, true);
 	return true;
 }

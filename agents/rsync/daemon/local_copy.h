@@ -23,9 +23,9 @@ struct local_copy {
 	struct lineage flushed_lineage; /* the history as of the last checkpoint */
 	struct loop_timer checkpoint_timer;
 	struct blocking_job *checkpoint_job;
-	struct receipt_validity receipt_validity;
+	struct receipt_context receipt_context;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
-	bool up_to_date;
+	bool known_up_to_date;
 	bool accepted_by_admin;
 	struct pass_history pass_history; /* used while this node is a target */
 	bool dir_rejected;		  /* the directory cannot be the source */

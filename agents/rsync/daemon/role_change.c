@@ -476,7 +476,7 @@ void role_change_resume_after_reexec(struct daemon *d)
 		return;
 	if (sequence)
 		state->lineage.position.sequence = (uint64_t)sequence;
-	state->was_source = d->local_copy.up_to_date = true;
+	state->was_source = d->local_copy.known_up_to_date = true;
 	(void)role_change_write_generation(d, state->lineage.position.generation, NULL);
 	local_copy_save_state(&d->local_copy);
 	follower_stop(d);
@@ -486,7 +486,7 @@ void role_change_resume_after_reexec(struct daemon *d)
 void role_change_on_quorum_lost(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
-	d->local_copy.up_to_date = d->local_copy.up_to_date && d->role != ROLE_TARGET;
+	d->local_copy.known_up_to_date = d->local_copy.known_up_to_date && d->role != ROLE_TARGET;
 	if (!d->local_source)
 		return;
 	log_line(&d->instance.log, LOG_WARNING, "no quorum: no longer serving the directory");

@@ -40,7 +40,7 @@
 /* how long ongoing deletions may delay rewriting a missing generation token */
 #define GENERATION_TOKEN_DELAY_MAX_S 600
 
-#define OBSOLETE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
+#define RECEIPT_EXPIRY_SLACK 50000 /* obsolete receipts that never justify a scan */
 #define INVENTORY_RETRY_DELAY_MS 1000
 /* a replacement may be dated this much too early; targets allow for it */
 #define REPLACED_TIME_SLACK_S 10
@@ -116,8 +116,8 @@ struct source {
 	long long awaiting_dir_listing_since; /* the wait delays an announcement */
 	bool refilling;
 	bool refill_complete;
-	size_t pending_deletions; /* number of unannounced deletions at the last check */
-	int watch_error;	  /* the last reported value of dir_watcher_status.watch_error */
+	size_t last_deletion_count; /* number of unannounced deletions at the last check */
+	int watch_error;	    /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The inventory -------------------------------------------------------------------------------- */
@@ -178,7 +178,7 @@ static void inventory_record_events(struct file_inventory *i, const struct chang
 
 static bool receipt_expiry_is_due(const struct file_inventory *i)
 {
-	return i->receipts_since_expiry > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
+	return i->receipts_since_expiry > i->entry_count + RECEIPT_EXPIRY_SLACK;
 }
 
 static void inventory_end_scan(struct file_inventory *i)
@@ -446,14 +446,15 @@ void source_verify_directory(struct source *s)
 static bool source_awaits_more_deletions(struct source *s)
 {
 	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
-	const bool more = deletions > IMMEDIATE_DELETIONS_MAX && deletions != s->pending_deletions;
+	const bool more = deletions > IMMEDIATE_DELETIONS_MAX &&
+			  deletions != s->last_deletion_count;
 
 	if (!s->deletions_delayed_since)
 		s->deletions_delayed_since = clock_sec(CLOCK_MONOTONIC);
-	s->pending_deletions = deletions;
+	s->last_deletion_count = deletions;
 	if (more && clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < DELETION_DELAY_MAX_S)
 		return true;
-	s->pending_deletions = 0;
+	s->last_deletion_count = 0;
 	s->deletions_delayed_since = 0;
 	return false;
 }

@@ -121,7 +121,7 @@ time_t conflict_set_creation_time(const char *name)
 
 uint64_t conflicts_entry_bytes(const struct fs_entry *e)
 {
-	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_FILE_BYTES);
+	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_CHARGED_BYTES);
 }
 
 uint64_t conflicts_total_bytes(int store)

@@ -22,7 +22,7 @@ struct rsync_config;
 /* Earlier releases kept the content that a deployment had replaced in a set with this suffix. */
 #define CONFLICTS_LEGACY_SET_SUFFIX "-replaced"
 /* counted per file, so that a size limit also bounds the number of inodes */
-#define CONFLICTS_MIN_FILE_BYTES 4096
+#define CONFLICTS_MIN_CHARGED_BYTES 4096
 #define CONFLICTS_PATH_MAX 512
 
 struct conflict_set_id {

@@ -13,7 +13,7 @@
 
 void history_release(struct pass_history *history)
 {
-	path_times_release(&history->new_path_arrivals);
+	path_times_release(&history->path_arrival_times);
 	path_times_release(&history->cutover_grace_starts);
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->approved_deletions);
@@ -25,19 +25,19 @@ void history_record_path_arrival(struct pass_history *history, const char *path)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
-	path_times_set(&history->new_path_arrivals, path, now, now - DELETION_WINDOW_S);
+	path_times_set(&history->path_arrival_times, path, now, now - DELETION_WINDOW_S);
 }
 
 bool history_path_arrived_recently(const struct pass_history *history, const char *path)
 {
-	const int64_t arrived = path_times_get(&history->new_path_arrivals, path);
+	const int64_t arrived = path_times_get(&history->path_arrival_times, path);
 
 	return arrived && arrived >= clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S;
 }
 
 size_t history_count_recent_arrivals(const struct pass_history *history)
 {
-	return path_times_count_since(&history->new_path_arrivals,
+	return path_times_count_since(&history->path_arrival_times,
 				      clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S);
 }
 

@@ -21,7 +21,7 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times new_path_arrivals;	/* in monotonic seconds */
+	struct path_times path_arrival_times;	/* in monotonic seconds */
 	struct path_times cutover_grace_starts; /* of links and deletions, in monotonic ns */
 	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */

@@ -8,7 +8,7 @@
  *		changed.
  *	state	a node's state, sent when it changes and in response to NODE_FLAG_STATE_QUERY.
  *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
- *		with peers_send_to_new_releases(), and followed by a state for earlier releases.
+ *		with peers_send_extension(), and followed by a state for earlier releases.
  */
 #pragma once
 

@@ -29,7 +29,7 @@ struct receipts_slot {
 struct receipts_header {
 	uint64_t magic;
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
-	uint64_t own_inode;
+	uint64_t file_inode;
 	uint64_t verified_generation;
 	struct receipts_slot slot_template; /* the stamp and round of new receipts */
 	uint64_t oldest_expiry_round; /* equals slot_template.expiry_round, except during a round */
@@ -213,7 +213,7 @@ int receipts_open(const char *directory, bool create)
 	if (fd < 0 && !create)
 		return -1;
 	old = receipts_header(fd);
-	if (fd < 0 || fstat(fd, &st) < 0 || old.own_inode != st.st_ino ||
+	if (fd < 0 || fstat(fd, &st) < 0 || old.file_inode != st.st_ino ||
 	    st.st_size > (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BUCKET_SIZE)
 		old.magic = 0;
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
@@ -225,7 +225,7 @@ int receipts_open(const char *directory, bool create)
 	if (untrusted_dir_create_file(private_dir, RECEIPTS_FILE, &created) ||
 	    fstat(created, &st) < 0)
 		return -1;
-	header.own_inode = st.st_ino;
+	header.file_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||
 	    ftruncate(created, 2 * RECEIPTS_BUCKET_SIZE) < 0)
 		return -1;

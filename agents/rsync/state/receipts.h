@@ -24,7 +24,7 @@ struct fs_entry;
 #define RECEIPTS_FILE "receipts"
 
 /* What the daemon knows about the receipts of a target (rsync/target/pass.c). */
-struct receipt_validity {
+struct receipt_context {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
 	struct sync_position last_confirmed_position;

@@ -134,7 +134,7 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 	if (!errors && !strncmp(line, "total size is ", 14))
 		output->summary_seen = true;
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
-		output->full_disk = true;
+		output->disk_full = true;
 	if (!errors)
 		rsync_output_parse_skipped(output, line);
 	if (!errors || !*line || *output->error)

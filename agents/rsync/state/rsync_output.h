@@ -44,7 +44,7 @@ struct rsync_output {
 	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
 	uint64_t created_count; /* "Number of created files" from --stats */
 	bool summary_seen;	/* the closing summary has been read */
-	bool full_disk;
+	bool disk_full;
 	char error[160]; /* the first line of the first error, or "" */
 };
 

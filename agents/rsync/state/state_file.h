@@ -27,7 +27,7 @@ struct state_file {
 	bool was_source;	     /* this node was the source of its current generation */
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool may_have_conflicts;
-	struct sync_position last_confirmed_position; /* see struct receipt_validity */
+	struct sync_position last_confirmed_position; /* see struct receipt_context */
 	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
 	struct sync_position missed_change_position;

@@ -87,7 +87,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
-				     .min_entry_cost = CONFLICTS_MIN_FILE_BYTES};
+				     .min_entry_cost = CONFLICTS_MIN_CHARGED_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -332,7 +332,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.bytes_over_reserve < (int64_t)t->bytes_to_make_free ||
+	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
@@ -341,9 +341,9 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->bytes_needed = t->bytes_to_make_free;
+	s->bytes_needed = t->free_bytes_needed;
 	s->usage_before = t->usage;
-	t->bytes_to_make_free = 0;
+	t->free_bytes_needed = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
@@ -365,7 +365,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_log_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
-		t->bytes_to_make_free = bytes;
+		t->free_bytes_needed = bytes;
 	t->measured_at = 0;
 	trash_enforce_limits(ctx);
 	return evicted;

@@ -26,7 +26,7 @@
 
 #define DEPLOYED_RELEASE_MIN_PATHS 10
 #define OLD_RELEASE_SAMPLE_FILES_MAX 64 /* files that are looked up in a newer release */
-#define DIR_ENTRIES_SCANNED_MAX 256
+#define RELEASE_SCAN_ENTRIES_MAX 256
 #define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
 
 static enum deletion_class deletions_classify(const struct deletions *d, const struct fs_entry *e)
@@ -89,7 +89,7 @@ static void collect_link_targets(const struct installer *in, const char *directo
 
 	for (int side = 0; side < 2; side++) {
 		walk_start(&walk, side ? in->top_fd : in->staging_fd, directory, in->ctx->filter);
-		for (size_t i = 0; i < DIR_ENTRIES_SCANNED_MAX && walk_next_replicated(&walk);
+		for (size_t i = 0; i < RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&walk);
 		     i++) {
 			const ssize_t n = readlinkat(walk.entry.parent_fd, walk.entry.name, text,
 						     sizeof(text));
@@ -120,7 +120,7 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 	collect_link_targets(in, parent, &links);
 	collect_link_targets(in, grandparent, &links);
 	walk_start(&siblings, in->top_fd, parent, in->ctx->filter);
-	for (size_t i = 0; i < DIR_ENTRIES_SCANNED_MAX && walk_next_replicated(&siblings); i++) {
+	for (size_t i = 0; i < RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&siblings); i++) {
 		siblings.descend = false;
 		if (!entry_is_directory(sibling) || changes_find(d->subtree_roots, sibling->path))
 			continue;
@@ -222,7 +222,7 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->installer->ctx->config;
-	const size_t recent = d->options->recent_deletion_count;
+	const size_t recent = d->options->recent_loss_deletions;
 	const size_t earlier = recent + d->options->recent_release_deletions;
 
 	if (losses && guard_check_deletion_limits(&limits, losses + recent,
@@ -267,7 +267,7 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 {
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
-	const size_t before = local_paths + d->options->recent_deletion_count +
+	const size_t before = local_paths + d->options->recent_loss_deletions +
 			      d->options->recent_release_deletions;
 	const size_t new_paths = history_count_recent_arrivals(history);
 	const size_t shrinkage = history_track_path_count_drop(

@@ -217,9 +217,9 @@ int installer_open(struct installer *in, const struct daemon_context *ctx, const
 	if (r)
 		return r;
 	trash_make_room(ctx, 0);
-	if (ctx->receipt_validity)
+	if (ctx->receipt_context)
 		receipts_set_current_position(in->receipts_fd,
-					      &ctx->receipt_validity->source_lineage.position);
+					      &ctx->receipt_context->source_lineage.position);
 	return staging_dir_open(directory, slot, &in->staging_fd, fault);
 }
 

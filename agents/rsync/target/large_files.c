@@ -237,7 +237,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	struct fault fault = FAULT_INIT;
 
 	options.full_pass = options.ignore_delete_limits = options.break_hard_links = false;
-	options.prewarmed = NULL;
+	options.prewarmed_pull = NULL;
 	options.large_files = NULL;
 	options.announced_paths = &slot->pass_paths;
 	options.large_file_slot = (struct pass_large_file_slot){

@@ -59,8 +59,8 @@ static void pass_report_install_error(struct sync_pass *p)
 /* Returns whether the comparison by size and time has found no difference at the path. */
 static bool pass_path_matches_source(const struct sync_pass *p, const char *path)
 {
-	return !changes_find(&p->differences, path) &&
-	       !changes_find_removed_parent(&p->differences, path);
+	return !changes_find(&p->differing_paths, path) &&
+	       !changes_find_removed_parent(&p->differing_paths, path);
 }
 
 /* Starts a pull. The next step runs when ops->done() has called pass_on_pull_done(). */
@@ -78,9 +78,9 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 	struct fault fault = FAULT_INIT;
 
 	if (kind != PULL_FETCH_PATHS)
-		options.max_size = large_files_size_threshold(p->options.large_files);
+		options.max_file_size = large_files_size_threshold(p->options.large_files);
 	else if (!options.fetch_replaced_list)
-		options.max_size = transfer_max_file_size(&p->transfer);
+		options.max_file_size = transfer_max_file_size(&p->transfer);
 	if (pull_start(p->ctx, &options, ops, p, &p->pull, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
@@ -102,7 +102,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 	const struct pull_options pull = {.kind = PULL_FETCH_PATHS,
 					  .pass_options = options,
 					  .directory = ctx->config->directory,
-					  .max_size =
+					  .max_file_size =
 						  large_files_size_threshold(options->large_files)};
 
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT)
@@ -147,11 +147,11 @@ static bool pass_start_adopting_files(struct sync_pass *p)
 	const bool has_token = !entry_open(p->installer.top_fd,
 					   CONFIG_PRIVATE_DIR "/" GENERATION_TOKEN_FILE, &token);
 	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
-	static const struct receipt_validity none;
+	static const struct receipt_context none;
 
-	p->receipt_validity = p->ctx->receipt_validity ? p->ctx->receipt_validity : &none;
+	p->receipt_context = p->ctx->receipt_context ? p->ctx->receipt_context : &none;
 	if (generation == p->options.source_generation && !p->options.may_have_conflicts &&
-	    !p->receipt_validity->unclean_shutdown)
+	    !p->receipt_context->unclean_shutdown)
 		return false;
 	if (generation == RECEIPTS_NEW_FILE_GENERATION && has_token &&
 	    !p->options.may_have_conflicts)
@@ -168,7 +168,7 @@ static bool file_predates_receipts(const struct sync_pass *p, const struct fs_en
 
 	if (statx_time_ns(e->st.stx_ctime) > p->replicated_before_ns)
 		return false;
-	obsolete = changes_find_removed_parent(&p->differences, e->path);
+	obsolete = changes_find_removed_parent(&p->differing_paths, e->path);
 	return !obsolete || (!entry_open(p->installer.top_fd, obsolete->path, &root) &&
 			     statx_time_ns(root.st.stx_ctime) <= p->replicated_before_ns);
 }
@@ -176,7 +176,7 @@ static bool file_predates_receipts(const struct sync_pass *p, const struct fs_en
 /* Returns whether the source's history includes the version that a receipt was issued for. */
 static bool source_history_has_version(const struct sync_pass *p, const struct sync_position *stamp)
 {
-	const struct receipt_validity *validity = p->receipt_validity;
+	const struct receipt_context *validity = p->receipt_context;
 
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_conflicts;
@@ -193,13 +193,13 @@ static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *s
 
 	if (stamp->generation)
 		receipts_renew(p->installer.receipts_fd, e, stamp,
-			       &p->receipt_validity->source_lineage);
+			       &p->receipt_context->source_lineage);
 	else if (equal)
 		receipts_add(p->installer.receipts_fd, e);
-	if (equal && entry_is_file(e) && p->receipt_validity->unclean_shutdown &&
-	    !position_is_after(&p->receipt_validity->flushed_position, stamp)) {
+	if (equal && entry_is_file(e) && p->receipt_context->unclean_shutdown &&
+	    !position_is_after(&p->receipt_context->flushed_position, stamp)) {
 		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
-		changes_add(&p->differences, CHANGE_FILE, e->path);
+		changes_add(&p->differing_paths, CHANGE_FILE, e->path);
 	}
 }
 
@@ -208,7 +208,7 @@ static enum pass_step pass_adopt_local_files(struct sync_pass *p)
 	const struct fs_entry *e = &p->walk.entry;
 	const int receipts = p->installer.receipts_fd;
 	const bool suspect = p->options.local_generation && (p->options.may_have_conflicts ||
-							     p->receipt_validity->unclean_shutdown);
+							     p->receipt_context->unclean_shutdown);
 	struct sync_position stamp;
 	bool equal, proven;
 
@@ -253,7 +253,7 @@ static void pass_queue_unverified_files(struct sync_pass *p)
 			continue;
 		changes_add(&history->unverified_files, CHANGE_FILE, path);
 		if (equal && !entry_is_open_for_writing(&e))
-			changes_add(&p->differences, CHANGE_FILE, path);
+			changes_add(&p->differing_paths, CHANGE_FILE, path);
 	}
 }
 
@@ -267,11 +267,11 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
 	p->paths_done++;
 	p->result.found_differences = true;
 	p->top_dir_differs = p->top_dir_differs || !*item->path;
-	if (item->kind != CHANGE_DELETED || !changes_find(&p->differences, item->path))
-		changes_add(&p->differences, item->kind, item->path);
+	if (item->kind != CHANGE_DELETED || !changes_find(&p->differing_paths, item->path))
+		changes_add(&p->differing_paths, item->kind, item->path);
 	p->transfer.has_hard_links = p->transfer.has_hard_links || item->hard_link_to;
 	if (item->hard_link_to)
-		changes_add(&p->differences, CHANGE_FILE, item->hard_link_to);
+		changes_add(&p->differing_paths, CHANGE_FILE, item->hard_link_to);
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_DELETED &&
 	    entry_open(p->installer.top_fd, item->path, &live) != -EXDEV)
@@ -303,7 +303,7 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 	struct sync_pass *p = data;
 	const size_t extra = p->local_path_count;
 	const bool complete = outcome_can_continue(result->outcome) &&
-			      !p->differences.needs_full_sync;
+			      !p->differing_paths.needs_full_sync;
 
 	p->paths_done = 0;
 	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
@@ -439,8 +439,8 @@ static void pass_request_top_dir_attributes(struct sync_pass *p)
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
 	walk_start(&walk, p->installer.top_fd, "", p->ctx->filter);
-	if (walk_next_replicated(&walk) && !changes_find(&p->differences, walk.entry.path))
-		changes_add(&p->differences,
+	if (walk_next_replicated(&walk) && !changes_find(&p->differing_paths, walk.entry.path))
+		changes_add(&p->differing_paths,
 			    entry_is_directory(&walk.entry) ? CHANGE_DIRECTORY : CHANGE_FILE,
 			    walk.entry.path);
 }
@@ -460,7 +460,7 @@ static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 	if (pass_path_matches_source(p, path) &&
 	    !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
-		changes_add(&p->differences, CHANGE_FILE, path);
+		changes_add(&p->differing_paths, CHANGE_FILE, path);
 	return PASS_MERGE_ANNOUNCED_PATHS;
 }
 
@@ -622,7 +622,7 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 	const struct transfer *t = &p->transfer;
 	const bool in_slot = p->options.large_file_slot.dir_name;
 
-	if (t->changes->needs_full_sync || t->requested_paths.needs_full_sync ||
+	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
 	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
 	    t->cutover_paths.needs_full_sync || t->to_delete.needs_full_sync ||
@@ -728,7 +728,7 @@ void pass_kill(struct sync_pass **pass)
 	snapshot_walk_release(&p->snapshot_walk);
 	transfer_release(&p->transfer);
 	installer_close(&p->installer);
-	changes_clear(&p->differences);
+	changes_clear(&p->differing_paths);
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
 	changes_clear(&p->replaced_files.paths);

@@ -39,7 +39,7 @@ struct pass_options {
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
 	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
-	size_t recent_deletion_count, recent_release_deletions;
+	size_t recent_loss_deletions, recent_release_deletions;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	uint64_t source_generation;	 /* names the conflicts and the snapshot */
 	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
@@ -55,7 +55,7 @@ struct pass_options {
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long changes_missed_since;
 	struct pass_large_file_slot large_file_slot;
-	struct pull **prewarmed;	 /* see pull_prewarm(); may be NULL */
+	struct pull **prewarmed_pull;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */
 };

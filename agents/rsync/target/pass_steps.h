@@ -79,7 +79,8 @@ struct transfer {
 	struct installer *installer;
 	const struct pass_options *options;
 	struct pass_result *result;
-	const struct changes *changes; /* the paths that were announced, or found by a comparison */
+	const struct changes
+		*changed_paths; /* the paths that were announced, or found by a comparison */
 
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
@@ -116,7 +117,7 @@ struct transfer {
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
 	struct changes link_targets_at_risk;
-	bool searching_links; /* `walk` searches for such links */
+	bool finding_links_at_risk; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
 
@@ -162,12 +163,12 @@ struct sync_pass {
 	bool in_new_snapshot;
 	bool snapshot_is_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts_local_files;
-	const struct receipt_validity *receipt_validity; /* set if it does */
+	const struct receipt_context *receipt_context; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
 	int64_t replicated_before_ns;
 	struct buf directory; /* path of the directory that it works on */
 
-	struct changes differences; /* found by a comparison */
+	struct changes differing_paths; /* found by a comparison */
 	struct changes checksum_files;
 	struct dir_walk walk;		      /* for adoption, and then to find the sample */
 	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */

@@ -39,7 +39,7 @@
 #define PULL_IDLE_RESTART_INTERVAL_MS (PULL_IO_TIMEOUT_S * 750LL)
 
 /* Includes CAP_SYS_RESOURCE, so that quotas do not limit replication. */
-#define PULL_PRIVILEGES                                                                            \
+#define PULL_CAPABILITIES                                                                          \
 	(CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH) |           \
 	 CAP_BIT(CAP_FOWNER) | CAP_BIT(CAP_FSETID) | CAP_BIT(CAP_MKNOD) | CAP_BIT(CAP_SETFCAP) |   \
 	 CAP_BIT(CAP_SYS_RESOURCE))
@@ -71,7 +71,7 @@ struct pull {
 	enum sync_outcome outcome; /* of the runs so far */
 	bool paths_skipped;	   /* see pull_result */
 	struct child *child;
-	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
+	char source_host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
 	const char *password_warning; /* a likely mistake in secrets_file, or NULL */
 	int work_dir_fd;	      /* rsync's working directory, outside which it cannot write */
@@ -128,7 +128,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		/* Without TCP_NODELAY, Nagle's algorithm and delayed acknowledgements add 80 ms to each pull. */
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
 		ARGV_ADDF(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
-			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->host, port);
+			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->source_host, port);
 		return;
 	}
 	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
@@ -141,7 +141,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
 		  pull->ctx->run_file_prefix);
 	ARGV_ADD(argv, "--");
-	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull->host);
+	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull->source_host);
 }
 
 /* Adds the secret from the line "quorate:SECRET" to the environment; other users can read arguments. */
@@ -180,7 +180,7 @@ static int pull_build_environment(struct pull *pull, struct fault *fault)
 			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
 			  "-connect %s:%d %s",
 			  config->tls_ca_file, config->tls_certificate_file, config->tls_key_file,
-			  pull->host, pull->options.pass_options->port,
+			  pull->source_host, pull->options.pass_options->port,
 			  pull->ctx->tls_verify_option ? pull->ctx->tls_verify_option : "");
 	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
 				      buf_error(&pull->environment);
@@ -236,8 +236,8 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 	if (pull->current_run == PULL_RUN_BY_CHECKSUM)
 		ARGV_ADD(argv, "--checksum");
 	if (pull->current_run == PULL_RUN_BY_MTIME && options->kind == PULL_FETCH_PATHS &&
-	    options->max_size) {
-		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_size);
+	    options->max_file_size) {
+		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_file_size);
 		ARGV_ADD(argv, "--info=skip1");
 	}
 	ARGV_ADD(argv, pull->output.with_sizes ? "--out-format=" RSYNC_OUTPUT_FORMAT_WITH_SIZE :
@@ -339,7 +339,7 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 {
 	const struct rsync_config *config = pull->ctx->config;
 	const struct privileges privileges = {
-		.capabilities = PULL_PRIVILEGES | (config->xattrs ? RSYNC_XATTR_PRIVILEGES : 0),
+		.capabilities = PULL_CAPABILITIES | (config->xattrs ? RSYNC_XATTR_PRIVILEGES : 0),
 		.no_new_privs = true};
 	/*
 	 * ssh's configuration may run programs of the administrator's choice. Under SELinux, no_new_privs
@@ -403,7 +403,8 @@ static uint64_t pull_add_checksum_chunk(struct pull *pull)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
 			pull->path_states[pull->next_checksum_index] = PULL_PATH_HANDLED;
-		} else if (pull->options.max_size && e.st.stx_size > pull->options.max_size) {
+		} else if (pull->options.max_file_size &&
+			   e.st.stx_size > pull->options.max_file_size) {
 			pull_on_item(&(struct rsync_output_item){.kind = CHANGE_FILE,
 								 .path = path,
 								 .over_max_size = true},
@@ -514,7 +515,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	loop_timer_clear(&pull->response_timer);
 	rsync_output_end(output);
 	outcome = outcome_from_wait_status(status, timed_out, pull->outcome == OUTCOME_PARTIAL,
-					   output->full_disk);
+					   output->disk_full);
 	if (WIFSIGNALED(status) && !timed_out && !*output->error)
 		(void)snprintf(output->error, sizeof(output->error), "killed by signal %d",
 			       WTERMSIG(status));
@@ -626,7 +627,8 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      .work_dir_fd = -1,
 			      .environment = BUF_INIT,
 			      .file_list = BUF_INIT};
-	(void)snprintf(pull->host, sizeof(pull->host), source->family == AF_INET6 ? "[%s]" : "%s",
+	(void)snprintf(pull->source_host, sizeof(pull->source_host),
+		       source->family == AF_INET6 ? "[%s]" : "%s",
 		       inet_text_no_prefix(source, address));
 	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_prewarmed, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
@@ -645,8 +647,9 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	pull_add_unreported_paths(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->file_list) ||
-	    pull_build_argv(pull,
-			    stages && !options->max_size && !size ? PULL_ASSUMED_FILE_BYTES : size))
+	    pull_build_argv(pull, stages && !options->max_file_size && !size ?
+					  PULL_ASSUMED_FILE_BYTES :
+					  size))
 		return fault_no_memory(fault);
 	return pull_build_environment(pull, fault);
 }
@@ -655,7 +658,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
 	const bool batch = options->kind == PULL_FETCH_PATHS && !options->pass_options->full_pass;
-	struct pull **prewarmed = options->pass_options->prewarmed;
+	struct pull **prewarmed = options->pass_options->prewarmed_pull;
 	CLEANUP(pull_kill) struct pull *idle = batch && prewarmed ? TAKE_PTR(*prewarmed) : NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(ctx, options, &pull, fault);
@@ -680,7 +683,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 
 void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options)
 {
-	struct pull **prewarmed = options->pass_options->prewarmed;
+	struct pull **prewarmed = options->pass_options->prewarmed_pull;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 
 	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_prewarmed(*prewarmed, pull))

@@ -33,7 +33,7 @@ struct pull_options {
 	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
 	bool fetch_replaced_list; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
-	uint64_t max_size;	     /* larger files are skipped; 0: no limit */
+	uint64_t max_file_size;	     /* larger files are skipped; 0: no limit */
 };
 
 struct pull_result {
@@ -46,7 +46,7 @@ struct pull_result {
 
 /* Only done() is required. */
 struct pull_ops {
-	/* Called for each path that rsync lists, or skips because of pull_options.max_size. */
+	/* Called for each path that rsync lists, or skips because of pull_options.max_file_size. */
 	void (*on_item)(const struct rsync_output_item *item, void *data);
 
 	/*

@@ -31,8 +31,8 @@
 /* Only `retry_timer`, a new source or the administrator ends the last two states. */
 enum target_state {
 	TARGET_NO_SOURCE,
-	TARGET_READY, /* the next pass starts as soon as there is work */
-	TARGET_RUNNING,
+	TARGET_IDLE, /* the next pass starts as soon as there is work */
+	TARGET_PASS_RUNNING,
 	TARGET_BACKOFF,	     /* the last pass failed as a whole */
 	TARGET_DIR_REJECTED, /* no pass can start in the directory (rsync/state/guard.h) */
 };
@@ -76,7 +76,7 @@ struct sync_target {
 	enum target_state state;
 	enum target_copy_state copy_state;
 	unsigned due_work; /* bits of enum target_due_work */
-	struct manual_sync sync_request;
+	struct manual_sync manual_sync;
 
 	struct changes pending_paths; /* announced, but not yet part of a pass */
 	struct changes paths_in_pass;
@@ -99,9 +99,9 @@ struct sync_target {
 	unsigned failed_passes, blocked_path_passes, deferring_passes, unconverged_passes;
 	uint64_t source_path_count;
 	unsigned checksum_sample_round;
-	struct recent_deletions recent_deletions, old_release_deletions;
+	struct recent_deletions data_loss_deletions, old_release_deletions;
 
-	struct pull *prewarmed;		 /* for the next batch */
+	struct pull *prewarmed_pull;	 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry_timer, verify_timer, defer_timer;
 	long long out_of_sync_since; /* in monotonic seconds; 0: in sync */
@@ -148,10 +148,10 @@ static void target_schedule_comparison(struct sync_target *t, enum target_due_wo
 
 static void target_answer_manual_sync(struct sync_target *t, int error, const char *reason)
 {
-	const struct manual_sync sync = t->sync_request;
+	const struct manual_sync sync = t->manual_sync;
 	struct fault fault = FAULT_INIT;
 
-	t->sync_request = (struct manual_sync){.stage = MANUAL_SYNC_NONE};
+	t->manual_sync = (struct manual_sync){.stage = MANUAL_SYNC_NONE};
 	if (error)
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", reason);
 	if (sync.stage != MANUAL_SYNC_NONE)
@@ -164,17 +164,17 @@ static void target_advance_manual_sync(struct sync_target *t, const struct targe
 	const bool outstanding = target_has_postponed_paths(t) ||
 				 large_files_pending_count(t->large_files);
 
-	if (t->sync_request.stage != MANUAL_SYNC_FINISHING)
+	if (t->manual_sync.stage != MANUAL_SYNC_FINISHING)
 		return;
 	if (status->failing || t->last_result.outcome != OUTCOME_DONE) {
 		target_answer_manual_sync(t, -EIO, status->error);
 	} else if (t->deletions_held) {
 		target_answer_manual_sync(t, -EDQUOT, t->deletion_hold_reason);
 	} else if (t->unconverged_passes ||
-		   (!outstanding && t->sync_request.start_sequence != t->latest_sequence &&
-		    t->sync_request.repeated_passes++ < MANUAL_SYNC_REPEATS_MAX)) {
-		t->sync_request.stage = MANUAL_SYNC_WAITING;
-		t->sync_request.ignore_delete_limits = false;
+		   (!outstanding && t->manual_sync.start_sequence != t->latest_sequence &&
+		    t->manual_sync.repeated_passes++ < MANUAL_SYNC_REPEATS_MAX)) {
+		t->manual_sync.stage = MANUAL_SYNC_WAITING;
+		t->manual_sync.ignore_delete_limits = false;
 	} else if (!outstanding) {
 		target_answer_manual_sync(t, 0, NULL);
 	}
@@ -383,16 +383,16 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
 	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
 	now = clock_sec(CLOCK_MONOTONIC);
-	recent_deletions_add(&t->recent_deletions, now, result->data_loss_deletions);
+	recent_deletions_add(&t->data_loss_deletions, now, result->data_loss_deletions);
 	recent_deletions_add(&t->old_release_deletions, now, result->old_release_deletions);
 	if (t->pass_options.ignore_delete_limits)
-		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
-	if (t->sync_request.stage == MANUAL_SYNC_RUNNING)
-		t->sync_request.stage = MANUAL_SYNC_FINISHING;
-	if (t->state != TARGET_RUNNING) { /* another node is the source now, or none is */
+		t->data_loss_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
+	if (t->manual_sync.stage == MANUAL_SYNC_RUNNING)
+		t->manual_sync.stage = MANUAL_SYNC_FINISHING;
+	if (t->state != TARGET_PASS_RUNNING) { /* another node is the source now, or none is */
 		target_requeue_paths(t);
 	} else {
-		t->state = TARGET_READY;
+		t->state = TARGET_IDLE;
 		if (applied && target_check_convergence(t))
 			target_on_pass_succeeded(t, result);
 		else
@@ -410,8 +410,8 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 
 	t->pass_options = (struct pass_options){
 		.full_pass = full,
-		.ignore_delete_limits = t->sync_request.stage == MANUAL_SYNC_WAITING &&
-					t->sync_request.ignore_delete_limits,
+		.ignore_delete_limits = t->manual_sync.stage == MANUAL_SYNC_WAITING &&
+					t->manual_sync.ignore_delete_limits,
 		.may_defer_cutover = t->failed_passes < FAILURES_BEFORE_FULL_PASS &&
 				     t->deferring_passes < TARGET_DEFERRALS_MAX,
 		.break_hard_links = t->unconverged_passes != 0,
@@ -419,7 +419,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 			t->blocked_path_passes ||
 			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
 		.disk_was_full = t->disk_was_full,
-		.recent_deletion_count = recent_deletions_sum(&t->recent_deletions, now),
+		.recent_loss_deletions = recent_deletions_sum(&t->data_loss_deletions, now),
 		.recent_release_deletions = recent_deletions_sum(&t->old_release_deletions, now),
 		.may_have_conflicts = t->local_state.may_have_conflicts,
 		.source_generation = t->source.generation,
@@ -432,7 +432,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.mid_pass_changes_missed = &t->has_missed_changes,
 		.blocked_paths = &t->blocked_paths,
 		.changes_missed_since = full ? t->changes_missed_since : 0,
-		.prewarmed = &t->prewarmed,
+		.prewarmed_pull = &t->prewarmed_pull,
 		.large_files = t->large_files,
 		.checksum_sample_round = t->checksum_sample_round,
 	};
@@ -453,14 +453,14 @@ static void target_start_pass(struct sync_target *t, bool full)
 	target_set_pass_options(t, full || t->paths_in_pass.needs_full_sync);
 	if (t->pass_options.full_pass)
 		t->changes_missed_since = 0;
-	if (t->sync_request.stage == MANUAL_SYNC_WAITING) {
-		t->sync_request.stage = MANUAL_SYNC_RUNNING;
-		t->sync_request.start_sequence = t->latest_sequence;
+	if (t->manual_sync.stage == MANUAL_SYNC_WAITING) {
+		t->manual_sync.stage = MANUAL_SYNC_RUNNING;
+		t->manual_sync.start_sequence = t->latest_sequence;
 	}
 	t->due_work = 0;
 	t->has_missed_changes = false;
 	t->sequence_at_pass_start = t->latest_sequence;
-	t->state = TARGET_RUNNING;
+	t->state = TARGET_PASS_RUNNING;
 	loop_timer_clear(&t->defer_timer);
 	large_files_before_pass(t->large_files, &t->pass_options, t->applied_sequence);
 	if (!pass_start(t->ctx, &t->pass_options, target_on_pass_done, t, &t->pass, &fault))
@@ -480,9 +480,9 @@ static void target_start_next_pass(struct sync_target *t)
 {
 	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
 			  t->copy_state == TARGET_COPY_UNCOMPARED ||
-			  t->sync_request.stage == MANUAL_SYNC_WAITING;
+			  t->manual_sync.stage == MANUAL_SYNC_WAITING;
 
-	if (t->state != TARGET_READY || t->pass) {
+	if (t->state != TARGET_IDLE || t->pass) {
 		target_update_lag(t);
 		return;
 	}
@@ -509,7 +509,7 @@ static void target_end_backoff(struct sync_target *t)
 {
 	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_REJECTED)
 		return;
-	t->state = TARGET_READY;
+	t->state = TARGET_IDLE;
 	loop_timer_clear(&t->retry_timer);
 }
 
@@ -585,7 +585,7 @@ static void target_unfollow(struct sync_target *t)
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
 	loop_timer_clear(&t->defer_timer);
-	pull_kill(&t->prewarmed);
+	pull_kill(&t->prewarmed_pull);
 	large_files_clear(t->large_files);
 	if (t->pass)
 		pass_stop(t->pass);
@@ -639,7 +639,7 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 	}
 	t->source = *source;
 	if (t->state == TARGET_NO_SOURCE)
-		t->state = TARGET_READY;
+		t->state = TARGET_IDLE;
 	target_on_source_sequence(t, source->sequence);
 }
 
@@ -677,10 +677,10 @@ void target_start_manual_sync(struct sync_target *target, bool force,
 			      void (*done)(int result, const struct fault *fault, void *data),
 			      void *data)
 {
-	target->sync_request = (struct manual_sync){.stage = MANUAL_SYNC_WAITING,
-						    .done = done,
-						    .callback_data = data,
-						    .ignore_delete_limits = force};
+	target->manual_sync = (struct manual_sync){.stage = MANUAL_SYNC_WAITING,
+						   .done = done,
+						   .callback_data = data,
+						   .ignore_delete_limits = force};
 	if (target->state == TARGET_NO_SOURCE) {
 		target_answer_manual_sync(target, -EAGAIN, "cannot sync: no source is available");
 		return;

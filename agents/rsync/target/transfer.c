@@ -47,8 +47,8 @@ void transfer_init(struct sync_pass *p)
 			       .installer = &p->installer,
 			       .options = &p->options,
 			       .result = &p->result,
-			       .changes = p->options.full_pass ? &p->differences :
-								 p->options.announced_paths,
+			       .changed_paths = p->options.full_pass ? &p->differing_paths :
+								       p->options.announced_paths,
 			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
 	t->deletions = (struct deletions){.installer = &p->installer,
 					  .options = &p->options,
@@ -199,7 +199,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	 * Skip paths whose parent was deleted or is no longer a directory. If the parent is now a
 	 * symbolic link, the source would follow it and send it as a directory.
 	 */
-	if (changes_find_removed_parent(t->changes, c->path))
+	if (changes_find_removed_parent(t->changed_paths, c->path))
 		return;
 	r = entry_open(t->installer->top_fd, c->path, &live);
 	if (filter_excludes_path(filter, c->path,
@@ -226,7 +226,7 @@ static void transfer_start_subtree_scan(struct transfer *t, const struct change 
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const bool renamed = c->kind == CHANGE_DELETED && t->has_new_files &&
-			     changes_find(t->changes, c->path);
+			     changes_find(t->changed_paths, c->path);
 	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full_pass;
 
 	if ((!renamed && !replaced) || entry_open(t->installer->top_fd, c->path, &live))
@@ -255,12 +255,12 @@ static void transfer_subtree_scan_step(struct transfer *t)
 enum pass_step transfer_select_paths(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
-	const size_t count = t->changes->count;
+	const size_t count = t->changed_paths->count;
 
 	if (t->requested_paths.needs_full_sync)
 		return PASS_CONFIRM_DELETIONS;
 	if (count && t->select_index < 2 * count) {
-		const struct change *c = &t->changes->items[t->select_index % count];
+		const struct change *c = &t->changed_paths->items[t->select_index % count];
 
 		if ((c->kind == CHANGE_DELETED) == (t->select_index++ < count))
 			transfer_select_path(t, c);
@@ -582,7 +582,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	if (!transfer_source_lacks(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
-	if (c->kind != CHANGE_DELETED || !changes_find(t->changes, c->path))
+	if (c->kind != CHANGE_DELETED || !changes_find(t->changed_paths, c->path))
 		t->path_vanished = true;
 	/*
 	 * A requested path that the source lacks is deleted even without an announcement, since
@@ -751,8 +751,8 @@ static void find_unannounced_deletions(struct transfer *t)
 		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
 		add_parent_paths(&t->unannounced_deletions, path);
 	}
-	t->searching_links = t->options->full_pass && t->unannounced_deletions.count;
-	if (t->searching_links)
+	t->finding_links_at_risk = t->options->full_pass && t->unannounced_deletions.count;
+	if (t->finding_links_at_risk)
 		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 }
 
@@ -954,7 +954,7 @@ static void cutover_remove_or_defer(struct transfer *t, const char *path)
 			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
 		else if ((r = installer_remove_path(in, path,
 						    changes_find(&t->moved_files, path))) > 0)
-			path_times_drop(&t->history->new_path_arrivals, path);
+			path_times_drop(&t->history->path_arrival_times, path);
 		else if (r)
 			changes_add(&t->blocked_paths, CHANGE_DELETED, root->path);
 	}
@@ -972,9 +972,9 @@ enum pass_step transfer_cutover(struct sync_pass *p)
 		cutover_install_or_defer(t, &t->cutover_paths.items[t->cutover_index % count],
 					 (enum cutover_phase)(t->cutover_index / count));
 		t->cutover_index++;
-	} else if (t->searching_links) {
-		t->searching_links = walk_next_replicated(&t->walk);
-		if (t->searching_links)
+	} else if (t->finding_links_at_risk) {
+		t->finding_links_at_risk = walk_next_replicated(&t->walk);
+		if (t->finding_links_at_risk)
 			cutover_defer_link_at_risk(t, &t->walk.entry);
 	} else if (t->remove_index < d->entries.count) {
 		const size_t i = d->entries.count - ++t->remove_index;
