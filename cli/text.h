@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/line.h"
+
 static inline bool starts_with(const char *text, const char *prefix)
 {
 	return !strncmp(text, prefix, strlen(prefix));
@@ -34,20 +36,9 @@ static inline char *text_trim(char *text, const char *spaces)
 	return text;
 }
 
-static inline bool word_matches_any(const char *word, const char *list,
-				    int (*compare)(const char *, const char *, size_t))
-{
-	const size_t length = strlen(word);
-
-	for (; *list; list += strcspn(list, " "), list += strspn(list, " "))
-		if (strcspn(list, " ") == length && !compare(list, word, length))
-			return true;
-	return false;
-}
-
 /* Return whether a space-separated list contains the word. */
-#define word_is_in(word, list) word_matches_any(word, list, strncmp)
-#define word_is_in_nocase(word, list) word_matches_any(word, list, strncasecmp)
+#define word_is_in(word, list) word_list_contains(list, " ", word)
+#define word_is_in_nocase(word, list) word_list_matches(list, " ", word, strncasecmp)
 
 /* Returns whether two lists, which may be NULL, share a name. An item's name ends at one of name_ends. */
 static inline bool lists_overlap(const char *one, const char *other, const char *separators,

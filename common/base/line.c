@@ -139,12 +139,13 @@ bool line_is_key_value_list(const char *text)
 	return true;
 }
 
-bool word_list_contains(const char *list, const char *separators, const char *word)
+bool word_list_matches(const char *list, const char *separators, const char *word,
+		       int (*compare)(const char *, const char *, size_t))
 {
 	while (*(list += strspn(list, separators))) {
 		const size_t length = strcspn(list, separators);
 
-		if (length == strlen(word) && !strncmp(list, word, length))
+		if (length == strlen(word) && !compare(list, word, length))
 			return true;
 		list += length;
 	}

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 bool line_is_utf8(const char *text);
 
@@ -45,4 +46,7 @@ size_t utf8_truncated_length(const char *text, size_t limit);
 bool line_is_key_value_list(const char *text);
 
 /* Returns whether the list, split at any of the separators, contains the word. Skips empty items. */
-bool word_list_contains(const char *list, const char *separators, const char *word);
+bool word_list_matches(const char *list, const char *separators, const char *word,
+		       int (*compare)(const char *, const char *, size_t));
+#define word_list_contains(list, separators, word)                                                 \
+	word_list_matches(list, separators, word, strncmp)
