@@ -90,7 +90,7 @@ int daemon_status_read(enum agent_with_daemon agent, const char *resource, struc
 	return daemon_query(agent, resource, DAEMON_QUERY_TIMEOUT_MS, fault, ret_status);
 }
 
-static const json_t *find_node_report(const json_t *status, const char *key, const char *value)
+static const json_t *find_node_status(const json_t *status, const char *key, const char *value)
 {
 	JSON_EACH(node, json_object_get(status, "nodes"))
 		if (json_member_equals(node, key, value))
@@ -98,27 +98,27 @@ static const json_t *find_node_report(const json_t *status, const char *key, con
 	return NULL;
 }
 
-const json_t *node_report_by_name(const json_t *status, const char *node)
+const json_t *node_status_by_name(const json_t *status, const char *node)
 {
-	return find_node_report(status, "node", node);
+	return find_node_status(status, "node", node);
 }
 
-const json_t *primary_node_report(enum agent_with_daemon agent, const json_t *status)
+const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *status)
 {
-	return find_node_report(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
+	return find_node_status(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
 }
 
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
-bool node_report_is_replicating(enum agent_with_daemon agent, const json_t *status,
+bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node)
 {
 	const char *role = json_string_or_empty(node, "role");
 
 	if (agent == DAEMON_MYSQL)
-		return primary_node_report(agent, status) &&
+		return primary_node_status(agent, status) &&
 		       (!strcmp(role, "following") || !strcmp(role, "writer")) &&
 		       json_is_number(json_object_get(node, "lag"));
-	return primary_node_report(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
+	return primary_node_status(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
 	       !json_get_bool(node, "held") && !json_get_bool(node, "sick");
 }
 
@@ -131,21 +131,21 @@ static const char *mysql_replica_problem(const json_t *status, const json_t *nod
 	if (json_get_number(node, "errant") > 0)
 		return "it has errant transactions";
 	/* A switchover is the way to leave a primary that its replicas cannot reach. */
-	if (!node_report_is_replicating(DAEMON_MYSQL, status, node) &&
-	    !*json_string_or_empty(primary_node_report(DAEMON_MYSQL, status), "problem"))
+	if (!node_status_is_replicating(DAEMON_MYSQL, status, node) &&
+	    !*json_string_or_empty(primary_node_status(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }
 
 static const char *rsync_target_problem(const json_t *status, const json_t *node)
 {
-	const json_t *source = primary_node_report(DAEMON_RSYNC, status);
+	const json_t *source = primary_node_status(DAEMON_RSYNC, status);
 
 	if (json_get_bool(node, "stale"))
 		return "its daemon is not responding";
 	if (json_get_bool(node, "held"))
 		return "deletions are held on it";
-	if (!node_report_is_replicating(DAEMON_RSYNC, status, node))
+	if (!node_status_is_replicating(DAEMON_RSYNC, status, node))
 		return "it is not replicating from the source";
 	if (!json_get_bool(node, "whole") ||
 	    !json_equal(json_object_get(node, "generation"), json_object_get(source, "generation")))
@@ -162,7 +162,7 @@ const char *daemon_status_replica_problem(enum agent_with_daemon agent, const js
 				       rsync_target_problem(status, node);
 }
 
-bool real_server_is_drained(const json_t *server)
+bool real_server_in_drain_or_maint(const json_t *server)
 {
 	const char *manual = json_string_or_empty(server, "manual");
 
@@ -171,14 +171,14 @@ bool real_server_is_drained(const json_t *server)
 
 bool real_server_is_available(const json_t *server)
 {
-	return json_member_equals(server, "state", "alive") && !real_server_is_drained(server) &&
-	       !json_get_bool(server, "fallback") && json_get_bool(server, "in_table") &&
-	       json_get_number(server, "weight") > 0;
+	return json_member_equals(server, "state", "alive") &&
+	       !real_server_in_drain_or_maint(server) && !json_get_bool(server, "fallback") &&
+	       json_get_bool(server, "in_table") && json_get_number(server, "weight") > 0;
 }
 
 /* Returns the daemon's status, or a JSON string with the error. */
-static json_t *query_daemon_health(const struct instance_state *instance,
-				   enum agent_with_daemon agent)
+static json_t *query_status_or_error(const struct instance_state *instance,
+				     enum agent_with_daemon agent)
 {
 	struct fault fault = FAULT_INIT;
 	json_t *status = NULL;
@@ -206,12 +206,12 @@ void daemon_statuses_query(struct daemon_statuses *statuses, const struct resour
 			local_node_name(deadline, statuses->local_node);
 		if (!strcmp(instance->node, statuses->local_node))
 			json_put(statuses->by_instance_id, instance->id,
-				 query_daemon_health(instance, agent));
+				 query_status_or_error(instance, agent));
 	}
 }
 
 /* rsync takes node names from corosync.conf, which need not contain any. It also reports node IDs. */
-const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *node)
+const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *node)
 {
 	JSON_EACH(report, json_object_get(status, "nodes")) {
 		const json_t *id = json_object_get(report, "id");
@@ -220,7 +220,7 @@ const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *nod
 		if (id && xml_attr_equals(node, "id", num_format(json_integer_value(id), text)))
 			return report;
 	}
-	return node_report_by_name(status, xml_attr_or_empty(node, "name"));
+	return node_status_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
@@ -231,14 +231,14 @@ static void add_replication_problems(const struct resource_state *resource, cons
 				     json_t *problems)
 {
 	const json_t *reports = json_object_get(status, "nodes");
-	const json_t *primary = primary_node_report(agent, status);
+	const json_t *primary = primary_node_status(agent, status);
 
 	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
 	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))
 		add_problem(problems, "quorum is not confirmed on this node");
 	STATE_EACH_INSTANCE(instance, reports ? resource : NULL)
 		if (instance->running && !strcmp(instance->id, id) &&
-		    !node_report_by_id_or_name(status, xml_child(instance->element, "node")))
+		    !node_status_by_id_or_name(status, xml_child(instance->element, "node")))
 			add_problem(problems, "no status report from %s", instance->node);
 	JSON_EACH(report, reports) {
 		const char *node = json_string_or_empty(report, "node");
@@ -251,7 +251,7 @@ static void add_replication_problems(const struct resource_state *resource, cons
 		if (json_get_bool(report, "stale"))
 			add_problem(problems, "not responding on %s", node);
 		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
-			 !node_report_is_replicating(agent, status, report))
+			 !node_status_is_replicating(agent, status, report))
 			add_problem(problems, "not replicating on %s", node);
 	}
 }

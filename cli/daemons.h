@@ -35,10 +35,10 @@ int daemon_status_read(enum agent_with_daemon agent, const char *resource, struc
 		       json_t **ret_status);
 
 /* Returns the first element of the status's "nodes" with that name, or NULL. */
-const json_t *node_report_by_name(const json_t *status, const char *node);
+const json_t *node_status_by_name(const json_t *status, const char *node);
 
 /* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
-const json_t *primary_node_report(enum agent_with_daemon agent, const json_t *status);
+const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *status);
 
 /*
  * Returns why an element of "nodes" (NULL: the node does not report) is not a working, in-sync replica of the
@@ -48,11 +48,11 @@ const char *daemon_status_replica_problem(enum agent_with_daemon agent, const js
 					  const json_t *node);
 
 /* Returns whether the node receives and applies changes from a primary or source, in sync or not. */
-bool node_report_is_replicating(enum agent_with_daemon agent, const json_t *status,
+bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node);
 
 /* Returns whether an ipvs real server is drained or in maintenance. */
-bool real_server_is_drained(const json_t *server);
+bool real_server_in_drain_or_maint(const json_t *server);
 
 /* Returns whether an ipvs real server can receive new connections and is not a fallback. */
 bool real_server_is_available(const json_t *server);
@@ -68,7 +68,7 @@ void daemon_statuses_query(struct daemon_statuses *statuses, const struct resour
 			   const struct deadline *deadline);
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */
-const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *node);
+const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *node);
 
 /*
  * Returns a new array with one string for each problem that a value of by_instance_id (which may be NULL) reveals

@@ -6,7 +6,6 @@
 
 #include "command/command.h"
 
-/* The exit statuses. */
 enum cli_exit_status {
 	CLI_EXIT_OK = 0,		 /* no problem was found, or the operation succeeded */
 	CLI_EXIT_PROBLEM = 1,		 /* a problem was found, or the operation failed */

@@ -26,7 +26,7 @@ static const char *const param_type_names[] = {
 	[PARAM_SECRET_FILE] = "secret file",
 };
 
-const char *describe_shortdesc(const struct param *param)
+const char *describe_as_shortdesc(const struct param *param)
 {
 	static const char *const deprecated[] = {[PARAM_ALIAS] =
 							 "Deprecated alias of another parameter",
@@ -73,14 +73,14 @@ static void describe_range_bound(const struct param *param, const char *prefix, 
 {
 	static const struct {
 		const char *name;
-		long milliseconds;
+		long ms_per_unit;
 	} units[] = {{"h", 3600000}, {"min", 60000}, {"s", 1000}, {"ms", 1}};
 	size_t i = 0;
 
-	while (value % units[i].milliseconds)
+	while (value % units[i].ms_per_unit)
 		i++;
 	if (param->type == PARAM_DURATION && value)
-		buf_addf(text, "%s%ld%s", prefix, value / units[i].milliseconds, units[i].name);
+		buf_addf(text, "%s%ld%s", prefix, value / units[i].ms_per_unit, units[i].name);
 	else
 		buf_addf(text, "%s%ld", prefix, value);
 }
@@ -126,7 +126,7 @@ void describe_deprecation(const struct param *param, struct buf *text)
 			 strchr(".!?", instead[strlen(instead) - 1]) ? "" : ".");
 }
 
-void describe_longdesc(const struct agent *agent, const struct param *param, struct buf *text)
+void describe_as_longdesc(const struct agent *agent, const struct param *param, struct buf *text)
 {
 	describe_deprecation(param, text);
 	buf_addf(text, " %s ", param->help ?: "");
@@ -134,11 +134,11 @@ void describe_longdesc(const struct agent *agent, const struct param *param, str
 		describe_value_syntax(resolve_alias(agent, param), text);
 }
 
-void describe_manual_entry(const struct agent *agent, const struct param *param, struct buf *text)
+void describe_as_man_entry(const struct agent *agent, const struct param *param, struct buf *text)
 {
 	if (param->support == PARAM_SUPPORTED) {
 		buf_addf(text, "%c%s.", toupper((unsigned char)*param->brief), param->brief + 1);
-		describe_longdesc(agent, param, text);
+		describe_as_longdesc(agent, param, text);
 	} else {
 		describe_deprecation(param, text);
 		buf_addf(text, " %s", param->help ?: "");

@@ -311,7 +311,7 @@ static void print_deprecated_parameters(const struct agent *agent, struct buf *p
 			continue;
 		buf_adds(page, heading);
 		heading = "";
-		describe_manual_entry(agent, p, &text);
+		describe_as_man_entry(agent, p, &text);
 		roff_entry(page, p->name, "", text.data);
 	}
 }
@@ -330,7 +330,7 @@ static void print_parameters(const struct agent *agent, struct buf *page)
 		buf_addf(&remark, "%s%s(", option, *option ? " " : "");
 		describe_type_and_flags(agent, p, &remark);
 		buf_adds(&remark, ")");
-		describe_manual_entry(agent, p, &text);
+		describe_as_man_entry(agent, p, &text);
 		roff_entry(page, p->name, remark.data, text.data);
 	}
 	print_deprecated_parameters(agent, page);

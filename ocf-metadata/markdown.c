@@ -60,7 +60,7 @@ static void print_parameter(const struct agent *agent, const struct param *param
 		buf_addf(&text, ". Command line: %s", option);
 	}
 	buf_adds(&text, ".\n\n");
-	describe_manual_entry(agent, param, &text);
+	describe_as_man_entry(agent, param, &text);
 	markdown_paragraphs(page, text.data);
 }
 
@@ -75,7 +75,7 @@ static void print_deprecated_parameters(const struct agent *agent, struct buf *p
 			continue;
 		buf_addf(page, "%s\n### %s\n", heading, p->name);
 		heading = "";
-		describe_manual_entry(agent, p, &text);
+		describe_as_man_entry(agent, p, &text);
 		markdown_paragraphs(page, text.data);
 	}
 }

@@ -151,10 +151,10 @@ static void add_ocf_parameter(struct xml_builder *builder, xmlNodePtr parent,
 			  "reloadable", target->reloadable ? "1" : "0"));
 
 	add_deprecated_element(builder, node, param);
-	describe_longdesc(builder->agent, param, &text);
+	describe_as_longdesc(builder->agent, param, &text);
 	builder->error = builder->error ?: buf_error(&text);
 	add_description_element(builder, node, "longdesc", text.data);
-	add_description_element(builder, node, "shortdesc", describe_shortdesc(param));
+	add_description_element(builder, node, "shortdesc", describe_as_shortdesc(param));
 	add_content_element(builder, node, target, param->default_value);
 }
 
@@ -214,7 +214,7 @@ static void add_fence_parameter(struct xml_builder *builder, xmlNodePtr parent,
 }
 
 /* Sorts alphabetically, with the names fence_quorate_* last. */
-static int compare_fence_names(const char *one, const char *two)
+static int compare_agent_names(const char *one, const char *two)
 {
 	const int difference =
 		(strstr(one, "_quorate_") != NULL) - (strstr(two, "_quorate_") != NULL);
@@ -223,15 +223,15 @@ static int compare_fence_names(const char *one, const char *two)
 }
 
 /* Finds the variant that sorts next after name. Returns false if there is none. */
-static bool next_variant_by_name(const struct agent *agent, const char *name,
-				 struct agent_variant *ret_next)
+static bool next_variant_in_order(const struct agent *agent, const char *name,
+				  struct agent_variant *ret_next)
 {
 	struct agent_variant variant;
 	bool found = false;
 
 	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++) {
-		if (compare_fence_names(variant.agent.name, name) <= 0 ||
-		    (found && compare_fence_names(variant.agent.name, ret_next->agent.name) >= 0))
+		if (compare_agent_names(variant.agent.name, name) <= 0 ||
+		    (found && compare_agent_names(variant.agent.name, ret_next->agent.name) >= 0))
 			continue;
 		found = agent->get_variant(n, ret_next);
 	}
@@ -246,7 +246,7 @@ static void add_fence_agent(struct xml_builder *builder, xmlNodePtr root)
 	xmlNodePtr list;
 
 	add_xml_attributes(builder, root, XML_ATTRS("name", a->name, "shortdesc", a->brief));
-	for (const char *name = ""; next_variant_by_name(a, name, &link); name = link.agent.name)
+	for (const char *name = ""; next_variant_in_order(a, name, &link); name = link.agent.name)
 		add_xml_element(builder, root, "symlink", NULL,
 				XML_ATTRS("name", link.agent.name, "shortdesc", link.agent.brief));
 	add_description_element(builder, root, "longdesc", a->help);

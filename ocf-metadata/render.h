@@ -34,7 +34,7 @@ void markdown_paragraphs(struct buf *page, const char *text);
 const struct param *resolve_alias(const struct agent *agent, const struct param *param);
 
 /* Returns the phrase for shortdesc. It is valid as long as the table is. */
-const char *describe_shortdesc(const struct param *param);
+const char *describe_as_shortdesc(const struct param *param);
 
 /* Appends the type and the flags, for example "path, required, unique". */
 void describe_type_and_flags(const struct agent *agent, const struct param *param,
@@ -44,7 +44,7 @@ void describe_type_and_flags(const struct agent *agent, const struct param *para
 void describe_deprecation(const struct param *param, struct buf *text);
 
 /* Appends the longdesc: deprecation, description and syntax. Blank lines separate paragraphs. */
-void describe_longdesc(const struct agent *agent, const struct param *param, struct buf *text);
+void describe_as_longdesc(const struct agent *agent, const struct param *param, struct buf *text);
 
 /* Appends the parameter's entry in a man page or reference page. */
-void describe_manual_entry(const struct agent *agent, const struct param *param, struct buf *text);
+void describe_as_man_entry(const struct agent *agent, const struct param *param, struct buf *text);

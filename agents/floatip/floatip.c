@@ -43,7 +43,7 @@
  * Time limit of the API query with which stop confirms that the address is elsewhere, if this node
  * never assigned the address to itself.
  */
-#define STOP_API_QUERY_TIMEOUT_MS 8000
+#define CONFIRM_UNASSIGNED_TIMEOUT_MS 8000
 
 /* State shared by the requests of one action. It borrows the configuration's strings. */
 struct floatip_session {
@@ -283,7 +283,7 @@ static int floatip_metadata_timeout_ms(const struct call *call)
 {
 	if (action_is_either(call, "stop", "demote"))
 		return METADATA_RETRY_UNTIL_DEADLINE;
-	return call->is_probe ? METADATA_SHORT_TIMEOUT_MS : FLOATIP_METADATA_TIMEOUT_MS;
+	return call->is_probe ? METADATA_RETRY_BRIEFLY_MS : FLOATIP_METADATA_TIMEOUT_MS;
 }
 
 static int floatip_session_open(struct floatip_session *f, struct call *call,
@@ -354,7 +354,7 @@ static void floatip_load_owner(const struct call *call, const struct floatip_con
 	observed->api_response_age_ms = -1;
 	if (!space || num_parse(space + 1, 0, now, &when))
 		return;
-	observed->was_assigned_here = strncmp(text, "other ", 6) != 0;
+	observed->assigned_or_requested = strncmp(text, "other ", 6) != 0;
 	if (strncmp(text, "asked ", 6))
 		observed->api_response_age_ms = (now - when) * 1000;
 }
@@ -376,7 +376,7 @@ static bool ignore_deleted_address_error(struct call *call, int result)
  * Returns true if this node is certain that it has not assigned the address to itself since the
  * address was last seen elsewhere.
  */
-static bool floatip_known_not_here(const struct call *call, const struct floatip_config *config)
+static bool known_not_assigned_here(const struct call *call, const struct floatip_config *config)
 {
 	const char *last = floatip_record_get(call, config, RECORD_KEY_IP_OWNER);
 
@@ -392,7 +392,8 @@ static bool floatip_known_not_here(const struct call *call, const struct floatip
  * Returns whether the "unassigned" marker may stand in for the API outside stop and demote: in
  * the rollback of a start or promote, and in a monitor of the stopped resource.
  */
-static bool unassigned_marker_applies(const struct call *call, const struct floatip_config *config)
+static bool can_trust_unassigned_marker(const struct call *call,
+					const struct floatip_config *config)
 {
 	return (action_is_either(call, "start", "promote") ||
 		(!strcmp(call->action, "monitor") && !record_get(&call->run_record, "role"))) &&
@@ -408,22 +409,22 @@ static bool unassigned_marker_applies(const struct call *call, const struct floa
  * A failed stop or demote gets the node fenced. For these actions it therefore returns
  * FLOATIP_NOT_ASSIGNED_HERE instead of an error if the address cannot be on this server: the account has no
  * such address, this node has not moved it here, or no start can have succeeded with these
- * parameters. The same applies if unassigned_marker_applies().
+ * parameters. The same applies if can_trust_unassigned_marker().
  */
 static int floatip_query_owner(struct floatip_session *f, struct call *call,
 			       const struct floatip_config *config, int open_result,
 			       bool expect_ours, enum address_owner *ret_owner)
 {
 	const bool stopping = action_is_either(call, "stop", "demote");
-	const bool stopped = unassigned_marker_applies(call, config);
+	const bool stopped = can_trust_unassigned_marker(call, config);
 	const struct metadata_query *query = &f->cloud.address_api->ip_metadata_query;
 	const struct deadline outer = f->deadline;
-	bool unassigned = stopped || (stopping && floatip_known_not_here(call, config));
+	bool unassigned = stopped || (stopping && known_not_assigned_here(call, config));
 	int r = open_result;
 
 	if (unassigned && address_find_in_metadata_once(&f->cloud, query) != METADATA_LISTS_IP)
-		f->deadline =
-			deadline_in(MIN(deadline_left_ms(&outer) / 3, STOP_API_QUERY_TIMEOUT_MS));
+		f->deadline = deadline_in(
+			MIN(deadline_left_ms(&outer) / 3, CONFIRM_UNASSIGNED_TIMEOUT_MS));
 	if (!r)
 		r = floatip_resolve_ids(f, call, config);
 	if (!r)
@@ -468,7 +469,7 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	 * until traffic arrives again.
 	 */
 	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_NEEDS_REASSIGN &&
-	    observed->was_assigned_here)
+	    observed->assigned_or_requested)
 		return;
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
@@ -478,7 +479,7 @@ static enum role_state role_state_of_assigned_ip(const struct cloud *cloud, stru
 	const struct cloud_address_api *api = cloud->address_api;
 
 	/*
-	 * For start and promote, ROLE_FAILED makes floatip_activate() run, which waits for the
+	 * For start and promote, ROLE_FAILED makes floatip_ensure_active() run, which waits for the
 	 * assignment, repairs it or fails.
 	 */
 	if (action_is_either(call, "start", "promote"))
@@ -492,7 +493,7 @@ static enum role_state role_state_of_assigned_ip(const struct cloud *cloud, stru
 	 * and a failed update at Azure leaves the previous configuration in effect.
 	 */
 	if (cloud->traffic_state == TRAFFIC_BLOCKED || api->shows_change_before_applied)
-		return ROLE_DEGRADED;
+		return ROLE_ACTIVE_DEGRADED;
 	return ROLE_FAILED;
 }
 
@@ -534,7 +535,6 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 	return r == HEALTH_IP_OWNER_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 
-/* Returns whether stop leaves the address assigned until another server takes it over. */
 static bool stop_leaves_ip_assigned(const struct floatip_config *config)
 {
 	return config->stop_mode == FLOATIP_STOP_LEAVE_ASSIGNED ||
@@ -562,15 +562,15 @@ static bool floatip_counts_as_stopped(const struct call *call, const struct floa
  */
 static bool floatip_can_skip_api_query(const struct call *call, const struct floatip_config *config)
 {
-	struct health_observation observed = {.was_assigned_here = false};
+	struct health_observation observed = {.assigned_or_requested = false};
 
-	if (call->host_check_cache == config) /* floatip_release() has succeeded */
+	if (call->agent_cache == config) /* floatip_unassign() has succeeded */
 		return true;
 	floatip_load_owner(call, config, &observed);
-	if (!strcmp(call->action, "demote")) /* floatip_halt() follows */
-		return observed.was_assigned_here && record_get(&call->run_record, "role");
-	/* floatip_activate() follows, or floatip_halt() has just rolled it back */
-	return action_is_either(call, "start", "promote") && !observed.was_assigned_here;
+	if (!strcmp(call->action, "demote")) /* floatip_stop_instance() follows */
+		return observed.assigned_or_requested && record_get(&call->run_record, "role");
+	/* floatip_ensure_active() follows, or floatip_stop_instance() has just rolled it back */
+	return action_is_either(call, "start", "promote") && !observed.assigned_or_requested;
 }
 
 static int floatip_observe(struct call *call, const void *config, void *observation)
@@ -616,11 +616,11 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	return 0;
 }
 
-static int floatip_activate(struct call *call, const void *config)
+static int floatip_ensure_active(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	const bool unassigned = !stop_leaves_ip_assigned(c) && floatip_known_not_here(call, c);
+	const bool unassigned = !stop_leaves_ip_assigned(c) && known_not_assigned_here(call, c);
 	const char *known = floatip_record_get(call, c, RECORD_KEY_IP_OWNER);
 	AUTO_FREE char *before = known ? strdup(known) : NULL;
 	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
@@ -633,7 +633,7 @@ static int floatip_activate(struct call *call, const void *config)
 	if (!r) {
 		floatip_save_owner(call, c, "asked");
 		r = address_acquire(&f.cloud, &call->fault);
-		if (r && unassigned && !f.cloud.assign_request_sent) {
+		if (r && unassigned && !f.cloud.assign_maybe_accepted) {
 			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_IP_OWNER, key),
 					     before);
 			unassigned_marker_create(call, c);
@@ -650,8 +650,8 @@ static int floatip_activate(struct call *call, const void *config)
 }
 
 /* Releases the address and records that. `ours` is set if the last read has shown it here. */
-static int floatip_release(struct floatip_session *f, struct call *call,
-			   const struct floatip_config *config, bool ours)
+static int floatip_unassign(struct floatip_session *f, struct call *call,
+			    const struct floatip_config *config, bool ours)
 {
 	const int r = unassign_with_metadata_fallback(&f->cloud, ours, &call->fault);
 
@@ -666,11 +666,11 @@ static int floatip_release(struct floatip_session *f, struct call *call,
 		unassigned_marker_create(call, config);
 	}
 	call->fault = FAULT_INIT;
-	call->host_check_cache = (void *)config; /* borrowed */
+	call->agent_cache = (void *)config; /* borrowed */
 	return 0;
 }
 
-static int floatip_halt(struct call *call, const void *config)
+static int floatip_stop_instance(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
@@ -685,10 +685,10 @@ static int floatip_halt(struct call *call, const void *config)
 				health_expects_assigned_here(&observed), &owner);
 	if (r)
 		return r < 0 ? r : 0;
-	if (owner == ADDRESS_OURS || !floatip_known_not_here(call, c)) {
-		if (floatip_known_not_here(call, c))
+	if (owner == ADDRESS_OURS || !known_not_assigned_here(call, c)) {
+		if (known_not_assigned_here(call, c))
 			floatip_save_owner(call, c, "ours");
-		r = floatip_release(&f, call, c, owner == ADDRESS_OURS);
+		r = floatip_unassign(&f, call, c, owner == ADDRESS_OURS);
 	} else {
 		floatip_save_owner(call, c, "other");
 	}
@@ -702,7 +702,7 @@ static int floatip_halt(struct call *call, const void *config)
  * Starting as a standby verifies the credentials and this server's IDs, so that errors appear before a
  * promotion.
  */
-static int floatip_make_standby(struct call *call, const void *config)
+static int floatip_ensure_standby(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
@@ -710,7 +710,7 @@ static int floatip_make_standby(struct call *call, const void *config)
 	int r;
 
 	if (action_is_either(call, "demote", "promote"))
-		return floatip_halt(call, config);
+		return floatip_stop_instance(call, config);
 	r = floatip_session_open(&f, call, c);
 	if (!r)
 		r = floatip_resolve_ids(&f, call, c);
@@ -720,7 +720,7 @@ static int floatip_make_standby(struct call *call, const void *config)
 		return r;
 	floatip_save_owner(call, c, owner == ADDRESS_OURS ? "ours" : "other");
 	return owner == ADDRESS_OURS && !stop_leaves_ip_assigned(c) ?
-		       floatip_release(&f, call, c, true) :
+		       floatip_unassign(&f, call, c, true) :
 		       0;
 }
 
@@ -739,9 +739,9 @@ static int floatip_check_host(struct call *call, const void *config)
 
 static const struct role_ops floatip_role_ops = {
 	.observe = floatip_observe,
-	.activate = floatip_activate,
-	.make_standby = floatip_make_standby,
-	.halt = floatip_halt,
+	.ensure_active = floatip_ensure_active,
+	.ensure_standby = floatip_ensure_standby,
+	.stop_instance = floatip_stop_instance,
 };
 
 static const struct action floatip_actions[] = {

@@ -5,7 +5,7 @@
 bool health_needs_api_query(const struct health_observation *observed, long long interval_ms)
 {
 	if (observed->metadata_result != METADATA_INCONCLUSIVE &&
-	    (observed->metadata_result == METADATA_LISTS_IP) != observed->was_assigned_here)
+	    (observed->metadata_result == METADATA_LISTS_IP) != observed->assigned_or_requested)
 		return true;
 	return observed->api_response_age_ms < 0 || observed->api_response_age_ms >= interval_ms;
 }
@@ -14,13 +14,13 @@ bool health_expects_assigned_here(const struct health_observation *observed)
 {
 	if (observed->metadata_result != METADATA_INCONCLUSIVE)
 		return observed->metadata_result == METADATA_LISTS_IP;
-	return observed->was_assigned_here;
+	return observed->assigned_or_requested;
 }
 
 int floatip_decide_role_state(const struct health_observation *observed, enum role_state *ret_state)
 {
 	if (observed->api_result == HEALTH_API_NOT_QUERIED)
-		*ret_state = observed->was_assigned_here ? ROLE_ACTIVE : ROLE_ABSENT;
+		*ret_state = observed->assigned_or_requested ? ROLE_ACTIVE : ROLE_ABSENT;
 	else if (observed->api_result != HEALTH_API_FAILED)
 		*ret_state = observed->api_result == HEALTH_API_ASSIGNED_HERE ? ROLE_ACTIVE :
 										ROLE_ABSENT;
@@ -28,7 +28,7 @@ int floatip_decide_role_state(const struct health_observation *observed, enum ro
 		*ret_state = ROLE_ACTIVE;
 	else if (observed->api_grace_ms && observed->api_response_age_ms >= 0 &&
 		 observed->api_response_age_ms <= observed->api_grace_ms)
-		*ret_state = observed->was_assigned_here ? ROLE_DEGRADED : ROLE_ABSENT;
+		*ret_state = observed->assigned_or_requested ? ROLE_ACTIVE_DEGRADED : ROLE_ABSENT;
 	else
 		return HEALTH_IP_OWNER_UNKNOWN;
 	return 0;

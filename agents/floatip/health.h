@@ -20,7 +20,7 @@ struct health_observation {
 	enum metadata_ip_presence metadata_result;
 	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
-	bool was_assigned_here;
+	bool assigned_or_requested;
 	long long api_response_age_ms; /* -1 if there was no response */
 	long long api_grace_ms;
 };
@@ -33,14 +33,14 @@ bool health_needs_api_query(const struct health_observation *observed, long long
 
 /*
  * Returns whether the address is expected to be assigned to this server, according to the metadata
- * service or, if that gives no answer, to observed->was_assigned_here.
+ * service or, if that gives no answer, to observed->assigned_or_requested.
  */
 bool health_expects_assigned_here(const struct health_observation *observed);
 
 #define HEALTH_IP_OWNER_UNKNOWN 1 /* the API has been failing for longer than api_grace */
 
 /*
- * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_DEGRADED (the API is failing, but its last
+ * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_ACTIVE_DEGRADED (the API is failing, but its last
  * response is within api_grace); or HEALTH_IP_OWNER_UNKNOWN. An API failure never turns an active address
  * into ROLE_ABSENT.
  */

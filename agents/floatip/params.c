@@ -296,7 +296,7 @@ const struct cloud_address_api *floatip_address_api(const struct floatip_config 
 
 const char *floatip_interface(const struct floatip_config *config)
 {
-	return config->interface ?: floatip_address_api(config)->default_interface;
+	return config->interface ?: floatip_address_api(config)->default_host_interface;
 }
 
 const struct cloud_provider *floatip_provider(const struct floatip_config *config)

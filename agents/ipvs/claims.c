@@ -17,7 +17,7 @@
 #include "ocf/record.h"
 #include "ocf/siblings.h"
 
-#define KERNEL_CLAIMS_LOCK_FILE "ipvs.lock"
+#define KERNEL_STATE_LOCK_FILE "ipvs.lock"
 
 static void read_configured_ipvs_timeouts(const struct ipvs_config *config,
 					  const struct record *record, long ret_seconds[3])
@@ -45,12 +45,12 @@ static void read_configured_ipvs_timeouts(const struct ipvs_config *config,
 	}
 }
 
-struct kernel_claim kernel_claim_from_params(const struct ipvs_config *config,
+struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 					     const struct record *record, bool active)
 {
 	const long sysctls[] = {config->ip_forward, config->expire_nodest_conn,
 				config->expire_quiescent_template, config->conn_reuse_mode};
-	struct kernel_claim claim = {
+	struct kernel_needs claim = {
 		.role_is_active = active,
 		.ignores_quorum = config->no_quorum != 0,
 		.sync_daemon = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
@@ -71,7 +71,7 @@ struct kernel_claim kernel_claim_from_params(const struct ipvs_config *config,
 	return claim;
 }
 
-int kernel_claim_store(const struct kernel_claim *claim, struct record *record)
+int kernel_needs_store(const struct kernel_needs *claim, struct record *record)
 {
 	const char *role = !claim ? NULL : claim->role_is_active ? "active" : "standby";
 	char timeouts[72];
@@ -89,14 +89,14 @@ int kernel_claim_store(const struct kernel_claim *claim, struct record *record)
 			      claim && claim->sync_daemon.interface[0] ? "yes" : NULL);
 }
 
-int kernel_claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
-		       struct fault *fault)
+int kernel_state_lock(const char *path, const struct deadline *deadline, int *ret_fd,
+		      struct fault *fault)
 {
 	const char *slash = strrchr(path, '/');
 	char lock[PATH_MAX];
 	int r;
 
-	(void)snprintf(lock, sizeof(lock), "%.*s" KERNEL_CLAIMS_LOCK_FILE,
+	(void)snprintf(lock, sizeof(lock), "%.*s" KERNEL_STATE_LOCK_FILE,
 		       slash ? (int)(slash + 1 - path) : 0, path);
 	r = lockfile_take(lock, deadline, ret_fd);
 	if (r == -ETIMEDOUT)
@@ -115,50 +115,50 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-static void kernel_claims_add_resource(struct kernel_claims *claims, const struct agent *agent,
-				       const struct sibling_resource *sibling)
+static void append_needs_of_resource(struct kernel_needs_list *claims, const struct agent *agent,
+				     const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = record_load(&record, sibling->file_path) ?
 				   NULL :
 				   record_get(&record, RECORD_KEY_IPVS_ROLE);
-	struct kernel_claim *claim = &claims->items[claims->count];
+	struct kernel_needs *claim = &claims->items[claims->count];
 	void *config = NULL;
 
 	if (!role || (params_read(agent, lookup_recorded_param, &record, &config, NULL) &&
 		      params_read_valid_subset(agent, lookup_recorded_param, &record, &config)))
 		return;
-	*claim = kernel_claim_from_params(config, &record, !strcmp(role, "active"));
+	*claim = kernel_needs_from_params(config, &record, !strcmp(role, "active"));
 	(void)STR_CONCAT(claim->resource_name, sibling->name);
 	claims->count++;
 	params_release(agent, config);
 }
 
-int kernel_claims_read_others(const struct agent *agent, const char *record_path,
-			      struct kernel_claims *ret_claims, struct fault *fault)
+int kernel_needs_read_others(const struct agent *agent, const char *record_path,
+			     struct kernel_needs_list *ret_claims, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const int r = sibling_files_list(record_path, &records, fault);
 
-	*ret_claims = KERNEL_CLAIMS_INIT;
+	*ret_claims = KERNEL_NEEDS_LIST_INIT;
 	if (r || !records.count)
 		return r;
 	ret_claims->items = calloc(records.count, sizeof(*ret_claims->items));
 	if (!ret_claims->items)
 		return fault_no_memory(fault);
 	for (size_t i = 0; i < records.count; i++)
-		kernel_claims_add_resource(ret_claims, agent, &records.items[i]);
+		append_needs_of_resource(ret_claims, agent, &records.items[i]);
 	return 0;
 }
 
-void kernel_claims_release(struct kernel_claims *claims)
+void kernel_needs_list_release(struct kernel_needs_list *claims)
 {
 	free(claims->items);
-	*claims = KERNEL_CLAIMS_INIT;
+	*claims = KERNEL_NEEDS_LIST_INIT;
 }
 
-int read_other_resources_services(const char *table_path, const struct ipvs_table *needed,
-				  struct ipvs_table *foreign, struct fault *fault)
+int check_service_conflicts(const char *table_path, const struct ipvs_table *needed,
+			    struct ipvs_table *foreign, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources tables = SIBLING_RESOURCES_INIT;
 	char text[IPVS_KEY_TEXT_MAX];

@@ -4,7 +4,7 @@
  *
  * Claims are read from the files that every resource keeps in the run directory: its run record
  * (ipvs-NAME.state) and its list of virtual services (ipvs-NAME.table). There is no separate
- * counter that could get out of sync. Hold kernel_claims_lock() while changing a claim or the state that
+ * counter that could get out of sync. Hold kernel_state_lock() while changing a claim or the state that
  * it covers.
  */
 #pragma once
@@ -33,7 +33,7 @@ struct record;
 /* set while the resource uses the sync daemon of its role */
 #define RECORD_KEY_USES_SYNC_DAEMON "sync"
 
-#define CLAIM_RESOURCE_NAME_MAX 64
+#define IPVS_RESOURCE_NAME_MAX 64
 #define SETTING_ANY_VALUE (-1L)
 
 enum kernel_setting_id {
@@ -47,8 +47,8 @@ enum kernel_setting_id {
 	KERNEL_SETTING_COUNT
 };
 
-struct kernel_claim {
-	char resource_name[CLAIM_RESOURCE_NAME_MAX]; /* for messages */
+struct kernel_needs {
+	char resource_name[IPVS_RESOURCE_NAME_MAX]; /* for messages */
 	bool role_is_active;
 	bool ignores_quorum;
 	/* SETTING_ANY_VALUE if the resource accepts any value */
@@ -57,40 +57,40 @@ struct kernel_claim {
 	struct ipvs_sync_daemon sync_daemon;
 };
 
-struct kernel_claims {
-	struct kernel_claim *items; /* owned */
+struct kernel_needs_list {
+	struct kernel_needs *items; /* owned */
 	size_t count;
 };
 
-#define KERNEL_CLAIMS_INIT ((struct kernel_claims){.items = NULL})
+#define KERNEL_NEEDS_LIST_INIT ((struct kernel_needs_list){.items = NULL})
 
 /*
  * Builds a claim from a resource's parameters. The timeouts come from the run record if `record` is
  * not NULL and contains them, and otherwise from the parameters and the configuration file.
  */
-struct kernel_claim kernel_claim_from_params(const struct ipvs_config *config,
+struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 					     const struct record *record, bool active);
 
 /* Removes the claim from the run record if `claim` is NULL. Returns 0 or -ENOMEM. */
-int kernel_claim_store(const struct kernel_claim *claim, struct record *record);
+int kernel_needs_store(const struct kernel_needs *claim, struct record *record);
 
 /*
  * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
  * with a descriptor whose closing releases the lock, or -errno with the fault set.
  */
-int kernel_claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
-		       struct fault *fault);
+int kernel_state_lock(const char *path, const struct deadline *deadline, int *ret_fd,
+		      struct fault *fault);
 
 /* Reads the claims of all other resources. Returns 0, or -errno with the fault set. */
-int kernel_claims_read_others(const struct agent *agent, const char *record_path,
-			      struct kernel_claims *ret_claims, struct fault *fault);
-void kernel_claims_release(struct kernel_claims *claims);
+int kernel_needs_read_others(const struct agent *agent, const char *record_path,
+			     struct kernel_needs_list *ret_claims, struct fault *fault);
+void kernel_needs_list_release(struct kernel_needs_list *claims);
 
 /*
  * Appends the virtual services of the other resources to `foreign`, unless that is NULL. Returns 0,
  * or -errno with the fault set: -EBUSY if one of them is in `needed`.
  */
-int read_other_resources_services(const char *table_path, const struct ipvs_table *needed,
-				  struct ipvs_table *foreign, struct fault *fault);
+int check_service_conflicts(const char *table_path, const struct ipvs_table *needed,
+			    struct ipvs_table *foreign, struct fault *fault);
 
-#define AUTO_KERNEL_CLAIMS CLEANUP(kernel_claims_release)
+#define AUTO_KERNEL_NEEDS_LIST CLEANUP(kernel_needs_list_release)

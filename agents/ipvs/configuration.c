@@ -135,8 +135,8 @@ static int parse_server_option(const struct config_reader *at, const char *name,
 	return 0;
 }
 
-static int parse_server_argument(const struct config_reader *at, const char *word,
-				 struct lb_server *server, struct lb_check *check)
+static int parse_server_spec_word(const struct config_reader *at, const char *word,
+				  struct lb_server *server, struct lb_check *check)
 {
 	const char *equals = strchr(word, '=');
 	char name[32];
@@ -158,12 +158,12 @@ static int parse_server_argument(const struct config_reader *at, const char *wor
 }
 
 /* Parses "ADDRESS[:PORT] [masq|gate|ipip|gue|gre] [WEIGHT] [NAME=VALUE...]". */
-static int parse_server_entry(const struct config_reader *at, const struct ipvs_config *c,
-			      const char *text, struct lb_service *service,
-			      const struct lb_check *check, bool fallback)
+static int parse_server_spec(const struct config_reader *at, const struct ipvs_config *c,
+			     const char *text, struct lb_service *service,
+			     const struct lb_check *check, bool fallback)
 {
 	struct lb_server *server;
-	const char *const *words = pool_split_words(at->lb_config, text);
+	const char *const *words = pool_split_shell_words(at->lb_config, text);
 	struct lb_check server_check = *check;
 	int r;
 
@@ -177,7 +177,7 @@ static int parse_server_entry(const struct config_reader *at, const struct ipvs_
 	server->needs_rise_at_start = c->alpha && !fallback;
 	r = reader_parse_server(at, words[0], service->ipvs.key.protocol, server);
 	for (words++; !r && *words; words++)
-		r = parse_server_argument(at, *words, server, &server_check);
+		r = parse_server_spec_word(at, *words, server, &server_check);
 	if (r || fallback || server_check.kind == CHECK_ON)
 		return r;
 	r = add_check_url_from_params(at, c, &server_check);
@@ -198,7 +198,7 @@ static int parse_server_list(struct config_reader *at, const struct ipvs_config 
 		if (!entry)
 			return -ENOMEM;
 		if (entry[strspn(entry, " \t")])
-			r = parse_server_entry(at, c, entry, service, check, fallback);
+			r = parse_server_spec(at, c, entry, service, check, fallback);
 		text += length + (text[length] != '\0');
 	}
 	return r;
@@ -207,7 +207,7 @@ static int parse_server_list(struct config_reader *at, const struct ipvs_config 
 /* Parses a scheduler name with optional flags, for example "mh mh-port mh-fallback ops". */
 static int parse_scheduler(struct config_reader *at, const char *text, struct ipvs_service *service)
 {
-	const char *const *words = pool_split_words(at->lb_config, text);
+	const char *const *words = pool_split_shell_words(at->lb_config, text);
 
 	at->param_name = "scheduler";
 	if (!words)
@@ -260,7 +260,7 @@ static int add_service_for_port(struct config_reader *at, const struct ipvs_conf
 	service->ipvs.key.port = port;
 	service->quorum_weight = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
-	service->withdraw_below_quorum = c->withdraw;
+	service->remove_below_quorum = c->withdraw;
 	service->balance_mode = (enum lb_balance_mode)c->balance;
 	service->slow_start_ms = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);
@@ -318,9 +318,9 @@ static int parse_server_node_mappings(const struct config_reader *at, const char
 			return reader_error(at, "invalid entry '%.*s': expected ADDRESS=NODE",
 					    length < 60 ? (int)length : 60, text);
 		address = pool_strndup(lb_config, text, (size_t)(equals - text));
-		node.node_name =
+		node.node_name_or_id =
 			pool_strndup(lb_config, equals + 1, length - (size_t)(equals + 1 - text));
-		if (!address || !node.node_name)
+		if (!address || !node.node_name_or_id)
 			return -ENOMEM;
 		if (reader_parse_address(at, address, &node.server_address))
 			return -EINVAL;
@@ -340,8 +340,8 @@ static int apply_common_params(const struct ipvs_config *config, struct config_r
 
 	lb_config->ignores_node_loss = !config->membership;
 	lb_config->ignores_cluster_quorum = config->no_quorum != 0;
-	lb_config->expire_quiescent_template_is_set = config->expire_quiescent_template !=
-						      PARAM_UNSET;
+	lb_config->expire_quiescent_template_given = config->expire_quiescent_template !=
+						     PARAM_UNSET;
 	lb_config->drain_timeout_s = config->drain_limit / 1000;
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		lb_config->services[i].notify_on_stop |= config->omega;

@@ -13,7 +13,7 @@ struct fault;
 #define DAEMON_NEVER_RESTARTED (-1LL)
 #define DAEMON_RESTART_WINDOW_S 300 /* a second daemon failure within it fails the resource */
 
-struct health_facts {
+struct health_inputs {
 	enum daemon_ctl_state daemon_state;
 	/* why the daemon does not answer; after a restart, why it did not answer before */
 	const char *daemon_down_reason;
@@ -40,22 +40,22 @@ struct health_facts {
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
 	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */
 	long down_server_count, server_count;
-	bool is_probe_action; /* a Pacemaker probe must not start a daemon */
-	bool was_started;     /* the resource's run record shows that it was started */
-	bool role_is_active;  /* the role in the run record is active, not standby */
+	bool is_probe_action;  /* a Pacemaker probe must not start a daemon */
+	bool resource_started; /* the resource's run record shows that it was started */
+	bool role_is_active;   /* the role in the run record is active, not standby */
 };
 
 /*
  * Returns whether a monitor has to restart the daemon: it is dead or unresponsive, and its services
  * are still in the kernel.
  */
-bool health_should_restart_daemon(const struct health_facts *facts);
+bool health_should_restart_daemon(const struct health_inputs *facts);
 
-bool health_should_restart_sync(const struct health_facts *facts);
+bool health_should_restart_sync(const struct health_inputs *facts);
 
-bool health_should_restore_setting(const struct health_facts *facts);
+bool health_should_restore_setting(const struct health_inputs *facts);
 
-bool health_needs_repair(const struct health_facts *facts);
+bool health_needs_repair(const struct health_inputs *facts);
 
 /* Returns the resource's state. The fault is set if there is a problem to report. */
-enum role_state health_decide_role_state(const struct health_facts *facts, struct fault *fault);
+enum role_state health_decide_role_state(const struct health_inputs *facts, struct fault *fault);

@@ -60,15 +60,15 @@ struct ipvs_paths {
 struct ipvs_repairs {
 	bool repair_attempted, daemon_restarted, table_repaired, conn_sync_restarted;
 	size_t table_diff_count;
-	char first_table_diff[IPVS_CHANGE_TEXT_MAX], conn_sync_problem[IPVS_CHANGE_TEXT_MAX];
+	char first_table_diff[IPVS_MISMATCH_TEXT_MAX], conn_sync_problem[IPVS_MISMATCH_TEXT_MAX];
 	struct fault daemon_restart_error, conn_sync_restart_error;
 	struct fault kernel_setting_diff; /* describes the sysctl or timeout that differed */
 };
 
 /* What a monitor has observed: the input for health_decide_role_state(), and the buffers for its strings. */
 struct ipvs_observation {
-	struct health_facts facts;
-	char first_table_diff[IPVS_CHANGE_TEXT_MAX], conn_sync_problem[IPVS_CHANGE_TEXT_MAX];
+	struct health_inputs health;
+	char first_table_diff[IPVS_MISMATCH_TEXT_MAX], conn_sync_problem[IPVS_MISMATCH_TEXT_MAX];
 	struct fault daemon_fault, kernel_setting_diff;
 	struct buf daemon_reply, unresponsive_service;
 	struct ipvs_repairs repairs;
@@ -102,7 +102,7 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
  * it reads into `have`. Those are the services in the daemon's file at `path` or in the
  * configuration, except those that another resource owns. Returns 0, or -errno with the fault set.
  */
-static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
+static int ipvs_plan_service_removal(struct call *call, struct ipvs_socket *ipvs,
 				     const struct ipvs_config *config, const char *path,
 				     struct ipvs_table *have, struct ipvs_changes *ret_removals)
 {
@@ -110,7 +110,7 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	int r = read_other_resources_services(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
+	int r = check_service_conflicts(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
 
 	/*
 	 * Read both the daemon's file and the configuration, so that all services are found even if
@@ -126,7 +126,7 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
 		r = ipvs_table_add(&listed, &lb_config.services[i].ipvs) ? 0 : -ENOMEM;
 	if (!r)
-		r = ipvs_table_add_missing_services(&owned, &listed, &foreign);
+		r = ipvs_table_add_services_except(&owned, &listed, &foreign);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, have);
 	if (!r)
@@ -138,7 +138,7 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
 
 /* Reads the daemon's answer to "monitor" (ipvs/director/director.h). */
 static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
-			     struct health_facts *facts, struct buf *answer)
+			     struct health_inputs *facts, struct buf *answer)
 {
 	char *line, *next;
 	int r;
@@ -171,7 +171,7 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
  * so that a real server that hangs cannot make the monitor time out.
  */
 static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths,
-			       struct health_facts *facts, struct buf *answer)
+			       struct health_inputs *facts, struct buf *answer)
 {
 	const struct deadline limit =
 		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
@@ -238,12 +238,12 @@ static bool ipvs_repair_table(const struct call *call, const struct ipvs_paths *
 			      NULL);
 }
 
-static int ipvs_observe_running(struct call *call, const void *config, struct ipvs *ipvs,
-				const struct ipvs_paths *paths, struct ipvs_observation *findings)
+static int observe_with_daemon(struct call *call, const void *config, struct ipvs_socket *ipvs,
+			       const struct ipvs_paths *paths, struct ipvs_observation *findings)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, want = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	struct health_facts *facts = &findings->facts;
+	struct health_inputs *facts = &findings->health;
 	int r = ipvs_query_health(call, paths, facts, &findings->daemon_reply);
 
 	/*
@@ -260,7 +260,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	facts->table_diff_count = changes.count;
 	if (changes.count)
 		facts->first_table_diff =
-			ipvs_change_text(&changes.items[0], findings->first_table_diff);
+			ipvs_mismatch_text(&changes.items[0], findings->first_table_diff);
 	if (!r)
 		r = shared_kernel_state_check(call, ipvs, config, findings->conn_sync_problem,
 					      &findings->kernel_setting_diff);
@@ -283,7 +283,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	return r;
 }
 
-static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_repairs *repairs)
+static void add_repairs_to_health(struct health_inputs *facts, const struct ipvs_repairs *repairs)
 {
 	facts->daemon_restarted = repairs->daemon_restarted;
 	if (repairs->daemon_restart_error.kind)
@@ -308,9 +308,9 @@ static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_r
 
 static int ipvs_observe(struct call *call, const void *config, void *observation)
 {
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct ipvs_observation *findings = observation;
-	struct health_facts *facts = &findings->facts;
+	struct health_inputs *facts = &findings->health;
 	/*
 	 * Wait for a quarter of the remaining time, or a sixteenth if this daemon process has
 	 * already failed to answer during this action.
@@ -329,13 +329,13 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		return r;
 	ipvs_release_observation(findings);
 	findings->conn_sync_problem[0] = '\0';
-	*facts = (struct health_facts){.daemon_state =
-					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
-				       .daemon_down_reason = findings->daemon_fault.reason,
-				       .seconds_since_restart = DAEMON_NEVER_RESTARTED,
-				       .is_probe_action = call->is_probe,
-				       .was_started = record_get(&call->run_record, "role"),
-				       .role_is_active = recorded_role_is_active(call)};
+	*facts = (struct health_inputs){.daemon_state = daemon_ctl_ping(&paths.daemon_ctl, &timeout,
+									&fault),
+					.daemon_down_reason = findings->daemon_fault.reason,
+					.seconds_since_restart = DAEMON_NEVER_RESTARTED,
+					.is_probe_action = call->is_probe,
+					.resource_started = record_get(&call->run_record, "role"),
+					.role_is_active = recorded_role_is_active(call)};
 	if (!record_get_number(&call->run_record, RECORD_KEY_RESTARTED_AT, 0, now, &restarted_at))
 		facts->seconds_since_restart = now - restarted_at;
 	if (!findings->daemon_fault.kind)
@@ -354,19 +354,19 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 					      &removals);
 		facts->services_in_kernel = removals.count;
 	} else if (!r) {
-		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
+		r = observe_with_daemon(call, config, &ipvs, &paths, findings);
 	}
-	add_repairs_to_facts(facts, &findings->repairs);
+	add_repairs_to_health(facts, &findings->repairs);
 	return r;
 }
 
-static struct role_decision ipvs_decide(const void *config, const void *observation,
-					struct fault *fault)
+static struct state_decision ipvs_decide_state(const void *config, const void *observation,
+					       struct fault *fault)
 {
-	const struct health_facts *facts = &((const struct ipvs_observation *)observation)->facts;
+	const struct health_inputs *facts = &((const struct ipvs_observation *)observation)->health;
 
-	return (struct role_decision){.state = health_decide_role_state(facts, fault),
-				      .needs_repair = health_needs_repair(facts)};
+	return (struct state_decision){.state = health_decide_role_state(facts, fault),
+				       .needs_repair = health_needs_repair(facts)};
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
@@ -374,8 +374,9 @@ static int ipvs_promotion_score(struct call *call, const void *config, enum role
 {
 	const struct deadline limit =
 		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 4);
-	const int score = state == ROLE_ACTIVE || state == ROLE_DEGRADED ? IPVS_SCORE_ACTIVE :
-									   IPVS_SCORE_STANDBY;
+	const int score = state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
+				  IPVS_SCORE_ACTIVE :
+				  IPVS_SCORE_STANDBY;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct ipvs_paths paths;
 
@@ -392,8 +393,8 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 	struct fault fault = FAULT_INIT;
 	char now[24];
 
-	if (daemon_ctl_start(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix, &call->deadline,
-			     &fault)) {
+	if (daemon_ctl_ensure_running(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix,
+				      &call->deadline, &fault)) {
 		findings->repairs.daemon_restart_error = fault;
 		return 0;
 	}
@@ -409,22 +410,22 @@ static int ipvs_repair_settings_and_sync(struct call *call, const void *config,
 					 const struct ipvs_paths *paths,
 					 struct ipvs_observation *findings)
 {
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct ipvs_repairs *repairs = &findings->repairs;
 	struct fault fault = FAULT_INIT;
 	const int r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 
-	if (!r && health_should_restore_setting(&findings->facts)) {
+	if (!r && health_should_restore_setting(&findings->health)) {
 		repairs->kernel_setting_diff = findings->kernel_setting_diff;
-		if (kernel_settings_restore(call, &ipvs, config, &fault))
+		if (kernel_settings_reapply(call, &ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
 		ipvs_enable_forwarding(call, config, paths);
 	}
-	if (r || !health_should_restart_sync(&findings->facts))
+	if (r || !health_should_restart_sync(&findings->health))
 		return r;
 	memcpy(repairs->conn_sync_problem, findings->conn_sync_problem,
 	       sizeof(repairs->conn_sync_problem));
-	repairs->conn_sync_restarted = !sync_daemon_start_or_pause(
+	repairs->conn_sync_restarted = !sync_daemon_start_or_stop(
 		call, &ipvs, config, false, &repairs->conn_sync_restart_error);
 	return 0;
 }
@@ -433,11 +434,11 @@ static int ipvs_repair_settings_and_sync(struct call *call, const void *config,
  * Repairs the daemon, the table and the settings while the resource keeps running. Pacemaker would
  * restart the resource instead, which removes the services and drops every connection.
  */
-static int ipvs_reconcile(struct call *call, const void *config, void *observation)
+static int ipvs_repair(struct call *call, const void *config, void *observation)
 {
 	struct ipvs_observation *findings = observation;
 	struct ipvs_repairs *repairs = &findings->repairs;
-	const struct health_facts *facts = &findings->facts;
+	const struct health_inputs *facts = &findings->health;
 	struct ipvs_paths paths;
 	int r = ipvs_make_paths(call, &paths);
 
@@ -482,7 +483,7 @@ static int ipvs_require_quorum(struct call *call, const struct ipvs_config *conf
 static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bool active)
 {
 	struct fault fault = FAULT_INIT;
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct ipvs_paths paths;
 	int r = ipvs_make_paths(call, &paths);
 
@@ -491,8 +492,8 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	if (!r)
 		r = shared_kernel_state_claim(call, &ipvs, config, active);
 	if (!r) /* the kernel keeps its table while the daemon is replaced */
-		r = daemon_ctl_start(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
-				     &call->deadline, &call->fault);
+		r = daemon_ctl_ensure_running(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
+					      &call->deadline, &call->fault);
 	if (r)
 		return r;
 	/*
@@ -503,20 +504,20 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 		(void)ipvs_repair_table(call, &paths);
 	ipvs_enable_forwarding(call, config, &paths);
 	/* The services work without sync, and its interface may appear later; monitors retry. */
-	if (sync_daemon_start_or_pause(call, &ipvs, config, false, &fault))
+	if (sync_daemon_start_or_stop(call, &ipvs, config, false, &fault))
 		log_line(&call->log, LOG_WARNING, "connections are not synchronized: %s",
 			 fault.reason);
 	return 0;
 }
 
-static int ipvs_activate(struct call *call, const void *config)
+static int ipvs_ensure_active(struct call *call, const void *config)
 {
 	const int r = ipvs_require_quorum(call, config);
 
 	return r ? r : ipvs_set_role(call, config, true);
 }
 
-static int ipvs_make_standby(struct call *call, const void *config)
+static int ipvs_ensure_standby(struct call *call, const void *config)
 {
 	return ipvs_set_role(call, config, false);
 }
@@ -538,7 +539,7 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
  * Continues even if the claims lock cannot be taken, because a failed stop would get the node
  * fenced.
  */
-static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
+static int ipvs_clean_up_kernel(struct call *call, struct ipvs_socket *ipvs,
 				const struct ipvs_config *config, const struct ipvs_paths *paths)
 {
 	const struct deadline timeout =
@@ -549,7 +550,7 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 	AUTO_CLOSE int lock = -1;
 	int r;
 
-	if (kernel_claims_lock(paths->owned_services_file, &timeout, &lock, &fault))
+	if (kernel_state_lock(paths->owned_services_file, &timeout, &lock, &fault))
 		log_line(
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
@@ -565,9 +566,9 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 	return r;
 }
 
-static int ipvs_halt(struct call *call, const void *config)
+static int ipvs_stop_instance(struct call *call, const void *config)
 {
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct fault fault = call->fault;
 	struct ipvs_paths paths;
 	int r = ipvs_make_paths(call, &paths);
@@ -607,7 +608,7 @@ static int ipvs_check_sync_interface(struct call *call, const struct ipvs_config
  * Returns whether the server has a client certificate, and warns about its unreadable files. These
  * only degrade the resource. The daemon also checks the files' contents.
  */
-static bool warn_if_cert_unreadable(struct call *call, const struct lb_server *server)
+static bool find_and_check_client_cert(struct call *call, const struct lb_server *server)
 {
 	for (size_t n = 0; n < server->check_count; n++) {
 		const struct lb_check *check = server->checks[n];
@@ -635,7 +636,7 @@ static int ipvs_check_config(struct call *call, const struct ipvs_config *config
 		log_line(&call->log, LOG_INFO, "%s", lb_config.warnings[i]);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
 		for (size_t n = 0; n < lb_config.services[i].server_count; n++)
-			if (warn_if_cert_unreadable(call, &lb_config.services[i].servers[n]))
+			if (find_and_check_client_cert(call, &lb_config.services[i].servers[n]))
 				return 0; /* all checks share one SSL block */
 	return r;
 }
@@ -649,7 +650,7 @@ static int ipvs_check_config_file(struct call *call, const void *config)
 
 static int ipvs_check_host(struct call *call, const void *config)
 {
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	int r = ipvs_check_config(call, config);
 
 	if (!r && !strcmp(call->action, "validate-all"))
@@ -662,9 +663,9 @@ static int ipvs_check_host(struct call *call, const void *config)
  * their names and the sync interface. The daemon checks the configuration, because the agent cannot
  * load certificates or regular expressions. Returns 0 or -errno.
  */
-static int ipvs_check_prerequisites(struct call *call, const void *config)
+static int ipvs_check_ready_to_start(struct call *call, const void *config)
 {
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	struct ipvs_paths paths;
 	const char *const argv[] = {program, "check", paths.path_prefix, NULL};
@@ -690,14 +691,14 @@ static const struct role_ops ipvs_role_ops = {
 	.observation_size = sizeof(struct ipvs_observation),
 	.release_observation = ipvs_release_observation,
 	.observe = ipvs_observe,
-	.decide = ipvs_decide,
-	.reconcile = ipvs_reconcile,
-	.activate = ipvs_activate,
-	.make_standby = ipvs_make_standby,
-	.halt = ipvs_halt,
+	.decide_state = ipvs_decide_state,
+	.repair = ipvs_repair,
+	.ensure_active = ipvs_ensure_active,
+	.ensure_standby = ipvs_ensure_standby,
+	.stop_instance = ipvs_stop_instance,
 	.reload = ipvs_reload,
 	.promotion_score = ipvs_promotion_score,
-	.check_ready = ipvs_check_prerequisites,
+	.check_ready = ipvs_check_ready_to_start,
 };
 
 static const struct action ipvs_actions[] = {

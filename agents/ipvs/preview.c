@@ -62,13 +62,13 @@ void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text)
 	ipvsadm_print_service_key(&service->key, text);
 	buf_addf(text, " -s %s", service->scheduler);
 	if (service->flags & IP_VS_SVC_F_PERSISTENT) {
-		const struct in_addr mask = {.s_addr = htonl(~service->persistence_host_mask)};
+		const struct in_addr mask = {.s_addr = htonl(~service->persistence_wildcard_mask)};
 		char name[INET_ADDRSTRLEN];
 
 		buf_addf(text, " -p %u", service->persistence_timeout_s);
-		if (service->persistence_host_mask && service->key.family == AF_INET6)
-			buf_addf(text, " -M %u", 128 - service->persistence_host_mask);
-		else if (service->persistence_host_mask)
+		if (service->persistence_wildcard_mask && service->key.family == AF_INET6)
+			buf_addf(text, " -M %u", 128 - service->persistence_wildcard_mask);
+		else if (service->persistence_wildcard_mask)
 			buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
 		if (service->persistence_engine[0])
 			buf_addf(text, " --pe %s", service->persistence_engine);
@@ -155,7 +155,7 @@ static bool line_contains(const char *line, const char *text)
 	return memmem(line, strcspn(line, "\n"), text, strlen(text)) != NULL;
 }
 
-static bool line_ends_with(const char *line, const char *name)
+static bool line_ends_with_word(const char *line, const char *name)
 {
 	const size_t length = strcspn(line, "\n"), name_length = strlen(name);
 
@@ -174,7 +174,7 @@ static bool status_parse_resolved_address(const char *line, const char *address,
 	const char *colon = strrchr(address, ':');
 	const bool ipv6 = address[0] == '[';
 
-	if (!server->host_name || !line_ends_with(line, server->host_name) || !colon)
+	if (!server->host_name || !line_ends_with_word(line, server->host_name) || !colon)
 		return false;
 	if (!ipvs_parse_address(address + ipv6, (size_t)(colon - address - 2L * ipv6), &found) ||
 	    found.family != server->ipvs.address.family)
@@ -222,7 +222,7 @@ static void parse_daemon_status(const char *status, struct lb_config *lb_config,
 		struct lb_service *s = &lb_config->services[i];
 		const char *line = status_find_service(status, &s->ipvs.key);
 
-		quorum[i] = line && !line_ends_with(line, "no quorum");
+		quorum[i] = line && !line_ends_with_word(line, "no quorum");
 		for (size_t n = 0; n < s->server_count; n++)
 			status_parse_server(line, &s->servers[n], &available[s->servers[n].id]);
 		for (size_t n = 0; n < s->fallback_count; n++)

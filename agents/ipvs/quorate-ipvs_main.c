@@ -189,7 +189,7 @@ static int tool_print_diff(const struct command_line *line, const struct local_d
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, owned = IPVS_TABLE_INIT;
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	AUTO_BUF struct buf status = BUF_INIT, text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	int r = ipvs_open(&ipvs, &deadline, &fault);

@@ -65,7 +65,8 @@ static uint32_t *ipvs_timeout_field(struct ipvs_timeouts *timeouts, size_t id)
 	return id == SETTING_FIN_TIMEOUT ? &timeouts->tcp_fin_s : &timeouts->udp_s;
 }
 
-static int kernel_setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fault *fault)
+static int kernel_setting_read(struct ipvs_socket *ipvs, size_t id, long *ret_value,
+			       struct fault *fault)
 {
 	const char *path = kernel_settings[id].path;
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -80,7 +81,8 @@ static int kernel_setting_read(struct ipvs *ipvs, size_t id, long *ret_value, st
 	return fault_set_errno(fault, r, "cannot read %s", path);
 }
 
-static int kernel_setting_write(struct ipvs *ipvs, size_t id, long value, struct fault *fault)
+static int kernel_setting_write(struct ipvs_socket *ipvs, size_t id, long value,
+				struct fault *fault)
 {
 	const struct kernel_setting *setting = &kernel_settings[id];
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -97,8 +99,9 @@ static int kernel_setting_write(struct ipvs *ipvs, size_t id, long value, struct
 }
 
 /* Returns 0, or -EBUSY with the fault set if another resource requires a different value. */
-static int kernel_settings_check_conflict(const struct kernel_claim *own,
-					  const struct kernel_claims *others, struct fault *fault)
+static int kernel_settings_check_conflict(const struct kernel_needs *own,
+					  const struct kernel_needs_list *others,
+					  struct fault *fault)
 {
 	for (size_t n = 0; n < others->count; n++)
 		for (size_t i = 0; i < KERNEL_SETTING_COUNT; i++) {
@@ -116,7 +119,7 @@ static int kernel_settings_check_conflict(const struct kernel_claim *own,
 	return 0;
 }
 
-static bool setting_value_is_claimed(const struct kernel_claims *claims, size_t id, long value)
+static bool setting_value_is_claimed(const struct kernel_needs_list *claims, size_t id, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
 	if (id == SETTING_IP_FORWARD && !value)
@@ -131,8 +134,8 @@ static bool setting_value_is_claimed(const struct kernel_claims *claims, size_t 
  * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
  * requires the current value. Returns 0, or -errno with the fault set.
  */
-static int kernel_settings_apply(struct ipvs *ipvs, const struct kernel_claim *own,
-				 const struct kernel_claims *others, struct fault *fault)
+static int kernel_settings_apply(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+				 const struct kernel_needs_list *others, struct fault *fault)
 {
 	int r = 0;
 
@@ -153,8 +156,8 @@ static int kernel_settings_apply(struct ipvs *ipvs, const struct kernel_claim *o
  * Compares the kernel's sysctls and timeouts with those that the claim requires. Returns 0 if they
  * match, 1 with the fault describing the first difference, or -errno with the fault set.
  */
-static int kernel_settings_check(struct ipvs *ipvs, const struct kernel_claim *own,
-				 struct fault *fault)
+static int kernel_settings_check_drift(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+				       struct fault *fault)
 {
 	int r = 0;
 
@@ -194,7 +197,7 @@ bool ipvs_sysctl_enabled(const char *name)
  * interface was recreated or renumbered therefore looks healthy and transfers nothing. To detect
  * that, the file ipvs.sync-ROLE in the run directory records what the daemon was bound to.
  *
- * Functions return 0, or -errno with the fault set. Those that change a daemon need kernel_claims_lock().
+ * Functions return 0, or -errno with the fault set. Those that change a daemon need kernel_state_lock().
  */
 
 #define SYNC_INTERFACE_ID_MAX 64
@@ -242,7 +245,7 @@ static bool sync_interface_has_changed(const struct ipvs_sync_daemon *running)
 	return false;
 }
 
-static int sync_daemon_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
+static int sync_daemon_stop(struct ipvs_socket *ipvs, enum ipvs_sync_role role, struct fault *fault)
 {
 	char path[PATH_MAX];
 	const int r = ipvs_sync_stop(ipvs, role, fault);
@@ -253,8 +256,8 @@ static int sync_daemon_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct 
 }
 
 /* Starts a daemon in place of any that runs in the same role. */
-static int sync_daemon_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync,
-			     struct fault *fault)
+static int sync_daemon_start_or_replace(struct ipvs_socket *ipvs,
+					const struct ipvs_sync_daemon *sync, struct fault *fault)
 {
 	char path[PATH_MAX], id[SYNC_INTERFACE_ID_MAX];
 	int r = sync_daemon_stop(ipvs, sync->role, fault);
@@ -269,15 +272,15 @@ static int sync_daemon_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *s
 }
 
 static bool sync_daemon_meets_claim(const struct ipvs_sync_daemon *running,
-				    const struct kernel_claim *claim)
+				    const struct kernel_needs *claim)
 {
 	return claim->sync_daemon.interface[0] &&
 	       ipvs_sync_matches_config(running, &claim->sync_daemon);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
-static const struct kernel_claim *find_claim_on_sync_daemon(const struct ipvs_sync_daemon *running,
-							    const struct kernel_claims *claims)
+static const struct kernel_needs *find_claim_on_sync_daemon(const struct ipvs_sync_daemon *running,
+							    const struct kernel_needs_list *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
 		if (sync_daemon_meets_claim(running, &claims->items[i]))
@@ -285,7 +288,7 @@ static const struct kernel_claim *find_claim_on_sync_daemon(const struct ipvs_sy
 	return NULL;
 }
 
-static int sync_params_conflict_error(const struct kernel_claim *other, struct fault *fault)
+static int sync_params_conflict_error(const struct kernel_needs *other, struct fault *fault)
 {
 	return fault_set(fault, FAULT_GENERIC, -EBUSY,
 			 "sync_* conflicts with resource %s (%s, id %u); use the same values",
@@ -294,11 +297,11 @@ static int sync_params_conflict_error(const struct kernel_claim *other, struct f
 }
 
 /* Fails with -EBUSY if another resource uses different sync parameters. */
-static int sync_params_check_conflict(const struct kernel_claim *own,
-				      const struct kernel_claims *others, struct fault *fault)
+static int sync_params_check_conflict(const struct kernel_needs *own,
+				      const struct kernel_needs_list *others, struct fault *fault)
 {
 	for (size_t i = 0; own->sync_daemon.interface[0] && i < others->count; i++) {
-		const struct kernel_claim *other = &others->items[i];
+		const struct kernel_needs *other = &others->items[i];
 
 		if (other->sync_daemon.interface[0] &&
 		    !ipvs_sync_same_settings(&own->sync_daemon, &other->sync_daemon))
@@ -308,8 +311,8 @@ static int sync_params_check_conflict(const struct kernel_claim *own,
 }
 
 /* With backup_only=1 the kernel balances no traffic at all while a backup daemon runs. */
-static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim *own,
-				    const struct kernel_claims *others, struct fault *fault)
+static int resolve_backup_only_conflict(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+					const struct kernel_needs_list *others, struct fault *fault)
 {
 	struct ipvs_sync_daemon backup;
 	int r;
@@ -340,12 +343,12 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim
  * resource. For an active resource it also stops a backup daemon that disables IPVS
  * (net.ipv4.vs.backup_only).
  */
-static int sync_daemon_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own,
-				      const struct kernel_claims *others, struct fault *fault)
+static int sync_daemon_ensure_running(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+				      const struct kernel_needs_list *others, struct fault *fault)
 {
-	const struct kernel_claim *user;
+	const struct kernel_needs *user;
 	struct ipvs_sync_daemon running;
-	int r = sync_respect_backup_only(ipvs, own, others, fault);
+	int r = resolve_backup_only_conflict(ipvs, own, others, fault);
 
 	if (r || !own->sync_daemon.interface[0])
 		return r;
@@ -354,11 +357,11 @@ static int sync_daemon_ensure_running(struct ipvs *ipvs, const struct kernel_cla
 		return r;
 	if (sync_daemon_meets_claim(&running, own))
 		return sync_interface_has_changed(&running) ?
-			       sync_daemon_start(ipvs, &own->sync_daemon, fault) :
+			       sync_daemon_start_or_replace(ipvs, &own->sync_daemon, fault) :
 			       0;
 	user = find_claim_on_sync_daemon(&running, others);
 	return user ? sync_params_conflict_error(user, fault) :
-		      sync_daemon_start(ipvs, &own->sync_daemon, fault);
+		      sync_daemon_start_or_replace(ipvs, &own->sync_daemon, fault);
 }
 
 /*
@@ -366,11 +369,11 @@ static int sync_daemon_ensure_running(struct ipvs *ipvs, const struct kernel_cla
  * differ from those in `own` is stopped only if `used` is set, which means that this resource
  * started it with earlier parameters.
  */
-static int sync_daemon_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own,
+static int sync_daemon_stop_if_unused(struct ipvs_socket *ipvs, const struct kernel_needs *own,
 				      enum ipvs_sync_role role, bool used,
-				      const struct kernel_claims *others, struct fault *fault)
+				      const struct kernel_needs_list *others, struct fault *fault)
 {
-	struct kernel_claim in_role = *own;
+	struct kernel_needs in_role = *own;
 	struct ipvs_sync_daemon running;
 	int r;
 
@@ -386,8 +389,8 @@ static int sync_daemon_stop_if_unused(struct ipvs *ipvs, const struct kernel_cla
 }
 
 /* Stops the master daemon after a loss of quorum, unless a resource with no_quorum=ignore needs it. */
-static int sync_daemon_pause(struct ipvs *ipvs, const struct kernel_claim *own,
-			     const struct kernel_claims *others, struct fault *fault)
+static int stop_master_on_quorum_loss(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+				      const struct kernel_needs_list *others, struct fault *fault)
 {
 	struct ipvs_sync_daemon master;
 	const int r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_MASTER, &master, fault);
@@ -405,8 +408,8 @@ static int sync_daemon_pause(struct ipvs *ipvs, const struct kernel_claim *own,
  * Compares the running sync daemons with the one that the resource requires. `text` describes the
  * difference, or is empty.
  */
-static int sync_daemon_check(struct ipvs *ipvs, const struct kernel_claim *own,
-			     char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
+static int sync_daemon_check(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+			     char text[IPVS_MISMATCH_TEXT_MAX], struct fault *fault)
 {
 	const struct ipvs_sync_daemon *wanted = &own->sync_daemon;
 	struct ipvs_sync_daemon running = {.interface = ""};
@@ -416,18 +419,18 @@ static int sync_daemon_check(struct ipvs *ipvs, const struct kernel_claim *own,
 	if (own->role_is_active && ipvs_sysctl_enabled("backup_only"))
 		r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_BACKUP, &running, fault);
 	if (running.interface[0])
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
+		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX,
 			       "net.ipv4.vs.backup_only=1 and a backup sync daemon disable IPVS");
 	if (r || text[0] || !wanted->interface[0])
 		return r;
 	r = ipvs_sync_read_settings(ipvs, wanted->role, &running, fault);
 	if (!r && !sync_daemon_meets_claim(&running, own))
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
+		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
 			       ipvs_sync_role_text(wanted->role), wanted->interface,
 			       wanted->sync_id);
 	else if (!r && sync_interface_has_changed(&running))
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
+		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX, "sync interface %s has changed",
 			       wanted->interface);
 	return r;
 }
@@ -445,9 +448,9 @@ bool recorded_role_is_active(const struct call *call)
  * Releases the sync daemons that the resource may have used, except that of its new role if `keep_own_role`
  * is set.
  */
-static int sync_daemons_release(struct call *call, struct ipvs *ipvs,
-				const struct kernel_claim *own, bool keep_own_role,
-				const struct kernel_claims *others)
+static int sync_daemons_release(struct call *call, struct ipvs_socket *ipvs,
+				const struct kernel_needs *own, bool keep_own_role,
+				const struct kernel_needs_list *others)
 {
 	const enum ipvs_sync_role before = recorded_role_is_active(call) ? IPVS_SYNC_MASTER :
 									   IPVS_SYNC_BACKUP;
@@ -462,19 +465,19 @@ static int sync_daemons_release(struct call *call, struct ipvs *ipvs,
 }
 
 static int claims_lock_and_read_others(const struct call *call, int *ret_lock,
-				       struct kernel_claims *ret_others, struct fault *fault)
+				       struct kernel_needs_list *ret_others, struct fault *fault)
 {
-	const int r = kernel_claims_lock(call->record_path, &call->deadline, ret_lock, fault);
+	const int r = kernel_state_lock(call->record_path, &call->deadline, ret_lock, fault);
 
-	return r ? r : kernel_claims_read_others(call->agent, call->record_path, ret_others, fault);
+	return r ? r : kernel_needs_read_others(call->agent, call->record_path, ret_others, fault);
 }
 
-int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
+int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
 			      const struct ipvs_config *config, bool active)
 {
-	const struct kernel_claim own = kernel_claim_from_params(config, NULL, active);
+	const struct kernel_needs own = kernel_needs_from_params(config, NULL, active);
 	struct fault conflict = FAULT_INIT;
-	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
+	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r = claims_lock_and_read_others(call, &lock, &others, &call->fault);
 
@@ -495,32 +498,32 @@ int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
 		r = sync_daemons_release(call, ipvs, &own, own.sync_daemon.interface[0], &others);
 	if (r)
 		return r;
-	r = kernel_claim_store(&own, &call->run_record);
+	r = kernel_needs_store(&own, &call->run_record);
 	if (!r)
 		r = record_save(&call->run_record, call->record_path);
 	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
-int kernel_settings_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			    struct fault *fault)
+int kernel_settings_reapply(struct call *call, struct ipvs_socket *ipvs,
+			    const struct ipvs_config *config, struct fault *fault)
 {
-	const struct kernel_claim own =
-		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
+	const struct kernel_needs own =
+		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r = claims_lock_and_read_others(call, &lock, &others, fault);
 
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
 
-int sync_daemon_start_or_pause(struct call *call, struct ipvs *ipvs,
-			       const struct ipvs_config *config, bool paused, struct fault *fault)
+int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
+			      const struct ipvs_config *config, bool paused, struct fault *fault)
 {
-	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
+	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	const char *role;
-	struct kernel_claim own;
+	struct kernel_needs own;
 	int r = claims_lock_and_read_others(call, &lock, &others, fault);
 
 	if (r)
@@ -528,19 +531,19 @@ int sync_daemon_start_or_pause(struct call *call, struct ipvs *ipvs,
 	/* The daemon calls this without the instance lock, so the role may have just changed. */
 	(void)record_load(&record, call->record_path);
 	role = record_get(&record, RECORD_KEY_IPVS_ROLE);
-	own = kernel_claim_from_params(
+	own = kernel_needs_from_params(
 		config, &record, role ? !strcmp(role, "active") : recorded_role_is_active(call));
-	return paused ? sync_daemon_pause(ipvs, &own, &others, fault) :
+	return paused ? stop_master_on_quorum_loss(ipvs, &own, &others, fault) :
 			sync_daemon_ensure_running(ipvs, &own, &others, fault);
 }
 
-int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
+int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,
 				const struct ipvs_config *config)
 {
-	const struct kernel_claim own =
-		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
-	int r = kernel_claims_read_others(call->agent, call->record_path, &others, &call->fault);
+	const struct kernel_needs own =
+		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
+	int r = kernel_needs_read_others(call->agent, call->record_path, &others, &call->fault);
 
 	if (!r)
 		r = sync_daemons_release(call, ipvs, &own, false, &others);
@@ -552,29 +555,29 @@ int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
 	 */
 	for (size_t i = 0; i < others.count; i++)
 		if (kernel_settings_check_conflict(
-			    &own, &(struct kernel_claims){&others.items[i], 1}, NULL))
+			    &own, &(struct kernel_needs_list){&others.items[i], 1}, NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
-	if (!kernel_claim_store(NULL, &call->run_record))
+	if (!kernel_needs_store(NULL, &call->run_record))
 		(void)record_save(&call->run_record, call->record_path);
 	return 0;
 }
 
-int shared_kernel_state_check(struct call *call, struct ipvs *ipvs,
-			      const struct ipvs_config *config, char sync[IPVS_CHANGE_TEXT_MAX],
+int shared_kernel_state_check(struct call *call, struct ipvs_socket *ipvs,
+			      const struct ipvs_config *config, char sync[IPVS_MISMATCH_TEXT_MAX],
 			      struct fault *setting)
 {
-	const struct kernel_claim own =
-		kernel_claim_from_params(config, &call->run_record, recorded_role_is_active(call));
-	AUTO_KERNEL_CLAIMS struct kernel_claims others = KERNEL_CLAIMS_INIT;
+	const struct kernel_needs own =
+		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 
 	*setting = FAULT_INIT;
 	/*
 	 * If a setting differs because another resource requires a different value, report that
 	 * conflict instead of the difference.
 	 */
-	if (kernel_settings_check(ipvs, &own, setting) > 0 &&
-	    !kernel_claims_read_others(call->agent, call->record_path, &others, NULL))
+	if (kernel_settings_check_drift(ipvs, &own, setting) > 0 &&
+	    !kernel_needs_read_others(call->agent, call->record_path, &others, NULL))
 		(void)kernel_settings_check_conflict(&own, &others, setting);
 	return sync_daemon_check(ipvs, &own, sync, &call->fault);
 }

@@ -15,7 +15,7 @@
 struct call;
 struct deadline;
 struct fault;
-struct ipvs;
+struct ipvs_socket;
 struct ipvs_config;
 
 /* Returns whether the sysctl net.ipv4.vs.NAME exists and is not 0. */
@@ -28,33 +28,33 @@ bool recorded_role_is_active(const struct call *call);
  * timeouts, and releases the sync daemon of the previous role. Values that another resource
  * requires stay in place, and the monitor reports the conflict.
  */
-int shared_kernel_state_claim(struct call *call, struct ipvs *ipvs,
+int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
 			      const struct ipvs_config *config, bool active);
 
 /* Sets the resource's sysctls and timeouts again, except where another resource requires the current value. */
-int kernel_settings_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			    struct fault *fault);
+int kernel_settings_reapply(struct call *call, struct ipvs_socket *ipvs,
+			    const struct ipvs_config *config, struct fault *fault);
 
 /*
  * Starts the sync daemon that the role in the run record needs. If `paused` is set, stops the
  * master sync daemon instead.
  */
-int sync_daemon_start_or_pause(struct call *call, struct ipvs *ipvs,
-			       const struct ipvs_config *config, bool paused, struct fault *fault);
+int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
+			      const struct ipvs_config *config, bool paused, struct fault *fault);
 
 /*
  * Removes the resource's claim (ipvs/claims.h) and stops unused sync daemons. The caller holds the
  * claims lock if it can.
  */
-int shared_kernel_state_release(struct call *call, struct ipvs *ipvs,
+int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,
 				const struct ipvs_config *config);
 
 /*
  * Compares the kernel's shared state with what the resource requires. Describes a difference in the
  * sync daemon in `sync`, and one in the sysctls or timeouts in `setting`.
  */
-int shared_kernel_state_check(struct call *call, struct ipvs *ipvs,
-			      const struct ipvs_config *config, char sync[IPVS_CHANGE_TEXT_MAX],
+int shared_kernel_state_check(struct call *call, struct ipvs_socket *ipvs,
+			      const struct ipvs_config *config, char sync[IPVS_MISMATCH_TEXT_MAX],
 			      struct fault *setting);
 
 /*

@@ -86,7 +86,7 @@ static struct settings_check_scope make_settings_check_scope(const struct contex
 
 	return (struct settings_check_scope){
 		.flavour = dialect->flavour,
-		.major_version = dialect->major_version,
+		.option_defaults_version = dialect->option_defaults_version,
 		.uses_replication = context_uses_replication(ctx),
 		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
 		.non_loopback_address = self && strncmp(self->address, "127.", 4) != 0,
@@ -147,7 +147,7 @@ static int check_node_is_listed(struct context *ctx)
 {
 	const struct repl_state *known = &ctx->datadir_state.repl;
 
-	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->local_node))
+	if (!context_uses_elections(ctx) || config_find_node(&ctx->nodes, ctx->local_node))
 		return 0;
 	if (known->epoch && !node_names_has(&known->ack_nodes, ctx->local_node)) {
 		context_log(ctx, LOG_WARNING,
@@ -204,7 +204,7 @@ static int check_server_config(struct call *call, const struct mysql_config *con
 	if (!r)
 		r = check_node_is_listed(&ctx);
 	if (!r)
-		r = process_query_version(config, &call->deadline, &call->fault, &dialect);
+		r = process_detect_dialect(config, &call->deadline, &call->fault, &dialect);
 	if (!r)
 		r = settings_read(&options, config, &call->deadline, &call->fault);
 	if (r)
@@ -273,7 +273,7 @@ static bool directory_is_empty(const char *path)
 static int check_host_datadir(struct call *call, const struct mysql_config *c)
 {
 	char resource[PROCESS_RESOURCE_NAME_MAX], tables[PATH_MAX + 8];
-	const pid_t other = process_find_foreign(c, resource);
+	const pid_t other = process_find_for_other_resource(c, resource);
 	struct stat st;
 
 	if (other)

@@ -51,11 +51,11 @@ void context_load_state(struct context *ctx)
 			    ctx->config->datadir, strerror(-r));
 	if (r)
 		ctx->datadir_state = (struct node_state){.server_state = STATE_DOWN};
-	if (!context_is_clustered(ctx))
+	if (!context_uses_elections(ctx))
 		return;
 	ctx->data_tainted = dir >= 0 &&
 			    !fstatat(dir, DATA_TAINTED_MARKER_FILE, &st, AT_SYMLINK_NOFOLLOW);
-	watermark_load(&ctx->watermark, ctx->call->instance);
+	watermark_load(&ctx->min_gtid_watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
 		ctx->repl = ctx->datadir_state.repl;
@@ -80,7 +80,7 @@ bool context_has_role(const struct context *ctx, const char *role)
 
 bool context_is_repairing(const struct call *call)
 {
-	const char *repair = record_get(&call->run_record, RECORD_REPAIR_STATUS);
+	const char *repair = record_get(&call->run_record, RECORD_REPAIR_STATE);
 
 	return repair && strcmp(repair, "failed") != 0 && record_get(&call->run_record, "role");
 }
@@ -124,7 +124,7 @@ const struct config_node *context_remote_primary(const struct context *ctx)
 	return config_find_node(&ctx->nodes, ctx->repl.primary);
 }
 
-bool context_in_sync_set(const struct context *ctx)
+bool context_is_in_sync_set(const struct context *ctx)
 {
 	return node_names_has(&ctx->repl.sync_set, ctx->local_node);
 }
@@ -139,7 +139,7 @@ bool context_is_primary(const struct context *ctx)
 	if (!context_is_dual_primary(ctx))
 		return named && !ahead;
 	/* A takeover stores its epoch before quorate.state, and a monitor may run in between. */
-	return context_in_sync_set(ctx) && (!ahead || (named && ahead == 1));
+	return context_is_in_sync_set(ctx) && (!ahead || (named && ahead == 1));
 }
 
 bool replicates_from(const struct server_status *status, const struct config_node *node)
@@ -178,23 +178,23 @@ void context_close(struct context *ctx)
 {
 	sql_close(&ctx->sql);
 	status_release(&ctx->status);
-	watermark_release(&ctx->watermark);
+	watermark_release(&ctx->min_gtid_watermark);
 	explicit_bzero(ctx->repl_password, sizeof(ctx->repl_password));
 }
 
-bool context_is_clustered(const struct context *ctx)
+bool context_uses_elections(const struct context *ctx)
 {
 	return ctx->call->promotable && ctx->nodes.count > 0;
 }
 
 bool context_uses_replication(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && ctx->nodes.count > 1;
+	return context_uses_elections(ctx) && ctx->nodes.count > 1;
 }
 
 bool context_is_dual_primary(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && config_dual_primary_id(&ctx->nodes, ctx->local_node);
+	return context_uses_elections(ctx) && config_dual_primary_id(&ctx->nodes, ctx->local_node);
 }
 
 int context_connect(struct context *ctx, pid_t server)
@@ -210,7 +210,7 @@ int context_connect(struct context *ctx, pid_t server)
 	sql_close(&ctx->sql);
 	r = sql_open(&target, &ctx->deadline, ctx->fault, &ctx->sql);
 	if (!r)
-		r = dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect);
+		r = dialect_choose(sql_server_version(ctx->sql), ctx->fault, &ctx->dialect);
 	if (!r) /* the status may be the watcher's, and need not be queried again */
 		ctx->dialect = dialect_for_semisync_plugins(ctx->dialect,
 							    ctx->status.legacy_semisync_plugins);
@@ -227,14 +227,14 @@ int context_connect(struct context *ctx, pid_t server)
  * errant, except before the first promotion and in dual-primary mode.
  */
 static int context_query_status(struct context *ctx, struct server_status *status,
-				const struct dialect *dialect, struct sql *sql,
+				const struct dialect *dialect, struct sql_connection *sql,
 				const struct deadline *deadline)
 {
 	const int r = status_query(status, dialect, sql, deadline, ctx->fault);
 
 	if (r || !ctx->repl.epoch || context_is_dual_primary(ctx) || !status->read_only)
 		return r;
-	return status_exclude_errant(status) ? fault_no_memory(ctx->fault) : 0;
+	return status_exclude_errant_mariadb(status) ? fault_no_memory(ctx->fault) : 0;
 }
 
 int context_set_data_tainted(struct context *ctx, bool tainted)
@@ -268,15 +268,15 @@ int context_read_server_status(struct context *ctx)
 		return r;
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
-	if ((status_applier_failed_to_binlog(status) ||
+	if ((status_applied_but_not_binlogged(status) ||
 	     (status->has_repl_filter && (status->applying || status->receiving))) &&
-	    !ctx->data_tainted && context_is_clustered(ctx) && context_set_data_tainted(ctx, true))
+	    !ctx->data_tainted && context_uses_elections(ctx) &&
+	    context_set_data_tainted(ctx, true))
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	return 0;
 }
 
-int context_find_log_index(struct context *ctx, enum logfile_kind kind,
-			   struct logfile_location *logs)
+int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_location *logs)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
@@ -295,20 +295,20 @@ int context_find_log_index(struct context *ctx, enum logfile_kind kind,
 	return 0;
 }
 
-int context_reconnect(struct context *ctx, pid_t server)
+int context_connect_read_status(struct context *ctx, pid_t server)
 {
 	const int r = context_connect(ctx, server);
 
 	return r ? r : context_read_server_status(ctx);
 }
 
-int context_reconnect_within(struct context *ctx, pid_t server, long long ms)
+int context_connect_read_status_within(struct context *ctx, pid_t server, long long ms)
 {
 	const struct deadline action_deadline = ctx->deadline;
 	int r;
 
 	ctx->deadline = deadline_capped(&action_deadline, ms);
-	r = context_reconnect(ctx, server);
+	r = context_connect_read_status(ctx, server);
 	ctx->deadline = action_deadline;
 	return r;
 }
@@ -352,16 +352,16 @@ int context_read_repl_state(struct context *ctx)
 		return r;
 	ctx->repl = repl_state_select_latest(&copies);
 	ctx->cib_repl_state_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
-	ctx->nodes_without_newer_state = copies.nodes_with_disk_copy;
+	ctx->nodes_without_newer_state = copies.nodes_with_statedir_copy;
 	(void)node_names_add(&ctx->nodes_without_newer_state, ctx->local_node);
-	ctx->latest_state_holders = copies.attrd_copy_holders;
+	ctx->latest_state_holders = copies.attrd_up_to_date_nodes;
 	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
 		ctx->latest_state_holders.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
-	if (!repl_state_is_storable(&ctx->repl))
-		return copies.disk_copy.epoch ?
-			       repl_store_publish_disk_copy(store, &copies.disk_copy) :
+	if (!repl_state_is_safe_to_save(&ctx->repl))
+		return copies.statedir_copy.epoch ?
+			       repl_store_publish_statedir_copy(store, &copies.statedir_copy) :
 			       0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
@@ -370,7 +370,7 @@ int context_read_repl_state(struct context *ctx)
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
 	    !ctx->latest_state_holders.count || ctx->call->is_probe ||
 	    context_is_action(ctx, "start"))
-		return repl_store_publish_disk_copy(store, &ctx->repl);
+		return repl_store_publish_statedir_copy(store, &ctx->repl);
 	return 0;
 }
 
@@ -396,7 +396,7 @@ int context_require_quorum(struct context *ctx)
 
 void context_unpublish_repl_state(struct context *ctx)
 {
-	if (repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), NULL))
+	if (repl_store_publish_statedir_copy(MAKE_REPL_STORE(ctx), NULL))
 		context_log_and_clear_fault(ctx, LOG_INFO);
 }
 
@@ -440,7 +440,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 		ctx->latest_state_holders = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
-			r = repl_store_publish_disk_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
+			r = repl_store_publish_statedir_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	}
 	if (!r && ctx->cib_repl_state_stale)
 		r = repl_store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
@@ -454,7 +454,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 
 static int context_connect_peer(struct context *ctx, const struct config_node *node,
 				const struct deadline *deadline, const struct dialect **ret_dialect,
-				struct sql **ret_sql)
+				struct sql_connection **ret_sql)
 {
 	const struct sql_target target = {
 		.host = node->address,
@@ -479,7 +479,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 				   warning ? warning : "");
 	if (r == -ECONNREFUSED || r == -ECONNRESET || r == -ETIMEDOUT)
 		fault_prepend(ctx->fault, "port %d: ", node->port);
-	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
+	return r ? r : dialect_choose(sql_server_version(*ret_sql), ctx->fault, ret_dialect);
 }
 
 int context_query_peer_status(struct context *ctx, const struct config_node *node, long long ms,
@@ -487,7 +487,7 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
 {
 	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
 	const struct dialect *dialect;
-	AUTO_SQL struct sql *sql = NULL;
+	AUTO_SQL struct sql_connection *sql = NULL;
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
 
 	status_release(ret_status);
@@ -510,13 +510,13 @@ bool context_try_query_peer_status(struct context *ctx, const struct config_node
 	return answered;
 }
 
-bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs)
+bool context_peer_meets_promotion_min(const struct context *ctx, const struct server_status *theirs)
 {
-	return status_has_received_gtid_text(theirs, ctx->repl.promotion_min_position) &&
+	return status_has_received_position_str(theirs, ctx->repl.promotion_min_position) &&
 	       repl_state_min_position_reached(&ctx->repl, &theirs->received_gtids);
 }
 
-bool context_primary_is_live(struct context *ctx)
+bool context_remote_primary_writable(struct context *ctx)
 {
 	const struct config_node *primary = context_remote_primary(ctx);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
@@ -526,7 +526,7 @@ bool context_primary_is_live(struct context *ctx)
 
 	if (r) /* a server that refuses the login is running */
 		return r == -EACCES || r == -EPERM || r == -EUSERS;
-	return !theirs.read_only && context_peer_has_min_position(ctx, &theirs);
+	return !theirs.read_only && context_peer_meets_promotion_min(ctx, &theirs);
 }
 
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,
@@ -534,7 +534,7 @@ int context_query_peer(struct context *ctx, const struct config_node *node, long
 {
 	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
 	const struct dialect *dialect;
-	AUTO_SQL struct sql *sql = NULL;
+	AUTO_SQL struct sql_connection *sql = NULL;
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
 
 	if (!r)

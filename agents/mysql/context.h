@@ -26,13 +26,13 @@ struct context {
 	struct config_nodes nodes;
 	char repl_password[256];	   /* of the replication user */
 	long long peer_connect_timeout_ms; /* for other nodes; see struct sql_target */
-	struct sql *sql;		   /* local connection; NULL before context_connect() */
+	struct sql_connection *sql;	   /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
 	struct server_status status;	 /* from context_read_server_status() */
 	struct node_state datadir_state; /* from quorate.state */
 	bool data_tainted;		 /* see context_set_data_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
-	struct gtid_watermark watermark;
+	struct gtid_watermark min_gtid_watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
 	struct node_names latest_state_holders; /* their attribute holds this version of `repl` */
@@ -46,7 +46,7 @@ struct context {
 #define RECORD_UNPROMOTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC_REASON "resync"	  /* why the node waits for a full copy */
 #define RECORD_REINIT_REQUESTED "reinit"  /* the administrator has requested a full copy */
-#define RECORD_REPAIR_STATUS "repair"	  /* "yes" during repair_replica(), or "failed" */
+#define RECORD_REPAIR_STATE "repair"	  /* "yes" during repair_replica_via_start(), or "failed" */
 #define RECORD_FAIL_COUNT_BEFORE_REPORT "fail_count" /* before the watcher reported a failure */
 #define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
 #define RECORD_PRIMARY_CRASHED "crashed" /* see dual_primary_needs_peer_vote() */
@@ -54,7 +54,7 @@ struct context {
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
-#define RECORD_PENDING_PROMOTION "promoting"	 /* its epoch, while it waits for the applier */
+#define RECORD_PENDING_PROMOTION_EPOCH "promoting" /* its epoch, while it waits for the applier */
 
 /*
  * Reads node_list, the password and the state file, without connecting. Returns 0, or -errno with
@@ -73,7 +73,7 @@ void context_load_state(struct context *ctx);
 bool context_is_action(const struct context *ctx, const char *action);
 bool context_has_role(const struct context *ctx, const char *role);
 
-/* Returns whether the server belongs to a repair (see repair_replica()), which every action except stop respects. */
+/* Returns whether the server belongs to a repair (see repair_replica_via_start()), which every action except stop respects. */
 bool context_is_repairing(const struct call *call);
 
 /* Returns a value of the run record, or NULL. */
@@ -98,13 +98,13 @@ void context_log_and_clear_fault(struct context *ctx, int priority);
 /* Returns the node that ctx->repl names as primary; NULL if that is this node or none. */
 const struct config_node *context_remote_primary(const struct context *ctx);
 
-bool context_in_sync_set(const struct context *ctx);
+bool context_is_in_sync_set(const struct context *ctx);
 
 /* Returns whether the replication state allows this node to accept writes. */
 bool context_is_primary(const struct context *ctx);
 
 /* Returns whether this is a promotable instance with a node_list. */
-bool context_is_clustered(const struct context *ctx);
+bool context_uses_elections(const struct context *ctx);
 bool context_uses_replication(const struct context *ctx); /* clustered, with more than one node */
 
 /* Returns whether two nodes are configured to accept writes (roles/dual_primary.c). */
@@ -130,12 +130,11 @@ void context_alert_data_loss(struct context *ctx, const char *message);
 int context_read_server_status(struct context *ctx);
 
 /* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
-int context_find_log_index(struct context *ctx, enum logfile_kind kind,
-			   struct logfile_location *logs);
+int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_location *logs);
 
 /* context_connect(), then context_read_server_status(). The second allows at most `ms` for both. */
-int context_reconnect(struct context *ctx, pid_t server);
-int context_reconnect_within(struct context *ctx, pid_t server, long long ms);
+int context_connect_read_status(struct context *ctx, pid_t server);
+int context_connect_read_status_within(struct context *ctx, pid_t server, long long ms);
 
 /* Execute a statement on the local server, like sql_query(). The second discards the result. */
 #define context_query(ctx, rows, ...)                                                              \
@@ -189,11 +188,11 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
 bool context_try_query_peer_status(struct context *ctx, const struct config_node *node,
 				   struct server_status *ret_status);
 
-/* Returns whether another server holds the minimum position of ctx->repl. */
-bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs);
+bool context_peer_meets_promotion_min(const struct context *ctx,
+				      const struct server_status *theirs);
 
 /* Returns whether another node is the primary and is running as one; may set the fault. */
-bool context_primary_is_live(struct context *ctx);
+bool context_remote_primary_writable(struct context *ctx);
 
 /* Runs a query on another node's server as the replication user. Returns 0 or -errno. */
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,

@@ -14,15 +14,15 @@
 #define DECISION(what, why) ((struct decision){.action = ACTION_##what, .reason = (why)})
 #define DECISION_NO_ACTION DECISION(NONE, "")
 
-bool action_was_run(const struct observation *o, enum decide_action action)
+bool action_was_run(const struct observation *o, enum reconcile_action action)
 {
 	return o->done_action_mask & 1U << action;
 }
 
-static bool trigger_is_monitor(const struct observation *o)
+static bool trigger_is_any_monitor(const struct observation *o)
 {
 	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||
-	       o->trigger == TRIGGER_WATCHER_MONITOR;
+	       o->trigger == TRIGGER_MONITOR_BY_WATCHER;
 }
 
 /* A probe cancels a pending promotion, because Pacemaker may have promoted another node meanwhile. */
@@ -39,15 +39,15 @@ static bool lag_exceeds_limit(const struct context *ctx)
 
 static bool receives_from_primary(const struct context *ctx)
 {
-	return replication_is_configured(ctx) && ctx->status.receiving &&
-	       !ctx->status.primary_not_writable;
+	return replication_source_is_current(ctx) && ctx->status.receiving &&
+	       !ctx->status.primary_reported_unwritable;
 }
 
 static bool is_unexpectedly_writable(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	return context_is_clustered(ctx) && !ctx->status.read_only && ctx->repl.epoch &&
+	return context_uses_elections(ctx) && !ctx->status.read_only && ctx->repl.epoch &&
 	       (!context_is_primary(ctx) || context_has_role(ctx, "standby"));
 }
 
@@ -67,7 +67,7 @@ static enum role_state decide_unresponsive_state(const struct observation *o, st
 	if (!o->query_timeout_tolerated &&
 	    !(o->query_error == -EUSERS && run_record_value(&o->ctx, "role")))
 		return ROLE_FAILED;
-	return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
+	return context_has_role(&o->ctx, "active") ? ROLE_ACTIVE_DEGRADED : ROLE_STANDBY_DEGRADED;
 }
 
 /* Detects failures that apply to both roles and that only a restart fixes. */
@@ -77,7 +77,7 @@ static bool detect_instance_failure(const struct observation *o, struct fault *f
 
 	if (o->test_table_failed)
 		return true;
-	if (!context_is_clustered(ctx) || !trigger_is_monitor(o))
+	if (!context_uses_elections(ctx) || !trigger_is_any_monitor(o))
 		return false;
 	if (!o->started_by_agent && ctx->repl.epoch && !run_record_value(ctx, "role"))
 		return REPORT_FAULT(
@@ -108,7 +108,7 @@ static bool detect_primary_failure(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
 	/* Only the first of two primaries can record such a client in the replication state. */
 	if (context_remote_primary(ctx) && ctx->status.semisync_clients > 1)
-		return REPORT_FAULT(fault, EXTERNAL_REPLICA_MESSAGE);
+		return REPORT_FAULT(fault, EXTERNAL_REPLICA_ACKS_MESSAGE);
 	return false;
 }
 
@@ -124,7 +124,8 @@ static bool detect_primary_degraded(const struct observation *o, struct fault *f
 			fault,
 			"the disk of %s is full: commits wait, and resume up to a minute after space is freed",
 			o->ctx.config->datadir);
-	return o->watcher_fault.kind && REPORT_FAULT(fault, "%s", o->watcher_fault.reason);
+	return o->watcher_start_fault.kind &&
+	       REPORT_FAULT(fault, "%s", o->watcher_start_fault.reason);
 }
 
 static bool detect_primary_warning(const struct observation *o, struct fault *fault)
@@ -132,7 +133,7 @@ static bool detect_primary_warning(const struct observation *o, struct fault *fa
 	const struct context *ctx = &o->ctx;
 	const char *problem = run_record_value(ctx, RECORD_REPAIR_ERROR);
 
-	if (!context_is_clustered(ctx))
+	if (!context_uses_elections(ctx))
 		return false;
 	if (!ctx->repl.epoch)
 		return REPORT_FAULT(
@@ -159,16 +160,16 @@ static bool detect_primary_warning(const struct observation *o, struct fault *fa
 	return false;
 }
 
-static struct role_decision decide_primary_state(const struct observation *o, struct fault *fault)
+static struct state_decision decide_primary_state(const struct observation *o, struct fault *fault)
 {
 	if (detect_primary_failure(o, fault))
-		return (struct role_decision){.state = ROLE_FAILED,
-					      .needs_repair = context_has_role(&o->ctx, "standby")};
-	struct role_decision health = {.state = ROLE_DEGRADED,
-				       .needs_repair =
-					       primary_needs_reconcile(&o->ctx) ||
-					       o->data_verdict != DATA_VERIFIED ||
-					       run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
+		return (struct state_decision){
+			.state = ROLE_FAILED, .needs_repair = context_has_role(&o->ctx, "standby")};
+	struct state_decision health = {.state = ROLE_ACTIVE_DEGRADED,
+					.needs_repair =
+						primary_needs_reconcile(&o->ctx) ||
+						o->data_verdict != DATA_VERIFIED ||
+						run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
 
 	/* Exit code 191 would stay in the status after the problem has ended. */
 	if (*primary_problem_text(o->ctx.status.primary_problem)) {
@@ -195,12 +196,13 @@ static bool applier_needs_restart(const struct observation *o)
 
 	return status->has_source && !status->applying && status->sql_errno &&
 	       !status->errant_count &&
-	       !(context_is_clustered(&o->ctx) && replica_has_data_error(status, o->data_verdict));
+	       !(context_uses_elections(&o->ctx) &&
+		 replica_has_data_error(status, o->data_verdict));
 }
 
 static bool decide_may_repair(const struct observation *o)
 {
-	return !run_record_value(&o->ctx, RECORD_REPAIR_STATUS) &&
+	return !run_record_value(&o->ctx, RECORD_REPAIR_STATE) &&
 	       !action_was_run(o, ACTION_REQUEST_REPAIR);
 }
 
@@ -222,7 +224,7 @@ static bool detect_replica_failure(const struct observation *o, struct fault *fa
 	if (!ctx->call->promotable && !context_is_action(ctx, "demote") &&
 	    !context_has_role(ctx, "standby"))
 		return REPORT_FAULT(fault, "the server is read-only");
-	if (status->errant_count || standby_waits_for_copy(ctx) ||
+	if (status->errant_count || standby_awaits_full_copy(ctx) ||
 	    run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return false;
 	if (status->gtids_inconsistent)
@@ -241,16 +243,16 @@ static bool detect_replica_failure(const struct observation *o, struct fault *fa
  * Detects replica problems that monitor.c tries to repair. The messages contain no counters,
  * because they become a node attribute, and every change of it starts a Pacemaker transition.
  */
-static bool replica_needs_repair(const struct observation *o, struct fault *fault)
+static bool detect_fixable_replica_problem(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 	const char *problem = run_record_value(ctx, RECORD_REPAIR_ERROR);
 	const struct server_status *status = &ctx->status;
 
-	if (standby_waits_for_copy(ctx) && ctx->config->resync == RESYNC_NONE)
+	if (standby_awaits_full_copy(ctx) && ctx->config->resync == RESYNC_NONE)
 		return REPORT_FAULT(fault, "replication has stopped: %s",
 				    run_record_value(ctx, RECORD_RESYNC_REASON));
-	if (standby_waits_for_copy(ctx) || run_record_value(ctx, RECORD_REINIT_REQUESTED))
+	if (standby_awaits_full_copy(ctx) || run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return *status->copy_error ?
 			       REPORT_FAULT(fault, "the full copy failed and will be retried: %s",
 					    status->copy_error) :
@@ -266,7 +268,7 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 		return REPORT_FAULT(fault, "%s", problem);
 	if (o->data_verdict != DATA_VERIFIED)
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
-	if (!context_remote_primary(ctx) || status->primary_not_writable)
+	if (!context_remote_primary(ctx) || status->primary_reported_unwritable)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
 		return REPORT_FAULT(fault, "not replicating from primary %s, port %d%s%s",
@@ -277,7 +279,7 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 				    "a replication delay is set, which would hold up a failover");
 	if (status_may_reorder_commits(status))
 		return REPORT_FAULT(fault, "several GTID domains are being applied in parallel");
-	if (!context_in_sync_set(ctx) || !status->semisync_replica)
+	if (!context_is_in_sync_set(ctx) || !status->semisync_replica)
 		return REPORT_FAULT(fault, "not in sync with primary %s", ctx->repl.primary);
 	return false;
 }
@@ -292,30 +294,31 @@ static bool detect_replica_warning(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "the applier is stopped; run START REPLICA SQL_THREAD");
 	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
-	if (ctx->status.applier_blocked)
+	if (ctx->status.applier_stalled)
 		return REPORT_FAULT(
 			fault,
 			"the applier makes no progress: it waits for a lock or applies a large transaction");
-	return o->watcher_fault.kind && REPORT_FAULT(fault, "%s", o->watcher_fault.reason);
+	return o->watcher_start_fault.kind &&
+	       REPORT_FAULT(fault, "%s", o->watcher_start_fault.reason);
 }
 
-static struct role_decision decide_replica_state(const struct observation *o, struct fault *fault)
+static struct state_decision decide_replica_state(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
-	struct role_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
+	struct state_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
 
 	if (detect_replica_failure(o, fault))
-		return (struct role_decision){.state = ROLE_FAILED};
-	if (!context_is_clustered(ctx))
+		return (struct state_decision){.state = ROLE_FAILED};
+	if (!context_uses_elections(ctx))
 		return decision;
 	if (observed_pending_promotion(o)) {
 		(void)REPORT_FAULT(
 			fault,
 			"promoted, but read-only until the relay log is applied (see quorate-mysql status)");
-		return (struct role_decision){ROLE_DEGRADED, .needs_repair = true,
-					      .warning_only = true};
+		return (struct state_decision){ROLE_ACTIVE_DEGRADED, .needs_repair = true,
+					       .warning_only = true};
 	}
-	decision.needs_repair = replica_needs_repair(o, fault);
+	decision.needs_repair = detect_fixable_replica_problem(o, fault);
 	if (decision.needs_repair || detect_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
 	decision.needs_repair |=
@@ -329,11 +332,11 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 static struct decision decide_primary_action(const struct observation *o, enum role_state state)
 {
 	if (o->trigger == TRIGGER_POST_PROMOTE || o->notified_node_changes.starting_nodes.count ||
-	    o->notified_node_changes.stopped_nodes.count ||
-	    o->notified_node_changes.broken_replicas.count)
+	    o->notified_node_changes.nodes_unable_to_ack.count ||
+	    o->notified_node_changes.unfit_replicas.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
-	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
+	if (!trigger_is_any_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
 	    action_was_run(o, ACTION_STOP_WRITES))
 		return DECISION_NO_ACTION;
 	if (is_unexpectedly_writable(o) && o->trigger == TRIGGER_MONITOR)
@@ -345,7 +348,7 @@ static struct decision decide_primary_action(const struct observation *o, enum r
 
 bool decide_may_discard_data(const struct observation *o)
 {
-	return !o->ctx.repl.revision || !context_in_sync_set(&o->ctx) ||
+	return !o->ctx.repl.revision || !context_is_in_sync_set(&o->ctx) ||
 	       o->data_verdict != DATA_VERIFIED;
 }
 
@@ -355,13 +358,13 @@ static bool needs_to_follow_primary(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (!replication_is_configured(ctx) || status->has_apply_delay ||
+	if (!replication_source_is_current(ctx) || status->has_apply_delay ||
 	    replica_catch_up_pending(ctx) || status_may_reorder_commits(status) ||
 	    o->data_verdict != DATA_VERIFIED)
 		return true;
 	if (!status->receiving)
 		return !status_is_reconnecting(status);
-	return !status->semisync_replica || (status->applying && !context_in_sync_set(ctx));
+	return !status->semisync_replica || (status->applying && !context_is_in_sync_set(ctx));
 }
 
 /* Returns whether the node cannot vote until it has applied a relay log from before its start. */
@@ -384,7 +387,7 @@ static struct decision decide_at_start(const struct observation *o)
 			       DECISION(FOLLOW_PRIMARY, "the server has started") :
 			       DECISION(PREPARE_FOR_ELECTION, "there is no primary");
 	case FOLLOW_OK:
-		if (context_is_dual_primary(ctx) || !context_in_sync_set(ctx) ||
+		if (context_is_dual_primary(ctx) || !context_is_in_sync_set(ctx) ||
 		    o->data_verdict != DATA_VERIFIED)
 			return DECISION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
@@ -422,7 +425,7 @@ static struct decision decide_at_notification(const struct observation *o)
 	}
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "a node was promoted");
-	if (!o->follow_result && context_remote_primary(ctx) && !standby_waits_for_copy(ctx))
+	if (!o->follow_result && context_remote_primary(ctx) && !standby_awaits_full_copy(ctx))
 		return DECISION(FOLLOW_PRIMARY, "another node was promoted");
 	/* If either node is not ready yet, the next monitor retries. */
 	return o->follow_result <= FOLLOW_NOT_READY ? DECISION_NO_ACTION :
@@ -437,18 +440,18 @@ static struct decision decide_promotability(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool applied = action_was_run(o, ACTION_APPLY_RELAY_LOG);
-	const bool replicates = !o->primary_not_writable && replication_is_configured(ctx) &&
-				ctx->status.receiving;
+	const bool replicates = !o->primary_reported_unwritable &&
+				replication_source_is_current(ctx) && ctx->status.receiving;
 
 	if (replica_catch_up_pending(ctx) && !ctx->status.receiving && !applied &&
 	    (ctx->status.applying ? !replica_unapplied_count(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
-	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_in_sync_set(ctx) &&
+	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_is_in_sync_set(ctx) &&
 	    o->data_verdict == DATA_VERIFIED)
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION_NO_ACTION;
-	if (context_in_sync_set(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
+	if (context_is_in_sync_set(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
 	    !replica_catch_up_pending(ctx))
 		return DECISION(MARK_PROMOTABLE, "the replica is still in the in-sync set");
 	return DECISION(CHECK_PROMOTABLE, "a promotion may not be possible");
@@ -495,7 +498,7 @@ static struct decision decide_replica_action(const struct observation *o)
 
 	if (o->trigger == TRIGGER_START)
 		return decide_at_start(o);
-	if (!trigger_is_monitor(o))
+	if (!trigger_is_any_monitor(o))
 		return decide_at_notification(o);
 	if (o->follow_result)
 		return decide_after_follow(o);
@@ -512,22 +515,22 @@ static struct decision decide_replica_action(const struct observation *o)
 	if (promoted && o->trigger == TRIGGER_PROBE && run_record_value(ctx, RECORD_WRITE_FENCED) &&
 	    context_is_primary(ctx))
 		return DECISION(LIFT_WRITE_FENCE, "the write fence has stopped this primary");
-	if (promoted && o->trigger != TRIGGER_WATCHER_MONITOR &&
+	if (promoted && o->trigger != TRIGGER_MONITOR_BY_WATCHER &&
 	    !action_was_run(o, ACTION_RECORD_DEMOTION))
 		return DECISION(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
 	if (run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
 	if (o->full_copy_ready && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
-	    !o->primary_not_writable && !ctx->repl.election_forced)
+	    !o->primary_reported_unwritable && !ctx->repl.election_forced)
 		return decide_repair_or_fail(o, "a full copy is ready to be installed");
-	if (standby_waits_for_copy(ctx))
+	if (standby_awaits_full_copy(ctx))
 		return DECISION(KEEP_OR_CANCEL_COPY, "a full copy was requested");
 	/*
 	 * A replica with a data error keeps running, so that the administrator can repair it. A
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
 	if (replica_has_data_error(&ctx->status, o->data_verdict))
-		return context_in_sync_set(ctx) ?
+		return context_is_in_sync_set(ctx) ?
 			       DECISION_NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
 	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
@@ -543,11 +546,11 @@ static struct decision decide_replica_action(const struct observation *o)
  * copy of the replication state with the cluster's.
  */
 static struct decision decide_next_action(const struct observation *o,
-					  const struct role_decision *health)
+					  const struct state_decision *health)
 {
 	const bool repairing = o->done_action_mask & ~(1U << ACTION_START_WATCHER);
 
-	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
+	if (!context_uses_elections(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
 	    o->done_action_mask >> ACTION_FIRST_TERMINAL)
 		return DECISION_NO_ACTION;
 	if (o->trigger == TRIGGER_MONITOR && !repairing) {
@@ -589,21 +592,21 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 	if (needs_restart && !promoted && !repairing && o->trigger == TRIGGER_MONITOR &&
 	    !action_was_run(o, ACTION_KILL_AND_DEFER_START))
 		decision = DECISION(KILL_AND_DEFER_START, "the storage has failed");
-	decision.state = promoted ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
+	decision.state = promoted ? ROLE_ACTIVE_DEGRADED : ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
 }
 
 struct decision decide_state_and_action(const struct observation *o, struct fault *problem)
 {
-	struct role_decision health = {.state = ROLE_FAILED};
+	struct state_decision health = {.state = ROLE_FAILED};
 	struct decision decision = DECISION_NO_ACTION;
 
 	if (context_is_repairing(o->ctx.call) && o->trigger != TRIGGER_START) {
 		(void)REPORT_FAULT(problem,
 				   "the replica is being repaired; see the log of this node");
-		health = (struct role_decision){.state = ROLE_STANDBY_DEGRADED,
-						.warning_only = true};
+		health = (struct state_decision){.state = ROLE_STANDBY_DEGRADED,
+						 .warning_only = true};
 		if (o->trigger == TRIGGER_MONITOR && !o->server_recovering && !o->done_action_mask)
 			decision =
 				DECISION(REQUEST_REPAIR, "the repair was postponed or interrupted");
@@ -616,7 +619,7 @@ struct decision decide_state_and_action(const struct observation *o, struct faul
 		if (*o->data_loss_alert &&
 		    (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
 			(void)REPORT_FAULT(problem, "%s", o->data_loss_alert);
-			health.state = health.state == ROLE_ACTIVE ? ROLE_DEGRADED :
+			health.state = health.state == ROLE_ACTIVE ? ROLE_ACTIVE_DEGRADED :
 								     ROLE_STANDBY_DEGRADED;
 		}
 		decision = decide_next_action(o, &health);
@@ -628,7 +631,7 @@ struct decision decide_state_and_action(const struct observation *o, struct faul
 
 /* The score and the readers -------------------------------------------------------------------- */
 
-enum decide_score decide_score(const struct observation *o, enum role_state state)
+enum promotion_score_level decide_score(const struct observation *o, enum role_state state)
 {
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
@@ -636,13 +639,13 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	if (status->must_step_down ||
 	    (o->storage_state && (!o->server_pid || o->query_error) && !o->query_timeout_tolerated))
 		return SCORE_UNPROMOTABLE;
-	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
 		return SCORE_PRIMARY;
 	if (o->storage_state >= STORAGE_FAILING) /* a promotion would fail */
 		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
-	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_in_sync_set(ctx)) ||
+	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync_set(ctx)) ||
 	    replica_has_data_error(status, o->data_verdict))
 		return SCORE_UNPROMOTABLE;
 	if (ctx->datadir_state.may_lack_commits || o->disk_full)
@@ -651,8 +654,8 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 		return SCORE_LAG_EXCEEDED;
 	if (gtid_contains(&status->executed_gtids, &status->received_gtids))
 		return SCORE_REPLICA;
-	if (status->applier_blocked || !status->applying)
-		return SCORE_APPLIER_BLOCKED;
+	if (status->applier_stalled || !status->applying)
+		return SCORE_APPLIER_STALLED;
 	if (status->lag_s >= LONG_BACKLOG_LAG_MIN_S)
 		return SCORE_LONG_BACKLOG;
 	/* The server reports no lag once the primary is gone. */
@@ -665,24 +668,24 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (o->query_error == -ETIMEDOUT && state == ROLE_DEGRADED)
+	if (o->query_error == -ETIMEDOUT && state == ROLE_ACTIVE_DEGRADED)
 		return READABLE_DURING_GRACE;
 	/* One of two primaries can lag behind the other. */
-	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !observed_pending_promotion(o) &&
-	    o->server_pid && o->query_error != -ECONNREFUSED)
-		return lag_exceeds_limit(ctx) || (status->has_source && status->applier_blocked) ?
+	if ((state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED) &&
+	    !observed_pending_promotion(o) && o->server_pid && o->query_error != -ECONNREFUSED)
+		return lag_exceeds_limit(ctx) || (status->has_source && status->applier_stalled) ?
 			       READABLE_DURING_GRACE :
 			       READABLE_YES;
 	if (o->query_error == -EUSERS)
 		return READABLE_DURING_GRACE;
 	if (state == ROLE_FAILED || !o->server_pid || o->query_error ||
-	    o->data_verdict != DATA_VERIFIED || standby_waits_for_copy(ctx) ||
+	    o->data_verdict != DATA_VERIFIED || standby_awaits_full_copy(ctx) ||
 	    lag_exceeds_limit(ctx) || (status->has_source && !status->applying))
 		return READABLE_NO;
-	if (!context_is_clustered(ctx))
+	if (!context_uses_elections(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;
 	/* Receiving the minimum position is enough to join the in-sync set, but not to serve reads. */
-	if (receives_from_primary(ctx) && context_in_sync_set(ctx) &&
+	if (receives_from_primary(ctx) && context_is_in_sync_set(ctx) &&
 	    repl_state_min_position_reached(&ctx->repl, &status->executed_gtids))
 		return READABLE_YES;
 	return READABLE_DURING_GRACE;

@@ -14,11 +14,11 @@
 /* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.c). */
 #define WATCHER_MONITOR_ACTION "refresh"
 
-enum observe_trigger {
+enum observation_trigger {
 	TRIGGER_OTHER_ACTION, /* stop, promote, demote or reload, which need only the state */
 	TRIGGER_PROBE,
 	TRIGGER_MONITOR,
-	TRIGGER_WATCHER_MONITOR,
+	TRIGGER_MONITOR_BY_WATCHER,
 	TRIGGER_START,
 	/* Notifications. */
 	TRIGGER_PRE_DEMOTE,
@@ -40,7 +40,7 @@ enum follow_result {
 
 struct observation {
 	struct context ctx; /* the server's status, the replication state and the run record */
-	enum observe_trigger trigger;
+	enum observation_trigger trigger;
 	pid_t server_pid; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.status is invalid. */
 	int query_error;
@@ -61,24 +61,24 @@ struct observation {
 	enum data_verdict data_verdict;
 	bool may_vote;
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
-	bool primary_not_writable; /* according to the watchers, the recorded primary accepts no writes */
-	bool primary_is_live; /* according to them it does, whether or not this node can connect to it */
+	bool primary_reported_unwritable; /* according to the watchers, the recorded primary accepts no writes */
+	bool primary_reported_writable; /* according to them it does, whether or not this node can connect to it */
 	struct sync_set_facts notified_node_changes; /* instances that start or have stopped */
 	struct node_names nodes_to_promote;	     /* from a notification */
 
 	/* Set by monitor.c. */
 	unsigned done_action_mask; /* the actions of this run so far; see action_was_run() */
 	enum follow_result follow_result;
-	struct fault watcher_fault; /* why the watcher could not be started */
+	struct fault watcher_start_fault; /* why the watcher could not be started */
 };
 
 /* Promotion scores. Among replicas, the one that can accept writes soonest wins. */
-enum decide_score {
+enum promotion_score_level {
 	SCORE_PRIMARY = 100,
 	SCORE_REPLICA = 50,
 	SCORE_BACKLOG = 40,
 	SCORE_LONG_BACKLOG = 30,
-	SCORE_APPLIER_BLOCKED = 20,
+	SCORE_APPLIER_STALLED = 20,
 	SCORE_LAG_EXCEEDED = 10,
 	SCORE_LAST_RESORT = 5,
 	SCORE_UNPROMOTABLE = -1000000,
@@ -94,7 +94,7 @@ enum read_eligibility {
 	READABLE_DURING_GRACE,
 };
 
-enum decide_action {
+enum reconcile_action {
 	ACTION_NONE,
 	/* Actions after which another action may follow. */
 	ACTION_START_WATCHER,
@@ -104,7 +104,7 @@ enum decide_action {
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW_PRIMARY,
 	ACTION_APPLY_RELAY_LOG,
-	ACTION_REQUEST_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
+	ACTION_REQUEST_REPAIR, /* hand the replica over to the watcher; see repair_replica_via_start() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
 	ACTION_KILL_AND_DEFER_START, /* see recovery_kill_and_defer_start() */
@@ -125,10 +125,10 @@ enum decide_action {
 #define ACTION_FIRST_TERMINAL ACTION_FAIL
 
 struct decision {
-	enum decide_action action;
+	enum reconcile_action action;
 	const char *reason; /* for the action; a string literal */
 	enum role_state state;
-	bool warning_only; /* see struct role_decision */
+	bool warning_only; /* see struct state_decision */
 };
 
 /*
@@ -138,10 +138,11 @@ struct decision {
 struct decision decide_state_and_action(const struct observation *observation,
 					struct fault *problem);
 
-bool action_was_run(const struct observation *observation, enum decide_action action);
+bool action_was_run(const struct observation *observation, enum reconcile_action action);
 
 /* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNPROMOTABLE. */
-enum decide_score decide_score(const struct observation *observation, enum role_state state);
+enum promotion_score_level decide_score(const struct observation *observation,
+					enum role_state state);
 
 enum read_eligibility decide_read_eligibility(const struct observation *observation,
 					      enum role_state state);

@@ -4,7 +4,7 @@
  *
  * 1. observe_instance() collects the facts. It does not change the server, but may mark the data as
  *    tainted (see context_read_server_status()) and keeps its timers in the run record.
- * 2. While decide_state_and_action() returns an action, reconcile_instance() executes it under the
+ * 2. While decide_state_and_action() returns an action, repair_instance() executes it under the
  *    instance lock. Starts and notifications use the same loop, decide_and_act().
  * 3. publish_monitor_result() sets the reader attribute, the promotion score and the watermark.
  */
@@ -30,10 +30,10 @@
 #define CANDIDATE_APPLY_TIMEOUT_MS 10000 /* the default --max-lag of quorate switchover */
 
 /* Keys of the resource's run record. */
-#define RECORD_READER_ATTRIBUTE "reader"	/* the last value of the reader attribute */
-#define RECORD_READER_GRACE_SINCE "grace_since" /* a timer for its grace period */
-#define RECORD_ATTRIBUTES_SENT_AT "sent_since"	/* when the attributes were last resent */
-#define RECORD_FAILOVER_WARNING "grace_reason"	/* the first warning of the grace period */
+#define RECORD_READER_ATTRIBUTE "reader"	     /* the last value of the reader attribute */
+#define RECORD_READER_GRACE_SINCE "grace_since"	     /* a timer for its grace period */
+#define RECORD_ATTRIBUTES_SENT_AT "sent_since"	     /* when the attributes were last resent */
+#define RECORD_FIRST_FAILOVER_WARNING "grace_reason" /* the first warning of the grace period */
 #define RECORD_PENDING_SCORE "rank" /* passes this monitor's score to promotion_score() */
 
 #define READER_GRACE_PERIOD_MS 20000
@@ -74,8 +74,8 @@ static long long server_query_timeout_ms(const struct observation *o)
 		return unresponsive && context_is_action(ctx, "demote") ?
 			       UNRESPONSIVE_QUERY_TIMEOUT_MS :
 			       deadline_left_ms(&ctx->deadline) / 4;
-	if (o->trigger != TRIGGER_WATCHER_MONITOR &&
-	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
+	if (o->trigger != TRIGGER_MONITOR_BY_WATCHER &&
+	    !(context_uses_elections(ctx) && context_has_role(ctx, "standby")))
 		return deadline_left_ms(&ctx->deadline);
 	return unresponsive ? UNRESPONSIVE_QUERY_TIMEOUT_MS : REPLICA_QUERY_TIMEOUT_MS;
 }
@@ -90,13 +90,13 @@ static int observe_server(struct observation *o)
 	const struct deadline wait = deadline_capped(&ctx->deadline, server_query_timeout_ms(o));
 	int r = -ESRCH;
 
-	if (o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx))
+	if (o->trigger != TRIGGER_OTHER_ACTION && context_uses_elections(ctx))
 		r = watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status);
 	o->watcher_answered = r != -ESRCH;
 	if (o->watcher_answered)
 		return r;
 	*ctx->fault = FAULT_INIT;
-	return context_reconnect_within(ctx, o->server_pid, deadline_left_ms(&wait));
+	return context_connect_read_status_within(ctx, o->server_pid, deadline_left_ms(&wait));
 }
 
 static bool test_table_is_unreadable(struct observation *o)
@@ -156,7 +156,7 @@ static void observe_unresponsive(struct observation *o)
 	if (o->query_error != -EUSERS)
 		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
-	    !context_is_clustered(ctx))
+	    !context_uses_elections(ctx))
 		return;
 	if (o->storage_state == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart_or_clear(call, RECORD_UNRESPONSIVE_SINCE, true);
@@ -179,11 +179,11 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	*o = (struct observation){.ctx = {.config = config, .call = call},
 				  .trigger = TRIGGER_OTHER_ACTION,
 				  .server_pid = process_find(config),
-				  .watcher_fault = o->watcher_fault};
+				  .watcher_start_fault = o->watcher_start_fault};
 	if (context_is_action(ctx, "monitor"))
 		o->trigger = call->is_probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
 	else if (context_is_action(ctx, WATCHER_MONITOR_ACTION))
-		o->trigger = TRIGGER_WATCHER_MONITOR;
+		o->trigger = TRIGGER_MONITOR_BY_WATCHER;
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
 		o->server_recovering = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
@@ -208,14 +208,14 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->watcher_config_stale = o->watcher_answered && call->config &&
 				  ctx->status.watcher_config_hash !=
 					  config_replication_hash(config);
-	o->primary_not_writable = ctx->status.primary_not_writable;
-	o->primary_is_live = ctx->status.primary_is_live;
-	o->full_copy_ready = standby_waits_for_copy(ctx) && staging_has_complete_copy(config);
+	o->primary_reported_unwritable = ctx->status.primary_reported_unwritable;
+	o->primary_reported_writable = ctx->status.primary_reported_writable;
+	o->full_copy_ready = standby_awaits_full_copy(ctx) && staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
-	if (o->disk_full || ctx->status.sql_errno || run_record_value(ctx, RECORD_REPAIR_STATUS))
+	if (o->disk_full || ctx->status.sql_errno || run_record_value(ctx, RECORD_REPAIR_STATE))
 		o->storage_state = observe_storage(o);
-	o->commits_stalled = primary_commit_stall_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
+	o->commits_stalled = primary_commits_stalled_for_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_data_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));
@@ -242,14 +242,15 @@ static int act_start_watcher(struct observation *o)
 
 	if (o->watcher_config_stale ? watcher_client_replace_daemon(call) :
 				      watcher_client_ensure_running(call))
-		o->watcher_fault = call->fault;
+		o->watcher_start_fault = call->fault;
 	call->fault = FAULT_INIT;
 	return 0;
 }
 
 static int act_stop_writes(struct observation *o)
 {
-	const int r = context_reconnect_within(&o->ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
+	const int r =
+		context_connect_read_status_within(&o->ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 
 	context_log(&o->ctx, LOG_WARNING, "this replica accepts writes: making it read-only");
 	return r ? r : demote_stop_writes(&o->ctx, o->server_pid);
@@ -274,10 +275,10 @@ static int act_read_repl_state(struct observation *o)
 
 	if (r || !status->read_only || o->trigger == TRIGGER_POST_PROMOTE)
 		return r;
-	r = context_reconnect_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
+	r = context_connect_read_status_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 	if (!r && (status->may_vote || status->applying || !status->has_source ||
 		   ctx->repl.election_forced))
-		r = replica_set_voter_flag(ctx);
+		r = replica_publish_may_vote(ctx);
 	return r;
 }
 
@@ -305,7 +306,7 @@ static int act_apply_relay_log(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 
-	if (!replica_apply_relay_log(ctx) && !replica_set_voter_flag(ctx))
+	if (!replica_apply_relay_log(ctx) && !replica_publish_may_vote(ctx))
 		*ctx->fault = replication;
 	return 0;
 }
@@ -334,7 +335,7 @@ static int act_lift_write_fence(struct context *ctx)
 }
 
 /* The node being promoted can fetch only transactions that have been applied here. */
-static bool candidate_needs_relay_log(struct observation *o)
+static bool candidate_needs_local_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	bool needed = node_names_has(&o->nodes_to_promote, ctx->local_node);
@@ -361,8 +362,8 @@ static int act_finalize_vote(struct observation *o)
 	/* The readers' grace period starts with the stop of the receiver; a monitor may come late. */
 	(void)timer_track_condition(ctx->call, RECORD_READER_GRACE_SINCE, true);
 	if (!r && ctx->status.applying)
-		r = replica_set_voter_flag(ctx);
-	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_relay_log(o))
+		r = replica_publish_may_vote(ctx);
+	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_local_relay_log(o))
 		return r;
 	r = sessions_unblock_applier(ctx);
 	if (r || !ctx->status.applying || ctx->status.has_apply_delay ||
@@ -413,7 +414,7 @@ static int act_prepare_for_election(struct context *ctx)
 	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl))
 		r = replica_apply_relay_log(ctx);
 	if (!r)
-		r = replica_set_voter_flag(ctx);
+		r = replica_publish_may_vote(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
 	if (r && r != -ESTALE && r != -EINPROGRESS &&
 	    !replica_has_data_error(&ctx->status, eligibility_data_verdict(ctx)))
@@ -423,12 +424,13 @@ static int act_prepare_for_election(struct context *ctx)
 	 * unpromotable until its next monitor, so that the first is promoted first.
 	 */
 	run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
-			    r || dual_primary_is_second_node(ctx) || !is_promotion_candidate(ctx));
+			    r || dual_primary_is_listed_second(ctx) ||
+				    !is_promotion_candidate(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
 		const struct fault election = *ctx->fault;
 
 		/* Advice to force an election would be dangerous while a primary is running. */
-		*ctx->fault = context_primary_is_live(ctx) ? replication : election;
+		*ctx->fault = context_remote_primary_writable(ctx) ? replication : election;
 		context_log(ctx, LOG_WARNING, "%s", ctx->fault->reason);
 	}
 	save_repair_error(ctx);
@@ -458,7 +460,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	call_store_in_record(ctx->call, RECORD_RESYNC_REASON, why);
 	run_record_set_flag(ctx, RECORD_REINIT_REQUESTED, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
-		standby_start_or_cancel_copy(ctx);
+		standby_start_or_cancel_full_copy(ctx);
 	return 0;
 }
 
@@ -472,11 +474,11 @@ static int act_keep_or_cancel_copy(struct observation *o)
 
 	if (ctx->repl.election_forced ||
 	    (!decide_may_discard_data(o) &&
-	     (o->primary_not_writable || !context_primary_is_live(ctx)))) {
+	     (o->primary_reported_unwritable || !context_remote_primary_writable(ctx)))) {
 		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
-		standby_start_or_cancel_copy(ctx);
+		standby_start_or_cancel_full_copy(ctx);
 	}
 	return 0;
 }
@@ -489,7 +491,7 @@ static int act_check_promotable(struct context *ctx, bool live_primary)
 {
 	const struct fault replication = *ctx->fault;
 
-	if (context_primary_is_live(ctx)) {
+	if (context_remote_primary_writable(ctx)) {
 		*ctx->fault = replication;
 		return 0;
 	}
@@ -506,15 +508,15 @@ static int act_check_promotable(struct context *ctx, bool live_primary)
 static int act_request_repair(struct context *ctx, const char *reason)
 {
 	const struct fault cause = *ctx->fault;
-	int r = call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
+	int r = call_store_in_record(ctx->call, RECORD_REPAIR_STATE, "yes");
 
 	if (!r)
 		r = watcher_client_ensure_running(ctx->call);
 	if (!r)
-		r = watcher_client_request_repair(ctx->call);
+		r = watcher_client_request_replica_repair(ctx->call);
 	*ctx->fault = cause;
 	if (r && r != -ETIMEDOUT) { /* without an answer, the next monitor asks again */
-		call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "failed");
+		call_store_in_record(ctx->call, RECORD_REPAIR_STATE, "failed");
 		return 0;
 	}
 	context_log(ctx, LOG_WARNING, "repairing this replica: %s",
@@ -573,13 +575,13 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_KEEP_OR_CANCEL_COPY:
 		return act_keep_or_cancel_copy(o);
 	case ACTION_CHECK_PROMOTABLE:
-		return act_check_promotable(ctx, o->primary_is_live);
+		return act_check_promotable(ctx, o->primary_reported_writable);
 	case ACTION_MARK_PROMOTABLE:
 	case ACTION_MARK_UNPROMOTABLE:
 		run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
 				    decision->action == ACTION_MARK_UNPROMOTABLE);
 		if (o->trigger != TRIGGER_START)
-			run_record_set_flag(ctx, RECORD_REPAIR_STATUS, false);
+			run_record_set_flag(ctx, RECORD_REPAIR_STATE, false);
 		break;
 	}
 	return 0;
@@ -604,7 +606,7 @@ int decide_and_act(struct observation *o)
 	return r;
 }
 
-int reconcile_instance(struct call *call, const void *config, void *observation)
+int repair_instance(struct call *call, const void *config, void *observation)
 {
 	struct observation *o = observation;
 	struct context *ctx = &o->ctx;
@@ -640,7 +642,7 @@ void reset_reader_attribute(struct call *call, const struct mysql_config *config
 {
 	if (record_get(&call->run_record, RECORD_READER_ATTRIBUTE) ||
 	    (config->reader_attribute &&
-	     cached_attribute_may_be_set(call, config->reader_attribute)))
+	     cached_attribute_may_exist(call, config->reader_attribute)))
 		publish_reader_attribute(call, config, false);
 }
 
@@ -658,14 +660,14 @@ static bool should_serve_reads(struct call *call, enum read_eligibility readable
 /* The warning is a node attribute, and every change of it aborts Pacemaker's transition. */
 static void keep_first_failover_warning(struct call *call)
 {
-	const char *first = record_get(&call->run_record, RECORD_FAILOVER_WARNING);
+	const char *first = record_get(&call->run_record, RECORD_FIRST_FAILOVER_WARNING);
 	const long long grace = timer_elapsed_ms(call, RECORD_READER_GRACE_SINCE);
 	const bool steady = call->fault.kind && grace >= 0 && grace < FAILOVER_WARNING_HOLD_MS;
 
 	if (steady && first)
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
 	else if (steady || first)
-		call_store_in_record(call, RECORD_FAILOVER_WARNING,
+		call_store_in_record(call, RECORD_FIRST_FAILOVER_WARNING,
 				     steady ? call->fault.reason : NULL);
 }
 
@@ -675,8 +677,9 @@ static bool watcher_may_set_attributes(const struct observation *o, enum role_st
 	if (o->ctx.call->lock_fd < 0 && !o->query_timeout_tolerated &&
 	    (!o->storage_state || (o->server_pid && !o->query_error)))
 		return false;
-	return context_has_role(
-		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
+	return context_has_role(&o->ctx, state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
+						 "active" :
+						 "standby");
 }
 
 int publish_monitor_result(struct call *call, const void *config, const void *observation,
@@ -684,14 +687,14 @@ int publish_monitor_result(struct call *call, const void *config, const void *ob
 {
 	const struct observation *o = observation;
 
-	if (o->trigger == TRIGGER_WATCHER_MONITOR && !watcher_may_set_attributes(o, state))
+	if (o->trigger == TRIGGER_MONITOR_BY_WATCHER && !watcher_may_set_attributes(o, state))
 		return -EBUSY;
 	if (state == ROLE_ABSENT) {
 		reset_reader_attribute(call, config);
 		return 0;
 	}
 	/* Resend the attributes in case they were changed by hand: reading them would need a fork. */
-	if (o->trigger == TRIGGER_WATCHER_MONITOR &&
+	if (o->trigger == TRIGGER_MONITOR_BY_WATCHER &&
 	    timer_track_condition(call, RECORD_ATTRIBUTES_SENT_AT, true) >=
 		    ATTRIBUTE_RESEND_INTERVAL_MS) {
 		char name[sizeof(call->instance) + 8];
@@ -717,7 +720,7 @@ int promotion_score(struct call *call, const void *config, enum role_state state
 {
 	const char *last = record_get(&call->run_record, "score");
 	const char *stopping = call_get_meta("notify_stop_uname");
-	const bool primary = state == ROLE_ACTIVE || state == ROLE_DEGRADED;
+	const bool primary = state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED;
 	long long score = primary ? SCORE_PRIMARY : SCORE_REPLICA;
 	char self[NODE_NAME_MAX];
 

@@ -20,7 +20,7 @@ int decide_and_act(struct observation *observation);
  * The role_ops.reconcile callback. The reason for a failed repair is saved in the run record. An
  * error is returned only if restarting the instance would help.
  */
-int reconcile_instance(struct call *call, const void *config, void *observation);
+int repair_instance(struct call *call, const void *config, void *observation);
 
 /* The role_ops.publish_state and role_ops.promotion_score callbacks. */
 int publish_monitor_result(struct call *call, const void *config, const void *observation,

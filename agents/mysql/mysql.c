@@ -22,20 +22,20 @@
 #define PROMOTE_APPLY_TIMEOUT_MS 30000
 
 /* Opens the context, and connects if a server is running. */
-static int mysql_open_context(struct context *ctx, struct call *call,
-			      const struct mysql_config *config, long long timeout_ms)
+static int open_context_and_connect(struct context *ctx, struct call *call,
+				    const struct mysql_config *config, long long timeout_ms)
 {
 	const pid_t server = process_find(config);
 	const int r = context_open(ctx, call, config);
 
 	(void)signal(SIGPIPE, SIG_IGN);
-	return r || !server ? r : context_reconnect_within(ctx, server, timeout_ms);
+	return r || !server ? r : context_connect_read_status_within(ctx, server, timeout_ms);
 }
 
 /* A failure is only logged; the next monitor reports it. */
 static void mysql_start_watcher(struct context *ctx)
 {
-	if (context_is_clustered(ctx) && watcher_client_ensure_running(ctx->call))
+	if (context_uses_elections(ctx) && watcher_client_ensure_running(ctx->call))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 }
 
@@ -52,30 +52,30 @@ static int mysql_start_and_join(struct observation *o, int (*prepare)(struct con
 	return decide_and_act(o);
 }
 
-static int mysql_become_replica(struct observation *o, struct call *call,
-				const struct mysql_config *c)
+static int start_or_demote_server(struct observation *o, struct call *call,
+				  const struct mysql_config *c)
 {
 	struct context *ctx = &o->ctx;
 	const pid_t server = process_find(c);
 	const bool hung = record_get(&call->run_record, RECORD_UNRESPONSIVE_SINCE) &&
 			  watcher_client_query_bool(call, QUERY_PRIMARY_UNHEALTHY);
-	int r = mysql_open_context(ctx, call, c,
-				   hung ? HUNG_PRIMARY_QUERY_TIMEOUT_MS : c->retire_timeout);
+	int r = open_context_and_connect(ctx, call, c,
+					 hung ? HUNG_PRIMARY_QUERY_TIMEOUT_MS : c->retire_timeout);
 	const bool demote = context_is_action(ctx, "demote");
 	const bool start = context_is_action(ctx, "start");
 
 	if (!start && context_is_repairing(call))
 		return 0;
 	run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
-	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION, false);
+	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION_EPOCH, false);
 	run_record_set_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
 		r = mysql_start_and_join(o, standby_start);
 	if (!r)
 		mysql_start_watcher(ctx);
-	if (!r && standby_waits_for_copy(ctx))
-		standby_start_or_cancel_copy(ctx);
+	if (!r && standby_awaits_full_copy(ctx))
+		standby_start_or_cancel_full_copy(ctx);
 	if (!server)
 		return r;
 	/*
@@ -94,32 +94,33 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 				 "adopting a running server that was accepting writes");
 		r = demote_server(ctx);
 	}
-	if (r || !start || !ctx->sql || !context_is_clustered(ctx) || standby_waits_for_copy(ctx))
+	if (r || !start || !ctx->sql || !context_uses_elections(ctx) ||
+	    standby_awaits_full_copy(ctx))
 		return r;
 	return mysql_start_and_join(o, standby_adopt_running_server);
 }
 
 /* A start or a demotion does not fail because of the storage; see decide_on_failed_storage(). */
-static int mysql_make_standby(struct call *call, const void *config)
+static int mysql_ensure_standby(struct call *call, const void *config)
 {
 	AUTO_OBSERVATION struct observation o = {.trigger = TRIGGER_START};
-	const int r = mysql_become_replica(&o, call, config);
+	const int r = start_or_demote_server(&o, call, config);
 	const struct fault cause = call->fault;
 
-	if (!context_is_clustered(&o.ctx) ||
+	if (!context_uses_elections(&o.ctx) ||
 	    (!r && (!context_is_action(&o.ctx, "demote") || process_find(config))))
 		return r;
 	if (r) /* a new watcher then looks for the logs without a server */
-		call_store_in_record(call, RECORD_REPAIR_STATUS, "failed");
+		call_store_in_record(call, RECORD_REPAIR_STATE, "failed");
 	(void)watcher_client_ensure_running(call);
 	call->fault = cause;
 	return watcher_client_query_storage(call) ? recovery_kill_and_defer_start(&o.ctx) : r;
 }
 
-static int mysql_activate(struct call *call, const void *config)
+static int mysql_ensure_active(struct call *call, const void *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
-	int r = mysql_open_context(&ctx, call, config, deadline_left_ms(&call->deadline));
+	int r = open_context_and_connect(&ctx, call, config, deadline_left_ms(&call->deadline));
 
 	if (context_is_repairing(call))
 		return context_fail(&ctx, -EBUSY, "cannot promote: the replica is being repaired");
@@ -129,7 +130,7 @@ static int mysql_activate(struct call *call, const void *config)
 		r = context_fail(&ctx, -ESRCH, "cannot promote: the server is not running");
 	if (r)
 		return r;
-	if (context_is_clustered(&ctx)) {
+	if (context_uses_elections(&ctx)) {
 		r = ctx.status.read_only ? 0 : demote_stop_writes(&ctx, sql_server_pid(ctx.sql));
 		context_set_apply_timeout(&ctx, PROMOTE_APPLY_TIMEOUT_MS);
 		if (!r)
@@ -165,7 +166,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	context_unpublish_repl_state(ctx);
 }
 
-static int mysql_halt(struct call *call, const void *config)
+static int mysql_stop_instance(struct call *call, const void *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	const int watcher_error = watcher_client_stop(call);
@@ -173,12 +174,12 @@ static int mysql_halt(struct call *call, const void *config)
 	int r;
 
 	reset_reader_attribute(call, config);
-	watcher_client_correct_fail_count(call);
+	watcher_client_undo_double_fail_count(call);
 	if (call->promotable) {
-		r = mysql_open_context(&ctx, call, config, mysql_stop_step_timeout_ms(call));
+		r = open_context_and_connect(&ctx, call, config, mysql_stop_step_timeout_ms(call));
 		/* A hung server ignores SIGTERM, and the whole cluster would wait for the timeout. */
-		hung = r == -ETIMEDOUT && context_is_clustered(&ctx);
-		if (context_is_clustered(&ctx) && ctx.repl.epoch)
+		hung = r == -ETIMEDOUT && context_uses_elections(&ctx);
+		if (context_uses_elections(&ctx) && ctx.repl.epoch)
 			mysql_save_state_before_stop(&ctx, !r && ctx.sql);
 	}
 	context_close(&ctx);
@@ -236,9 +237,9 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 
 #define NOTIFY_RECOVERY_TIMEOUT_MS 5000
 #define NOTIFY_POLL_INTERVAL_MS 50
-#define NOTIFY_PRIMARY_TIMEOUT_MS 10000	   /* for a whole notification on a primary */
-#define NOTIFY_REPLICA_TIMEOUT_MS 3000	   /* how long a replica's server may take to answer */
-#define NOTIFY_UNRESPONSIVE_TIMEOUT_MS 300 /* the same limit, if it failed to answer last time */
+#define NOTIFY_ON_PRIMARY_TIMEOUT_MS 10000   /* for a whole notification on a primary */
+#define NOTIFY_REPLICA_QUERY_TIMEOUT_MS 3000 /* how long a replica's server may take to answer */
+#define NOTIFY_HUNG_QUERY_TIMEOUT_MS 300     /* the same limit, if it failed to answer last time */
 
 /* Returns whether a meta attribute, which is a space-separated list, contains the word. */
 static bool notify_list_contains(const char *attribute, const char *word)
@@ -273,7 +274,7 @@ static bool notify_concerns_primary(void)
 	       notification_matches("post", "stop");
 }
 
-static enum observe_trigger notify_to_trigger(void)
+static enum observation_trigger notify_to_trigger(void)
 {
 	return notification_matches("post", "promote") ? TRIGGER_POST_PROMOTE :
 	       notification_matches("pre", "promote")  ? TRIGGER_PRE_PROMOTE :
@@ -296,11 +297,11 @@ static void notify_read_node_lists(struct observation *o)
 		    notify_list_contains("notify_start_uname", node))
 			(void)node_names_add(&o->notified_node_changes.starting_nodes, node);
 		else if (notify_node_is_stopped(ctx, node))
-			(void)node_names_add(&o->notified_node_changes.stopped_nodes, node);
+			(void)node_names_add(&o->notified_node_changes.nodes_unable_to_ack, node);
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->notified_node_changes.broken_replicas, node);
+			(void)node_names_add(&o->notified_node_changes.unfit_replicas, node);
 	}
 }
 
@@ -342,12 +343,12 @@ static int notify_connect(struct context *ctx, pid_t server)
 	int r;
 
 	if (context_has_role(ctx, "active"))
-		ctx->deadline = deadline_capped(&ctx->deadline, NOTIFY_PRIMARY_TIMEOUT_MS);
+		ctx->deadline = deadline_capped(&ctx->deadline, NOTIFY_ON_PRIMARY_TIMEOUT_MS);
 	if (!context_has_role(ctx, "standby"))
-		return context_reconnect(ctx, server);
-	r = context_reconnect_within(ctx, server,
-				     unresponsive ? NOTIFY_UNRESPONSIVE_TIMEOUT_MS :
-						    NOTIFY_REPLICA_TIMEOUT_MS);
+		return context_connect_read_status(ctx, server);
+	r = context_connect_read_status_within(ctx, server,
+					       unresponsive ? NOTIFY_HUNG_QUERY_TIMEOUT_MS :
+							      NOTIFY_REPLICA_QUERY_TIMEOUT_MS);
 	(void)timer_track_condition(ctx->call, RECORD_UNRESPONSIVE_SINCE, r == -ETIMEDOUT);
 	return r;
 }
@@ -370,7 +371,7 @@ static int mysql_notify(struct call *call)
 	    (context_has_role(ctx, "active") || o.trigger == TRIGGER_OTHER_NOTIFY))
 		return 0;
 	r = context_open(ctx, call, call->config);
-	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
+	if (r || !context_uses_elections(ctx) || !notify_await_recovery(ctx))
 		return r;
 	o.server_pid = process_find(call->config);
 	if (!o.server_pid || run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))
@@ -397,26 +398,26 @@ static int mysql_notify(struct call *call)
 
 /* The table ------------------------------------------------------------------------------------ */
 
-static struct role_decision mysql_decide(const void *config, const void *observation,
-					 struct fault *fault)
+static struct state_decision mysql_decide_state(const void *config, const void *observation,
+						struct fault *fault)
 {
 	const struct decision decision = decide_state_and_action(observation, fault);
 
-	return (struct role_decision){.state = decision.state,
-				      .needs_repair = decision.action != ACTION_NONE,
-				      .warning_only = decision.warning_only};
+	return (struct state_decision){.state = decision.state,
+				       .needs_repair = decision.action != ACTION_NONE,
+				       .warning_only = decision.warning_only};
 }
 
 static const struct role_ops mysql_role_ops = {
 	.observation_size = sizeof(struct observation),
 	.release_observation = observation_release,
 	.observe = observe_instance,
-	.decide = mysql_decide,
-	.reconcile = reconcile_instance,
+	.decide_state = mysql_decide_state,
+	.repair = repair_instance,
 	.publish_state = publish_monitor_result,
-	.activate = mysql_activate,
-	.make_standby = mysql_make_standby,
-	.halt = mysql_halt,
+	.ensure_active = mysql_ensure_active,
+	.ensure_standby = mysql_ensure_standby,
+	.stop_instance = mysql_stop_instance,
 	.reload = mysql_reload,
 	.promotion_score = promotion_score,
 	.promote_skips_score_update = true,

@@ -11,7 +11,7 @@
 #include "mysql/config.h"
 #include "ocf/call.h"
 
-#define CONFIG_PARAM_STORED_IN(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct mysql_config, member)
 #define IGNORED_PARAM(parameter, summary, why)                                                     \
 	.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,                       \
@@ -43,7 +43,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "config",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, option_file),
+		CONFIG_FIELD(PARAM_PATH, option_file),
 		.default_value = "/etc/mysql/my.cnf",
 		.brief = "server option file",
 		.help = "The server reads this file first; options passed by the agent override it. "
@@ -69,14 +69,14 @@ const struct param mysql_params[] = {
 		       "the server runs with the groups of its user")},
 	{
 		.name = "log",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, error_log),
+		CONFIG_FIELD(PARAM_PATH, error_log),
 		.default_value = "/var/log/mysql/error.log",
 		.brief = "server error log",
 		.help = "The server appends to this file. Its directory is created if missing." DEFAULT_PATH_HELP_TEXT,
 	},
 	{
 		.name = "pid",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, pid_file),
+		CONFIG_FIELD(PARAM_PATH, pid_file),
 		.default_value = "/run/mysqld/mysqld.pid",
 		.brief = "server PID file",
 		.help = "Written for administrators and scripts; the agent identifies the server by"
@@ -168,14 +168,14 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_master_ssl_ca",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, ssl_ca),
+		CONFIG_FIELD(PARAM_PATH, ssl_ca),
 		.brief = "CA for server certificates",
 		.help = "A PEM file. Replicas and the agent reject certificates that this CA has "
 			"not signed.",
 	},
 	{
 		.name = "replication_master_ssl_verify_server_cert",
-		CONFIG_PARAM_STORED_IN(PARAM_CHOICE, ssl_verify),
+		CONFIG_FIELD(PARAM_CHOICE, ssl_verify),
 		.choices = boolean_choices,
 		.brief = "verify server host names",
 		.help = "If true, each certificate must match its server's address in node_list. "
@@ -185,13 +185,13 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_master_ssl_cert",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, ssl_cert),
+		CONFIG_FIELD(PARAM_PATH, ssl_cert),
 		.brief = "client certificate for replication",
 		.help = "A PEM file.",
 	},
 	{
 		.name = "replication_master_ssl_key",
-		CONFIG_PARAM_STORED_IN(PARAM_PATH, ssl_key),
+		CONFIG_FIELD(PARAM_PATH, ssl_key),
 		.brief = "client key for replication",
 		.help = "A PEM file.",
 	},

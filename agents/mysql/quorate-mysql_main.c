@@ -20,7 +20,6 @@
 
 #define REINIT_POLL_INTERVAL_MS 500
 #define REINIT_REPLY_TIMEOUT_MS 10000
-/* How long to wait for a watcher that is being restarted. */
 #define WATCHER_RESTART_TIMEOUT_MS 600000
 
 /*
@@ -247,7 +246,7 @@ static const struct command force_election_command = {
 	.run = force_election_run,
 };
 
-#define COPY_PROCESS_COMMAND(word, work)                                                           \
+#define FULL_COPY_SUBCOMMAND(word, work)                                                           \
 	(&(const struct copy_command){{.name = (word), .run = copy_process_run}, work}.command)
 
 static const struct command *const commands[] = {
@@ -260,11 +259,11 @@ static const struct command *const commands[] = {
 				.min_operands = 1,
 				.max_operands = 1,
 				.run = watcher_run},
-	COPY_PROCESS_COMMAND("donate", donor_listen_and_serve),
-	COPY_PROCESS_COMMAND("receive", joiner_receive_copy),
-	COPY_PROCESS_COMMAND("request", joiner_request_reinit),
-	COPY_PROCESS_COMMAND("repair", repair_replica),
-	COPY_PROCESS_COMMAND("layout", copy_check_datadir_layout),
+	FULL_COPY_SUBCOMMAND("donate", donor_listen_and_serve),
+	FULL_COPY_SUBCOMMAND("receive", joiner_receive_copy),
+	FULL_COPY_SUBCOMMAND("request", joiner_request_reinit),
+	FULL_COPY_SUBCOMMAND("repair", repair_replica_via_start),
+	FULL_COPY_SUBCOMMAND("layout", copy_check_installable),
 	&(const struct command){.name = "test-storage",
 				.operand_usage = "USER DATADIR PREFIXES",
 				.min_operands = 3,

@@ -45,7 +45,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 /* Returns whether a watcher answers one of these queries with yes. */
 bool watcher_client_query_bool(const struct call *call, const char *query);
 #define QUERY_RECOVERY_RUNNING "recovering" /* restarts or repairs the server, or stops writes */
-#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_local_primary_has_failed() */
+#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_recently_failed_as_primary() */
 #define QUERY_NODE_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */
@@ -66,14 +66,14 @@ enum storage_state watcher_client_query_storage(const struct call *call);
  */
 int watcher_client_disable_semisync(struct call *call, const struct deadline *deadline);
 
-/* Requests a repair of the replica (see repair_replica()); idempotent. Returns 0 or -errno, without a fault. */
-int watcher_client_request_repair(const struct call *call);
+/* Requests a repair of the replica (see repair_replica_via_start()); idempotent. Returns 0 or -errno, without a fault. */
+int watcher_client_request_replica_repair(const struct call *call);
 
 /*
  * Pacemaker counts a failure that the watcher reports twice, once for each of the two history entries
  * that it creates. After such a report, this sets the fail count to one more than it was before.
  */
-void watcher_client_correct_fail_count(struct call *call);
+void watcher_client_undo_double_fail_count(struct call *call);
 
 #define FAIL_COUNT_ATTRIBUTE_FORMAT "fail-count-%.*s#asyncmon_0"
 

@@ -75,8 +75,8 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
  * Starts a script and waits up to `wait` milliseconds for it. The script gets its own session and
  * no output pipe, so that it, and any daemon that it starts, can outlive the agent.
  */
-static int notify_launch_script(const struct call *call, const char *command, const char *user,
-				long long wait, struct fault *fault)
+static int spawn_script_and_wait(const struct call *call, const char *command, const char *user,
+				 long long wait, struct fault *fault)
 {
 	const struct deadline end = deadline_minus_ms(&call->deadline, NOTIFY_DEADLINE_MARGIN_MS);
 	const struct deadline deadline = deadline_capped(&end, wait);
@@ -110,7 +110,7 @@ static void notify_run_script(struct call *call, const struct notify_config *con
 {
 	struct fault fault = FAULT_INIT;
 
-	if (command && notify_launch_script(call, command, user, config->wait, &fault))
+	if (command && spawn_script_and_wait(call, command, user, config->wait, &fault))
 		log_line(&call->log, LOG_WARNING, "notification script '%s' failed: %s", command,
 			 fault.reason);
 }
@@ -184,19 +184,19 @@ static int notify_observe(struct call *call, const void *config, void *observati
 	return 0;
 }
 
-static struct role_decision notify_decide(const void *config, const void *observation,
-					  struct fault *fault)
+static struct state_decision notify_decide_state(const void *config, const void *observation,
+						 struct fault *fault)
 {
 	static const enum role_state role_by_state[NOTIFY_STATE_COUNT] = {
 		ROLE_ABSENT, ROLE_STANDBY, ROLE_STANDBY, ROLE_ACTIVE};
 	const struct notify_observation *observed = observation;
 
-	return (struct role_decision){.state = role_by_state[observed->recorded_state],
-				      .needs_repair = observed->wanted_state !=
-						      observed->recorded_state};
+	return (struct state_decision){.state = role_by_state[observed->recorded_state],
+				       .needs_repair = observed->wanted_state !=
+						       observed->recorded_state};
 }
 
-static int notify_reconcile(struct call *call, const void *config, void *observation)
+static int notify_repair(struct call *call, const void *config, void *observation)
 {
 	notify_enter_state(call, config,
 			   ((const struct notify_observation *)observation)->wanted_state);
@@ -204,7 +204,7 @@ static int notify_reconcile(struct call *call, const void *config, void *observa
 }
 
 /* keepalived never changes from FAULT directly to MASTER. */
-static int notify_activate(struct call *call, const void *config)
+static int notify_ensure_active(struct call *call, const void *config)
 {
 	if (notify_recorded_state(call) == NOTIFY_FAULT)
 		notify_enter_state(call, config, NOTIFY_BACKUP);
@@ -212,13 +212,13 @@ static int notify_activate(struct call *call, const void *config)
 	return 0;
 }
 
-static int notify_make_standby(struct call *call, const void *config)
+static int notify_ensure_standby(struct call *call, const void *config)
 {
 	notify_enter_state(call, config, notify_query_standby_state(call, config, NOTIFY_BACKUP));
 	return 0;
 }
 
-static int notify_halt(struct call *call, const void *config)
+static int notify_stop_instance(struct call *call, const void *config)
 {
 	notify_enter_state(call, config, NOTIFY_STOP);
 	return 0;
@@ -236,11 +236,11 @@ static int notify_promotion_score(struct call *call, const void *config, enum ro
 static const struct role_ops notify_role_ops = {
 	.observation_size = sizeof(struct notify_observation),
 	.observe = notify_observe,
-	.decide = notify_decide,
-	.reconcile = notify_reconcile,
-	.activate = notify_activate,
-	.make_standby = notify_make_standby,
-	.halt = notify_halt,
+	.decide_state = notify_decide_state,
+	.repair = notify_repair,
+	.ensure_active = notify_ensure_active,
+	.ensure_standby = notify_ensure_standby,
+	.stop_instance = notify_stop_instance,
 	.promotion_score = notify_promotion_score,
 };
 

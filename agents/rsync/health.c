@@ -82,7 +82,7 @@ static enum role_state health_evaluate_source(const struct rsync_status *s, stru
 			*s->message ? s->message :
 			!s->quorate ? "the directory is not served without quorum" :
 				      "the directory is not served yet");
-	return ROLE_DEGRADED;
+	return ROLE_ACTIVE_DEGRADED;
 }
 
 enum role_state health_evaluate(const struct rsync_config *config, const struct rsync_status *s,

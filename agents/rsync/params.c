@@ -342,7 +342,6 @@ const struct param rsync_params[] = {
 
 #define HOOK_ARROW "=>" /* between the pattern and the command */
 
-/* Returns a copy without leading and trailing blanks. */
 static char *strndup_trimmed(const char *text, size_t length)
 {
 	static const char blanks[] = " \t\r";

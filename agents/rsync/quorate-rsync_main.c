@@ -33,7 +33,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define CLI_PROGRAM "quorate-rsync"
-#define CLI_SYNC_TIMEOUT_MS 86400000LL /* the initial synchronization may take hours */
+#define CLI_REQUEST_TIMEOUT_MS 86400000LL /* the initial synchronization may take hours */
 #define CLI_PROGRESS_INTERVAL_MS 200
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
@@ -68,7 +68,8 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	if (!r && source)
 		(void)setenv(REEXEC_ENV_VAR, "sequence=0", 1);
 	return r ? r :
-		   daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline, fault);
+		   daemon_ctl_ensure_running(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline,
+					     fault);
 }
 
 /* Implements daemon_kind.replace_daemon, for "quorate-rsync renew". */
@@ -133,9 +134,9 @@ static int cli_send_request(const struct command_line *line)
 	(void)fflush(stdout);
 	pid = isatty(STDERR_FILENO) ? fork() : -1;
 	if (pid < 0)
-		return query_daemon_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		return query_daemon_and_print(line, &daemon, request, CLI_REQUEST_TIMEOUT_MS);
 	if (!pid) {
-		status = query_daemon_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		status = query_daemon_and_print(line, &daemon, request, CLI_REQUEST_TIMEOUT_MS);
 		(void)fflush(stdout);
 		_exit(status);
 	}

@@ -58,7 +58,7 @@ static int rsync_query_status(struct call *call, const struct daemon_ctl *ctl,
 }
 
 /* Returns whether this is a monitor that runs while a start or stop holds the instance lock. */
-static bool rsync_is_starting_or_stopping(const struct call *call)
+static bool start_or_stop_holds_lock(const struct call *call)
 {
 	struct deadline no_wait = deadline_in(0);
 	AUTO_CLOSE int lock = -1;
@@ -107,12 +107,12 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 		return r;
 	*ret_state = rsync_evaluate_health(call, config, &ctl);
 	if (rsync_is_unexpected_state(call, *ret_state) &&
-	    restart_lock_await(call->record_path, &call->deadline) > 0) {
+	    restart_lock_wait_until_free(call->record_path, &call->deadline) > 0) {
 		call->fault = FAULT_INIT;
 		*ret_state = rsync_evaluate_health(call, config, &ctl);
 	}
 	if (*ret_state != ROLE_ACTIVE && *ret_state != ROLE_STANDBY &&
-	    rsync_is_starting_or_stopping(call)) {
+	    start_or_stop_holds_lock(call)) {
 		*ret_state = ROLE_ABSENT;
 		call->fault = FAULT_INIT;
 	}
@@ -120,35 +120,35 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 }
 
 /* A healthy source reports a message only for unresolved conflicts, which are not a failure. */
-static struct role_decision rsync_decide(const void *config, const void *observation,
-					 struct fault *fault)
+static struct state_decision rsync_decide_state(const void *config, const void *observation,
+						struct fault *fault)
 {
 	const enum role_state state = *(const enum role_state *)observation;
 
 	if (state == ROLE_ACTIVE && fault->kind)
-		return (struct role_decision){.state = ROLE_DEGRADED, .warning_only = true};
-	return (struct role_decision){.state = state};
+		return (struct state_decision){.state = ROLE_ACTIVE_DEGRADED, .warning_only = true};
+	return (struct state_decision){.state = state};
 }
 
-static int rsync_send_request(struct call *call, const char *request)
+static int ensure_daemon_and_send(struct call *call, const char *request)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct daemon_ctl ctl;
 	int r = rsync_init_daemon_ctl(call, &ctl);
 
 	if (!r)
-		r = daemon_ctl_start(&ctl, DAEMON_PROGRAM, call->record_path, &call->deadline,
-				     &call->fault);
+		r = daemon_ctl_ensure_running(&ctl, DAEMON_PROGRAM, call->record_path,
+					      &call->deadline, &call->fault);
 	return r ? r :
 		   control_query(ctl.socket_path, request, &call->deadline, &answer, &call->fault);
 }
 
-static int rsync_activate(struct call *call, const void *config)
+static int rsync_ensure_active(struct call *call, const void *config)
 {
-	return rsync_send_request(call, "promote");
+	return ensure_daemon_and_send(call, "promote");
 }
 
-static int rsync_make_standby(struct call *call, const void *config)
+static int rsync_ensure_standby(struct call *call, const void *config)
 {
 	char request[32];
 	int r;
@@ -156,19 +156,19 @@ static int rsync_make_standby(struct call *call, const void *config)
 	/* The daemon may wait for the targets for three quarters of the remaining time. */
 	(void)snprintf(request, sizeof(request), "demote %d",
 		       deadline_left_ms(&call->deadline) / 1000 * 3 / 4);
-	r = rsync_send_request(call, request);
+	r = ensure_daemon_and_send(call, request);
 	/* Two resources that start concurrently find each other only once their daemons run. */
 	if (!r && !strcmp(call->action, "start"))
 		return other_resource_check_directory(call->record_path, config, &call->fault);
 	if (r != -EINVAL)
 		return r;
 	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
-	return rsync_send_request(call, "demote");
+	return ensure_daemon_and_send(call, "demote");
 }
 
 static int rsync_reload(struct call *call, const void *config, enum role_state state)
 {
-	return rsync_send_request(call, "reload");
+	return ensure_daemon_and_send(call, "reload");
 }
 
 /*
@@ -218,15 +218,15 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 			&deadline, NULL, &status);
 }
 
-static int rsync_publish(struct call *call, const void *config, const void *observation,
-			 enum role_state state)
+static int rsync_publish_state(struct call *call, const void *config, const void *observation,
+			       enum role_state state)
 {
 	if (call->is_probe && state == ROLE_ABSENT)
 		rsync_publish_last_change(call, config, false);
 	return 0;
 }
 
-static int rsync_halt(struct call *call, const void *config)
+static int rsync_stop_instance(struct call *call, const void *config)
 {
 	/* Files that a killed daemon leaves behind; only earlier releases wrote the last one. */
 	static const char *const leftovers[] = {RSYNCD_CONF_SUFFIX, RSYNCD_TLS_CONF_SUFFIX,
@@ -325,11 +325,11 @@ static int rsync_check_host(struct call *call, const void *config)
 static const struct role_ops rsync_role_ops = {
 	.observation_size = sizeof(enum role_state),
 	.observe = rsync_observe,
-	.decide = rsync_decide,
-	.publish_state = rsync_publish,
-	.activate = rsync_activate,
-	.make_standby = rsync_make_standby,
-	.halt = rsync_halt,
+	.decide_state = rsync_decide_state,
+	.publish_state = rsync_publish_state,
+	.ensure_active = rsync_ensure_active,
+	.ensure_standby = rsync_ensure_standby,
+	.stop_instance = rsync_stop_instance,
 	.reload = rsync_reload,
 	.promotion_score = rsync_promotion_score,
 };

@@ -118,12 +118,12 @@ static int track_check_and_publish(struct call *call, const void *config, const 
 	return 0;
 }
 
-static int track_activate(struct call *call, const void *config)
+static int track_ensure_active(struct call *call, const void *config)
 {
 	return track_check_and_publish(call, config, NULL, ROLE_ACTIVE);
 }
 
-static int track_halt(struct call *call, const void *config)
+static int track_stop_instance(struct call *call, const void *config)
 {
 	const struct track_config *c = config;
 
@@ -157,15 +157,15 @@ static int track_check_user(struct call *call, const void *config)
 	const struct track_config *c = config;
 	struct script_command script;
 
-	return script_account_find(c->user, &script, &call->fault);
+	return script_resolve_user_group(c->user, &script, &call->fault);
 }
 
 static const struct role_ops track_role_ops = {
 	.observe = track_observe,
 	.publish_state = track_check_and_publish,
-	.activate = track_activate,
-	.make_standby = track_halt,
-	.halt = track_halt,
+	.ensure_active = track_ensure_active,
+	.ensure_standby = track_stop_instance,
+	.stop_instance = track_stop_instance,
 };
 
 static const struct action track_actions[] = {

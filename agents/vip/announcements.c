@@ -24,7 +24,7 @@
 #define ANNOUNCE_SEND_TIMEOUT_MS 1000
 
 /* Extends the default schedule to 60 s. The spanning tree protocol blocks a port for up to 50 s. */
-#define ANNOUNCE_COUNT_AFTER_FAILURE 16
+#define ANNOUNCE_COUNT_IN_RECOVERY 16
 
 /* Limits of RFC 9131 for advertisements to routers: MAX_NEIGHBOR_ADVERTISEMENT and RetransTimer. */
 #define ALL_ROUTERS_SEND_COUNT_MAX 3
@@ -42,7 +42,7 @@ struct announcements {
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
-static bool claim_send_to_all_routers(struct announcements *a)
+static bool all_routers_rate_limit_allows(struct announcements *a)
 {
 	if (a->all_routers_send_count == ALL_ROUTERS_SEND_COUNT_MAX ||
 	    !deadline_passed(&a->next_all_routers_send))
@@ -60,7 +60,7 @@ static int announcements_send_once(struct announcements *a, struct netlink *netl
 				   const struct deadline *deadline, struct fault *fault)
 {
 	const struct wanted_addr_list *wanted = a->wanted_addrs;
-	const bool to_routers = claim_send_to_all_routers(a);
+	const bool to_routers = all_routers_rate_limit_allows(a);
 	struct link_list *links = &a->snapshot->links;
 	struct inet *addresses = a->scratch_addrs;
 	int r = 0;
@@ -136,7 +136,7 @@ static long announcements_planned_count(const struct call *call, const struct vi
 	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
 	    !failure_cleanup_pending(call))
 		return config->arp_count;
-	return ANNOUNCE_COUNT_AFTER_FAILURE;
+	return ANNOUNCE_COUNT_IN_RECOVERY;
 }
 
 static void announcements_send_repeats(struct announcements *a, long count)

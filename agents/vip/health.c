@@ -125,11 +125,11 @@ static enum role_state health_of_addr_attributes(const struct vip_config *config
 			return FAIL_WITH_REASON("%s lacks the label %s", name, wanted);
 	}
 	if (addr->valid_lft != ADDR_FOREVER)
-		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
+		return fault_set(fault, FAULT_GENERIC, ROLE_ACTIVE_DEGRADED,
 				 "%s expires in %u s: its lifetime was changed outside the cluster",
 				 name, addr->valid_lft);
 	if ((addr->flags & IFA_F_DEPRECATED) && vip_preferred_lft(config))
-		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
+		return fault_set(fault, FAULT_GENERIC, ROLE_ACTIVE_DEGRADED,
 				 "%s is deprecated: its preferred lifetime has expired", name);
 	return ROLE_ACTIVE;
 }

@@ -437,7 +437,7 @@ static int check_iflabel(const struct vip_config *c, struct fault *fault)
 	return 0;
 }
 
-static int check_simple_params(const struct vip_config *c, struct fault *fault)
+static int check_misc_params(const struct vip_config *c, struct fault *fault)
 {
 	struct inet inet;
 
@@ -475,7 +475,7 @@ int vip_check_params(const void *config, struct fault *fault)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip must contain at least one address");
 	for (size_t i = 0; i < c->ip.count; i++)
-		if (inet_is_link_local(&c->ip.items[i]) && !c->nic)
+		if (inet_is_ipv6_link_local(&c->ip.items[i]) && !c->nic)
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "nic must be given: %s is link-local",
 					 inet_text_no_prefix(&c->ip.items[i], text));
@@ -483,7 +483,7 @@ int vip_check_params(const void *config, struct fault *fault)
 	if (!r)
 		r = check_iflabel(c, fault);
 	if (!r)
-		r = check_simple_params(c, fault);
+		r = check_misc_params(c, fault);
 	if (!r && vip_has_routing(c)) /* this check touches 26 KiB of stack */
 		r = routing_check_syntax(c, fault);
 	return r;

@@ -157,7 +157,7 @@ bool placed_by_other_resource(const struct call *call, const struct vip_config *
 }
 
 /* Returns whether a run record places one of our addresses on `nic`, or anywhere if that is NULL. */
-static bool record_lists_address(const struct record *record, const struct vip_config *config,
+static bool record_lists_any_vip(const struct record *record, const struct vip_config *config,
 				 const char *nic)
 {
 	for (size_t i = 0; i < config->ip.count; i++) {
@@ -176,14 +176,14 @@ int placement_check_no_other_owner(const struct call *call, const struct vip_con
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	char nic[128], text[INET_TEXT_MAX];
 
-	if (record_lists_address(&call->run_record, config, NULL) ||
+	if (record_lists_any_vip(&call->run_record, config, NULL) ||
 	    sibling_files_list(call->record_path, &records, NULL))
 		return 0;
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;
 
 		if (placement_load_other_record(records.items[i].file_path, config, &record) &&
-		    record_lists_address(&record, config, vip_nic_name(config, nic)))
+		    record_lists_any_vip(&record, config, vip_nic_name(config, nic)))
 			return fault_set(
 				fault, FAULT_GENERIC, -EADDRINUSE,
 				"ip: %s%s is already held on this node by resource %s; give each resource its own addresses",

@@ -120,13 +120,13 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 		tickle_ack_set_cmsg(&message, IPPROTO_IP, IP_PKTINFO, &source4, sizeof(source4));
 	} else {
 		memcpy(&source6.ipi6_addr, c->local.bytes, sizeof(struct in6_addr));
-		if (inet_is_link_local(&c->local) || inet_is_link_local(&c->remote))
+		if (inet_is_ipv6_link_local(&c->local) || inet_is_ipv6_link_local(&c->remote))
 			source6.ipi6_ifindex = (unsigned int)index;
 		tickle_ack_set_cmsg(&message, IPPROTO_IPV6, IPV6_PKTINFO, &source6,
 				    sizeof(source6));
 	}
-	segment.th_sum = htons(packet_checksum_payload(&c->local, &c->remote, IPPROTO_TCP, &segment,
-						       sizeof(segment)));
+	segment.th_sum = htons(packet_transport_checksum(&c->local, &c->remote, IPPROTO_TCP,
+							 &segment, sizeof(segment)));
 	return sendmsg(*fd, &message, MSG_DONTWAIT) < 0 ? -errno : 0;
 }
 
@@ -185,8 +185,8 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 	int r = 0;
 
 	if (netlink_open(&netlink, NETLINK_SOCK_DIAG, &deadline, &tracker->poll_fault) ||
-	    sockets_each_tcp(&netlink, &config->ip, tracker_add_connection, &list,
-			     &tracker->poll_fault))
+	    sockets_for_each_open_tcp(&netlink, &config->ip, tracker_add_connection, &list,
+				      &tracker->poll_fault))
 		return;
 	if (list.dropped_count)
 		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
@@ -307,16 +307,17 @@ static void tracker_handle_request(struct control_request *request, const char *
 	if (!strcmp(line, "poll")) {
 		tracker_poll_addresses(tracker);
 	} else if (strcmp(line, "status") != 0) {
-		control_answer(request, -EINVAL, "unknown request");
+		control_send_answer(request, -EINVAL, "unknown request");
 		return;
 	}
 	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_conns.count);
 	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
-		control_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
+		control_send_answer(request, -ENOTCONN,
+				    "quorate-vipd is not connected to Corosync");
 	else if (tracker->poll_fault.kind != FAULT_NONE)
-		control_answer(request, -EIO, tracker->poll_fault.reason);
+		control_send_answer(request, -EIO, tracker->poll_fault.reason);
 	else
-		control_answer(request, 0, text);
+		control_send_answer(request, 0, text);
 }
 
 static void tracker_on_sigterm(int number, void *data)

@@ -46,7 +46,7 @@
  */
 static const struct arp_setting {
 	const char *name;
-	int value;
+	int min_value;
 } arp_settings[] = {{"arp_ignore", 1}, {"arp_announce", 2}};
 
 static void arp_settings_load_originals(const struct vip_config *config,
@@ -73,7 +73,7 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
 		int current = 0;
 
 		r = sysctl_link_read(AF_INET, link, setting->name, &call->fault, &current);
-		if (r || current >= setting->value)
+		if (r || current >= setting->min_value)
 			continue;
 		arp_settings_load_originals(config, path, &originals);
 		(void)snprintf(key, sizeof(key), ARP_KEY_PREFIX "%s:%s", setting->name, link);
@@ -82,7 +82,8 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
 			r = record_save(&originals, path);
 		if (r)
 			return fault_set_errno(&call->fault, r, "cannot write %s", path);
-		r = sysctl_link_write(AF_INET, link, setting->name, setting->value, &call->fault);
+		r = sysctl_link_write(AF_INET, link, setting->name, setting->min_value,
+				      &call->fault);
 	}
 	return r;
 }
@@ -125,9 +126,9 @@ static void arp_settings_restore_one(const struct record_entry *entry)
 		int current;
 
 		if (strncmp(entry->key, prefix, length) != 0 ||
-		    num_parse(entry->value, 0, setting->value, &original) ||
+		    num_parse(entry->value, 0, setting->min_value, &original) ||
 		    sysctl_link_read(AF_INET, entry->key + length, setting->name, NULL, &current) ||
-		    current != setting->value)
+		    current != setting->min_value)
 			continue;
 		(void)sysctl_link_write(AF_INET, entry->key + length, setting->name, (int)original,
 					NULL);
@@ -174,14 +175,14 @@ static int arp_settings_verify(struct call *call, const char *link)
 
 		/* The kernel uses the higher of the interface's value and that of "all". */
 		if (sysctl_link_read(AF_INET, link, setting->name, NULL, &current) ||
-		    current >= setting->value ||
+		    current >= setting->min_value ||
 		    (!sysctl_link_read(AF_INET, "all", setting->name, NULL, &all) &&
-		     all >= setting->value))
+		     all >= setting->min_value))
 			continue;
 		return fault_set(
 			&call->fault, FAULT_GENERIC, 1,
 			"%s of %s is %d, not %d: this node would attract traffic for the standby addresses on lo",
-			setting->name, link, current, setting->value);
+			setting->name, link, current, setting->min_value);
 	}
 	return 0;
 }
@@ -364,7 +365,7 @@ int ipv6_addrlabel_verify(struct call *call, struct net_snapshot *snapshot)
 		const struct inet *address = &snapshot->config->ip.items[i];
 
 		if (ipv6_addrlabel_is_ours(call, snapshot->config, address))
-			r = addrlabel_check_exists(&snapshot->netlink, address, &call->fault);
+			r = addrlabel_check_host_entry(&snapshot->netlink, address, &call->fault);
 		if (r == ADDR_ABSENT)
 			return fault_set(&call->fault, FAULT_GENERIC, 1,
 					 "lvs_ipv6_addrlabel: the address label of %s is missing",

@@ -77,8 +77,8 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 	return 0;
 }
 
-static int routing_parse_params(struct call *call, const struct vip_config *config,
-				struct routes_and_rules *list)
+static int parse_and_resolve_tables(struct call *call, const struct vip_config *config,
+				    struct routes_and_rules *list)
 {
 	const struct route_parse_context context = {config->ip.items[0].family,
 						    routing_resolve_table, call};
@@ -129,7 +129,8 @@ static bool route_matches_wanted(const struct route *wanted, const struct route 
 	       (!wanted->ifindex || wanted->ifindex == existing->ifindex) &&
 	       (!wanted->gateway.family ||
 		inet_same_address(&wanted->gateway, &existing->gateway)) &&
-	       (!wanted->source.family || inet_same_address(&wanted->source, &existing->source)) &&
+	       (!wanted->preferred_source.family ||
+		inet_same_address(&wanted->preferred_source, &existing->preferred_source)) &&
 	       (!wanted->metric || wanted->metric == existing->metric);
 }
 
@@ -190,7 +191,7 @@ int routing_check_tables(struct call *call, const void *config)
 {
 	struct routes_and_rules list;
 	char text[INET_TEXT_MAX];
-	const int r = routing_parse_params(call, config, &list);
+	const int r = parse_and_resolve_tables(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++)
 		for (size_t k = 0; k < i; k++) {
@@ -206,7 +207,7 @@ int routing_check_tables(struct call *call, const void *config)
 	return r;
 }
 
-static const char *src_record_key(size_t n, const char *suffix, char key[32])
+static const char *original_route_key(size_t n, const char *suffix, char key[32])
 {
 	(void)snprintf(key, 32, "src.%zu%s", n, suffix);
 	return key;
@@ -232,9 +233,10 @@ static int save_original_route(struct call *call, size_t n, const struct route_s
 	route_snapshot_to_hex(image, &text);
 	r = buf_error(&text);
 	if (!r)
-		r = record_set(&call->run_record, src_record_key(n, "", key), text.data);
+		r = record_set(&call->run_record, original_route_key(n, "", key), text.data);
 	if (!r)
-		r = record_set(&call->run_record, src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
+		r = record_set(&call->run_record,
+			       original_route_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_format((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
@@ -254,13 +256,14 @@ static enum original_route_state load_original_route(const struct call *call, si
 						     struct route_snapshot *ret_image)
 {
 	char key[32];
-	const char *text = record_get(&call->run_record, src_record_key(n, "", key));
+	const char *text = record_get(&call->run_record, original_route_key(n, "", key));
 	long long end;
 
 	if (!text || route_snapshot_from_hex(text, ret_image))
 		return ORIGINAL_ROUTE_UNSAVED;
-	if (record_get_number(&call->run_record, src_record_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0,
-			      LLONG_MAX, &end))
+	if (record_get_number(&call->run_record,
+			      original_route_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0, LLONG_MAX,
+			      &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
 	ret_image->route.lifetime_s = end > 0 ? (uint32_t)end : 1;
@@ -279,7 +282,7 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 
 	if (r || routing_find_route(&list, &wanted->route))
 		return r;
-	any.source.family = 0;
+	any.preferred_source.family = 0;
 	existing = routing_find_route(&list, &any); /* NULL: deleted with its source address */
 	if (existing) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
@@ -291,14 +294,14 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 				 routing_destination_text(&any, text));
 	}
 	if (!r)
-		r = route_snapshot_restore(&snapshot->netlink, &image, &wanted->route.source,
-					   &call->fault);
+		r = route_snapshot_restore(&snapshot->netlink, &image,
+					   &wanted->route.preferred_source, &call->fault);
 	if (r)
 		fault_prepend(&call->fault, "src: ");
 	return r;
 }
 
-int routing_claim_route_prefsrc(struct call *call, struct net_snapshot *snapshot, size_t n)
+int routing_set_prefsrc_exclusive(struct call *call, struct net_snapshot *snapshot, size_t n)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	AUTO_CLOSE int lock = -1;
@@ -306,14 +309,15 @@ int routing_claim_route_prefsrc(struct call *call, struct net_snapshot *snapshot
 	char text[INET_TEXT_MAX];
 	int r;
 
-	if (routing_parse_src(snapshot->config, n, &wanted))
-		return ROUTING_END_OF_SRC_LIST;
+	if (routing_parse_src_param(snapshot->config, n, &wanted))
+		return ROUTING_END_OF_SRC_PARAM;
 	r = node_lock_take(call, &lock);
 	if (!r)
 		r = other_resources_list_active(call, snapshot, &others);
 	for (size_t i = 0; !r && i < others.count; i++)
 		for (size_t k = 0;
-		     !r && !routing_parse_src(others.items[i].config_at_start, k, &theirs); k++)
+		     !r && !routing_parse_src_param(others.items[i].config_at_start, k, &theirs);
+		     k++)
 			if (routes_collide(&wanted.route, &theirs.route) &&
 			    !routing_verify_route(call, snapshot, &theirs.route))
 				r = fault_set(
@@ -353,7 +357,7 @@ int routing_add(struct call *call, struct net_snapshot *snapshot)
 {
 	const size_t recorded = call->run_record.count;
 	struct routes_and_rules list;
-	int r = routing_parse_params(call, snapshot->config, &list);
+	int r = parse_and_resolve_tables(call, snapshot->config, &list);
 
 	if (!r && call->run_record.count != recorded)
 		r = call_save_record(call);
@@ -401,7 +405,7 @@ static int restore_original_route(struct call *call, struct net_snapshot *snapsh
 		image.route.lifetime_s = existing->lifetime_s;
 	r = route_snapshot_restore(&snapshot->netlink, &image, NULL, &call->fault);
 	/* The original source may be the address of a resource that has stopped since. */
-	if (r == -EINVAL && image.route.source.family)
+	if (r == -EINVAL && image.route.preferred_source.family)
 		r = route_snapshot_restore(&snapshot->netlink, &image, &none, &call->fault);
 	return r;
 }
@@ -417,8 +421,8 @@ static bool rule_needed_by_others(const struct other_resources *others, struct r
 	struct routes_and_rules theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_parse_params(&others->items[k], others->items[k].config_at_start,
-					 &theirs))
+		if (parse_and_resolve_tables(&others->items[k], others->items[k].config_at_start,
+					     &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
 			if (rule_count_matches(&only, &theirs.rules[n]) &&
@@ -457,7 +461,7 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_parse_params(other, other->config_at_start, &theirs))
+		if (parse_and_resolve_tables(other, other->config_at_start, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routes_collide(ours, &theirs.routes[n].route) &&
@@ -508,7 +512,9 @@ static int remove_unshared_route(struct call *call, struct net_snapshot *snapsho
 	const bool shared = routing_find_shared_route(others, snapshot, ours, &theirs);
 	int r;
 
-	if (shared && (!ours->source.family || inet_same_address(&ours->source, &theirs.source)) &&
+	if (shared &&
+	    (!ours->preferred_source.family ||
+	     inet_same_address(&ours->preferred_source, &theirs.preferred_source)) &&
 	    !routing_verify_route(call, snapshot, &theirs))
 		return 0;
 	r = delete_exact_route(call, snapshot, ours);
@@ -552,21 +558,21 @@ int routing_remove(struct call *call, struct net_snapshot *snapshot)
 	char key[32];
 	int r;
 
-	while (!routing_parse_src(config, sources, &source))
+	while (!routing_parse_src_param(config, sources, &source))
 		sources++;
 	while (sources-- > 0) {
-		(void)routing_parse_src(config, sources, &source);
+		(void)routing_parse_src_param(config, sources, &source);
 		r = restore_original_route(call, snapshot, sources, &source);
 		/* The addresses must still be removed. -ENODEV: the route went with its interface. */
 		if (r && r != -ENODEV)
 			log_line(&call->log, LOG_WARNING,
 				 "src: cannot restore the original route: %s", call->fault.reason);
 		call->fault = FAULT_INIT;
-		(void)record_set(&call->run_record, src_record_key(sources, "", key), NULL);
+		(void)record_set(&call->run_record, original_route_key(sources, "", key), NULL);
 		(void)record_set(&call->run_record,
-				 src_record_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key), NULL);
+				 original_route_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key), NULL);
 	}
-	r = routing_parse_params(call, config, &list);
+	r = parse_and_resolve_tables(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
 		call->fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
@@ -587,7 +593,7 @@ int routing_verify(struct call *call, struct net_snapshot *snapshot)
 	struct configured_route source;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
-	int r = routing_parse_params(call, config, &list);
+	int r = parse_and_resolve_tables(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);
@@ -604,18 +610,18 @@ int routing_verify(struct call *call, struct net_snapshot *snapshot)
 
 		r = rule_list(&snapshot->netlink, list.rules[i].family, &call->fault, &kernel);
 		if (!r && !rule_count_matches(&kernel, &list.rules[i])) {
-			rule_print(&list.rules[i], &text);
+			rule_format(&list.rules[i], &text);
 			return fault_set(&call->fault, FAULT_GENERIC, ROUTING_MISSING,
 					 "rules: the rule %s is missing", text.data);
 		}
 	}
-	for (size_t n = 0; !r && !routing_parse_src(config, n, &source); n++) {
+	for (size_t n = 0; !r && !routing_parse_src_param(config, n, &source); n++) {
 		r = routing_verify_route(call, snapshot, &source.route);
 		if (r == ROUTING_MISSING)
 			(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 					"src: no route to %s has the source address %s",
 					routing_destination_text(&source.route, to),
-					inet_text_no_prefix(&source.route.source, from));
+					inet_text_no_prefix(&source.route.preferred_source, from));
 	}
 	return r;
 }

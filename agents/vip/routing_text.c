@@ -163,7 +163,7 @@ static int parse_route_option(const struct route_parse_context *context, struct 
 	if (!strcmp(key, "via"))
 		return parse_host_ip(value, &r->route.gateway);
 	if (!strcmp(key, "src"))
-		return parse_host_ip(value, &r->route.source);
+		return parse_host_ip(value, &r->route.preferred_source);
 	if (!strcmp(key, "table"))
 		return parse_routing_table(context, value, &r->route.table);
 	if (!strcmp(key, "metric"))
@@ -273,8 +273,8 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 		buf_addf(text, " table %u", r->route.table);
 	if (r->route.metric)
 		buf_addf(text, " metric %u", r->route.metric);
-	if (r->route.source.family)
-		buf_addf(text, " src %s", inet_text_no_prefix(&r->route.source, address));
+	if (r->route.preferred_source.family)
+		buf_addf(text, " src %s", inet_text_no_prefix(&r->route.preferred_source, address));
 	if (r->route.scope != routing_default_scope(&r->route))
 		keyword_print(text, " scope ", scope_keywords, r->route.scope, "");
 	if (r->route.mtu)
@@ -444,7 +444,8 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
 	return outcome;
 }
 
-int routing_parse_src(const struct vip_config *config, size_t n, struct configured_route *ret_route)
+int routing_parse_src_param(const struct vip_config *config, size_t n,
+			    struct configured_route *ret_route)
 {
 	const struct route_parse_context context = {.default_family = config->ip.items[0].family};
 	const char *at = config->src;
@@ -457,8 +458,8 @@ int routing_parse_src(const struct vip_config *config, size_t n, struct configur
 	if (routing_parse_route(at, length, &context, ret_route))
 		return -EINVAL;
 	for (size_t i = 0; i < config->ip.count; i++) {
-		ret_route->route.source = config->ip.items[i];
-		ret_route->route.source.prefix = INET_NO_PREFIX;
+		ret_route->route.preferred_source = config->ip.items[i];
+		ret_route->route.preferred_source.prefix = INET_NO_PREFIX;
 		if (config->ip.items[i].family == ret_route->route.to.family)
 			return 0;
 	}
@@ -472,7 +473,7 @@ int routing_check_syntax(const struct vip_config *config, struct fault *fault)
 	struct configured_route route;
 	int r = routing_parse(config, &context, &list, fault);
 
-	for (size_t n = 0; !r && (r = routing_parse_src(config, n, &route)) != -ENOENT; n++)
+	for (size_t n = 0; !r && (r = routing_parse_src_param(config, n, &route)) != -ENOENT; n++)
 		if (r)
 			return routing_syntax_error(
 				fault, "src", config->src, strlen(config->src),

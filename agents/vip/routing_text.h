@@ -67,8 +67,8 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
  * Parses the n-th destination in the `src` parameter into a route whose source is the resource's
  * first address of that family. Returns 0, -ENOENT after the last destination, or -EINVAL.
  */
-int routing_parse_src(const struct vip_config *config, size_t n,
-		      struct configured_route *ret_route);
+int routing_parse_src_param(const struct vip_config *config, size_t n,
+			    struct configured_route *ret_route);
 
 /* Validates the syntax of `routes`, `rules` and `src`. Returns 0, or -EINVAL with the fault set. */
 int routing_check_syntax(const struct vip_config *config, struct fault *fault);

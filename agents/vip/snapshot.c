@@ -30,8 +30,8 @@ static int net_snapshot_find_nic(struct net_snapshot *snapshot, struct call *cal
 	return r ? 0 : link_list_add(&snapshot->links, &link);
 }
 
-bool net_snapshot_expected_link(struct net_snapshot *snapshot, const struct call *call,
-				const struct inet *address, struct link *ret_link)
+bool net_snapshot_get_expected_link(struct net_snapshot *snapshot, const struct call *call,
+				    const struct inet *address, struct link *ret_link)
 {
 	const struct link *nic = net_snapshot_link(snapshot, snapshot->nic_index);
 
@@ -57,10 +57,10 @@ static bool is_foreign_duplicate(struct net_snapshot *snapshot, const struct cal
 	if (placement_is_on_link(&call->run_record, &addr->inet, &link))
 		return false;
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
-	if (!net_snapshot_expected_link(snapshot, call, &addr->inet, &expected) &&
+	if (!net_snapshot_get_expected_link(snapshot, call, &addr->inet, &expected) &&
 	    !snapshot->nic_index)
 		return link.vrf_index && config->table == PARAM_UNSET;
-	return inet_is_link_local(&addr->inet) || link.vrf_index != expected.vrf_index ||
+	return inet_is_ipv6_link_local(&addr->inet) || link.vrf_index != expected.vrf_index ||
 	       placed_by_other_resource(call, config, &addr->inet, &link);
 }
 
@@ -119,7 +119,7 @@ const struct link *net_snapshot_link(struct net_snapshot *snapshot, int index)
 	return link_list_find(&snapshot->links, index);
 }
 
-const struct link *net_snapshot_link_with_parent(struct net_snapshot *snapshot, int index)
+const struct link *net_snapshot_load_link_and_parent(struct net_snapshot *snapshot, int index)
 {
 	const struct link *link = net_snapshot_link(snapshot, index);
 	const int lower = link ? link->parent_index : 0, vrf = link ? link->vrf_index : 0;
@@ -142,7 +142,7 @@ const struct link *net_snapshot_link_by_name(struct net_snapshot *snapshot, cons
 	return link_list_find(&snapshot->links, link.index);
 }
 
-static uint64_t subnet_hash(const struct addr *addr)
+static uint64_t subnet_and_link_hash(const struct addr *addr)
 {
 	const struct inet subnet = inet_subnet(&addr->inet, addr->inet.prefix);
 
@@ -153,7 +153,7 @@ static uint64_t subnet_hash(const struct addr *addr)
 static bool has_remaining_secondary_addrs(const struct addr_list *addrs, const bool *selected,
 					  const struct hash_index *subnets, const struct addr *addr)
 {
-	size_t i = hash_index_first(subnets, subnet_hash(addr));
+	size_t i = hash_index_first(subnets, subnet_and_link_hash(addr));
 
 	for (; i < addrs->count; i = hash_index_next(subnets, i)) {
 		const struct addr *other = &addrs->items[i];
@@ -205,7 +205,7 @@ int delete_selected_addrs(struct net_snapshot *snapshot, const bool *selected, s
 	hash_index_allocate(&subnets, addrs->count);
 	for (size_t i = 0; i < addrs->count; i++)
 		if (!selected[i] && addrs->items[i].inet.family == AF_INET)
-			hash_index_add(&subnets, subnet_hash(&addrs->items[i]), i);
+			hash_index_add(&subnets, subnet_and_link_hash(&addrs->items[i]), i);
 	for (int primaries = 0; primaries <= 1; primaries++)
 		for (size_t i = 0; r >= 0 && i < addrs->count; i++) {
 			const struct addr *addr = &addrs->items[i];

@@ -48,11 +48,11 @@ const struct link *net_snapshot_link(struct net_snapshot *snapshot, int index);
  * Determines the index and VRF of the interface on which an address belongs: `nic`, or else the one that
  * start recorded. Returns whether it is known.
  */
-bool net_snapshot_expected_link(struct net_snapshot *snapshot, const struct call *call,
-				const struct inet *address, struct link *ret_link);
+bool net_snapshot_get_expected_link(struct net_snapshot *snapshot, const struct call *call,
+				    const struct inet *address, struct link *ret_link);
 
 /* Like net_snapshot_link(), but also adds the parent device and the VRF to snapshot->links. */
-const struct link *net_snapshot_link_with_parent(struct net_snapshot *snapshot, int index);
+const struct link *net_snapshot_load_link_and_parent(struct net_snapshot *snapshot, int index);
 
 const struct link *net_snapshot_link_by_name(struct net_snapshot *snapshot, const char *name);
 

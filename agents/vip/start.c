@@ -17,7 +17,7 @@
 #include "vip/announcements.h"
 #include "vip/config.h"
 #include "vip/health.h"
-#include "vip/host_routes.h"
+#include "vip/prereq_routes.h"
 #include "vip/other_resource.h"
 #include "vip/placement.h"
 #include "vip/realserver.h"
@@ -27,7 +27,7 @@
 
 #define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
-#define NETWORK_WAIT_REUSE_MS 15000
+#define NETWORK_WAIT_SHARE_WINDOW_MS 15000
 
 struct start_context {
 	struct call *call;
@@ -35,7 +35,7 @@ struct start_context {
 	struct net_snapshot snapshot;
 	struct wanted_addr_list wanted_addrs;
 	struct conflict_probe probe; /* closing it takes 16 ms, so that follows the announcement */
-	size_t src_route_index;	     /* the current destination in `src` */
+	size_t src_param_index;	     /* the current destination in `src` */
 };
 
 static void start_context_release(struct start_context *start)
@@ -61,7 +61,7 @@ static void start_context_release(struct start_context *start)
  * and `expires` in milliseconds of the monotonic clock. The file is only a hint: if concurrent
  * writers damage it, one more start waits.
  */
-static long long join_shared_network_wait(const char *path, long long limit)
+static long long update_shared_wait_left_ms(const char *path, long long limit)
 {
 	AUTO_RECORD struct record shared = RECORD_INIT;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
@@ -72,7 +72,7 @@ static long long join_shared_network_wait(const char *path, long long limit)
 	    record_get_number(&shared, "since", 0, now, &since))
 		since = now;
 	left = since + limit > now ? since + limit - now : 0;
-	expires = now + left + NETWORK_WAIT_REUSE_MS;
+	expires = now + left + NETWORK_WAIT_SHARE_WINDOW_MS;
 	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
 	(void)record_set_number(&shared, "since", since);
 	(void)record_set_number(&shared, "expires", expires);
@@ -99,7 +99,7 @@ static int start_retry_until_network_up(struct start_context *start,
 		return r;
 	(void)STR_CONCAT(path, call_run_directory(), "/vip.wait");
 	if (call_local_node_name() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
-		limit = join_shared_network_wait(path, limit);
+		limit = update_shared_wait_left_ms(path, limit);
 	until = deadline_capped(&call->deadline, limit);
 	if (limit)
 		watch = addr_watch_open(RTMGRP_LINK | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE, NULL);
@@ -125,7 +125,7 @@ static int start_select_links(struct start_context *start)
 							      (uint32_t)config->table;
 	struct net_snapshot *snapshot = &start->snapshot;
 	struct fault *fault = &start->call->fault;
-	AUTO_FREE struct net_snapshot *cached = TAKE_PTR(start->call->host_check_cache);
+	AUTO_FREE struct net_snapshot *cached = TAKE_PTR(start->call->agent_cache);
 	const bool needs_routes = !cached && wanted_addr_needs_route_lookup(config);
 	int r = 0;
 
@@ -165,8 +165,8 @@ static int start_record_addr_placements(struct start_context *start)
 	return r;
 }
 
-static const struct addr *start_find_addr(const struct start_context *start,
-					  const struct addr *wanted)
+static const struct addr *find_existing_addr(const struct start_context *start,
+					     const struct addr *wanted)
 {
 	return addr_list_find_next(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
 }
@@ -186,8 +186,8 @@ static int start_check_links(struct start_context *start)
 
 		if (wanted_addr_first_on_link(&start->wanted_addrs, i) != i)
 			continue;
-		link = net_snapshot_link_with_parent(snapshot,
-						     start->wanted_addrs.items[i].ifindex);
+		link = net_snapshot_load_link_and_parent(snapshot,
+							 start->wanted_addrs.items[i].ifindex);
 		if (health_of_link(start->config, &snapshot->links, link, &fault) == ROLE_ACTIVE)
 			continue;
 		if (link_is_up(link)) {
@@ -200,15 +200,15 @@ static int start_check_links(struct start_context *start)
 }
 
 /* Fails unless the network is usable, and brings up the interfaces. Returns 0 or -errno. */
-static int start_bring_up_links(struct start_context *start)
+static int check_network_and_set_links_up(struct start_context *start)
 {
 	struct call *call = start->call;
 	int r = start_check_links(start);
 
 	if (r >= 0)
-		r = host_routes_verify_required(call, start->config, &start->snapshot);
+		r = prereq_routes_verify_for_start(call, start->config, &start->snapshot);
 	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
-	if (r == HOST_ROUTES_LOST && !call->promotable)
+	if (r == PREREQ_ROUTE_LOST && !call->promotable)
 		return -ENETUNREACH;
 	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
 		const struct link *link =
@@ -216,7 +216,7 @@ static int start_bring_up_links(struct start_context *start)
 
 		if (link && wanted_addr_first_on_link(&start->wanted_addrs, i) == i &&
 		    !link_is_up(link))
-			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
+			r = link_bring_up(&start->snapshot.netlink, link, &call->fault);
 	}
 	return r < 0 ? r : 0;
 }
@@ -234,7 +234,7 @@ static int start_check_addr_conflicts(struct start_context *start)
 
 	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted_addrs.count; i++) {
 		const struct addr *wanted = &start->wanted_addrs.items[i];
-		const struct addr *existing = start_find_addr(start, wanted);
+		const struct addr *existing = find_existing_addr(start, wanted);
 		const bool enabled = wanted->inet.family == AF_INET ? config->run_arping :
 								      !config->nodad;
 
@@ -297,14 +297,14 @@ static int start_add_addrs(struct start_context *start)
 
 	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
 		const struct addr *wanted = &start->wanted_addrs.items[i];
-		const struct addr *existing = start_find_addr(start, wanted);
+		const struct addr *existing = find_existing_addr(start, wanted);
 
 		r = ipv6_addrlabel_add(start->call, &start->snapshot, &wanted->inet);
 		if (r >= 0 && !(existing && wanted_addr_matches(wanted, existing)))
 			r = addr_add(&start->snapshot.netlink, wanted, &start->call->fault);
 		else if (r >= 0 && !wanted_addr_lifetime_ok(start->config, existing))
-			r = addr_update_lifetimes(&start->snapshot.netlink, wanted,
-						  &start->call->fault);
+			r = addr_add_or_replace(&start->snapshot.netlink, wanted,
+						&start->call->fault);
 	}
 	return r < 0 ? r : 0;
 }
@@ -324,7 +324,7 @@ static int start_recheck_addr_owner(struct start_context *start)
 	r = net_snapshot_reread_addrs(&start->snapshot, call);
 	for (size_t i = 0; !r && !appeared && i < start->wanted_addrs.count; i++)
 		appeared =
-			start_find_addr(start, &start->wanted_addrs.items[i]) &&
+			find_existing_addr(start, &start->wanted_addrs.items[i]) &&
 			!addr_list_find_next(&before, &start->wanted_addrs.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
@@ -356,7 +356,7 @@ static int start_add_addrs_and_routes(struct start_context *start)
 
 static int start_set_route_source(struct start_context *start)
 {
-	return routing_claim_route_prefsrc(start->call, &start->snapshot, start->src_route_index);
+	return routing_set_prefsrc_exclusive(start->call, &start->snapshot, start->src_param_index);
 }
 
 static int start_announce_addrs(struct start_context *start)
@@ -390,20 +390,20 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	int r = start_init_and_select_links(&start, call, config);
 
 	if (!r)
-		r = start_bring_up_links(&start);
+		r = check_network_and_set_links_up(&start);
 	if (!r)
 		r = start_check_addr_conflicts(&start);
 	if (!r)
 		r = start_record_addr_placements(&start);
 	if (r)
 		return r;
-	host_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
+	prereq_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
-	for (; !r; start.src_route_index++)
+	for (; !r; start.src_param_index++)
 		r = start_retry_until_network_up(&start, start_set_route_source);
-	if (r == ROUTING_END_OF_SRC_LIST)
+	if (r == ROUTING_END_OF_SRC_PARAM)
 		r = start_announce_addrs(&start);
 	if (!r)
 		start_log_addresses(&start);
@@ -419,12 +419,12 @@ int start_check_network_ready(struct call *call, const void *config)
 		r = start_check_links(&start);
 	if (r < 0)
 		return r;
-	lost = host_routes_verify_required(call, config, &start.snapshot);
+	lost = prereq_routes_verify_for_start(call, config, &start.snapshot);
 	if (lost < 0)
 		return lost;
-	if (r || lost || host_routes_verify(call, &start.snapshot))
+	if (r || lost || prereq_routes_verify_running(call, &start.snapshot))
 		return READY_BUT_IMPAIRED;
-	return host_routes_any_waived_missing(call, config) ? READY_BUT_IMPAIRED : 0;
+	return prereq_routes_optional_missing(call, config) ? READY_BUT_IMPAIRED : 0;
 }
 
 void remember_routes_for_start(struct call *call, const struct vip_config *config)
@@ -433,8 +433,8 @@ void remember_routes_for_start(struct call *call, const struct vip_config *confi
 	const struct fault fault = call->fault;
 
 	if (!start_select_links(&start)) {
-		host_routes_record_current(call, &start.snapshot, &start.wanted_addrs);
-		host_routes_save_at_stop(call, &start.snapshot);
+		prereq_routes_record_current(call, &start.snapshot, &start.wanted_addrs);
+		prereq_routes_save_for_start(call, &start.snapshot);
 	}
 	call->fault = fault;
 }
@@ -453,9 +453,9 @@ int start_select_and_cache_links(struct call *call, const struct vip_config *con
 	if (!r)
 		r = start_record_addr_placements(&start);
 	/* The later steps of this start reuse the snapshot instead of querying the kernel again. */
-	if (!r && (call->host_check_cache = malloc(sizeof(start.snapshot)))) {
-		*(struct net_snapshot *)call->host_check_cache = start.snapshot;
-		call->free_host_check_cache = free_cached_net_snapshot;
+	if (!r && (call->agent_cache = malloc(sizeof(start.snapshot)))) {
+		*(struct net_snapshot *)call->agent_cache = start.snapshot;
+		call->free_agent_cache = free_cached_net_snapshot;
 		start.snapshot = NET_SNAPSHOT_INIT;
 	}
 	return r;

@@ -7,7 +7,7 @@
 #include "net/sockets.h"
 #include "ocf/call.h"
 #include "vip/config.h"
-#include "vip/host_routes.h"
+#include "vip/prereq_routes.h"
 #include "vip/other_resource.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
@@ -41,8 +41,8 @@ static int socket_filter_ifindex(const struct call *call, struct net_snapshot *s
 
 	if (!addr_list_find_next(&snapshot->foreign_duplicates, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
-	(void)net_snapshot_expected_link(snapshot, call, address, &expected);
-	return inet_is_link_local(address) ? expected.index : expected.vrf_index;
+	(void)net_snapshot_get_expected_link(snapshot, call, address, &expected);
+	return inet_is_ipv6_link_local(address) ? expected.index : expected.vrf_index;
 }
 
 /* Closes the connections of the addresses and logs the result. Returns 0 on success. */
@@ -91,7 +91,7 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 	r = net_snapshot_take(&snapshot, call, config);
 	if (r)
 		return r;
-	host_routes_save_at_stop(call, &snapshot);
+	prereq_routes_save_for_start(call, &snapshot);
 	/* A route that cannot be deleted fails the stop, but the addresses are still removed. */
 	routing_error = vip_has_routing(config) ? routing_remove(call, &snapshot) : 0;
 	routing_fault = call->fault;

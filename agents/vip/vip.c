@@ -2,7 +2,7 @@
 /*
  * The vip resource agent: one or more virtual IP addresses that move between cluster nodes.
  *
- * A monitor runs vip_observe(), vip_decide(), vip_reconcile() and vip_publish(), in this order. A
+ * A monitor runs vip_observe(), vip_decide_state(), vip_repair_vipd() and vip_publish_state(), in this order. A
  * healthy one needs a few netlink requests and starts no process. The role changes follow them,
  * with their steps in start.c and stop.c.
  *
@@ -29,7 +29,7 @@
 #include "vip/addresses.h"
 #include "vip/config.h"
 #include "vip/health.h"
-#include "vip/host_routes.h"
+#include "vip/prereq_routes.h"
 #include "vip/placement.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
@@ -78,8 +78,8 @@ static int vipd_start(const struct call *call, struct fault *fault)
 	int r = vipd_client_init(call, &daemon_ctl, fault);
 
 	if (!r)
-		r = daemon_ctl_start(&daemon_ctl, "quorate-vipd", call->record_path, &deadline,
-				     fault);
+		r = daemon_ctl_ensure_running(&daemon_ctl, "quorate-vipd", call->record_path,
+					      &deadline, fault);
 	if (r)
 		fault_prepend(fault, "tickle_ack: cannot start quorate-vipd: ");
 	return r;
@@ -140,7 +140,7 @@ static void monitor_query_links(struct net_snapshot *snapshot,
 			skip_missing = true;
 		}
 		while ((a = addr_list_find_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
-			(void)net_snapshot_link_with_parent(snapshot, a->ifindex);
+			(void)net_snapshot_load_link_and_parent(snapshot, a->ifindex);
 	}
 }
 
@@ -148,7 +148,7 @@ static void monitor_query_links(struct net_snapshot *snapshot,
  * Finds the link-local address of each interface. A probe sent from that address does not change any
  * neighbor's cache. Returns an allocated array parallel to snapshot->links, or NULL if out of memory.
  */
-static const struct inet **list_link_local_addrs(const struct net_snapshot *snapshot)
+static const struct inet **link_local_addr_per_link(const struct net_snapshot *snapshot)
 {
 	const struct inet **locals = calloc(snapshot->links.count + 1, sizeof(struct inet *));
 
@@ -156,7 +156,7 @@ static const struct inet **list_link_local_addrs(const struct net_snapshot *snap
 		const struct addr *addr = &snapshot->addrs.items[i];
 		const struct link *link = link_list_find(&snapshot->links, addr->ifindex);
 
-		if (link && inet_is_link_local(&addr->inet) &&
+		if (link && inet_is_ipv6_link_local(&addr->inet) &&
 		    !locals[link - snapshot->links.items])
 			locals[link - snapshot->links.items] = &addr->inet;
 	}
@@ -169,7 +169,7 @@ static int monitor_check_addr_conflicts(struct call *call, const struct vip_conf
 {
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
 		.local_links = &snapshot->links, .assigned_locally = true, .fd = -1};
-	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
+	AUTO_FREE const struct inet **locals = link_local_addr_per_link(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct address_claim *owner;
 	int r = locals ? 0 : fault_no_memory(&call->fault);
@@ -229,7 +229,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot own = NET_SNAPSHOT_INIT;
 	/* start_select_and_cache_links() leaves a snapshot of the same configuration. */
-	struct net_snapshot *snapshot = call->host_check_cache ?: &own;
+	struct net_snapshot *snapshot = call->agent_cache ?: &own;
 	AUTO_FREE struct addr_placement *placements = calloc(config->ip.count, sizeof(*placements));
 	const char *role = record_get(&call->run_record, "role");
 	struct health_input input = {
@@ -241,7 +241,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 		.placements = placements,
 	};
 	enum role_state state;
-	int r = call->host_check_cache ? 0 : net_snapshot_take(&own, call, config);
+	int r = call->agent_cache ? 0 : net_snapshot_take(&own, call, config);
 
 	if (r)
 		return r;
@@ -251,7 +251,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 	input.nic_index = snapshot->nic_index;
 	state = health_of_resource(config, &input, &call->fault);
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
-	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) &&
+	    (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED) &&
 	    present_addrs_need_start(config, &input))
 		state = ROLE_FAILED;
 	if (state == ROLE_STANDBY && realserver_verify_arp(call, snapshot, placements))
@@ -261,9 +261,9 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 	if (!r && state == ROLE_ACTIVE)
 		r = ipv6_addrlabel_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
-		r = host_routes_verify(call, snapshot);
-	if (!r && state == ROLE_ACTIVE && host_routes_verify_required(call, config, snapshot))
-		r = HOST_ROUTES_LOST;
+		r = prereq_routes_verify_running(call, snapshot);
+	if (!r && state == ROLE_ACTIVE && prereq_routes_verify_for_start(call, config, snapshot))
+		r = PREREQ_ROUTE_LOST;
 	if (!r && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
 	    call->check_level >= CONFLICT_PROBE_CHECK_LEVEL && config->conflict_wait)
 		r = monitor_check_addr_conflicts(call, config, snapshot);
@@ -283,8 +283,8 @@ struct vip_observation {
 };
 
 /* Returns whether this is a monitor of a working instance that should have a connection tracker. */
-static bool vip_needs_vipd(const struct call *call, const struct vip_config *config,
-			   enum role_state state)
+static bool should_monitor_vipd(const struct call *call, const struct vip_config *config,
+				enum role_state state)
 {
 	/* A restarted daemon would inherit this monitor's parameters, so they must be valid. */
 	if (!config->tickle_ack || config != call->config || strcmp(call->action, "monitor") != 0)
@@ -310,29 +310,30 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 		call->fault = FAULT_INIT;
 		observed->state = ROLE_ABSENT;
 	}
-	if (!vip_needs_vipd(call, config, observed->state))
+	if (!should_monitor_vipd(call, config, observed->state))
 		observed->vipd_health = VIPD_HEALTHY;
 	else if (!observed->vipd_restart_failed)
 		observed->vipd_health = vipd_query_health(call, &observed->vipd_fault);
 	return 0;
 }
 
-static struct role_decision vip_decide(const void *config, const void *observation,
-				       struct fault *fault)
+static struct state_decision vip_decide_state(const void *config, const void *observation,
+					      struct fault *fault)
 {
 	const struct vip_observation *observed = observation;
-	struct role_decision decision = {.state = observed->state,
-					 .needs_repair = observed->vipd_health == VIPD_DOWN};
+	struct state_decision decision = {.state = observed->state,
+					  .needs_repair = observed->vipd_health == VIPD_DOWN};
 
-	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_DEGRADED)
+	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_ACTIVE_DEGRADED)
 		return decision;
 	*fault = observed->vipd_fault;
-	decision.state = observed->state == ROLE_ACTIVE ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
+	decision.state = observed->state == ROLE_ACTIVE ? ROLE_ACTIVE_DEGRADED :
+							  ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
 }
 
-static int vip_reconcile(struct call *call, const void *config, void *observation)
+static int vip_repair_vipd(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *observed = observation;
 
@@ -384,15 +385,15 @@ static int monitor_refresh_arp(struct call *call, const struct vip_config *confi
 	return r < 0 ? r : 0;
 }
 
-static int vip_publish(struct call *call, const void *config, const void *observation,
-		       enum role_state state)
+static int vip_publish_state(struct call *call, const void *config, const void *observation,
+			     enum role_state state)
 {
 	const struct vip_config *c = config;
 	const struct vip_observation *observed = observation;
 
 	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
 		remember_routes_for_start(call, c);
-	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
 		monitor_announce_link_changes(call, c, &observed->changed_links);
 	if (state != ROLE_ACTIVE || call->is_probe || !c->arp_count_refresh)
 		return 0;
@@ -400,7 +401,7 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 }
 
 /* Returns whether the interfaces that start selected are usable, and have their routes. */
-static bool monitor_links_usable(struct call *call, const struct vip_config *config)
+static bool links_and_routes_usable(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	bool usable = !netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL);
@@ -410,29 +411,29 @@ static bool monitor_links_usable(struct call *call, const struct vip_config *con
 			placement_of_address(&call->run_record, &config->ip.items[i]);
 		const struct link *link = net_snapshot_link_by_name(&snapshot, placement.link_name);
 
-		link = link ? net_snapshot_link_with_parent(&snapshot, link->index) : NULL;
+		link = link ? net_snapshot_load_link_and_parent(&snapshot, link->index) : NULL;
 		usable = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
 	}
-	return usable && !host_routes_verify_required(call, config, &snapshot);
+	return usable && !prereq_routes_verify_for_start(call, config, &snapshot);
 }
 
 /*
  * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the network is
  * usable; otherwise 1, because it may be usable again before the next monitor. An instance that has failed
  * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it. An instance
- * that lacks a waived route (vip/host_routes.h) gets at most 1, also while it is active.
+ * that lacks a waived route (vip/prereq_routes.h) gets at most 1, also while it is active.
  */
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct fault fault = call->fault;
-	const bool impaired = host_routes_any_waived_missing(call, config);
+	const bool impaired = prereq_routes_optional_missing(call, config);
 	bool failed;
 	int readiness;
 
-	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
 		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
 	failed = state == ROLE_FAILED || failure_cleanup_pending(call);
-	if (!failed && !impaired && monitor_links_usable(call, config))
+	if (!failed && !impaired && links_and_routes_usable(call, config))
 		return PROMOTION_SCORE_STANDBY;
 	readiness = start_check_network_ready(call, config);
 	call->fault = fault;
@@ -457,7 +458,7 @@ static int vip_check_addr_owner(struct call *call, const void *config, struct fa
 	return taken ? fault_set(fault, conflict.kind, -EADDRINUSE, "%s", conflict.reason) : 0;
 }
 
-static int vip_activate(struct call *call, const void *config)
+static int vip_ensure_active(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
 	int r = vip_check_addr_owner(call, c, &call->fault);
@@ -479,7 +480,7 @@ static int vip_remove_addresses(struct call *call, const struct vip_config *conf
 	return r;
 }
 
-static int vip_halt(struct call *call, const void *config)
+static int vip_stop_instance(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
 	const int r = vip_remove_addresses(call, c);
@@ -494,7 +495,7 @@ static int vip_halt(struct call *call, const void *config)
 	return r;
 }
 
-static int vip_make_standby(struct call *call, const void *config)
+static int vip_ensure_standby(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
 	int r = vip_remove_addresses(call, c);
@@ -559,16 +560,16 @@ static const struct role_ops vip_role_ops = {
 	.observation_size = sizeof(struct vip_observation),
 	.release_observation = vip_release_observation,
 	.observe = vip_observe,
-	.decide = vip_decide,
-	.reconcile = vip_reconcile,
-	.publish_state = vip_publish,
-	.activate = vip_activate,
-	.make_standby = vip_make_standby,
-	.halt = vip_halt,
+	.decide_state = vip_decide_state,
+	.repair = vip_repair_vipd,
+	.publish_state = vip_publish_state,
+	.ensure_active = vip_ensure_active,
+	.ensure_standby = vip_ensure_standby,
+	.stop_instance = vip_stop_instance,
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
 	.check_ready = start_check_network_ready,
-	.allow_serving_impaired = host_routes_set_waived,
+	.allow_serving_impaired = prereq_routes_set_optional,
 };
 
 static const struct action vip_actions[] = {

@@ -62,7 +62,7 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 }
 
 /* With --cib, this host is not examined: it may belong to another cluster. */
-static int check_input_read(const struct command_line *line, struct check_input *input,
+static int load_check_input(const struct command_line *line, struct check_input *input,
 			    struct findings *findings, struct fault *fault)
 {
 	const char *file = command_option_value(line, "cib"),
@@ -90,7 +90,7 @@ static int check_input_read(const struct command_line *line, struct check_input 
 		if (!strcmp(resource->class, "ocf"))
 			agent_catalog_load(&input->agent_catalog, resource->agent,
 					   &input->deadline);
-	check_input_run_crm_tools(input);
+	check_input_load_derived(input);
 	return 0;
 }
 
@@ -110,7 +110,7 @@ static int check_command_run(const struct command_line *line)
 	if (facts && (json || line->operand_count))
 		return command_usage_error(line, "--facts cannot be combined with --json or NODE");
 	findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
-	r = check_input_read(line, &input, &findings, &fault);
+	r = load_check_input(line, &input, &findings, &fault);
 	if (r)
 		return fail_cluster_unreadable("quorate check",
 					       fault.kind ? fault.reason : strerror(-r));

@@ -147,7 +147,7 @@ static void simulate_proposed_orders(const struct check_input *input, struct pro
 	}
 }
 
-/* The ordering constraints between top-level resources, which are numbered by cib_element_index(). */
+/* The ordering constraints between top-level resources, which are numbered by cib_element_position(). */
 struct order_graph {
 	const struct cib *cib;
 	struct order_vertex {
@@ -163,7 +163,7 @@ struct order_graph {
 
 static size_t order_vertex_index(const struct order_graph *graph, const char *id)
 {
-	return cib_element_index(graph->cib, cib_top_resource_id(graph->cib, id));
+	return cib_element_position(graph->cib, cib_toplevel_rsc_id(graph->cib, id));
 }
 
 static void order_graph_add_edge(struct order_graph *graph, const char *first, const char *then)
@@ -201,10 +201,10 @@ static bool order_graph_has_path(struct order_graph *graph, const char *first, c
 }
 
 /* Two resources of one agent, such as two addresses, do not depend on each other. */
-static bool have_same_agent(const struct cib *cib, const char *a, const char *b)
+static bool have_same_agent_type(const struct cib *cib, const char *a, const char *b)
 {
-	const struct cib_resource *one = cib_find_primitive(cib, a),
-				  *other = cib_find_primitive(cib, b);
+	const struct cib_primitive *one = cib_find_primitive(cib, a),
+				   *other = cib_find_primitive(cib, b);
 
 	return one && other && !strcmp(one->type, other->type);
 }
@@ -220,13 +220,13 @@ static const xmlNode *find_start_only_order(const struct check_input *input,
 	const struct cib *cib = &input->cib;
 	const xmlNode *early = NULL;
 
-	for (size_t i = 0; i < input->dependencies.count; i++) {
-		const struct dependency *link = &input->dependencies.items[i];
+	for (size_t i = 0; i < input->resource_dependencies.count; i++) {
+		const struct dependency *link = &input->resource_dependencies.items[i];
 		const xmlNode *order = link->constraint_or_group;
 
 		if (!xml_has_tag(order, "rsc_order") ||
-		    strcmp(cib_top_resource_id(cib, link->prerequisite), wanted->first) != 0 ||
-		    strcmp(cib_top_resource_id(cib, link->dependent), wanted->then) != 0)
+		    strcmp(cib_toplevel_rsc_id(cib, link->prerequisite), wanted->first) != 0 ||
+		    strcmp(cib_toplevel_rsc_id(cib, link->dependent), wanted->then) != 0)
 			continue;
 		if (link->prerequisite_promoted)
 			return NULL;
@@ -244,7 +244,7 @@ static const xmlNode *find_start_only_order(const struct check_input *input,
 static size_t find_missing_orders(const struct check_input *input, struct order_graph *graph,
 				  struct proposed_order *orders)
 {
-	const struct dependencies *links = &input->dependencies;
+	const struct dependencies *links = &input->resource_dependencies;
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
@@ -254,8 +254,8 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 	for (size_t i = 0; i < links->count; i++) {
 		const struct dependency *link = &links->items[i];
 		struct proposed_order order = {
-			.first = cib_top_resource_id(&input->cib, link->prerequisite),
-			.then = cib_top_resource_id(&input->cib, link->dependent),
+			.first = cib_toplevel_rsc_id(&input->cib, link->prerequisite),
+			.then = cib_toplevel_rsc_id(&input->cib, link->dependent),
 			.first_action = link->prerequisite_promoted ? "promote" : "start",
 			.then_action = link->dependent_promoted ? "promote" : "start",
 			/* A mandatory order would turn a mere preference into a dependency. */
@@ -269,7 +269,7 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			order.order_to_modify = find_start_only_order(input, &order);
 		if (order.order_to_modify && link->mandatory) {
 			orders[count++] = order;
-		} else if (!have_same_agent(&input->cib, order.first, order.then) &&
+		} else if (!have_same_agent_type(&input->cib, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.then, order.first)) {
 			order_graph_add_edge(graph, order.first, order.then);
@@ -333,11 +333,11 @@ static void report_missing_order(const struct cib *cib, const struct proposed_or
 static void rule_colocation_without_order(const struct check_input *input,
 					  struct findings *findings)
 {
-	const size_t capacity = input->dependencies.count + 1;
+	const size_t capacity = input->resource_dependencies.count + 1;
 	AUTO_FREE struct proposed_order *orders = xcalloc(capacity, sizeof(*orders));
 	AUTO_FREE struct order_edge *edges = xcalloc(capacity, sizeof(*edges));
 	AUTO_FREE struct order_vertex *vertices =
-		xcalloc(input->cib.element_count + 1, sizeof(*vertices));
+		xcalloc(input->cib.id_element_count + 1, sizeof(*vertices));
 	struct order_graph graph = {.cib = &input->cib, .vertices = vertices, .edges = edges};
 	const size_t count = find_missing_orders(input, &graph, orders);
 
@@ -350,7 +350,7 @@ static void rule_colocation_without_order(const struct check_input *input,
 
 static const xmlNode *enclosing_clone(const struct cib *cib, const char *id)
 {
-	const xmlNode *top = cib_element(cib, cib_top_resource_id(cib, id));
+	const xmlNode *top = cib_element(cib, cib_toplevel_rsc_id(cib, id));
 
 	return xml_has_tag(top, "clone") || xml_has_tag(top, "master") ? top : NULL;
 }

@@ -54,9 +54,9 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 	findings_suggest_nvpair_value(findings, pair, "true");
 }
 
-static void rule_fence_device_failed(const struct resource_check *check)
+static void rule_fence_device_failed(const struct resource_rule_context *check)
 {
-	const struct cib_resource *device = check->resource;
+	const struct cib_primitive *device = check->resource;
 	const struct cluster_state *state = &check->input->cluster_state;
 	const xmlNode *failure =
 		device->is_fence_device ? state_last_failure(state, device->id, NULL) : NULL;
@@ -68,9 +68,9 @@ static void rule_fence_device_failed(const struct resource_check *check)
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 
-static void rule_fence_device_disabled(const struct resource_check *check)
+static void rule_fence_device_disabled(const struct resource_rule_context *check)
 {
-	const struct cib_resource *device = check->resource;
+	const struct cib_primitive *device = check->resource;
 	const xmlNode *role = cib_meta_nvpair(check->cib, device->element, "target-role");
 
 	if (!device->is_fence_device ||
@@ -82,7 +82,7 @@ static void rule_fence_device_disabled(const struct resource_check *check)
 }
 
 static const xmlNode *find_fence_device_ban(const struct check_input *input,
-					    const struct cib_resource *device, const char *node)
+					    const struct cib_primitive *device, const char *node)
 {
 	XML_EACH(ban, state_section(&input->cluster_state, "bans"), "ban")
 		if (xml_attr_equals(ban, "node", node) &&
@@ -93,9 +93,9 @@ static const xmlNode *find_fence_device_ban(const struct check_input *input,
 	return NULL;
 }
 
-static void rule_fence_device_banned(const struct resource_check *check)
+static void rule_fence_device_banned(const struct resource_rule_context *check)
 {
-	const struct cib_resource *device = check->resource;
+	const struct cib_primitive *device = check->resource;
 	bool usable = !device->is_fence_device;
 	const xmlNode *ban = NULL, *location;
 
@@ -121,7 +121,7 @@ static void rule_fence_level_invalid(const struct check_input *input, struct fin
 		char *rest = devices, *id;
 
 		while ((id = strsep(&rest, ", "))) {
-			const struct cib_resource *device = cib_find_primitive(&input->cib, id);
+			const struct cib_primitive *device = cib_find_primitive(&input->cib, id);
 
 			if (!*id || (device ? device->is_fence_device : !strcmp(id, "watchdog")))
 				continue;
@@ -155,7 +155,7 @@ static bool host_list_contains(const char *list, const char *node)
 }
 
 /* Without a static list, Pacemaker queries the device for its targets. */
-static bool device_can_fence(const struct cib *cib, const struct cib_resource *device,
+static bool device_can_fence(const struct cib *cib, const struct cib_primitive *device,
 			     const char *node)
 {
 	const char *list, *map, *method;
@@ -173,7 +173,7 @@ static bool device_can_fence(const struct cib *cib, const struct cib_resource *d
 static void rule_node_without_fencing(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
-	const struct cib_resource *example = cib_any_fence_device(cib);
+	const struct cib_primitive *example = cib_any_fence_device(cib);
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "uname");
@@ -233,7 +233,7 @@ static void rule_fence_host_map_invalid(const struct check_input *input, struct 
 }
 
 /* Returns whether the device is the BMC of one machine, whose agent ignores the plug. */
-static bool device_ignores_plug(const struct fence_device *device)
+static bool is_single_host_bmc(const struct fence_device *device)
 {
 	static const char agents[] =
 		"fence_quorate_redfish fence_redfish fence_ipmilan fence_ipmilanplus fence_idrac "
@@ -250,7 +250,7 @@ static bool device_ignores_plug(const struct fence_device *device)
 static const struct plug_mapping *find_plug_conflict(const struct fence_map *map,
 						     const struct plug_mapping *mapping)
 {
-	const bool fixed = device_ignores_plug(mapping->device);
+	const bool fixed = is_single_host_bmc(mapping->device);
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
 		if (other->can_fence_node &&
@@ -287,7 +287,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 			other->node);
 		findings_append_text(
 			findings,
-			device_ignores_plug(device) ?
+			is_single_host_bmc(device) ?
 				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :
 				"; correct plug or pcmk_host_map");
 		findings_add_fix(findings,
@@ -297,9 +297,9 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 	}
 }
 
-static void rule_stop_failure_ignored(const struct resource_check *check)
+static void rule_stop_failure_ignored(const struct resource_rule_context *check)
 {
-	const struct cib_resource *resource = check->resource;
+	const struct cib_primitive *resource = check->resource;
 
 	CIB_EACH_OPERATION(op, check->cib, resource) {
 		if (!xml_attr_equals(op, "name", "stop") ||

@@ -19,7 +19,7 @@ const char *fix_risk_warning(const struct fix *fix)
 	static const char *const warnings[FIX_CONFIRM_FENCED + 1] = {
 		[FIX_CLEAR_MOVE_BAN] =
 			"the resource may return to a node that it was moved away from",
-		[FIX_LIFT_INSTANCE_LIMIT] =
+		[FIX_RELAX_INSTANCE_LIMIT] =
 			"instances may run in places or numbers that this option prevents",
 		[FIX_REMOVE_BAN] =
 			"resources may run on nodes that this constraint keeps them from",
@@ -45,7 +45,7 @@ void fix_print(const struct fix *fix, struct buf *text)
 		buf_addf(text, "   # warning: removes a protection: %s", fix_risk_warning(fix));
 }
 
-static void fixes_insert(struct fixes *fixes, enum fix_kind kind, const char *command)
+static void fixes_insert_sorted(struct fixes *fixes, enum fix_kind kind, const char *command)
 {
 	size_t position = 0;
 
@@ -68,13 +68,13 @@ void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...)
 	va_start(arguments, format);
 	shell_vformat(&command, format, arguments);
 	va_end(arguments);
-	fixes_insert(fixes, kind, buf_text_or_exit(&command));
+	fixes_insert_sorted(fixes, kind, buf_text_or_exit(&command));
 }
 
 void fixes_merge(struct fixes *fixes, const struct fixes *more)
 {
 	for (size_t i = 0; i < more->count; i++)
-		fixes_insert(fixes, more->items[i].kind, more->items[i].command);
+		fixes_insert_sorted(fixes, more->items[i].kind, more->items[i].command);
 }
 
 void fixes_release(struct fixes *fixes)
@@ -98,7 +98,7 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 		return FIX_RETURN_TO_SERVICE;
 	if (word_is_in(name, "shutdown-lock container clone-max clone-node-max clone-min "
 			     "promoted-max promoted-node-max master-max master-node-max"))
-		return FIX_LIFT_INSTANCE_LIMIT;
+		return FIX_RELAX_INSTANCE_LIMIT;
 	return FIX_OTHER;
 }
 
@@ -212,7 +212,7 @@ static bool is_sole_move_constraint(const xmlNode *location)
 }
 
 /* Returns the element or a descendant that is referred to from elsewhere, or NULL. */
-static const xmlNode *find_referenced_element(const xmlNode *element)
+static const xmlNode *find_referenced_in_subtree(const xmlNode *element)
 {
 	for (const xmlNode *part = element; part; part = xml_next_in_tree(element, part))
 		if (cib_element_is_referenced(part))
@@ -223,7 +223,7 @@ static const xmlNode *find_referenced_element(const xmlNode *element)
 void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 {
 	const char *id = xml_attr_or_empty(element, "id");
-	const xmlNode *shared = find_referenced_element(element);
+	const xmlNode *shared = find_referenced_in_subtree(element);
 	const bool pair = xml_has_tag(element, "nvpair");
 	AUTO_BUF struct buf command = BUF_INIT;
 
@@ -251,7 +251,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
-	fixes_insert(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
+	fixes_insert_sorted(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
 }
 
 void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pair,
@@ -264,12 +264,12 @@ void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pai
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr_or_empty(pair, "id"), escaped.data);
-	fixes_insert(last_finding_fixes(findings), fix_kind_of_deletion(pair),
-		     buf_text_or_exit(&command));
+	fixes_insert_sorted(last_finding_fixes(findings), fix_kind_of_deletion(pair),
+			    buf_text_or_exit(&command));
 }
 
-void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
-			      const char *name, const char *value)
+void findings_suggest_meta_or_param(struct findings *findings, bool meta, const xmlNode *resource,
+				    const char *name, const char *value)
 {
 	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
@@ -346,7 +346,7 @@ void findings_print(const struct findings *findings, struct buf *text)
 	}
 }
 
-void findings_print_count(size_t count, const char *not_examined, struct buf *text)
+void findings_print_summary(size_t count, const char *not_examined, struct buf *text)
 {
 	if (count || not_examined)
 		buf_addf(text, "%zu finding%s.\n", count, count == 1 ? "" : "s");
@@ -363,7 +363,7 @@ void findings_report_text(const struct findings *findings, const struct record *
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
 	findings_print(findings, text);
-	findings_print_count(findings->count, findings->skipped_checks_note, text);
+	findings_print_summary(findings->count, findings->skipped_checks_note, text);
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",

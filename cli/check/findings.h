@@ -20,11 +20,11 @@ struct record;
 
 /* The order in which fixes are suggested. Those that remove a protection carry a warning. */
 enum fix_kind {
-	FIX_CLEANUP_FAILURE,   /* clears a failure */
+	FIX_CLEAR_FAILURE,     /* clears a failure */
 	FIX_RETURN_TO_SERVICE, /* ends a state such as standby, maintenance, disabled or offline */
 	FIX_CLEAR_MOVE_BAN,    /* lifts a ban that crm_resource has created */
 	FIX_OTHER, /* inspects something, or makes a change that removes no protection */
-	FIX_LIFT_INSTANCE_LIMIT,
+	FIX_RELAX_INSTANCE_LIMIT,
 	FIX_REMOVE_BAN,
 	FIX_REMOVE_COLOCATION,
 	FIX_REMOVE_ORDER,
@@ -100,15 +100,15 @@ struct fixes *last_finding_fixes(struct findings *findings);
 #define findings_suggest_deletion(findings, ...)                                                   \
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
-/* Adds the command that changes the value of an <nvpair>. */
 void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pair,
 				   const char *value);
 
-#define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
+#define findings_suggest_meta(findings, ...)                                                       \
+	findings_suggest_meta_or_param(findings, true, __VA_ARGS__)
 #define findings_suggest_parameter(findings, ...)                                                  \
-	findings_suggest_setting(findings, false, __VA_ARGS__)
-void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
-			      const char *name, const char *value);
+	findings_suggest_meta_or_param(findings, false, __VA_ARGS__)
+void findings_suggest_meta_or_param(struct findings *findings, bool meta, const xmlNode *resource,
+				    const char *name, const char *value);
 
 void findings_release(struct findings *findings);
 
@@ -116,7 +116,7 @@ void findings_release(struct findings *findings);
 
 /* Append each finding with its fixes, and the closing lines. not_examined may be NULL. */
 void findings_print(const struct findings *findings, struct buf *text);
-void findings_print_count(size_t count, const char *not_examined, struct buf *text);
+void findings_print_summary(size_t count, const char *not_examined, struct buf *text);
 
 /* Returns a new array of the findings. */
 json_t *findings_to_json(const struct findings *findings);

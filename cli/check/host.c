@@ -35,8 +35,8 @@ static bool host_fact_equals(const struct check_input *input, const char *fact, 
 }
 
 /* Returns the first resource of that agent ("ocf:quorate:ipvs"), or NULL. */
-static const struct cib_resource *find_resource_by_agent(const struct check_input *input,
-							 const char *agent)
+static const struct cib_primitive *find_resource_by_agent(const struct check_input *input,
+							  const char *agent)
 {
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
 		if (resource_has_agent(primitive, agent))
@@ -46,7 +46,8 @@ static const struct cib_resource *find_resource_by_agent(const struct check_inpu
 
 #define CLOCK_SKEW_MAX_S 2 /* the tolerated difference between clocks */
 
-static void rule_secret_not_private(const struct check_input *input, struct findings *findings)
+static void rule_secret_missing_or_exposed(const struct check_input *input,
+					   struct findings *findings)
 {
 	for (size_t i = 0; i < input->host_facts.count; i++) {
 		const struct record_entry *fact = &input->host_facts.entries[i];
@@ -77,7 +78,7 @@ static void rule_secret_not_private(const struct check_input *input, struct find
 
 static void rule_ipvs_module_missing(const struct check_input *input, struct findings *findings)
 {
-	const struct cib_resource *balancer = find_resource_by_agent(input, "ocf:quorate:ipvs");
+	const struct cib_primitive *balancer = find_resource_by_agent(input, "ocf:quorate:ipvs");
 
 	if (!balancer || !host_fact_equals(input, "module.ip_vs", "missing"))
 		return;
@@ -112,7 +113,7 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 	}
 }
 
-static void rule_mysql_resync_impossible(const struct resource_check *check)
+static void rule_mysql_resync_impossible(const struct resource_rule_context *check)
 {
 	const char *id = check->resource->id;
 	const char *obstacle = host_fact(check->input, "copy-obstacle.", id);
@@ -134,9 +135,9 @@ static void suggest_sysctl(struct findings *findings, const char *name, const ch
 }
 
 /* Only NAT (masq) needs IP forwarding. */
-static void rule_ip_forwarding_off(const struct resource_check *check)
+static void rule_ip_forwarding_off(const struct resource_rule_context *check)
 {
-	const struct cib_resource *balancer = check->resource;
+	const struct cib_primitive *balancer = check->resource;
 	const char *servers = cib_parameter(check->cib, balancer, "realservers");
 	const char *vip = cib_parameter(check->cib, balancer, "vip");
 	const bool ipv6 = vip && strchr(vip, ':');
@@ -153,9 +154,9 @@ static void rule_ip_forwarding_off(const struct resource_check *check)
 	suggest_sysctl(check->findings, setting, "1");
 }
 
-static void rule_ipv6_off(const struct resource_check *check)
+static void rule_ipv6_off(const struct resource_rule_context *check)
 {
-	const struct cib_resource *address = check->resource;
+	const struct cib_primitive *address = check->resource;
 	const char *ip = cib_parameter(check->cib, address, "ip");
 
 	if (!ip || !strchr(ip, ':') || strcmp(address->class, "ocf") ||
@@ -245,7 +246,7 @@ static bool networks_contain_address(const char *networks, const char *addresses
 
 /* Returns whether the resource would put an address on the interface, if it ran on this node. */
 static bool resource_uses_interface(const struct check_input *input,
-				    const struct cib_resource *resource, const char *interface)
+				    const struct cib_primitive *resource, const char *interface)
 {
 	const struct cib *cib = &input->cib;
 	const bool floating = resource_has_agent(resource, "ocf:quorate:floatip");
@@ -377,9 +378,9 @@ static unsigned long major_minor_version(const char *version)
 }
 
 /* Like mariadb-upgrade itself, this ignores updates within a release series. */
-static void rule_mariadb_upgrade_pending(const struct resource_check *check)
+static void rule_mariadb_upgrade_pending(const struct resource_rule_context *check)
 {
-	const struct cib_resource *database = check->resource;
+	const struct cib_primitive *database = check->resource;
 	const char *data = host_fact(check->input, "data-version.", database->id);
 	const char *server = host_fact(check->input, "server-version.", database->id);
 	const char *socket = cib_parameter(check->cib, database, "socket");
@@ -399,7 +400,7 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 }
 
 /* A resource with its own data directory and configuration can coexist with the packaged service. */
-static bool conflicts_with_systemd_unit(const struct cib *cib, const struct cib_resource *resource,
+static bool conflicts_with_systemd_unit(const struct cib *cib, const struct cib_primitive *resource,
 					const char *service)
 {
 	const char *datadir = cib_parameter(cib, resource, "datadir");
@@ -420,7 +421,7 @@ static void rule_systemd_unit_enabled(const struct check_input *input, struct fi
 		const char *service = skip_prefix(input->host_facts.entries[i].key, "service.");
 
 		for (size_t j = 0; service && j < input->cib.primitive_count; j++) {
-			const struct cib_resource *resource = &input->cib.primitives[j];
+			const struct cib_primitive *resource = &input->cib.primitives[j];
 
 			if (!conflicts_with_systemd_unit(&input->cib, resource, service))
 				continue;
@@ -451,7 +452,7 @@ static void rule_needrestart_restarts_cluster(const struct check_input *input,
 }
 
 const struct check_rule host_rules[] = {
-	{"secret-not-private", .check_cluster = rule_secret_not_private},
+	{"secret-not-private", .check_cluster = rule_secret_missing_or_exposed},
 	{"module-missing", .check_cluster = rule_ipvs_module_missing},
 	{"program-missing", .check_cluster = rule_backup_tool_missing},
 	{"copy-impossible", .check_resource = rule_mysql_resync_impossible},

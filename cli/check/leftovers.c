@@ -35,8 +35,8 @@ static void report_standby_or_maintenance(const struct cib *cib, const char *nod
 	/* The mode may be set both until the next reboot and permanently. */
 	findings_suggest_deletion(findings, cib_node_attr_nvpair_if_true(cib, node, mode));
 	if (node_mode_is_permanent(cib, entry, mode))
-		findings_suggest_deletion(findings,
-					  cib_find_nvpair(cib, entry, "instance_attributes", mode));
+		findings_suggest_deletion(
+			findings, cib_find_own_nvpair(cib, entry, "instance_attributes", mode));
 }
 
 /* crm_mon shows the mode only for nodes that have joined; the configuration covers the others. */
@@ -61,7 +61,7 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",
 			     name);
-		findings_add_fix_of_kind(findings, FIX_CLEANUP_FAILURE,
+		findings_add_fix_of_kind(findings, FIX_CLEAR_FAILURE,
 					 "crm_resource --cleanup --node %s", name);
 	}
 }

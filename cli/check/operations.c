@@ -36,7 +36,7 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
-static const xmlNode *find_monitor(const struct resource_check *check, const char *role,
+static const xmlNode *find_monitor(const struct resource_rule_context *check, const char *role,
 				   bool enabled)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
@@ -55,7 +55,7 @@ static bool reserve_monitor_interval(json_t *intervals, long long interval)
 }
 
 /* Appends the first interval, from the wanted one up, that no monitor of the resource uses. */
-static void pick_unused_interval(json_t *intervals, long long wanted, struct buf *text)
+static void append_unused_interval(json_t *intervals, long long wanted, struct buf *text)
 {
 	long long seconds = wanted > 1000 ? wanted / 1000 : 1;
 
@@ -65,7 +65,7 @@ static void pick_unused_interval(json_t *intervals, long long wanted, struct buf
 }
 
 /* Unlike `pcs resource update`, this keeps the operation's other attributes, such as on-fail. */
-static void suggest_op_change(const struct resource_check *check, const xmlNode *op,
+static void suggest_op_change(const struct resource_rule_context *check, const xmlNode *op,
 			      const char *name, const char *value)
 {
 	findings_add_fix(
@@ -75,7 +75,8 @@ static void suggest_op_change(const struct resource_check *check, const xmlNode 
 }
 
 /* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
-static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
+static bool pcs_can_add_op(const struct resource_rule_context *check, const char *name,
+			   const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (xml_attr_equals(op, "name", name) && op_has_promoted_role(op) == !!role)
@@ -85,8 +86,9 @@ static bool pcs_can_add_op(const struct resource_check *check, const char *name,
 	       !xml_get_attr(xml_child(check->resource->element, "operations"), "id-ref");
 }
 
-static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
-			   const char *interval, const char *timeout, bool restart)
+static void suggest_new_op(const struct resource_rule_context *check, const char *name,
+			   const char *role, const char *interval, const char *timeout,
+			   bool restart)
 {
 	const xmlNode *list =
 		cib_resolve_id_ref(check->cib, xml_child(check->resource->element, "operations"));
@@ -116,7 +118,8 @@ static void suggest_new_op(const struct resource_check *check, const char *name,
 		(const char *)owner->name);
 }
 
-static void suggest_monitor(const struct resource_check *check, json_t *intervals, const char *role)
+static void suggest_monitor(const struct resource_rule_context *check, json_t *intervals,
+			    const char *role)
 {
 	const xmlNode *recommended = agent_metadata_action(check->metadata, "monitor", role);
 	const char *wanted = xml_attr_or(recommended, "interval", role ? "11s" : "10s");
@@ -127,15 +130,15 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 		suggest_op_change(check, disabled, "enabled", "true");
 		return;
 	}
-	pick_unused_interval(intervals,
-			     duration_parse_ms(check->resource->is_fence_device ? "60s" : wanted),
-			     &interval);
+	append_unused_interval(intervals,
+			       duration_parse_ms(check->resource->is_fence_device ? "60s" : wanted),
+			       &interval);
 	suggest_new_op(check, "monitor", role, interval.data,
 		       xml_attr_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
 }
 
 /* One pass makes all suggestions about intervals, so that they do not collide with each other. */
-static void rule_monitor_missing_or_clashing(const struct resource_check *check)
+static void rule_monitor_missing_or_clashing(const struct resource_rule_context *check)
 {
 	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
 
@@ -169,7 +172,7 @@ static void rule_monitor_missing_or_clashing(const struct resource_check *check)
 		findings_add(check->findings,
 			     "two monitors of %s have the interval %s: Pacemaker runs only one",
 			     check->resource->id, xml_get_attr(op, "interval"));
-		pick_unused_interval(intervals, interval, &unused);
+		append_unused_interval(intervals, interval, &unused);
 		suggest_op_change(check, op, "interval", unused.data);
 	}
 }
@@ -180,27 +183,28 @@ static bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
 	       op_has_promoted_role(a) == op_has_promoted_role(b);
 }
 
-static long operation_depth(const xmlNode *recommended)
+static long agent_action_depth(const xmlNode *recommended)
 {
 	return strtol(xml_attr_or(recommended, "depth", "0"), NULL, 10);
 }
 
 /* An agent recommends a timeout for each monitor depth. The deepest one up to OCF_CHECK_LEVEL applies. */
-static bool action_depth_applies_to_op(const struct resource_check *check, const xmlNode *op,
+static bool action_depth_applies_to_op(const struct resource_rule_context *check, const xmlNode *op,
 				       const xmlNode *recommended)
 {
 	const char *text = cib_own_instance_attr(check->cib, op, "OCF_CHECK_LEVEL");
-	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
+	const long level = text ? strtol(text, NULL, 10) : 0,
+		   depth = agent_action_depth(recommended);
 
 	XML_EACH(other, xml_child(check->metadata, "actions"), "action")
 		if (ops_have_same_name_and_role(other, recommended) &&
-		    operation_depth(other) > depth && operation_depth(other) <= level)
+		    agent_action_depth(other) > depth && agent_action_depth(other) <= level)
 			return false;
 	return depth <= level;
 }
 
 /* Returns the configured operation that corresponds to a recommended one, or NULL. */
-static const xmlNode *find_configured_op(const struct resource_check *check,
+static const xmlNode *find_configured_op(const struct resource_rule_context *check,
 					 const xmlNode *recommended)
 {
 	const bool monitor = xml_attr_equals(recommended, "name", "monitor");
@@ -227,7 +231,8 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 	return timeout ? timeout : DEFAULT_OP_TIMEOUT;
 }
 
-static bool resource_uses_action(const struct resource_check *check, const xmlNode *recommended)
+static bool resource_uses_action(const struct resource_rule_context *check,
+				 const xmlNode *recommended)
 {
 	const char *name = xml_attr_or_empty(recommended, "name");
 
@@ -239,7 +244,7 @@ static bool resource_uses_action(const struct resource_check *check, const xmlNo
 	       cib_parse_bool(cib_meta_attr(check->cib, check->resource, "notify"), false);
 }
 
-static void rule_op_timeout_too_short(const struct resource_check *check)
+static void rule_op_timeout_too_short(const struct resource_rule_context *check)
 {
 	size_t count = 0;
 
@@ -269,7 +274,7 @@ static void rule_op_timeout_too_short(const struct resource_check *check)
 	}
 }
 
-static void rule_notify_missing(const struct resource_check *check)
+static void rule_notify_missing(const struct resource_rule_context *check)
 {
 	const char *clone = xml_get_attr(check->resource->clone, "id");
 	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->element, "notify");
@@ -286,7 +291,7 @@ static void rule_notify_missing(const struct resource_check *check)
 }
 
 /* An operation that is not configured still runs, with the settings of op_defaults. */
-static void check_default_on_fail(const struct resource_check *check, const char *name,
+static void check_default_on_fail(const struct resource_rule_context *check, const char *name,
 				  const char *on_fail)
 {
 	const char *timeout = operation_timeout(check->cib, NULL);
@@ -308,14 +313,15 @@ static void check_default_on_fail(const struct resource_check *check, const char
 	suggest_new_op(check, name, NULL, "0s", wanted, true);
 }
 
-static void check_on_fail(const struct resource_check *check)
+static void check_on_fail(const struct resource_rule_context *check)
 {
-	const xmlNode *inherited = cib_find_nvpair(
+	const xmlNode *inherited = cib_find_own_nvpair(
 		check->cib, cib_section(check->cib, "op_defaults"), "meta_attributes", "on-fail");
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource) {
 		const xmlNode *pair =
-			cib_find_nvpair(check->cib, op, "meta_attributes", "on-fail") ?: inherited;
+			cib_find_own_nvpair(check->cib, op, "meta_attributes", "on-fail") ?:
+											    inherited;
 		const char *own = xml_get_attr(op, "on-fail"),
 			   *on_fail = own ?: xml_get_attr(pair, "value");
 
@@ -337,7 +343,7 @@ static void check_on_fail(const struct resource_check *check)
 		check_default_on_fail(check, "promote", xml_get_attr(inherited, "value"));
 }
 
-static bool has_migration_threshold(const struct resource_check *check)
+static bool has_migration_threshold(const struct resource_rule_context *check)
 {
 	const long threshold =
 		cib_parse_score(cib_meta_attr(check->cib, check->resource, "migration-threshold"));
@@ -346,7 +352,7 @@ static bool has_migration_threshold(const struct resource_check *check)
 }
 
 /* A monitor or promote that Pacemaker kills leaves no process that would clear its failure. */
-static void check_failure_timeout(const struct resource_check *check)
+static void check_failure_timeout(const struct resource_rule_context *check)
 {
 	const char *timeout = cib_meta_attr(check->cib, check->resource, "failure-timeout");
 
@@ -360,7 +366,7 @@ static void check_failure_timeout(const struct resource_check *check)
 			      "10min");
 }
 
-static void check_migration_threshold(const struct resource_check *check)
+static void check_migration_threshold(const struct resource_rule_context *check)
 {
 	if (cib_parse_bool(cib_option(check->cib, "start-failure-is-fatal"), true) ||
 	    has_migration_threshold(check))
@@ -377,11 +383,12 @@ static void check_migration_threshold(const struct resource_check *check)
 }
 
 /* The members of a group are adjacent in the list of resources. */
-static bool precedes_vip_in_group(const struct resource_check *check)
+static bool precedes_vip_in_group(const struct resource_rule_context *check)
 {
-	const struct cib_resource *const end = check->cib->primitives + check->cib->primitive_count;
+	const struct cib_primitive *const end =
+		check->cib->primitives + check->cib->primitive_count;
 
-	for (const struct cib_resource *later = check->resource + 1;
+	for (const struct cib_primitive *later = check->resource + 1;
 	     later < end && later->group && later->group == check->resource->group; later++)
 		if (resource_has_agent(later, "ocf:quorate:vip"))
 			return true;
@@ -392,7 +399,7 @@ static bool precedes_vip_in_group(const struct resource_check *check)
  * vip and ipvs clear their transient failures (ocf/recovery.h), unless a setting prevents it. An address
  * also stays down with a check that it requires, or with an earlier member of its group.
  */
-static void rule_stays_down_after_failure(const struct resource_check *check)
+static void rule_stays_down_after_failure(const struct resource_rule_context *check)
 {
 	const bool moves = resource_has_agent(check->resource, "ocf:quorate:vip") ||
 			   resource_has_agent(check->resource, "ocf:quorate:ipvs") ||

@@ -14,9 +14,9 @@
 #define RSYNC_AGENT_DEFAULT_PORT 1873
 #define TCP_PORT_COUNT 65536
 
-static void rule_parameter_unknown(const struct resource_check *check)
+static void rule_parameter_unknown(const struct resource_rule_context *check)
 {
-	const struct cib_resource *resource = check->resource;
+	const struct cib_primitive *resource = check->resource;
 	const xmlNode *defined = xml_child(check->metadata, "parameters");
 
 	XML_EACH(set, check->metadata ? resource->element : NULL, "instance_attributes") {
@@ -36,9 +36,9 @@ static void rule_parameter_unknown(const struct resource_check *check)
 	}
 }
 
-static void rule_parameter_missing(const struct resource_check *check)
+static void rule_parameter_missing(const struct resource_rule_context *check)
 {
-	const struct cib_resource *resource = check->resource;
+	const struct cib_primitive *resource = check->resource;
 
 	XML_EACH(parameter, xml_child(check->metadata, "parameters"), "parameter") {
 		const char *name = xml_attr_or_empty(parameter, "name");
@@ -67,8 +67,8 @@ static const char *parameter_unique_group(const xmlNode *parameter)
  * Returns the name of one of them that the resource sets and that is not a password, or NULL.
  */
 static const char *build_unique_group_key(const struct cib *cib,
-					  const struct cib_resource *resource, const xmlNode *first,
-					  struct buf *key)
+					  const struct cib_primitive *resource,
+					  const xmlNode *first, struct buf *key)
 {
 	const char *group = parameter_unique_group(first), *set = NULL;
 
@@ -93,7 +93,7 @@ static const char *build_unique_group_key(const struct cib *cib,
  * each key from build_unique_group_key() to the first resource that has it.
  */
 static void report_duplicate_param_values(const struct check_input *input,
-					  const struct cib_resource *resource, json_t *owners,
+					  const struct cib_primitive *resource, json_t *owners,
 					  struct findings *findings)
 {
 	const xmlNode *metadata = agent_catalog_find(&input->agent_catalog, resource->agent);
@@ -127,7 +127,7 @@ static void rule_parameter_not_unique(const struct check_input *input, struct fi
 }
 
 /* Returns the port on which an rsync resource listens; 0 for other resources and for transport=ssh. */
-static long long rsync_resource_port(const struct cib *cib, const struct cib_resource *resource)
+static long long rsync_resource_port(const struct cib *cib, const struct cib_primitive *resource)
 {
 	const char *transport = cib_parameter(cib, resource, "transport");
 	const char *text = cib_parameter(cib, resource, "port");
@@ -173,7 +173,7 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
  * Returns whether a pattern of the list may exclude the path or one of its parents. The path has a
  * leading slash. It errs towards true, because the agent makes the exact check when it starts.
  */
-static bool may_exclude_path(const char *list, const char *path)
+static bool might_exclude_path(const char *list, const char *path)
 {
 	AUTO_FREE char *words = xstrdup(list ? list : "");
 
@@ -191,17 +191,17 @@ static bool may_exclude_path(const char *list, const char *path)
 	return false;
 }
 
-static const char *rsync_directory(const struct cib *cib, const struct cib_resource *resource)
+static const char *rsync_directory(const struct cib *cib, const struct cib_primitive *resource)
 {
 	return resource_has_agent(resource, "ocf:quorate:rsync") ?
 		       cib_parameter(cib, resource, "directory") :
 		       NULL;
 }
 
-static void rule_rsync_directory_nested(const struct resource_check *check)
+static void rule_rsync_directory_nested(const struct resource_rule_context *check)
 {
 	const struct cib *cib = check->cib;
-	const struct cib_resource *outer = check->resource;
+	const struct cib_primitive *outer = check->resource;
 	const char *top = rsync_directory(cib, outer);
 	const char *exclude = cib_parameter(cib, outer, "exclude");
 	const size_t length = top ? strlen(top) : 0;
@@ -214,7 +214,7 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 		AUTO_BUF struct buf value = BUF_INIT;
 
 		if (!path || strncmp(path, top, length) != 0 || path[length] != '/' ||
-		    may_exclude_path(exclude, path + length))
+		    might_exclude_path(exclude, path + length))
 			continue;
 		findings_add(
 			check->findings,
@@ -226,7 +226,7 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 	}
 }
 
-static const char *parameter_or_default(const struct cib *cib, const struct cib_resource *resource,
+static const char *parameter_or_default(const struct cib *cib, const struct cib_primitive *resource,
 					const char *name, const char *fallback)
 {
 	const char *value = cib_parameter(cib, resource, name);
@@ -235,8 +235,8 @@ static const char *parameter_or_default(const struct cib *cib, const struct cib_
 }
 
 /* Reports what two databases on one node must not share, apart from the unique parameters. */
-static void report_shared_mysql_settings(const struct cib *cib, const struct cib_resource *first,
-					 const struct cib_resource *second,
+static void report_shared_mysql_settings(const struct cib *cib, const struct cib_primitive *first,
+					 const struct cib_primitive *second,
 					 struct findings *findings)
 {
 	static const struct mysql_setting {
@@ -271,14 +271,14 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 }
 
 /* One conflict is enough to report, however many databases share the value. */
-static void rule_mysql_setting_shared(const struct resource_check *check)
+static void rule_mysql_setting_shared(const struct resource_rule_context *check)
 {
 	const struct cib *cib = check->cib;
 	const size_t before = check->findings->count;
 
 	if (!resource_has_agent(check->resource, "ocf:quorate:mysql"))
 		return;
-	for (const struct cib_resource *first = cib->primitives;
+	for (const struct cib_primitive *first = cib->primitives;
 	     first < check->resource && check->findings->count == before; first++)
 		if (resource_has_agent(first, "ocf:quorate:mysql") &&
 		    lists_overlap(cib_parameter(cib, first, "node_list"),
@@ -315,9 +315,9 @@ static void rule_nvpair_breaks_pacemaker3(const struct check_input *input,
 	}
 }
 
-static void rule_agent_name_invalid(const struct resource_check *check)
+static void rule_agent_name_invalid(const struct resource_rule_context *check)
 {
-	const struct cib_resource *resource = check->resource;
+	const struct cib_primitive *resource = check->resource;
 
 	if (strcmp(resource->class, "ocf") || agent_name_is_valid(resource->agent))
 		return;

@@ -53,8 +53,8 @@ static void rule_two_node_mismatch(const struct check_input *input, struct findi
 	suggest_quorum_option(findings, "two_node", 0);
 }
 
-static void rule_two_nodes_without_quorum(const struct check_input *input,
-					  struct findings *findings)
+static void rule_two_nodes_lack_tiebreaker(const struct check_input *input,
+					   struct findings *findings)
 {
 	if (corosync_node_count(&input->corosync_settings) != 2 ||
 	    quorum_option_enabled(input, "two_node") ||
@@ -147,7 +147,7 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 
 const struct check_rule quorum_rules[] = {
 	{"two-node-of-many", .check_cluster = rule_two_node_mismatch},
-	{"two-nodes-without-quorum", .check_cluster = rule_two_nodes_without_quorum},
+	{"two-nodes-without-quorum", .check_cluster = rule_two_nodes_lack_tiebreaker},
 	{"wait-for-all-off", .check_cluster = rule_wait_for_all_off},
 	{"quorum-device-excluded", .check_cluster = rule_qdevice_option_conflict},
 	{"expected-votes-low", .check_cluster = rule_expected_votes_low},

@@ -32,7 +32,7 @@ static void run_crm_verify(struct check_input *input)
 		input->tool_fault = fault;
 }
 
-void check_input_run_crm_tools(struct check_input *input)
+void check_input_load_derived(struct check_input *input)
 {
 	input->crm_verify_output = BUF_INIT;
 	if (input->cib.tool_support == CIB_TOOLS_UNAVAILABLE)
@@ -43,7 +43,7 @@ void check_input_run_crm_tools(struct check_input *input)
 	/* An older crm_verify would report valid new syntax as errors. */
 	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)
 		run_crm_verify(input);
-	dependencies_read(&input->cib, &input->dependencies);
+	dependencies_read(&input->cib, &input->resource_dependencies);
 }
 
 static void rule_pacemaker_tools_unavailable(const struct check_input *input,
@@ -97,7 +97,8 @@ static const struct check_rule pacemaker_tool_rules[] = {
 void rules_run_table(const struct check_rule *rule, const struct check_input *input,
 		     struct findings *findings)
 {
-	struct resource_check check = {.input = input, .cib = &input->cib, .findings = findings};
+	struct resource_rule_context check = {
+		.input = input, .cib = &input->cib, .findings = findings};
 
 	for (; rule->name; rule++) {
 		findings->current_rule = rule->name;
@@ -129,7 +130,7 @@ void check_input_release(struct check_input *input)
 	agent_catalog_release(&input->agent_catalog);
 	record_release(&input->corosync_settings);
 	record_release(&input->host_facts);
-	dependencies_release(&input->dependencies);
+	dependencies_release(&input->resource_dependencies);
 	state_release(&input->cluster_state);
 	buf_release(&input->crm_verify_output);
 }

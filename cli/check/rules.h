@@ -18,17 +18,17 @@ struct check_input {
 	struct record host_facts;	 /* facts about one node's host (host/host.h) */
 	long long cib_read_at_s;  /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline; /* for Pacemaker's tools */
-	struct dependencies dependencies;
+	struct dependencies resource_dependencies;
 	struct cluster_state cluster_state;
 	struct buf crm_verify_output;
 	struct fault tool_fault; /* why crm_mon or crm_verify could not be run */
 };
 
 /* The primitive that a rule examines. */
-struct resource_check {
+struct resource_rule_context {
 	const struct check_input *input;
 	const struct cib *cib;
-	const struct cib_resource *resource;
+	const struct cib_primitive *resource;
 	const xmlNode *metadata; /* of its agent; may be NULL */
 	struct findings *findings;
 };
@@ -37,11 +37,11 @@ struct resource_check {
 struct check_rule {
 	const char *name; /* NULL ends a table */
 	void (*check_cluster)(const struct check_input *input, struct findings *findings);
-	void (*check_resource)(const struct resource_check *check);
+	void (*check_resource)(const struct resource_rule_context *check);
 };
 
 /* Completes the input from its CIB with Pacemaker's tools. */
-void check_input_run_crm_tools(struct check_input *input);
+void check_input_load_derived(struct check_input *input);
 void check_input_release(struct check_input *input);
 
 /* Add the findings of one table of rules, and of all rules. */

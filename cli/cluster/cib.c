@@ -31,22 +31,22 @@ const char *cib_promoted_role_name(const struct cib *cib)
 	return old ? "Master" : "Promoted";
 }
 
-size_t cib_element_index(const struct cib *cib, const char *id)
+size_t cib_element_position(const struct cib *cib, const char *id)
 {
 	if (!id)
-		return cib->element_count;
+		return cib->id_element_count;
 	for (size_t i = hash_index_first(&cib->elements_by_id, hash_text(id));
-	     i < cib->element_count; i = hash_index_next(&cib->elements_by_id, i))
-		if (xml_attr_equals(cib->elements[i], "id", id))
+	     i < cib->id_element_count; i = hash_index_next(&cib->elements_by_id, i))
+		if (xml_attr_equals(cib->id_elements[i], "id", id))
 			return i;
-	return cib->element_count;
+	return cib->id_element_count;
 }
 
 const xmlNode *cib_element(const struct cib *cib, const char *id)
 {
-	const size_t position = cib_element_index(cib, id);
+	const size_t position = cib_element_position(cib, id);
 
-	return position < cib->element_count ? cib->elements[position] : NULL;
+	return position < cib->id_element_count ? cib->id_elements[position] : NULL;
 }
 
 const xmlNode *cib_resolve_id_ref(const struct cib *cib, const xmlNode *node)
@@ -88,8 +88,8 @@ static const xmlNode *cib_nvpair_in_set(const struct cib *cib, const xmlNode *se
 	return NULL;
 }
 
-const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
-			       const char *name)
+const xmlNode *cib_find_own_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
+				   const char *name)
 {
 	const xmlNode *best = NULL;
 	long best_score = 0;
@@ -111,12 +111,12 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 
 const char *cib_own_meta_attr(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	return xml_get_attr(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
+	return xml_get_attr(cib_find_own_nvpair(cib, node, "meta_attributes", name), "value");
 }
 
 const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	return xml_get_attr(cib_find_nvpair(cib, node, "instance_attributes", name), "value");
+	return xml_get_attr(cib_find_own_nvpair(cib, node, "instance_attributes", name), "value");
 }
 
 bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name)
@@ -142,7 +142,8 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 		if (xml_attr_equals(entry, "uname", node))
 			owners[1] = entry;
 	for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {
-		const xmlNode *pair = cib_find_nvpair(cib, owners[i], "instance_attributes", name);
+		const xmlNode *pair =
+			cib_find_own_nvpair(cib, owners[i], "instance_attributes", name);
 
 		if (cib_parse_bool(xml_get_attr(pair, "value"), false))
 			return pair;
@@ -152,7 +153,8 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name)
 {
-	return cib_find_nvpair(cib, cib_section(cib, "crm_config"), "cluster_property_set", name);
+	return cib_find_own_nvpair(cib, cib_section(cib, "crm_config"), "cluster_property_set",
+				   name);
 }
 
 const char *cib_option(const struct cib *cib, const char *name)
@@ -178,7 +180,7 @@ void cib_set_option(struct cib *cib, const char *name, const char *value)
 	xml_set_attr(pair, "value", value);
 }
 
-const xmlNode *cib_nondefault_placement_nvpair(const struct cib *cib)
+const xmlNode *cib_utilization_strategy_nvpair(const struct cib *cib)
 {
 	const xmlNode *pair = cib_option_nvpair(cib, "placement-strategy");
 
@@ -207,23 +209,23 @@ bool cib_element_is_resource(const xmlNode *node)
 }
 
 /* Returns the <nvpair> that a resource element inherits from sets of that kind, or NULL. */
-static const xmlNode *cib_inherited_nvpair(const struct cib *cib, const xmlNode *resource,
-					   const char *set, const char *name)
+static const xmlNode *own_or_inherited_nvpair(const struct cib *cib, const xmlNode *resource,
+					      const char *set, const char *name)
 {
 	const xmlNode *template = cib_element(cib, xml_get_attr(resource, "template"));
-	const xmlNode *pair = cib_find_nvpair(cib, resource, set, name) ?:
-				      cib_find_nvpair(cib, template, set, name);
+	const xmlNode *pair = cib_find_own_nvpair(cib, resource, set, name) ?:
+				      cib_find_own_nvpair(cib, template, set, name);
 
 	while (!pair && resource && cib_element_is_resource(resource->parent)) {
 		resource = resource->parent;
-		pair = cib_find_nvpair(cib, resource, set, name);
+		pair = cib_find_own_nvpair(cib, resource, set, name);
 	}
-	return pair ? pair : cib_find_nvpair(cib, cib_section(cib, "rsc_defaults"), set, name);
+	return pair ? pair : cib_find_own_nvpair(cib, cib_section(cib, "rsc_defaults"), set, name);
 }
 
 const xmlNode *cib_meta_nvpair(const struct cib *cib, const xmlNode *resource, const char *name)
 {
-	return cib_inherited_nvpair(cib, resource, "meta_attributes", name);
+	return own_or_inherited_nvpair(cib, resource, "meta_attributes", name);
 }
 
 const char *cib_nvpair_owner_id(const xmlNode *pair)
@@ -245,20 +247,21 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 	return cib_parse_bool(xml_get_attr(managed, "value"), true) ? NULL : managed;
 }
 
-const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
+const char *cib_parameter(const struct cib *cib, const struct cib_primitive *resource,
 			  const char *name)
 {
-	return xml_get_attr(
-		cib_inherited_nvpair(cib, resource->element, "instance_attributes", name), "value");
+	return xml_get_attr(own_or_inherited_nvpair(cib, resource->element, "instance_attributes",
+						    name),
+			    "value");
 }
 
-const char *cib_meta_attr(const struct cib *cib, const struct cib_resource *resource,
+const char *cib_meta_attr(const struct cib *cib, const struct cib_primitive *resource,
 			  const char *name)
 {
 	return xml_get_attr(cib_meta_nvpair(cib, resource->element, name), "value");
 }
 
-const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource)
+const char *cib_promoted_max(const struct cib *cib, const struct cib_primitive *resource)
 {
 	return cib_meta_attr(cib, resource, "promoted-max") ?:
 		       cib_meta_attr(cib, resource, "master-max");
@@ -269,7 +272,7 @@ static const xmlNode *cib_operations(const struct cib *cib, const xmlNode *resou
 	return cib_resolve_id_ref(cib, xml_child(resource, "operations"));
 }
 
-static bool op_overrides_template_op(const xmlNode *own, const xmlNode *inherited)
+static bool template_op_is_overridden(const xmlNode *own, const xmlNode *inherited)
 {
 	XML_EACH(op, own, "op")
 		if (xml_attr_equals(op, "name", xml_attr_or_empty(inherited, "name")) &&
@@ -279,7 +282,7 @@ static bool op_overrides_template_op(const xmlNode *own, const xmlNode *inherite
 	return false;
 }
 
-const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resource *resource,
+const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_primitive *resource,
 				  const xmlNode *after)
 {
 	const xmlNode *own = cib_operations(cib, resource->element);
@@ -290,12 +293,12 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resour
 			return op;
 		op = xml_child(cib_operations(cib, resource->template), "op");
 	}
-	while (op && op_overrides_template_op(own, op))
+	while (op && template_op_is_overridden(own, op))
 		op = xml_next_sibling(op, "op");
 	return op;
 }
 
-const struct cib_resource *cib_find_primitive(const struct cib *cib, const char *id)
+const struct cib_primitive *cib_find_primitive(const struct cib *cib, const char *id)
 {
 	if (!id)
 		return NULL;
@@ -306,7 +309,7 @@ const struct cib_resource *cib_find_primitive(const struct cib *cib, const char 
 	return NULL;
 }
 
-const struct cib_resource *cib_any_fence_device(const struct cib *cib)
+const struct cib_primitive *cib_any_fence_device(const struct cib *cib)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		if (primitive->is_fence_device)
@@ -314,7 +317,7 @@ const struct cib_resource *cib_any_fence_device(const struct cib *cib)
 	return NULL;
 }
 
-const char *cib_top_resource_id(const struct cib *cib, const char *id)
+const char *cib_toplevel_rsc_id(const struct cib *cib, const char *id)
 {
 	const xmlNode *node = cib_element(cib, id);
 
@@ -341,7 +344,7 @@ bool cib_parse_bool(const char *text, bool fallback)
 	return text ? word_is_in_nocase(text, "true yes on 1 y t") : fallback;
 }
 
-bool resource_has_agent(const struct cib_resource *resource, const char *agent)
+bool resource_has_agent(const struct cib_primitive *resource, const char *agent)
 {
 	return !strcmp(resource->agent, agent);
 }
@@ -350,7 +353,7 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 {
 	const xmlNode *template = cib_element(cib, xml_get_attr(node, "template"));
 	const xmlNode *agent = template ? template : node;
-	struct cib_resource resource = {
+	struct cib_primitive resource = {
 		.id = xml_attr_or_empty(node, "id"),
 		.class = xml_attr_or_empty(agent, "class"),
 		.provider = xml_attr_or_empty(agent, "provider"),
@@ -395,17 +398,17 @@ static int cib_build_index(struct cib *cib)
 	const size_t count = xml_count_in_tree(cib->configuration, NULL);
 	const size_t primitives = xml_count_in_tree(top, "primitive");
 
-	cib->elements = calloc(count + 1, sizeof(const xmlNode *));
+	cib->id_elements = calloc(count + 1, sizeof(const xmlNode *));
 	cib->primitives = calloc(primitives + 1, sizeof(*cib->primitives));
-	if (!cib->elements || !cib->primitives)
+	if (!cib->id_elements || !cib->primitives)
 		return -ENOMEM;
 	hash_index_allocate(&cib->elements_by_id, count);
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		if (!element_defines_id(node))
 			continue;
 		hash_index_add(&cib->elements_by_id, hash_text(xml_get_attr(node, "id")),
-			       cib->element_count);
-		cib->elements[cib->element_count++] = node;
+			       cib->id_element_count);
+		cib->id_elements[cib->id_element_count++] = node;
 	}
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		const xmlNode *target = cib_element(
@@ -447,7 +450,7 @@ void cib_release(struct cib *cib)
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		free(primitive->agent);
 	free(cib->primitives);
-	free(cib->elements);
+	free(cib->id_elements);
 	hash_index_release(&cib->elements_by_id);
 	hash_index_release(&cib->primitives_by_id);
 	xml_release(&cib->document);
@@ -455,7 +458,7 @@ void cib_release(struct cib *cib)
 }
 
 /* Parses an ISO 8601 duration after its "P". Returns milliseconds, or -1. */
-static long long duration_parse_iso8601(const char *text)
+static long long duration_parse_iso8601_ms(const char *text)
 {
 	static const long long seconds[] = {
 		365 * 86400LL, 30 * 86400LL, 7 * 86400LL, 86400, 0, 3600, 60, 1};
@@ -480,6 +483,6 @@ long long duration_parse_ms(const char *text)
 	long long milliseconds;
 
 	if (text && *text == 'P')
-		return duration_parse_iso8601(text + 1);
+		return duration_parse_iso8601_ms(text + 1);
 	return text && !num_parse_duration(text, &milliseconds) ? milliseconds : -1;
 }

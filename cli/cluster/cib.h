@@ -18,7 +18,7 @@
 #define CIB_INFINITY 1000000L
 #define DEFAULT_OP_TIMEOUT "20s" /* Pacemaker's default for an operation */
 
-struct cib_resource {
+struct cib_primitive {
 	const char *id;
 	const char *class, *provider, *type; /* "ocf", "heartbeat", "IPaddr2"; provider may be "" */
 	char *agent;			     /* these three, as in "ocf:quorate:rsync"; owned */
@@ -37,10 +37,10 @@ enum cib_tool_support {
 struct cib {
 	xmlDoc *document;
 	const xmlNode *root, *configuration, *status; /* status may be NULL */
-	struct cib_resource *primitives;	      /* owned */
+	struct cib_primitive *primitives;	      /* owned */
 	size_t primitive_count;
-	const xmlNode **elements; /* all elements that define an id; owned */
-	size_t element_count;
+	const xmlNode **id_elements; /* all elements that define an id; owned */
+	size_t id_element_count;
 	struct hash_index elements_by_id, primitives_by_id;
 	enum cib_tool_support tool_support;
 };
@@ -69,17 +69,17 @@ const char *cib_fencing_option(const struct cib *cib, const char *name);
 /* Return the <nvpair> of such an option, and that which enables placement by utilization; or NULL. */
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name);
 const xmlNode *cib_fencing_nvpair(const struct cib *cib, const char *name);
-const xmlNode *cib_nondefault_placement_nvpair(const struct cib *cib);
+const xmlNode *cib_utilization_strategy_nvpair(const struct cib *cib);
 
 /* Sets a cluster option in this copy of the CIB, unless the value is NULL. */
 void cib_set_option(struct cib *cib, const char *name, const char *value);
 
 /* Return the inherited value, or NULL if it is not set. */
-const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
+const char *cib_parameter(const struct cib *cib, const struct cib_primitive *resource,
 			  const char *name);
-const char *cib_meta_attr(const struct cib *cib, const struct cib_resource *resource,
+const char *cib_meta_attr(const struct cib *cib, const struct cib_primitive *resource,
 			  const char *name);
-const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource);
+const char *cib_promoted_max(const struct cib *cib, const struct cib_primitive *resource);
 
 /* Returns the <nvpair> of a meta attribute that a resource element sets or inherits, or NULL. */
 const xmlNode *cib_meta_nvpair(const struct cib *cib, const xmlNode *resource, const char *name);
@@ -91,8 +91,8 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 const char *cib_nvpair_owner_id(const xmlNode *pair);
 
 /* Return the <nvpair> in the element's own sets, or its meta or instance attribute's value; or NULL. */
-const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
-			       const char *name);
+const xmlNode *cib_find_own_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
+				   const char *name);
 const char *cib_own_meta_attr(const struct cib *cib, const xmlNode *node, const char *name);
 const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name);
 
@@ -104,7 +104,7 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 					    const char *name);
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
-	for (const struct cib_resource *(primitive) = (cib)->primitives;                           \
+	for (const struct cib_primitive *(primitive) = (cib)->primitives;                          \
 	     (primitive) && (primitive) < (cib)->primitives + (cib)->primitive_count;              \
 	     (primitive)++)
 
@@ -113,7 +113,7 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 	for (const xmlNode *(op) = cib_next_operation(cib, resource, NULL); op;                    \
 	     (op) = cib_next_operation(cib, resource, op))
 
-const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resource *resource,
+const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_primitive *resource,
 				  const xmlNode *after);
 
 /* Returns the target of the element's id-ref, or the element itself if it is not a reference. */
@@ -127,18 +127,17 @@ void cib_make_id_unique(const struct cib *cib, struct buf *id);
 
 /* Return the configuration element, or the primitive, with that id (which may be NULL), or NULL. */
 const xmlNode *cib_element(const struct cib *cib, const char *id);
-const struct cib_resource *cib_find_primitive(const struct cib *cib, const char *id);
+const struct cib_primitive *cib_find_primitive(const struct cib *cib, const char *id);
 
-/* Returns the position of that id in elements, or element_count if it is unknown or NULL. */
-size_t cib_element_index(const struct cib *cib, const char *id);
+/* Returns the position of that id in elements, or id_element_count if it is unknown or NULL. */
+size_t cib_element_position(const struct cib *cib, const char *id);
 
 /* Returns the id of the top-level resource that contains this one, or the id itself. */
-const char *cib_top_resource_id(const struct cib *cib, const char *id);
+const char *cib_toplevel_rsc_id(const struct cib *cib, const char *id);
 
 /* Returns whether the element is a primitive, group, clone or bundle. */
 bool cib_element_is_resource(const xmlNode *node);
 
-/* Returns whether the resource element, or a resource that contains it, has that id. */
 bool resource_or_ancestor_has_id(const xmlNode *resource, const char *id);
 
 /* Parse a boolean, a score and a role as Pacemaker does. NULL gives `fallback`, 0 and false. */
@@ -147,9 +146,9 @@ long cib_parse_score(const char *text);
 bool role_is_promoted(const char *role);
 
 /* Returns the first fence device, or NULL. */
-const struct cib_resource *cib_any_fence_device(const struct cib *cib);
+const struct cib_primitive *cib_any_fence_device(const struct cib *cib);
 
-bool resource_has_agent(const struct cib_resource *resource, const char *agent);
+bool resource_has_agent(const struct cib_primitive *resource, const char *agent);
 
 /* Parses "90s", "2min" or "PT1M30S". Returns milliseconds, or -1 if the text is NULL or invalid. */
 long long duration_parse_ms(const char *text);

@@ -29,7 +29,7 @@
 #define CIB_STATUS_ENTRIES_MAX 200000
 #define XML_ELEMENTS_MAX 200000
 #define XML_DEPTH_MAX 100
-#define XML_ATTRIBUTES_MAX 1000
+#define XML_ATTRS_PER_ELEMENT_MAX 1000
 #define XML_TAG_BYTES_MAX 1000000
 
 #define SIMULATED_PROBES_MAX 3000
@@ -46,7 +46,7 @@ struct size_limit {
 
 struct cib_size {
 	const struct cib *cib;
-	long long *tag_member_counts; /* of each tag or template, by cib_element_index() */
+	long long *tag_member_counts; /* of each tag or template, by cib_element_position() */
 	long long elements, nodes, instances, max_instances_per_resource, expanded_constraints,
 		status_entries;
 };
@@ -66,7 +66,7 @@ static long long bundle_replicas(const xmlNode *bundle)
 }
 
 /* A rule may select any of a clone's values, so the highest one counts. */
-static long long clone_max(const struct cib_size *size, const xmlNode *clone)
+static long long largest_clone_max(const struct cib_size *size, const xmlNode *clone)
 {
 	const xmlNode *pair = cib_meta_nvpair(size->cib, clone, "clone-max");
 	long long copies = pair ? cib_parse_score(xml_get_attr(pair, "value")) : size->nodes;
@@ -87,7 +87,7 @@ static void count_resource_instances(struct cib_size *size)
 		if (xml_has_tag(top, "bundle"))
 			count = bundle_replicas(top);
 		else if (xml_has_tag(top, "clone") || xml_has_tag(top, "master"))
-			count *= clone_max(size, top);
+			count *= largest_clone_max(size, top);
 		size->instances +=
 			count * (xml_has_tag(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
 		size->max_instances_per_resource = MAX(size->max_instances_per_resource, count);
@@ -107,7 +107,7 @@ static void count_status_entries(struct cib_size *size)
 
 static long long tag_member_count(const struct cib_size *size, const char *id)
 {
-	return MAX(size->tag_member_counts[cib_element_index(size->cib, id)], 1);
+	return MAX(size->tag_member_counts[cib_element_position(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
@@ -184,7 +184,7 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 		const char *end = find_xml_tag_end(tag, &attributes);
 		const struct size_limit limits[] = {
 			{depth, XML_DEPTH_MAX, "levels of nested elements"},
-			{attributes, XML_ATTRIBUTES_MAX, "attributes in one element"},
+			{attributes, XML_ATTRS_PER_ELEMENT_MAX, "attributes in one element"},
 			{end - tag, XML_TAG_BYTES_MAX, "bytes in one tag or comment"},
 			{starts_with(tag, "<!ENTITY"), 0, "entity declarations"},
 		};
@@ -221,7 +221,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
 static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
-	AUTO_FREE long long *counts = calloc(cib->element_count + 1, sizeof(long long));
+	AUTO_FREE long long *counts = calloc(cib->id_element_count + 1, sizeof(long long));
 	const xmlNode *nodes = cib_section(cib, "nodes");
 	struct cib_size size = {.cib = cib, .tag_member_counts = counts};
 	long long remote = 0;
@@ -231,9 +231,9 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		size.elements++;
 		if (xml_has_tag(element, "obj_ref"))
-			counts[cib_element_index(cib, xml_get_attr(element->parent, "id"))]++;
+			counts[cib_element_position(cib, xml_get_attr(element->parent, "id"))]++;
 		if (xml_get_attr(element, "template"))
-			counts[cib_element_index(cib, xml_get_attr(element, "template"))]++;
+			counts[cib_element_position(cib, xml_get_attr(element, "template"))]++;
 		if (xml_has_tag(element, "bundle"))
 			remote += bundle_replicas(element);
 		else if (xml_attr_equals(element, "name", "remote-node") ||
@@ -241,7 +241,7 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 			  xml_attr_equals(element, "type", "remote")))
 			remote++;
 	}
-	counts[cib->element_count] = 0;
+	counts[cib->id_element_count] = 0;
 	XML_EACH(node, nodes, "node")
 		size.nodes += !xml_attr_equals(node, "type", "remote");
 	size.nodes = MAX(MAX(size.nodes + remote, (long long)xml_count_in_tree(nodes, "node")),

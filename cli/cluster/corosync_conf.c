@@ -32,7 +32,7 @@ static int corosync_store_setting(struct record *settings, const char *name, con
 /* The path of the open sections, such as "nodelist.node.0."; node sections are numbered. */
 struct corosync_section_path {
 	char path[COROSYNC_KEY_MAX];
-	int node_count;
+	int next_node_index;
 };
 
 static void corosync_section_enter(struct corosync_section_path *sections, const char *section)
@@ -41,7 +41,8 @@ static void corosync_section_enter(struct corosync_section_path *sections, const
 	char *end = sections->path + length;
 
 	if (!strcmp(sections->path, "nodelist.") && !strcmp(section, "node"))
-		(void)snprintf(end, COROSYNC_KEY_MAX - length, "node.%d.", sections->node_count++);
+		(void)snprintf(end, COROSYNC_KEY_MAX - length, "node.%d.",
+			       sections->next_node_index++);
 	else
 		(void)snprintf(end, COROSYNC_KEY_MAX - length, "%.60s.", section);
 }
@@ -84,7 +85,7 @@ static int corosync_parse_line(struct corosync_section_path *sections, char *lin
 int corosync_parse_conf(const char *text, struct record *settings)
 {
 	AUTO_FREE char *copy = xstrdup(text);
-	struct corosync_section_path sections = {.node_count = 0};
+	struct corosync_section_path sections = {.next_node_index = 0};
 	char *rest = copy, *line;
 	int r = 0;
 

@@ -155,7 +155,7 @@ static void dependencies_add_constraint(const struct cib *cib, struct dependenci
 void dependencies_read(const struct cib *cib, struct dependencies *list)
 {
 	for (size_t i = 1; i < cib->primitive_count; i++) {
-		const struct cib_resource *member = &cib->primitives[i];
+		const struct cib_primitive *member = &cib->primitives[i];
 		const xmlNode *group = member->group;
 
 		if (group && group == member[-1].group &&

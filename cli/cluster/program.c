@@ -25,7 +25,7 @@ enum {
 	EXIT_NOT_CONNECTED = 102,
 };
 
-static bool may_connect_to_pacemaker(void)
+static bool user_has_cluster_access(void)
 {
 	const struct group *group;
 
@@ -50,7 +50,7 @@ static int explain_connection_error(int exit_status, struct fault *fault)
 	if ((exit_status != EXIT_INSUFFICIENT_PRIVILEGES && exit_status != EXIT_NOT_CONNECTED) ||
 	    !uses_local_cluster())
 		return 0;
-	if (!may_connect_to_pacemaker())
+	if (!user_has_cluster_access())
 		return fault_set(
 			fault, FAULT_PERM, -EACCES,
 			"cannot connect to Pacemaker: permission denied; run this command as root or as a member of the group haclient");
@@ -62,7 +62,7 @@ static int explain_connection_error(int exit_status, struct fault *fault)
 }
 
 /* Some distributions omit sbin from an ordinary user's PATH. */
-static const char default_search_path[] =
+static const char fallback_search_path[] =
 	"/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin";
 
 static bool program_find_in(const char *directories, const char *name, char path[PROGRAM_PATH_MAX])
@@ -82,7 +82,7 @@ static bool program_find(const char *name, char path[PROGRAM_PATH_MAX])
 {
 	if (*name != '/')
 		return program_find_in(getenv("PATH") ?: "", name, path) ||
-		       program_find_in(default_search_path, name, path);
+		       program_find_in(fallback_search_path, name, path);
 	(void)snprintf(path, PROGRAM_PATH_MAX, "%s", name);
 	return !access(name, X_OK);
 }

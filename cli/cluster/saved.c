@@ -74,8 +74,8 @@ void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadli
 }
 
 /* `root` is always that of the document that state_from_saved_cib() builds in the format of crm_mon. */
-static const xmlNode *crm_mon_add_instance(const struct cib *cib, const xmlNode *root,
-					   const struct cib_resource *resource)
+static const xmlNode *synth_crm_mon_instance(const struct cib *cib, const xmlNode *root,
+					     const struct cib_primitive *resource)
 {
 	const xmlNode *instance =
 		xml_add_child(xml_child(root, "resources"), "resource", "id", resource->id);
@@ -89,8 +89,8 @@ static const xmlNode *crm_mon_add_instance(const struct cib *cib, const xmlNode 
 }
 
 /* Returns the primitive whose id is at the start of the text, as in "db:1" or "db#start_0"; or NULL. */
-static const struct cib_resource *find_primitive_by_id_prefix(const struct cib *cib,
-							      const char *text)
+static const struct cib_primitive *find_primitive_named_in_key(const struct cib *cib,
+							       const char *text)
 {
 	AUTO_FREE char *id = strndup(text, strcspn(text, ":#"));
 
@@ -113,8 +113,8 @@ static bool operation_has_failed(const xmlNode *operation)
 	       code != OCF_DEGRADED_PROMOTED;
 }
 
-static void crm_mon_add_failure(const xmlNode *root, const char *id, const char *node,
-				const xmlNode *operation)
+static void synth_crm_mon_failure(const xmlNode *root, const char *id, const char *node,
+				  const xmlNode *operation)
 {
 	const xmlNode *failure =
 		xml_add_child(xml_child(root, "failures"), "failure", "node", node);
@@ -130,11 +130,11 @@ static void crm_mon_add_failure(const xmlNode *root, const char *id, const char 
 	xml_set_attr(failure, "exitreason", xml_get_attr(operation, "exit-reason"));
 }
 
-static void crm_mon_add_history(const struct cib *cib, const xmlNode *root, const char *node,
-				const xmlNode *history)
+static void synth_crm_mon_history(const struct cib *cib, const xmlNode *root, const char *node,
+				  const xmlNode *history)
 {
-	const struct cib_resource *resource =
-		find_primitive_by_id_prefix(cib, xml_attr_or_empty(history, "id"));
+	const struct cib_primitive *resource =
+		find_primitive_named_in_key(cib, xml_attr_or_empty(history, "id"));
 	const xmlNode *last = NULL, *instance;
 	long code;
 
@@ -146,7 +146,7 @@ static void crm_mon_add_history(const struct cib *cib, const xmlNode *root, cons
 		if (call < 0)
 			continue;
 		if (operation_has_failed(operation))
-			crm_mon_add_failure(root, resource->id, node, operation);
+			synth_crm_mon_failure(root, resource->id, node, operation);
 		if (!last || later > 0 ||
 		    (!later && xml_attr_number(operation, "last-rc-change") >=
 				       xml_attr_number(last, "last-rc-change")))
@@ -157,7 +157,7 @@ static void crm_mon_add_history(const struct cib *cib, const xmlNode *root, cons
 		      (code == OCF_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
 		       xml_attr_equals(last, "operation", "migrate_to"))))
 		return;
-	instance = crm_mon_add_instance(cib, root, resource);
+	instance = synth_crm_mon_instance(cib, root, resource);
 	xml_set_attr(instance, "role",
 		     code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED ||
 				     xml_attr_equals(last, "operation", "promote") ?
@@ -167,8 +167,8 @@ static void crm_mon_add_history(const struct cib *cib, const xmlNode *root, cons
 	(void)xml_add_child(instance, "node", "name", node);
 }
 
-static void crm_mon_add_attributes(const struct cib *cib, const xmlNode *root, const char *node,
-				   const xmlNode *state)
+static void synth_crm_mon_attributes(const struct cib *cib, const xmlNode *root, const char *node,
+				     const xmlNode *state)
 {
 	const xmlNode *attributes =
 		xml_add_child(xml_child(root, "node_attributes"), "node", "name", node);
@@ -178,8 +178,8 @@ static void crm_mon_add_attributes(const struct cib *cib, const xmlNode *root, c
 	XML_EACH_IN_TREE(pair, xml_child(state, "transient_attributes")) {
 		const char *name = xml_attr_or_empty(pair, "name");
 		const char *id = skip_prefix(name, "fail-count-");
-		const struct cib_resource *failed = id ? find_primitive_by_id_prefix(cib, id) :
-							 NULL;
+		const struct cib_primitive *failed = id ? find_primitive_named_in_key(cib, id) :
+							  NULL;
 		const char *value = xml_get_attr(pair, "value");
 		const xmlNode *history;
 
@@ -194,8 +194,8 @@ static void crm_mon_add_attributes(const struct cib *cib, const xmlNode *root, c
 }
 
 /* state is the node's <node_state>, or NULL. */
-static void crm_mon_add_node(const struct cib *cib, const xmlNode *root, const char *name,
-			     const xmlNode *state)
+static void synth_crm_mon_node(const struct cib *cib, const xmlNode *root, const char *name,
+			       const xmlNode *state)
 {
 	const xmlNode *node = xml_add_child(xml_child(root, "nodes"), "node", "name", name);
 	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
@@ -211,12 +211,12 @@ static void crm_mon_add_node(const struct cib *cib, const xmlNode *root, const c
 	set_bool_attribute(node, "standby", cib_node_attr_nvpair_if_true(cib, name, "standby"));
 	set_bool_attribute(node, "maintenance",
 			   cib_node_attr_nvpair_if_true(cib, name, "maintenance"));
-	crm_mon_add_attributes(cib, root, name, state);
+	synth_crm_mon_attributes(cib, root, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
-		crm_mon_add_history(cib, root, name, history);
+		synth_crm_mon_history(cib, root, name, history);
 }
 
-static void crm_mon_add_configuration(const struct cib *cib, const xmlNode *root)
+static void synth_crm_mon_configuration(const struct cib *cib, const xmlNode *root)
 {
 	const xmlNode *summary = xml_add_child(root, "summary", NULL, NULL);
 	const xmlNode *options = xml_add_child(summary, "cluster_options", "no-quorum-policy",
@@ -230,7 +230,7 @@ static void crm_mon_add_configuration(const struct cib *cib, const xmlNode *root
 	set_bool_attribute(options, "stop-all-resources",
 			   cib_parse_bool(cib_option(cib, "stop-all-resources"), false));
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		(void)crm_mon_add_instance(cib, root, primitive);
+		(void)synth_crm_mon_instance(cib, root, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const xmlNode *ban =
 			cib_parse_score(xml_get_attr(location, "score")) == -CIB_INFINITY ?
@@ -257,13 +257,13 @@ int state_from_saved_cib(const struct cib *cib, struct fault *fault,
 
 	if (r)
 		return r;
-	crm_mon_add_configuration(cib, root);
+	synth_crm_mon_configuration(cib, root);
 	XML_EACH(state, cib->status, "node_state")
-		crm_mon_add_node(cib, root, xml_attr_or_empty(state, "uname"), state);
+		synth_crm_mon_node(cib, root, xml_attr_or_empty(state, "uname"), state);
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (!xml_find_child(xml_child(root, "nodes"), "node", "name",
 				    xml_attr_or_empty(node, "uname")))
-			crm_mon_add_node(cib, root, xml_attr_or_empty(node, "uname"), NULL);
+			synth_crm_mon_node(cib, root, xml_attr_or_empty(node, "uname"), NULL);
 	xml_print(root, NULL, NULL, &text);
 	if (buf_error(&text))
 		return fault_no_memory(fault);

@@ -82,7 +82,8 @@ static void schedule_find_deadlocked(struct scheduler_result *schedule)
 
 		if (actions[i].pending_inputs && resource &&
 		    word_is_in(xml_attr_or_empty(action, "operation"), "start promote"))
-			ARRAY_PUSH(schedule->deadlocked_ids, schedule->deadlocked_count, resource);
+			ARRAY_PUSH(schedule->deadlocked_resources, schedule->deadlocked_count,
+				   resource);
 	}
 }
 
@@ -118,8 +119,10 @@ int schedule_simulate(const struct buf *cib, const struct deadline *deadline, st
 	if (r)
 		return r;
 	root = xmlDocGetRootElement(schedule.simulate_output);
-	xml_index_build(xml_child(root, "actions"), "rsc_action", "resource", &schedule.actions);
-	xml_index_build(xml_child(root, "allocations"), "node_weight", "id", &schedule.scores);
+	xml_resource_index_build(xml_child(root, "actions"), "rsc_action", "resource",
+				 &schedule.actions);
+	xml_resource_index_build(xml_child(root, "allocations"), "node_weight", "id",
+				 &schedule.scores);
 	schedule_find_deadlocked(&schedule);
 	*ret_schedule = schedule;
 	schedule = SCHEDULE_INIT;
@@ -128,9 +131,9 @@ int schedule_simulate(const struct buf *cib, const struct deadline *deadline, st
 
 void schedule_release(struct scheduler_result *schedule)
 {
-	free(schedule->deadlocked_ids);
-	xml_index_release(&schedule->actions);
-	xml_index_release(&schedule->scores);
+	free(schedule->deadlocked_resources);
+	xml_resource_index_release(&schedule->actions);
+	xml_resource_index_release(&schedule->scores);
 	xml_release(&schedule->simulate_output);
 	xml_release(&schedule->transition_graph);
 	*schedule = SCHEDULE_INIT;
@@ -141,7 +144,8 @@ const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *sch
 {
 	const xmlNode *action;
 
-	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));) {
+	for (size_t at = 0;
+	     (action = xml_resource_index_next(&schedule->actions, resource, &at));) {
 		const char *role = xml_attr_or(action, "next-role", xml_get_attr(action, "role"));
 
 		if (!xml_attr_is_true(action, "blocked") &&
@@ -157,7 +161,7 @@ const xmlNode *schedule_find_blocked_action(const struct scheduler_result *sched
 {
 	const xmlNode *action;
 
-	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));)
+	for (size_t at = 0; (action = xml_resource_index_next(&schedule->actions, resource, &at));)
 		if (xml_attr_is_true(action, "blocked"))
 			break;
 	return action;
@@ -172,7 +176,7 @@ const char *schedule_action_node(const xmlNode *action)
 bool schedule_is_deadlocked(const struct scheduler_result *schedule, const char *resource)
 {
 	for (size_t i = 0; i < schedule->deadlocked_count; i++)
-		if (is_instance_of(schedule->deadlocked_ids[i], resource))
+		if (is_instance_of(schedule->deadlocked_resources[i], resource))
 			return true;
 	return false;
 }
@@ -183,7 +187,7 @@ long schedule_node_score(const struct scheduler_result *schedule, const char *re
 	long best = -CIB_INFINITY;
 	const xmlNode *weight;
 
-	for (size_t at = 0; (weight = xml_index_next(&schedule->scores, resource, &at));) {
+	for (size_t at = 0; (weight = xml_resource_index_next(&schedule->scores, resource, &at));) {
 		const char *stage = xml_attr_or_empty(weight, "function");
 
 		/* Groups and clones also print their members' scores before colocations apply. */

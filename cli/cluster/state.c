@@ -12,7 +12,7 @@
 #include "cli/text.h"
 #include "ocf/call.h"
 
-#define STATE_QUERY_TIMEOUT_MS 5000
+#define LIVENESS_QUERY_TIMEOUT_MS 5000
 
 bool xml_attr_is_true(const xmlNode *element, const char *name)
 {
@@ -84,7 +84,7 @@ bool resource_is_serving(const struct resource_state *resource)
 bool resource_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
 				 const struct resource_state *resource)
 {
-	const struct cib_resource *primitive = cib_find_primitive(cib, resource->id);
+	const struct cib_primitive *primitive = cib_find_primitive(cib, resource->id);
 	const char *limit = NULL;
 	long count = 0;
 
@@ -347,7 +347,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 /* Only a timeout counts: a remote node has no Corosync, and an ordinary user may not query it. */
 static bool command_times_out(const char *const argv[], const struct deadline *deadline)
 {
-	const struct deadline answer = deadline_capped(deadline, STATE_QUERY_TIMEOUT_MS);
+	const struct deadline answer = deadline_capped(deadline, LIVENESS_QUERY_TIMEOUT_MS);
 
 	return program_read_output(argv, &answer, NULL, NULL) == -ETIMEDOUT;
 }

@@ -157,10 +157,10 @@ uint64_t hash_resource_id(const char *id)
 	return hash_update(HASH_SEED, id, resource_name_length(id));
 }
 
-void xml_index_build(const xmlNode *top, const char *name, const char *attribute,
-		     struct xml_index *ret_index)
+void xml_resource_index_build(const xmlNode *top, const char *name, const char *attribute,
+			      struct xml_resource_index *ret_index)
 {
-	struct xml_index index = {.key_attribute = attribute};
+	struct xml_resource_index index = {.key_attribute = attribute};
 
 	XML_EACH_IN_TREE(element, top)
 		if (xml_has_tag(element, name))
@@ -173,14 +173,15 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 	*ret_index = index;
 }
 
-void xml_index_release(struct xml_index *index)
+void xml_resource_index_release(struct xml_resource_index *index)
 {
 	free(index->elements);
 	hash_index_release(&index->by_resource);
-	*index = (struct xml_index){.elements = NULL};
+	*index = (struct xml_resource_index){.elements = NULL};
 }
 
-const xmlNode *xml_index_next(const struct xml_index *index, const char *resource, size_t *position)
+const xmlNode *xml_resource_index_next(const struct xml_resource_index *index, const char *resource,
+				       size_t *position)
 {
 	for (size_t i = *position ?
 				hash_index_next(&index->by_resource, *position - 1) :

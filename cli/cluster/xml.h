@@ -72,7 +72,7 @@ bool is_instance_of(const char *id, const char *resource);
 uint64_t hash_resource_id(const char *id);
 
 /* Finds elements by an attribute that names a resource. An instance number ("db:1") is ignored. */
-struct xml_index {
+struct xml_resource_index {
 	const char *key_attribute;
 	const xmlNode **elements; /* owned */
 	size_t count;
@@ -80,13 +80,13 @@ struct xml_index {
 };
 
 /* Indexes the descendants of top, which may be NULL, that have that name. */
-void xml_index_build(const xmlNode *top, const char *name, const char *attribute,
-		     struct xml_index *ret_index);
-void xml_index_release(struct xml_index *index);
+void xml_resource_index_build(const xmlNode *top, const char *name, const char *attribute,
+			      struct xml_resource_index *ret_index);
+void xml_resource_index_release(struct xml_resource_index *index);
 
 /* Returns the resource's next element in document order, or NULL. *position starts as 0. */
-const xmlNode *xml_index_next(const struct xml_index *index, const char *resource,
-			      size_t *position);
+const xmlNode *xml_resource_index_next(const struct xml_resource_index *index, const char *resource,
+				       size_t *position);
 
 /* Appends a value, escaped for an attribute in double quotes. */
 void xml_escape(struct buf *text, const char *value);

@@ -19,7 +19,7 @@ static bool attempt_is_unfencing(const xmlNode *attempt)
 }
 
 /* Returns milliseconds since the epoch, or 0 if the time is unknown. */
-static long long attempt_completion_ms(const xmlNode *attempt)
+static long long attempt_completed_at_ms(const xmlNode *attempt)
 {
 	struct timestamp stamp;
 
@@ -32,7 +32,7 @@ static long long attempt_completion_ms(const xmlNode *attempt)
 static bool fence_attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
 {
 	return !listed_before ||
-	       attempt_completion_ms(attempt) > attempt_completion_ms(listed_before);
+	       attempt_completed_at_ms(attempt) > attempt_completed_at_ms(listed_before);
 }
 
 /* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
@@ -61,13 +61,13 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 }
 
 /* What the log says about the last attempt to fence one node. */
-struct fencing_log {
-	const char *last_result; /* or NULL */
+struct fence_attempt_log {
+	const char *last_failure_reason; /* or NULL */
 	struct event errors[FENCING_ERRORS_MAX];
 	size_t error_count;
 };
 
-static void fencing_log_add_error(struct fencing_log *log, const struct event *error)
+static void fence_attempt_log_add_error(struct fence_attempt_log *log, const struct event *error)
 {
 	struct event merged = *error;
 	size_t i = 0;
@@ -86,15 +86,15 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
  * Returns when the attempt before the last one failed, or else `since`; older errors may have been fixed.
  * An attempt without a device does not count, because Pacemaker stops using a device that keeps failing.
  */
-static long long previous_fence_failure_ms(const struct events *events, const char *node,
-					   long long since)
+static long long previous_fence_failure_at_ms(const struct events *events, const char *node,
+					      long long since)
 {
 	const struct event *last = NULL;
 
 	for (size_t i = events->count; i-- && events->items[i].time_ms > since;) {
 		const struct event *event = &events->items[i];
 
-		if (event->kind != EVENT_FENCE_FAILED || event_lacks_fence_device(event) ||
+		if (event->kind != EVENT_FENCE_FAILED || event_is_no_device_failure(event) ||
 		    strcmp(event->subject, node) != 0)
 			continue;
 		if (!last)
@@ -105,8 +105,8 @@ static long long previous_fence_failure_ms(const struct events *events, const ch
 	return since;
 }
 
-static void fencing_log_read(struct fencing_log *log, const struct events *events, const char *node,
-			     long long since)
+static void fence_attempt_log_read(struct fence_attempt_log *log, const struct events *events,
+				   const char *node, long long since)
 {
 	for (size_t i = 0; i < events->count; i++) {
 		const struct event *event = &events->items[i];
@@ -114,11 +114,11 @@ static void fencing_log_read(struct fencing_log *log, const struct events *event
 		if (event->time_ms < since || strcmp(event->subject, node) != 0)
 			continue;
 		if (event->kind == EVENT_FENCED)
-			*log = (struct fencing_log){.last_result = NULL};
+			*log = (struct fence_attempt_log){.last_failure_reason = NULL};
 		else if (event->kind == EVENT_FENCE_FAILED)
-			log->last_result = event->node_or_reason;
+			log->last_failure_reason = event->node_or_reason;
 		else if (event->kind == EVENT_FENCE_DEVICE_ERROR)
-			fencing_log_add_error(log, event);
+			fence_attempt_log_add_error(log, event);
 	}
 }
 
@@ -127,26 +127,27 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 {
 	const char *node = xml_attr_or_empty(last, "target");
 	const bool unfencing = attempt_is_unfencing(last);
-	const long long oldest = attempt_completion_ms(last) - FENCING_ERROR_AGE_MAX_MS;
-	struct fencing_log log = {.last_result = NULL};
+	const long long oldest = attempt_completed_at_ms(last) - FENCING_ERROR_AGE_MAX_MS;
+	struct fence_attempt_log log = {.last_failure_reason = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
 	if (!unfencing)
-		fencing_log_read(&log, events, node,
-				 previous_fence_failure_ms(events, node, oldest));
+		fence_attempt_log_read(&log, events, node,
+				       previous_fence_failure_at_ms(events, node, oldest));
 	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
 		json_append(errors,
 			    json_pack("{s:o, s:o, s:o}", "device",
 				      json_sanitized_string(event_fence_device(error)), "node",
-				      json_sanitized_string(error->error_source.node), "error",
-				      json_sanitized_string(error->node_or_reason)));
+				      json_sanitized_string(error->error_source.executing_node),
+				      "error", json_sanitized_string(error->node_or_reason)));
 	unescape_xml_entities(xml_attr_or_empty(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
-	if (log.last_result && strncasecmp(log.last_result, "error", strlen("error")) != 0 &&
-	    strstr(log.last_result, reason.data)) {
+	if (log.last_failure_reason &&
+	    strncasecmp(log.last_failure_reason, "error", strlen("error")) != 0 &&
+	    strstr(log.last_failure_reason, reason.data)) {
 		buf_clear(&reason);
-		buf_adds(&reason, log.last_result);
+		buf_adds(&reason, log.last_failure_reason);
 	}
 	return json_pack("{s:s, s:s, s:i, s:s, s:o?, s:o, s:b}", "node", node, "action",
 			 xml_attr_or_empty(last, "action"), "attempts", attempts ? attempts : 1,

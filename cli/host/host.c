@@ -185,7 +185,7 @@ static bool database_read_upgrade_info(const char *datadir, struct buf *info)
 }
 
 /* MySQL upgrades its data directory at startup, so only MariaDB is recorded. */
-static void database_read_versions(const struct cib *cib, const struct cib_resource *database,
+static void database_read_versions(const struct cib *cib, const struct cib_primitive *database,
 				   const struct deadline *deadline, struct record *facts)
 {
 	const char *binary = cib_parameter(cib, database, "binary");
@@ -207,7 +207,7 @@ static void database_read_versions(const struct cib *cib, const struct cib_resou
 }
 
 /* Sets the parameters that locate the server's files in the environment, or with NULL removes them. */
-static void export_mysql_parameters(const struct cib *cib, const struct cib_resource *database)
+static void export_mysql_parameters(const struct cib *cib, const struct cib_primitive *database)
 {
 	static const char *const variables[] = {"OCF_RESKEY_binary", "OCF_RESKEY_config",
 						"OCF_RESKEY_datadir",
@@ -222,7 +222,8 @@ static void export_mysql_parameters(const struct cib *cib, const struct cib_reso
 }
 
 /* Asks the agent's own code whether it could install a full copy on this host. */
-static void record_mysql_resync_obstacle(const struct cib *cib, const struct cib_resource *database,
+static void record_mysql_resync_obstacle(const struct cib *cib,
+					 const struct cib_primitive *database,
 					 const struct deadline *deadline, struct record *facts)
 {
 	const char *resync = cib_parameter(cib, database, "resync");
@@ -368,7 +369,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
 		set_host_fact(facts, "program.", programs[i],
 			      access(programs[i], X_OK) ? "missing" : "there");
-	(void)proc_for_each_pid(record_replaced_daemon, facts);
+	(void)proc_for_each_other_pid(record_replaced_daemon, facts);
 	if (systemd_scope_available()) {
 		systemd_read_enabled_services(&deadline, facts);
 		networkd_read_facts(&deadline, facts);

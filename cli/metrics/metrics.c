@@ -23,7 +23,7 @@
 
 struct metrics_collector {
 	const struct command_line *command_line;
-	json_t *exposition;
+	json_t *metric_families;
 	struct cluster_state cluster_state;
 	char local_node[256];
 };
@@ -32,7 +32,7 @@ struct metrics_collector {
 static void metrics_record_query_result(struct metrics_collector *m, const char *source,
 					const char *resource, int result, const struct fault *fault)
 {
-	exposition_add(m->exposition, "source_up",
+	exposition_add(m->metric_families, "source_up",
 		       METRIC_LABELS("source", source, "resource", resource), !result,
 		       "Whether this source of metrics could be queried.");
 	if (result)
@@ -52,7 +52,7 @@ static void metrics_collect_fencing(struct metrics_collector *m)
 
 	metrics_record_query_result(m, "fencing", "", r, &fault);
 	if (!r)
-		samples_add_fencing(m->exposition, &m->cluster_state, failures);
+		samples_add_fencing(m->metric_families, &m->cluster_state, failures);
 }
 
 static void metrics_collect_cluster(struct metrics_collector *m)
@@ -78,7 +78,7 @@ static void metrics_collect_cluster(struct metrics_collector *m)
 		return;
 	}
 	local_node_name(&deadline, m->local_node);
-	samples_add_cluster(m->exposition, &m->cluster_state);
+	samples_add_cluster(m->metric_families, &m->cluster_state);
 	metrics_collect_fencing(m);
 }
 
@@ -100,8 +100,9 @@ static void metrics_count_rsync_conflicts(struct metrics_collector *m, const cha
 		return;
 	for (const char *end = list.data; (end = strchr(end, '\n')); end++)
 		files++;
-	exposition_add(m->exposition, "rsync_conflict_files", METRIC_LABELS("resource", resource),
-		       (double)files, "Files in this node's conflict store.");
+	exposition_add(m->metric_families, "rsync_conflict_files",
+		       METRIC_LABELS("resource", resource), (double)files,
+		       "Files in this node's conflict store.");
 }
 
 static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_daemon agent,
@@ -116,7 +117,7 @@ static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_
 	if (!r && !json_object_get(status, "node"))
 		json_put(status, "node", json_sanitized_string(m->local_node));
 	if (!r)
-		samples_add_daemon(m->exposition, agent, resource, status);
+		samples_add_daemon(m->metric_families, agent, resource, status);
 	if (agent == DAEMON_RSYNC)
 		metrics_count_rsync_conflicts(m, resource);
 }
@@ -171,7 +172,7 @@ static int metrics_write(const char *path, const struct buf *text)
 }
 
 /* Makes memory_exhausted() end like a failed write: without the previous values, and with status 1. */
-static void metrics_on_exit(int status, void *path)
+static void exit_as_failed_on_oom(int status, void *path)
 {
 	struct stat old;
 
@@ -184,19 +185,19 @@ static void metrics_on_exit(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics_collector m = {.command_line = line, .exposition = json_object()};
+	struct metrics_collector m = {.command_line = line, .metric_families = json_object()};
 	const char *path = command_option_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
 
-	(void)on_exit(metrics_on_exit, (void *)path);
-	exposition_add(m.exposition, "metrics_timestamp_seconds", NULL, (double)time(NULL),
+	(void)on_exit(exit_as_failed_on_oom, (void *)path);
+	exposition_add(m.metric_families, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
 	metrics_collect_cluster(&m);
 	for (enum agent_with_daemon agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
-	exposition_print(m.exposition, &text);
-	json_decref(m.exposition);
+	exposition_print(m.metric_families, &text);
+	json_decref(m.metric_families);
 	state_release(&m.cluster_state);
 	if (!path)
 		return command_print(line, &text);

@@ -55,7 +55,7 @@ void exposition_print(json_t *exposition, struct buf *text)
 }
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
-struct daemon_sampler {
+struct daemon_sample_context {
 	json_t *exposition;
 	enum agent_with_daemon agent;
 	const char *resource;
@@ -143,15 +143,15 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 	}
 }
 
-static void add_daemon_sample(const struct daemon_sampler *s, const char *name, double value,
+static void add_daemon_sample(const struct daemon_sample_context *s, const char *name, double value,
 			      const char *help)
 {
 	exposition_add(s->exposition, name, METRIC_LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
-static void add_json_sample(const struct daemon_sampler *s, const char *name, const json_t *object,
-			    const char *key, const char *help)
+static void add_json_sample(const struct daemon_sample_context *s, const char *name,
+			    const json_t *object, const char *key, const char *help)
 {
 	const json_t *value = json_object_get(object, key);
 
@@ -161,18 +161,18 @@ static void add_json_sample(const struct daemon_sampler *s, const char *name, co
 }
 
 /* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
-static bool primary_report_is_stale(const struct daemon_sampler *s)
+static bool primary_status_is_stale(const struct daemon_sample_context *s)
 {
-	return json_get_bool(primary_node_report(s->agent, s->status), "stale");
+	return json_get_bool(primary_node_status(s->agent, s->status), "stale");
 }
 
-static bool node_is_in_sync(const struct daemon_sampler *s, const json_t *node)
+static bool node_is_in_sync(const struct daemon_sample_context *s, const json_t *node)
 {
-	return !primary_report_is_stale(s) &&
+	return !primary_status_is_stale(s) &&
 	       !daemon_status_replica_problem(s->agent, s->status, node);
 }
 
-static double count_in_sync_replicas(const struct daemon_sampler *s)
+static double count_in_sync_replicas(const struct daemon_sample_context *s)
 {
 	size_t count = 0;
 
@@ -181,7 +181,7 @@ static double count_in_sync_replicas(const struct daemon_sampler *s)
 	return (double)count;
 }
 
-static void add_mysql_server_samples(const struct daemon_sampler *s, const json_t *local)
+static void add_replication_samples(const struct daemon_sample_context *s, const json_t *local)
 {
 	if (json_member_equals(local, "role", "writer")) {
 		add_json_sample(s, "mysql_waiting_commits", local, "waiting",
@@ -189,11 +189,11 @@ static void add_mysql_server_samples(const struct daemon_sampler *s, const json_
 	} else {
 		add_daemon_sample(
 			s, "mysql_replicating",
-			node_report_is_replicating(s->agent, s->status, local),
+			node_status_is_replicating(s->agent, s->status, local),
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
-		if (!primary_report_is_stale(s))
+		if (!primary_status_is_stale(s))
 			add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
 					"Replication lag of this replica.");
 	}
@@ -203,7 +203,7 @@ static void add_mysql_server_samples(const struct daemon_sampler *s, const json_
 			"Transactions on this server that the primary lacks.");
 }
 
-static void add_mysql_samples(const struct daemon_sampler *s, const json_t *local)
+static void add_mysql_samples(const struct daemon_sample_context *s, const json_t *local)
 {
 	const json_t *copy = json_object_get(s->status, "copy_progress");
 	const char *role = json_string_or_empty(local, "role");
@@ -220,7 +220,7 @@ static void add_mysql_samples(const struct daemon_sampler *s, const json_t *loca
 	add_json_sample(s, "mysql_epoch", s->status, "epoch",
 			"The replication epoch, which each promotion increments.");
 	if (up)
-		add_mysql_server_samples(s, local);
+		add_replication_samples(s, local);
 	add_json_sample(s, "mysql_copy_wanted", local, "copying",
 			"Whether this node waits for a full copy or receives one.");
 	add_json_sample(s, "mysql_copy_done_bytes", copy, "done",
@@ -230,7 +230,7 @@ static void add_mysql_samples(const struct daemon_sampler *s, const json_t *loca
 				"Estimated size of the current phase of the full copy.");
 }
 
-static void add_rsync_samples(const struct daemon_sampler *s, const json_t *local)
+static void add_rsync_samples(const struct daemon_sample_context *s, const json_t *local)
 {
 	const json_t *pass = json_object_get(s->status, "pass");
 	const bool source = json_member_equals(s->status, "role", "source");
@@ -252,7 +252,7 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
 			  "Whether this target follows the source and has a complete copy.");
-	if (primary_node_report(DAEMON_RSYNC, s->status) && !primary_report_is_stale(s))
+	if (primary_node_status(DAEMON_RSYNC, s->status) && !primary_status_is_stale(s))
 		add_json_sample(s, "rsync_replication_lag_seconds", local, "lag",
 				"Time since this target last matched the source.");
 	add_json_sample(s, "rsync_pass_done_paths", pass, "done",
@@ -263,7 +263,7 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 }
 
 /* Returns whether the server can receive new connections. */
-static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *service,
+static bool add_ipvs_server_samples(const struct daemon_sample_context *s, const char *service,
 				    const json_t *server)
 {
 	const json_t *connections = json_object_get(server, "connections");
@@ -275,7 +275,8 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 
 	exposition_add(s->exposition, "ipvs_server_up", labels, up,
 		       "Whether the real server passes its health checks.");
-	exposition_add(s->exposition, "ipvs_server_drained", labels, real_server_is_drained(server),
+	exposition_add(s->exposition, "ipvs_server_drained", labels,
+		       real_server_in_drain_or_maint(server),
 		       "Whether the real server is drained or in maintenance.");
 	if (connections)
 		exposition_add(s->exposition, "ipvs_server_active_connections", labels,
@@ -284,7 +285,7 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 	return real_server_is_available(server);
 }
 
-static void add_ipvs_samples(const struct daemon_sampler *s)
+static void add_ipvs_samples(const struct daemon_sample_context *s)
 {
 	JSON_EACH(service, json_object_get(s->status, "services")) {
 		const char *name = json_string_or_empty(service, "service");
@@ -302,8 +303,8 @@ static void add_ipvs_samples(const struct daemon_sampler *s)
 void samples_add_daemon(json_t *out, enum agent_with_daemon agent, const char *resource,
 			const json_t *status)
 {
-	const struct daemon_sampler s = {out, agent, resource, status};
-	const json_t *local = node_report_by_name(status, json_string_or_empty(status, "node"));
+	const struct daemon_sample_context s = {out, agent, resource, status};
+	const json_t *local = node_status_by_name(status, json_string_or_empty(status, "node"));
 
 	if (agent == DAEMON_MYSQL)
 		add_mysql_samples(&s, local);

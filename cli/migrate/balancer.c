@@ -32,7 +32,7 @@ struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path)
 			return &plan->resources[i];
 	balancer = plan_add_resource(plan, plan_unique_id(plan, "balancer"), BALANCER_AGENT);
 	balancer->clone_kind = PLAN_PROMOTABLE;
-	plan_set_parameter(plan, balancer, "config", path);
+	plan_add_parameter(plan, balancer, "config", path);
 	return balancer;
 }
 
@@ -63,9 +63,9 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 	struct plan_resource wanted = *balancer;
 
 	wanted.param_count = 1;
-	plan_set_parameter(plan, &wanted, "sync_interface", line_word(line, 1));
+	plan_add_parameter(plan, &wanted, "sync_interface", line_word(line, 1));
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
-		plan_set_parameter(plan, &wanted, plan_sprintf(plan, "sync_%s", options[i]),
+		plan_add_parameter(plan, &wanted, plan_sprintf(plan, "sync_%s", options[i]),
 				   line_word_after(line, options[i]));
 	if (balancer->param_count == 1)
 		*balancer = wanted;
@@ -83,8 +83,8 @@ bool is_balancer_block(const json_t *line)
 }
 
 /* ocf:quorate:ipvs reads these lines from the file itself, and its parser reports those that it ignores. */
-static void mark_balancer_lines(struct plan *plan, const json_t *lines,
-				struct plan_resource *balancer)
+static void convert_balancer_lines(struct plan *plan, const json_t *lines,
+				   struct plan_resource *balancer)
 {
 	JSON_EACH(block, lines) {
 		if (is_balancer_block(block)) {
@@ -141,7 +141,8 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 					real->host_name ?:
 						inet_text_no_prefix(&real->ipvs.address, text));
 	}
-	if (plan_mark_seen(plan, "service", plan_append_word(plan, balancer->id, address ?: "")))
+	if (plan_mark_if_unseen(plan, "service",
+				plan_append_word(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->ipvs_services, plan->ipvs_service_count,
 			   (struct plan_ipvs_service){balancer->id, balancer->params[0].value,
 						      address});
@@ -154,24 +155,24 @@ void balancer_convert(struct plan *plan, const struct lb_config *lb_config, cons
 
 	add_ipvs_config_warnings(plan, lines, lb_config);
 	for (size_t i = 0; i < lb_config->error_count; i++)
-		plan_record_problem(plan, plan_intern_sanitized(plan, lb_config->errors[i]));
+		plan_record_error(plan, plan_intern_sanitized(plan, lb_config->errors[i]));
 	if (lb_config->error_count || !lb_config->service_count)
 		return;
 	balancer = balancer_find_or_add(plan, path);
 	balancer->config_read_from_copy |= config_from_copy ||
 					   strcmp(balancer->params[0].value, path);
-	mark_balancer_lines(plan, lines, balancer);
+	convert_balancer_lines(plan, lines, balancer);
 	if (!json_object_get(plan->nat_real_servers, balancer->id))
 		json_object_set_new(plan->nat_real_servers, balancer->id, json_object());
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		balancer_add_service(plan, balancer, &lb_config->services[i]);
 }
 
-static const struct plan_top_resource *find_top_resource(const struct plan *plan, const char *id)
+static const struct plan_toplevel_rsc *find_toplevel_rsc(const struct plan *plan, const char *id)
 {
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (!strcmp(plan->top_resources[i].id, id))
-			return &plan->top_resources[i];
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		if (!strcmp(plan->toplevel_rscs[i].id, id))
+			return &plan->toplevel_rscs[i];
 	return NULL;
 }
 
@@ -181,15 +182,15 @@ static const struct plan_top_resource *find_top_resource(const struct plan *plan
  */
 static void colocate_with_balancer(struct plan *plan, const char *rsc, const char *balancer)
 {
-	const struct plan_top_resource *first = NULL, *own;
+	const struct plan_toplevel_rsc *first = NULL, *own;
 
-	if (!plan_constrain(plan, rsc, COLOCATE_WITH_PROMOTED, balancer, 0))
+	if (!plan_add_basic_constraint(plan, rsc, COLOCATE_WITH_PROMOTED, balancer, 0))
 		return;
-	own = find_top_resource(plan, rsc);
+	own = find_toplevel_rsc(plan, rsc);
 	for (size_t i = 0; i < plan->constraint_count && !first; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].target, balancer))
-			first = find_top_resource(plan, plan->constraints[i].rsc);
+			first = find_toplevel_rsc(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
 			plan, own->file_position,
@@ -257,7 +258,7 @@ static void index_address_owners(const struct plan_resource *resource, json_t *o
 	for (size_t i = 0; i < list.count; i++)
 		if (!json_object_get(owners, inet_text_no_prefix(&list.items[i], text)))
 			json_object_set_new(owners, text,
-					    json_string(plan_top_resource_id(resource)));
+					    json_string(plan_toplevel_rsc_id(resource)));
 }
 
 /* Adds one resource for the service addresses that neither another resource nor a host holds. */
@@ -288,12 +289,12 @@ static void add_vip_for_services(struct plan *plan, const struct plan_ipvs_servi
 	if (!addresses.length)
 		return;
 	vip = plan_add_resource(plan, plan_unique_id(plan, "%s-ip", balancer), "ocf:quorate:vip");
-	plan_set_parameter(plan, vip, "ip", buf_text_or_exit(&addresses));
+	plan_add_parameter(plan, vip, "ip", buf_text_or_exit(&addresses));
 	plan_warn(
 		plan, NULL,
 		"%s takes over the service addresses that the given files do not manage, and deletes them from every node except the active one; remove any that belongs to a host (its own address, or one on lo) or to another resource: %s",
 		vip->id, addresses.data);
-	plan_add_top_resource(plan, vip->id, vip->id,
+	plan_add_toplevel_rsc(plan, vip->id, vip->id,
 			      plan_sprintf(plan, "%s:1", first->config_path));
 	index_address_owners(vip, owners);
 }
@@ -315,7 +316,7 @@ static bool is_nat_gateway(const struct plan_resource *resource, json_t *servers
 	return false;
 }
 
-static bool runs_with_balancer(const struct plan *plan, const char *rsc)
+static bool runs_with_nat_balancer(const struct plan *plan, const char *rsc)
 {
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
@@ -329,25 +330,26 @@ static bool runs_with_balancer(const struct plan *plan, const char *rsc)
 static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_t *servers)
 {
 	for (size_t i = 0; i < plan->resource_count; i++) {
-		const char *rsc = plan_top_resource_id(&plan->resources[i]);
+		const char *rsc = plan_toplevel_rsc_id(&plan->resources[i]);
 
-		if (!runs_with_balancer(plan, rsc) && is_nat_gateway(&plan->resources[i], servers))
+		if (!runs_with_nat_balancer(plan, rsc) &&
+		    is_nat_gateway(&plan->resources[i], servers))
 			colocate_with_balancer(plan, rsc, balancer);
 	}
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (!runs_with_balancer(plan, plan->top_resources[i].id))
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		if (!runs_with_nat_balancer(plan, plan->toplevel_rscs[i].id))
 			plan_warn(
-				plan, plan->top_resources[i].file_position,
+				plan, plan->toplevel_rscs[i].file_position,
 				"%s may run on another node than the load balancer; if it is the gateway of NAT real servers, colocate it with the promoted instance of %s-clone",
-				plan->top_resources[i].id, balancer);
+				plan->toplevel_rscs[i].id, balancer);
 }
 
-void balancer_boost_vip_preferences(struct plan *plan, size_t first)
+void balancer_boost_nat_vip_scores(struct plan *plan, size_t first)
 {
-	for (size_t i = 0; i < plan->top_resource_count; i++) {
-		const char *rsc = plan->top_resources[i].id;
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++) {
+		const char *rsc = plan->toplevel_rscs[i].id;
 
-		if (!runs_with_balancer(plan, rsc))
+		if (!runs_with_nat_balancer(plan, rsc))
 			continue;
 		for (size_t n = first; n < plan->constraint_count; n++)
 			if (!strcmp(plan->constraints[n].rsc, rsc))
@@ -377,8 +379,8 @@ void balancer_colocate_addresses(struct plan *plan)
 		if (rsc)
 			colocate_with_balancer(plan, rsc, service->balancer_id);
 		/* A firewall mark may match any address, so all addresses follow the balancer. */
-		for (size_t n = 0; !service->address && n < plan->top_resource_count; n++)
-			colocate_with_balancer(plan, plan->top_resources[n].id,
+		for (size_t n = 0; !service->address && n < plan->toplevel_rsc_count; n++)
+			colocate_with_balancer(plan, plan->toplevel_rscs[n].id,
 					       service->balancer_id);
 	}
 	for (size_t i = 0; i < plan->resource_count; i++) {

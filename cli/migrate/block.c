@@ -17,7 +17,7 @@
 #define BLOCK_DEPTH_MAX 16 /* deeper blocks are flattened into their parent */
 
 /* json_sanitized_string() is used only for invalid UTF-8, because it also trims trailing spaces. */
-static json_t *json_from_text(const char *text)
+static json_t *json_string_or_sanitized(const char *text)
 {
 	return json_string(text) ?: exit_if_alloc_failed(json_sanitized_string(text));
 }
@@ -27,7 +27,7 @@ static json_t *json_from_words(const char *const *words)
 	json_t *list = json_array();
 
 	for (; *words; words++)
-		json_array_append_new(list, json_from_text(*words));
+		json_array_append_new(list, json_string_or_sanitized(*words));
 	return list;
 }
 
@@ -46,8 +46,8 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 			depth -= depth != 0;
 			continue;
 		}
-		json = json_pack("{s:o, s:o, s:o}", "place", json_from_text(position), "words",
-				 json_from_words(line->words), "arguments",
+		json = json_pack("{s:o, s:o, s:o}", "place", json_string_or_sanitized(position),
+				 "words", json_from_words(line->words), "arguments",
 				 json_from_words(exit_if_alloc_failed(
 					 keepalived_split_quoted(pool, line->text))));
 		json_array_append_new(blocks[MIN(depth, BLOCK_DEPTH_MAX - 1)], json);
@@ -64,7 +64,7 @@ const char *line_word(const json_t *line, size_t index)
 	return json_string_value(json_array_get(json_object_get(line, "words"), index)) ?: "";
 }
 
-const char *line_script_arg(const json_t *line, size_t index)
+const char *script_line_word(const json_t *line, size_t index)
 {
 	return json_string_value(json_array_get(json_object_get(line, "arguments"), index)) ?: "";
 }
@@ -186,7 +186,7 @@ static enum line_conversion_mark get_line_mark(const json_t *line)
 	return (enum line_conversion_mark)json_get_integer(line, "mark");
 }
 
-static void set_line_mark(const json_t *line, enum line_conversion_mark mark)
+static void raise_line_mark(const json_t *line, enum line_conversion_mark mark)
 {
 	if (line && mark > get_line_mark(line))
 		json_object_set_new((json_t *)line, "mark", json_integer(mark));
@@ -194,18 +194,18 @@ static void set_line_mark(const json_t *line, enum line_conversion_mark mark)
 
 void mark_line_converted(const json_t *line)
 {
-	set_line_mark(line, MARK_CONVERTED);
+	raise_line_mark(line, MARK_CONVERTED);
 }
 
 void mark_block_converted(const json_t *line)
 {
-	set_line_mark(line, MARK_BLOCK_CONVERTED);
+	raise_line_mark(line, MARK_BLOCK_CONVERTED);
 }
 
 void line_warn(struct plan *plan, const json_t *line, const char *text)
 {
 	plan_record_warning(plan, line_file_position(line), text);
-	set_line_mark(line, MARK_REPORTED);
+	raise_line_mark(line, MARK_REPORTED);
 }
 
 void report_invalid_value(struct plan *plan, const json_t *line)
@@ -228,7 +228,7 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
 			   line_file_position(original));
 }
 
-json_t *collect_block_lines(const json_t *parent, const char *keyword)
+json_t *concat_block_contents(const json_t *parent, const char *keyword)
 {
 	json_t *all = json_array();
 

@@ -23,7 +23,7 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 const char *line_word(const json_t *line, size_t index);
 
 /* Like line_word(), with the quoting rules that keepalived applies to lines that name a script. */
-const char *line_script_arg(const json_t *line, size_t index);
+const char *script_line_word(const json_t *line, size_t index);
 
 bool line_keyword_is(const json_t *line, const char *keywords); /* any of these words */
 const char *line_file_position(const json_t *line);		/* "FILE:LINE" */
@@ -62,7 +62,6 @@ void line_warn(struct plan *plan, const json_t *line, const char *text);
 #define line_warnf(plan, line, ...) line_warn(plan, line, plan_sprintf(plan, __VA_ARGS__))
 void report_invalid_value(struct plan *plan, const json_t *line);
 
-/* Returns whether the line has been marked or reported. */
 bool line_is_converted_or_reported(const json_t *line);
 
 /*
@@ -75,7 +74,7 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
  * Returns a new array of the lines in all blocks with that keyword, which keepalived concatenates, and
  * marks the opening lines.
  */
-json_t *collect_block_lines(const json_t *parent, const char *keyword);
+json_t *concat_block_contents(const json_t *parent, const char *keyword);
 
 /* Reports every line that is neither marked nor reported. Prints only keywords, never their values. */
 void report_unconverted_lines(struct plan *plan, const json_t *lines);

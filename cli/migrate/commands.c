@@ -21,8 +21,8 @@ static void print_parameters(struct buf *text, const struct plan_resource *resou
  * quoted as pcs or crm requires. "ne" also matches an undefined attribute, so a node is banned
  * until its check has run.
  */
-static void print_location_rule(struct buf *text, const struct plan_constraint *constraint,
-				const char *uname)
+static void print_track_rule_expr(struct buf *text, const struct plan_constraint *constraint,
+				  const char *uname)
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
 		     !constraint->invert_track_attr);
@@ -79,7 +79,7 @@ static void print_pcs_constraint(const struct plan_constraint *constraint, struc
 			buf_addf(text, "%d ", constraint->score);
 		else
 			buf_adds(text, "-INFINITY ");
-		print_location_rule(text, constraint, "'#uname'");
+		print_track_rule_expr(text, constraint, "'#uname'");
 		break;
 	case LOCATION_SCORE_ATTRIBUTE:
 		buf_addf(text, "pcs constraint location %s rule score-attribute=%s defined %s\n",
@@ -92,7 +92,7 @@ static void print_pcs_constraint(const struct plan_constraint *constraint, struc
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
-	case NOTIFY_CLONE_FOLLOWS_RSC:
+	case PROMOTE_CLONE_WITH_RSC:
 		buf_addf(
 			text,
 			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
@@ -116,10 +116,10 @@ static void print_pcs_commands(const struct plan *plan, struct buf *text)
 			print_pcs_resource(&plan->resources[i], text);
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		print_pcs_constraint(&plan->constraints[i], text);
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (plan->top_resources[i].stickiness != STICKINESS_UNSET)
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		if (plan->toplevel_rscs[i].stickiness != STICKINESS_UNSET)
 			buf_addf(text, "pcs resource meta %s resource-stickiness=%d\n",
-				 plan->top_resources[i].id, plan->top_resources[i].stickiness);
+				 plan->toplevel_rscs[i].id, plan->toplevel_rscs[i].stickiness);
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (plan->resources[i].starts_disabled) {
 			buf_addf(text, "%s %s", enable, plan->resources[i].id);
@@ -174,11 +174,11 @@ static void print_crm_operations(const struct plan_resource *resource, const xml
 
 static void print_crm_stickiness(const struct plan *plan, const char *id, struct buf *text)
 {
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (!strcmp(plan->top_resources[i].id, id) &&
-		    plan->top_resources[i].stickiness != STICKINESS_UNSET)
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		if (!strcmp(plan->toplevel_rscs[i].id, id) &&
+		    plan->toplevel_rscs[i].stickiness != STICKINESS_UNSET)
 			buf_addf(text, " meta resource-stickiness=%d",
-				 plan->top_resources[i].stickiness);
+				 plan->toplevel_rscs[i].stickiness);
 }
 
 static void print_crm_resource(const struct plan *plan, const struct plan_resource *resource,
@@ -229,7 +229,7 @@ static void print_crm_location(const struct plan_constraint *constraint, size_t 
 	else
 		buf_adds(text, "-inf: ");
 	if (constraint->kind == LOCATION_IF_TRACK_ATTR)
-		print_location_rule(text, constraint, "#uname");
+		print_track_rule_expr(text, constraint, "#uname");
 	else
 		shell_format(text, "%s\n", constraint->target);
 }
@@ -247,7 +247,7 @@ static void print_crm_constraint(const struct plan_constraint *constraint, size_
 	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == NOTIFY_CLONE_FOLLOWS_RSC)
+	else if (constraint->kind == PROMOTE_CLONE_WITH_RSC)
 		buf_addf(
 			text,
 			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"
@@ -308,8 +308,8 @@ static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *t
 int print_plan_as_commands(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
 			   struct buf *text)
 {
-	if (plan->error)
-		return plan->error;
+	if (plan->overflow_error)
+		return plan->overflow_error;
 	print_cluster_setup(plan, crm, text);
 	if (json_object_size(plan->units_to_disable)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");

@@ -96,4 +96,4 @@ bool is_balancer_block(const json_t *line);
  * them to the promotion scores, in which the active director leads by 5, whereas a priority difference of 1 moves an
  * address in keepalived.
  */
-void balancer_boost_vip_preferences(struct plan *plan, size_t first);
+void balancer_boost_nat_vip_scores(struct plan *plan, size_t first);

@@ -42,7 +42,6 @@ static bool is_heartbeat_authkeys(const char *text)
 	return false;
 }
 
-/* Returns whether the text is a keepalived.conf or an ldirectord.cf. */
 static bool is_keepalived_or_ldirectord(const char *text)
 {
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
@@ -77,8 +76,8 @@ static void check_keepalived_includes(struct plan *plan, const struct input_file
 				      const struct keepalived_lines *lines)
 {
 	for (size_t i = 0; i < lines->missing_include_count; i++)
-		plan_record_problem(
-			plan, plan_intern_sanitized(plan, lines->missing_include_warnings[i]));
+		plan_record_error(plan,
+				  plan_intern_sanitized(plan, lines->missing_include_warnings[i]));
 	for (size_t i = 0; input->copied_from_node && i < lines->autoreload_path_count; i++) {
 		const char *path = plan_intern_sanitized(plan, lines->autoreload_paths[i]);
 		const char *below = plan_sprintf(plan, "%s/", path);
@@ -159,7 +158,7 @@ static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_f
 	balancer_convert(plan, &lb_config, blocks, path, input->copied_from_node);
 	json_add_to_set(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
-		return plan->error;
+		return plan->overflow_error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
 		plan_record_warning(plan, NULL, plan_intern_sanitized(plan, syntax.warnings[i]));
 	JSON_EACH(line, blocks)
@@ -168,7 +167,7 @@ static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_f
 	json_array_append_new(plan->keepalived_files,
 			      json_pack("{s:O, s:o*}", "blocks", blocks, "node",
 					json_string_nocheck(input->copied_from_node)));
-	return plan->error;
+	return plan->overflow_error;
 }
 
 int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault)
@@ -181,7 +180,7 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			plan, NULL,
 			"%s: skipped: Heartbeat's authentication keys are not needed, because Corosync uses its own key",
 			input->name);
-		return plan->error;
+		return plan->overflow_error;
 	}
 	if (!looks_like_ha_cf(input->text) && is_keepalived_or_ldirectord(input->text))
 		return read_keepalived_or_ldirectord(plan, input, fault);
@@ -200,7 +199,7 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
 	json_add_to_set(plan->units_to_disable, "heartbeat");
-	return plan->error;
+	return plan->overflow_error;
 }
 
 void plan_finish_after_last_file(struct plan *plan)
@@ -209,12 +208,12 @@ void plan_finish_after_last_file(struct plan *plan)
 
 	vrrp_convert(plan);
 	balancer_colocate_addresses(plan);
-	balancer_boost_vip_preferences(plan, first_vrrp_constraint);
+	balancer_boost_nat_vip_scores(plan, first_vrrp_constraint);
 	ha_cf_apply_to_groups(plan);
 	/* In keepalived a priority difference of 1 moves an address; stickiness would prevent that. */
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].score)
-			plan_set_stickiness(plan, plan->constraints[i].rsc, 0);
+			plan_set_stickiness_if_unset(plan, plan->constraints[i].rsc, 0);
 	/* The monitor interval is the time for which a lost link goes unnoticed. */
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:vip")) {

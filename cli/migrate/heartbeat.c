@@ -17,13 +17,13 @@
 #include "cli/text.h"
 
 /* Returns whether an earlier call passed the same words: a line repeated in another node's file. */
-static bool record_line_and_check_repeat(struct plan *plan, char *const *words)
+static bool test_and_set_line_seen(struct plan *plan, char *const *words)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_mark_seen(plan, "line", buf_text_or_exit(&line));
+	return !plan_mark_if_unseen(plan, "line", buf_text_or_exit(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */
@@ -79,7 +79,7 @@ static void convert_ha_cf_ping(const struct ha_cf_line *line)
 	const size_t first = strcmp(line->tokens->words[0], "ping_group") ? 1 : 2;
 	AUTO_BUF struct buf hosts = BUF_INIT;
 
-	if (record_line_and_check_repeat(plan, line->tokens->words))
+	if (test_and_set_line_seen(plan, line->tokens->words))
 		return;
 	for (size_t i = first; i < line->tokens->word_count; i++)
 		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->tokens->words[i]);
@@ -159,7 +159,7 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 		 * and keepalived.conf has the same keyword.
 		 */
 		if (!strcmp(lines.words[0], "include"))
-			plan_add_problem(
+			plan_add_error(
 				plan,
 				"%s: include is not followed in ha.cf: replace the line with the contents of %s",
 				position, line.first_argument);
@@ -175,8 +175,9 @@ void ha_cf_apply_to_groups(struct plan *plan)
 {
 	struct plan_resource *ping;
 
-	for (size_t i = 0; plan->no_failback && i < plan->top_resource_count; i++)
-		plan_set_stickiness(plan, plan->top_resources[i].id, STICKINESS_NO_FAILBACK);
+	for (size_t i = 0; plan->no_failback && i < plan->toplevel_rsc_count; i++)
+		plan_set_stickiness_if_unset(plan, plan->toplevel_rscs[i].id,
+					     STICKINESS_NO_FAILBACK);
 	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
 			plan, plan->ha_cf_ping_position,
@@ -185,10 +186,10 @@ void ha_cf_apply_to_groups(struct plan *plan)
 		return;
 	ping = plan_add_resource(plan, plan_unique_id(plan, "ping"), HA_PING_AGENT);
 	ping->clone_kind = PLAN_CLONE;
-	plan_set_parameter(plan, ping, "host_list", plan->ping_hosts.data);
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		plan_constrain(plan, plan->top_resources[i].id, LOCATION_SCORE_ATTRIBUTE,
-			       HA_PING_ATTRIBUTE, 0);
+	plan_add_parameter(plan, ping, "host_list", plan->ping_hosts.data);
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		plan_add_basic_constraint(plan, plan->toplevel_rscs[i].id, LOCATION_SCORE_ATTRIBUTE,
+					  HA_PING_ATTRIBUTE, 0);
 }
 
 /* haresources: each line names a preferred node and its resources, in start order -------------- */
@@ -271,9 +272,9 @@ static void haresource_convert_address(const struct haresource *resource, char *
 			interface = part;
 	}
 	vip = haresource_add_to_plan(resource, "ip", "ocf:quorate:vip");
-	plan_set_parameter(plan, vip, "ip", plan_sprintf(plan, "%s%s", address, length ?: ""));
-	plan_set_parameter(plan, vip, "nic", interface);
-	plan_set_parameter(plan, vip, "broadcast", broadcast);
+	plan_add_parameter(plan, vip, "ip", plan_sprintf(plan, "%s%s", address, length ?: ""));
+	plan_add_parameter(plan, vip, "nic", interface);
+	plan_add_parameter(plan, vip, "broadcast", broadcast);
 }
 
 /* Returns the id of the clone that manages a DRBD resource, adding it if necessary. */
@@ -290,7 +291,7 @@ static const char *find_or_add_drbd(struct plan *plan, const char *name)
 	drbd = plan_add_resource(plan, plan_unique_id(plan, "drbd-%s", name), "ocf:linbit:drbd");
 	drbd->clone_kind = PLAN_PROMOTABLE;
 	drbd->clone_meta = "notify=true";
-	plan_set_parameter(plan, drbd, "drbd_resource", name);
+	plan_add_parameter(plan, drbd, "drbd_resource", name);
 	return drbd->id;
 }
 
@@ -298,8 +299,9 @@ static const char *find_or_add_drbd(struct plan *plan, const char *name)
 static void convert_drbddisk(const struct haresource *resource)
 {
 	if (resource->arguments[0])
-		plan_constrain(resource->plan, resource->group, COLOCATE_WITH_PROMOTED,
-			       find_or_add_drbd(resource->plan, resource->arguments[0]), 0);
+		plan_add_basic_constraint(resource->plan, resource->group, COLOCATE_WITH_PROMOTED,
+					  find_or_add_drbd(resource->plan, resource->arguments[0]),
+					  0);
 	else
 		haresource_report_skipped(resource,
 					  "ocf:linbit:drbd requires the DRBD resource name");
@@ -312,8 +314,8 @@ static void convert_ldirectord(const struct haresource *resource)
 	const char *path = *file == '/' ? file :
 					  plan_sprintf(plan, HA_CONFIG_DIRECTORY "/%s", file);
 
-	plan_constrain(plan, resource->group, COLOCATE_WITH_PROMOTED,
-		       balancer_find_or_add(plan, path)->id, 0);
+	plan_add_basic_constraint(plan, resource->group, COLOCATE_WITH_PROMOTED,
+				  balancer_find_or_add(plan, path)->id, 0);
 }
 
 static bool is_valid_host_or_script_name(const char *word)
@@ -339,7 +341,7 @@ static void haresource_convert_script(const struct haresource *resource)
 						plan_sprintf(plan, "systemd:%s", resource->name));
 	for (size_t i = 0; i < HARESOURCE_ARGUMENTS_MAX && resource->arguments[i]; i++)
 		if (script && script->parameters[i])
-			plan_set_parameter(plan, added, script->parameters[i],
+			plan_add_parameter(plan, added, script->parameters[i],
 					   resource->arguments[i]);
 		else
 			plan_warn(plan, resource->file_position,
@@ -430,8 +432,8 @@ static void convert_haresources_line(struct plan *plan, const char *name,
 			  node);
 		return;
 	}
-	plan_add_top_resource(plan, group, group, position);
-	plan_constrain(plan, group, LOCATION_PREFERS, node, PREFERRED_NODE_SCORE);
+	plan_add_toplevel_rsc(plan, group, group, position);
+	plan_add_basic_constraint(plan, group, LOCATION_PREFERS, node, PREFERRED_NODE_SCORE);
 }
 
 bool looks_like_haresources(struct plan *plan, const char *text)
@@ -456,6 +458,6 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
 	while (line_tokenizer_next(&lines))
-		if (!record_line_and_check_repeat(plan, lines.words))
+		if (!test_and_set_line_seen(plan, lines.words))
 			convert_haresources_line(plan, name, &lines);
 }

@@ -22,7 +22,7 @@
 #define MIGRATE_TIMEOUT_MS 60000
 #define MIGRATE_FILES_MAX 64
 #define MIGRATE_FILE_SIZE_MAX (1U << 20)
-#define MIGRATE_XML_SIZE_MAX (64U << 20)
+#define XML_DETECTION_SIZE_MAX (64U << 20)
 
 struct migrate_context {
 	const struct command_line *command_line;
@@ -47,7 +47,7 @@ static bool file_looks_like_xml(const char *file)
 	struct stat st;
 
 	return !stat(file, &st) && S_ISREG(st.st_mode) &&
-	       !file_read_text(file, MIGRATE_XML_SIZE_MAX, &text) &&
+	       !file_read_text(file, XML_DETECTION_SIZE_MAX, &text) &&
 	       text.data[strspn(text.data, " \t\r\n")] == '<';
 }
 
@@ -120,8 +120,8 @@ static int migrate_files(struct migrate_context *m)
 	if (r)
 		return r;
 	plan_finish_after_last_file(plan);
-	if (plan->error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
-		return plan->error;
+	if (plan->overflow_error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
+		return plan->overflow_error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_metadata(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->agent_catalog);
@@ -134,13 +134,13 @@ static int migrate_print_result(const struct migrate_context *m)
 
 	for (size_t i = 0; i < plan->warning_count; i++)
 		(void)fprintf(stderr, "%s\n", plan->warnings[i]);
-	for (size_t i = 0; i < plan->problem_count; i++)
-		(void)fprintf(stderr, "%s\n", plan->problems[i]);
-	if (plan->problem_count)
+	for (size_t i = 0; i < plan->error_count; i++)
+		(void)fprintf(stderr, "%s\n", plan->errors[i]);
+	if (plan->error_count)
 		(void)fprintf(
 			stderr,
 			"quorate migrate: the conversion is incomplete; fix the last %zu reported problem(s) and run it again\n",
-			plan->problem_count);
+			plan->error_count);
 	if (!m->commands.length) {
 		(void)fputs("quorate migrate: found nothing to convert\n", stderr);
 		return CLI_EXIT_PROBLEM;
@@ -148,7 +148,7 @@ static int migrate_print_result(const struct migrate_context *m)
 	(void)fputs(m->commands.data, stdout);
 	if (fflush(stdout) || ferror(stdout))
 		return fail_cluster_unreadable("quorate migrate", strerror(errno));
-	return plan->problem_count ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
+	return plan->error_count ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
 }
 
 static int migrate_run(const struct command_line *line)
@@ -172,7 +172,7 @@ static int migrate_run(const struct command_line *line)
 		cib = line->operands[0];
 	plan_init(&m.plan);
 	r = cib || live ? migrate_cib(&m, cib) : migrate_files(&m);
-	if (m.plan.error == -E2BIG)
+	if (m.plan.overflow_error == -E2BIG)
 		r = fault_set(
 			&m.fault, FAULT_ARGS, -E2BIG,
 			"too large to convert: the result would contain more than %d resources",

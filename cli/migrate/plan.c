@@ -19,7 +19,7 @@ void plan_init(struct plan *plan)
 			      .units_to_disable = json_object(),
 			      .used_trackers = json_object(),
 			      .nat_real_servers = json_object(),
-			      .seen_keys = json_object(),
+			      .dedup_keys = json_object(),
 			      .used_ids = json_object(),
 			      .ha_cf_nodes = json_object(),
 			      .ping_hosts = BUF_INIT};
@@ -32,16 +32,16 @@ void plan_release(struct plan *plan)
 	json_decref(plan->units_to_disable);
 	json_decref(plan->used_trackers);
 	json_decref(plan->nat_real_servers);
-	json_decref(plan->seen_keys);
+	json_decref(plan->dedup_keys);
 	json_decref(plan->used_ids);
 	json_decref(plan->ha_cf_nodes);
 	buf_release(&plan->ping_hosts);
 	free(plan->resources);
-	free(plan->top_resources);
+	free(plan->toplevel_rscs);
 	free(plan->constraints);
 	free(plan->ipvs_services);
 	free(plan->warnings);
-	free(plan->problems);
+	free(plan->errors);
 	*plan = (struct plan){.interned_strings = NULL};
 }
 
@@ -75,9 +75,9 @@ const char *plan_append_word(struct plan *plan, const char *list, const char *wo
 	return plan_sprintf(plan, "%s%s%s", list, *list ? " " : "", word);
 }
 
-bool plan_mark_seen(struct plan *plan, const char *list, const char *text)
+bool plan_mark_if_unseen(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_to_set(plan->seen_keys, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_to_set(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_reserve_id(struct plan *plan, const char *name)
@@ -102,10 +102,10 @@ const char *plan_reserve_id(struct plan *plan, const char *name)
 
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent)
 {
-	struct plan_resource *resource = &plan->overflow_resource;
+	struct plan_resource *resource = &plan->dummy_resource;
 
 	if (plan->resource_count == PLAN_RESOURCES_MAX)
-		plan->error = -E2BIG;
+		plan->overflow_error = -E2BIG;
 	else
 		resource =
 			exit_if_alloc_failed(ARRAY_APPEND(plan->resources, plan->resource_count));
@@ -113,13 +113,13 @@ struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const
 	return resource;
 }
 
-void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const char *name,
+void plan_add_parameter(struct plan *plan, struct plan_resource *resource, const char *name,
 			const char *value)
 {
 	if (value && !shell_can_quote(value))
-		plan_add_problem(
-			plan, "cannot print parameter %s: its value contains a control character",
-			name);
+		plan_add_error(plan,
+			       "cannot print parameter %s: its value contains a control character",
+			       name);
 	if (value && *value && resource->param_count < PLAN_PARAMETERS_MAX)
 		resource->params[resource->param_count++] =
 			(struct plan_parameter){name, plan_intern_string(plan, value)};
@@ -143,7 +143,7 @@ bool plan_resources_equivalent(const struct plan_resource *resource,
 	return true;
 }
 
-const char *plan_top_resource_id(const struct plan_resource *resource)
+const char *plan_toplevel_rsc_id(const struct plan_resource *resource)
 {
 	return resource->group ? resource->group : resource->id;
 }
@@ -176,11 +176,11 @@ void plan_report_duplicate_ips(struct plan *plan)
 			/* A link-local address identifies a host only together with its interface. */
 			const char *key = plan_sprintf(
 				plan, "%s %s", inet_text_no_prefix(&list.items[n], text),
-				inet_is_link_local(&list.items[n]) ? nic : "");
+				inet_is_ipv6_link_local(&list.items[n]) ? nic : "");
 			const char *owner = json_get_string(owners, key);
 
 			if (owner && strcmp(owner, resource->id))
-				plan_add_problem(
+				plan_add_error(
 					plan,
 					"%s and %s would both manage the address %s; remove one of its definitions",
 					owner, resource->id, text);
@@ -190,20 +190,20 @@ void plan_report_duplicate_ips(struct plan *plan)
 	}
 }
 
-void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
+void plan_add_toplevel_rsc(struct plan *plan, const char *id, const char *name,
 			   const char *position)
 {
-	ARRAY_PUSH(plan->top_resources, plan->top_resource_count,
-		   (struct plan_top_resource){id, plan_intern_string(plan, name), position,
+	ARRAY_PUSH(plan->toplevel_rscs, plan->toplevel_rsc_count,
+		   (struct plan_toplevel_rsc){id, plan_intern_string(plan, name), position,
 					      STICKINESS_UNSET});
 }
 
-void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness)
+void plan_set_stickiness_if_unset(struct plan *plan, const char *rsc, int stickiness)
 {
-	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (!strcmp(plan->top_resources[i].id, rsc) &&
-		    plan->top_resources[i].stickiness == STICKINESS_UNSET)
-			plan->top_resources[i].stickiness = stickiness;
+	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
+		if (!strcmp(plan->toplevel_rscs[i].id, rsc) &&
+		    plan->toplevel_rscs[i].stickiness == STICKINESS_UNSET)
+			plan->toplevel_rscs[i].stickiness = stickiness;
 }
 
 bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constraint)
@@ -213,14 +213,14 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 
-	if (!plan_mark_seen(plan, "link", key))
+	if (!plan_mark_if_unseen(plan, "link", key))
 		return false;
 	ARRAY_PUSH(plan->constraints, plan->constraint_count, *constraint);
 	return true;
 }
 
-bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kind,
-		    const char *target, int score)
+bool plan_add_basic_constraint(struct plan *plan, const char *rsc, enum constraint_kind kind,
+			       const char *target, int score)
 {
 	return plan_add_constraint(
 		plan, &(struct plan_constraint){kind, plan_intern_string(plan, rsc),
@@ -231,16 +231,16 @@ void plan_record_warning(struct plan *plan, const char *position, const char *te
 {
 	if (position)
 		text = plan_sprintf(plan, "%s: %s", position, text);
-	if (plan_mark_seen(plan, "message", text))
+	if (plan_mark_if_unseen(plan, "message", text))
 		ARRAY_PUSH(plan->warnings, plan->warning_count, text);
 }
 
-void plan_record_problem(struct plan *plan, const char *message)
+void plan_record_error(struct plan *plan, const char *message)
 {
 	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
-	(void)plan_mark_seen(plan, "message", message);
-	if (plan_mark_seen(plan, "problem", message))
-		ARRAY_PUSH(plan->problems, plan->problem_count, message);
+	(void)plan_mark_if_unseen(plan, "message", message);
+	if (plan_mark_if_unseen(plan, "problem", message))
+		ARRAY_PUSH(plan->errors, plan->error_count, message);
 }
 
 static int compare_messages(const void *a, const void *b)
@@ -253,7 +253,6 @@ void plan_sort_messages(struct plan *plan)
 	if (plan->warning_count)
 		qsort(plan->warnings, plan->warning_count, sizeof(*plan->warnings),
 		      compare_messages);
-	if (plan->problem_count)
-		qsort(plan->problems, plan->problem_count, sizeof(*plan->problems),
-		      compare_messages);
+	if (plan->error_count)
+		qsort(plan->errors, plan->error_count, sizeof(*plan->errors), compare_messages);
 }

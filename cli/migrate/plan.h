@@ -40,7 +40,7 @@ struct plan_resource {
 };
 
 /* A top resource is what constraints refer to: a group, or a primitive outside any group. */
-struct plan_top_resource {
+struct plan_toplevel_rsc {
 	const char *id, *original_name; /* its id in the cluster, and its name in the input file */
 	const char *file_position;
 	int stickiness;
@@ -54,7 +54,7 @@ enum constraint_kind {
 	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
 	LOCATION_PREFERS,	  /* prefers the node `target` */
 	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	NOTIFY_CLONE_FOLLOWS_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	PROMOTE_CLONE_WITH_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct plan_constraint {
@@ -75,30 +75,30 @@ struct plan {
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
 	json_t *used_trackers; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
-	json_t *seen_keys;	  /* the entries of the lists that omit duplicates */
+	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
-	struct plan_top_resource *top_resources;
+	struct plan_toplevel_rsc *toplevel_rscs;
 	struct plan_constraint *constraints;
 	struct plan_ipvs_service *ipvs_services;
-	json_t *units_to_disable;	   /* set of the systemd units that the cluster replaces */
-	json_t *ha_cf_nodes;		   /* set of the nodes in ha.cf */
-	const char **warnings, **problems; /* messages; a problem makes the result incomplete */
-	size_t resource_count, top_resource_count, constraint_count, ipvs_service_count,
-		warning_count, problem_count;
+	json_t *units_to_disable;	 /* set of the systemd units that the cluster replaces */
+	json_t *ha_cf_nodes;		 /* set of the nodes in ha.cf */
+	const char **warnings, **errors; /* messages; a problem makes the result incomplete */
+	size_t resource_count, toplevel_rsc_count, constraint_count, ipvs_service_count,
+		warning_count, error_count;
 	int token_timeout_ms;	       /* derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
 	const char *ha_cf_ping_position;
-	struct plan_resource overflow_resource; /* receives the resources beyond the limit */
-	int error;				/* 0 or -E2BIG */
+	struct plan_resource dummy_resource; /* receives the resources beyond the limit */
+	int overflow_error;		     /* 0 or -E2BIG */
 };
 
 void plan_init(struct plan *plan);
 void plan_release(struct plan *plan);
 
 /* Returns true the first time that it is called with this text for this list. */
-bool plan_mark_seen(struct plan *plan, const char *list, const char *text);
+bool plan_mark_if_unseen(struct plan *plan, const char *list, const char *text);
 
 /* These return a string that the plan owns. */
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -114,7 +114,7 @@ const char *plan_reserve_id(struct plan *plan, const char *name);
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent);
 
 /* Adds a parameter, unless the value is NULL or empty. */
-void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const char *name,
+void plan_add_parameter(struct plan *plan, struct plan_resource *resource, const char *name,
 			const char *value);
 
 /* Compares agent, monitor interval and parameters, except the parameter "attribute" of `other`. */
@@ -124,21 +124,22 @@ bool plan_resources_equivalent(const struct plan_resource *resource,
 /* Returns a new list with the addresses of an ocf:quorate:vip resource; empty for any other agent. */
 struct inet_list plan_vip_addresses(const struct plan_resource *resource);
 
-const char *plan_top_resource_id(const struct plan_resource *resource);
-void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
+const char *plan_toplevel_rsc_id(const struct plan_resource *resource);
+void plan_add_toplevel_rsc(struct plan *plan, const char *id, const char *name,
 			   const char *position);
-void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness); /* unless set */
+void plan_set_stickiness_if_unset(struct plan *plan, const char *rsc,
+				  int stickiness); /* unless set */
 
 /* These add a constraint, or return false for a duplicate. Only the second copies the strings. */
 bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constraint);
-bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kind,
-		    const char *target, int score);
+bool plan_add_basic_constraint(struct plan *plan, const char *rsc, enum constraint_kind kind,
+			       const char *target, int score);
 
 /* These add a message that the plan owns, unless it is a duplicate. A non-NULL `position` is its prefix. */
 void plan_record_warning(struct plan *plan, const char *position, const char *text);
-void plan_record_problem(struct plan *plan, const char *message);
+void plan_record_error(struct plan *plan, const char *message);
 #define plan_warn(plan, at, ...) plan_record_warning(plan, at, plan_sprintf(plan, __VA_ARGS__))
-#define plan_add_problem(plan, ...) plan_record_problem(plan, plan_sprintf(plan, __VA_ARGS__))
+#define plan_add_error(plan, ...) plan_record_error(plan, plan_sprintf(plan, __VA_ARGS__))
 
 void plan_report_duplicate_ips(struct plan *plan);
 void plan_sort_messages(struct plan *plan); /* by file and line */

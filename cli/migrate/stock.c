@@ -21,7 +21,7 @@
 struct agent_conversion {
 	struct plan *plan;
 	const struct cib *cib;
-	const struct cib_resource *resource;
+	const struct cib_primitive *resource;
 	const xmlNode *old_metadata, *new_metadata; /* NULL if the agent is not installed here */
 	xmlNode *cib_patch;			    /* a <primitive>; owned */
 	json_t *new_params;			    /* the parameters after the change; owned */
@@ -112,7 +112,7 @@ static void set_new_agent_parameter(struct agent_conversion *change, const char 
 				    const char *value)
 {
 	const xmlNode *node = change->resource->element;
-	const xmlNode *old = cib_find_nvpair(change->cib, node, "instance_attributes", name);
+	const xmlNode *old = cib_find_own_nvpair(change->cib, node, "instance_attributes", name);
 	const char *current = old ? xml_get_attr(old, "value") :
 				    parameter_default(change->new_metadata, name);
 	const xmlNode *parent_set = old ? old->parent : xml_child(node, "instance_attributes");
@@ -446,7 +446,7 @@ static const struct stock_agent stock_agents[] = {
 	 mysql_conversion_blocker, adjust_mysql_parameters, true, mysql_manual_steps},
 };
 
-static const struct stock_agent *stock_agent_of(const struct cib_resource *resource)
+static const struct stock_agent *stock_agent_of(const struct cib_primitive *resource)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(stock_agents); i++)
 		if (resource_has_agent(resource, stock_agents[i].old_agent))
@@ -458,9 +458,9 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 
 /* Every converted resource adds commands to several steps of the script. */
 struct conversion_script {
-	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, change_step,
+	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, modify_cib_step,
 		start_step;
-	json_t *id_ref_primitives; /* see find_id_ref_primitives() */
+	json_t *id_ref_target_owners; /* see find_id_ref_target_owners() */
 	bool node_in_maintenance;
 	bool use_crmsh;
 };
@@ -471,13 +471,13 @@ static void conversion_script_release(struct conversion_script *script)
 	buf_release(&script->validate_step);
 	buf_release(&script->stop_step);
 	buf_release(&script->verify_stopped_step);
-	buf_release(&script->change_step);
+	buf_release(&script->modify_cib_step);
 	buf_release(&script->start_step);
-	json_release(&script->id_ref_primitives);
+	json_release(&script->id_ref_target_owners);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
-static json_t *find_id_ref_primitives(const struct cib *cib)
+static json_t *find_id_ref_target_owners(const struct cib *cib)
 {
 	json_t *ids = json_object();
 
@@ -494,7 +494,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 				      const struct stock_agent *agent,
 				      const struct conversion_script *script)
 {
-	const struct cib_resource *resource = change->resource;
+	const struct cib_primitive *resource = change->resource;
 
 	if (resource->template)
 		return "it is based on a template";
@@ -517,7 +517,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	}
 	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->must_stop_first && json_object_get(script->id_ref_primitives, resource->id))
+	if (agent->must_stop_first && json_object_get(script->id_ref_target_owners, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->find_conversion_blocker(change);
 }
@@ -612,7 +612,7 @@ static void print_cibadmin_changes(const struct agent_conversion *change, struct
 static void add_restart_commands(const struct agent_conversion *change,
 				 struct conversion_script *script)
 {
-	const struct cib_resource *resource = change->resource;
+	const struct cib_primitive *resource = change->resource;
 	const char *id = resource->clone ? xml_attr_or_empty(resource->clone, "id") : resource->id;
 	const char *role = cib_meta_attr(change->cib, resource, "target-role");
 
@@ -630,11 +630,11 @@ static void add_restart_commands(const struct agent_conversion *change,
 static void convert_stock_resource(struct agent_conversion *change, const struct stock_agent *agent,
 				   struct conversion_script *script)
 {
-	const struct cib_resource *resource = change->resource;
+	const struct cib_primitive *resource = change->resource;
 	const char *obstacle = conversion_blocker(change, agent, script);
 
 	if (obstacle) {
-		plan_add_problem(change->plan, "%s: not converted: %s", resource->id, obstacle);
+		plan_add_error(change->plan, "%s: not converted: %s", resource->id, obstacle);
 		return;
 	}
 	change->cib_patch = exit_if_alloc_failed(xmlNewNode(NULL, (const xmlChar *)"primitive"));
@@ -662,7 +662,7 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 	if (agent->manual_steps && !strstr(script->prepare_step.data, agent->manual_steps))
 		buf_adds(&script->prepare_step, agent->manual_steps);
 	print_validate_cmd(change, agent, &script->validate_step);
-	print_cibadmin_changes(change, &script->change_step);
+	print_cibadmin_changes(change, &script->modify_cib_step);
 	if (agent->must_stop_first)
 		add_restart_commands(change, script);
 }
@@ -702,7 +702,7 @@ static void print_conversion_script(const struct conversion_script *script, stru
 	print_script_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
-		script->change_step.data);
+		script->modify_cib_step.data);
 	buf_adds(text, "crm_resource --wait\n");
 	if (script->start_step.length)
 		print_script_step(text, &number, "Start with the new agents.",
@@ -719,9 +719,9 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 					   .validate_step = BUF_INIT,
 					   .stop_step = BUF_INIT,
 					   .verify_stopped_step = BUF_INIT,
-					   .change_step = BUF_INIT,
+					   .modify_cib_step = BUF_INIT,
 					   .start_step = BUF_INIT,
-					   .id_ref_primitives = find_id_ref_primitives(cib),
+					   .id_ref_target_owners = find_id_ref_target_owners(cib),
 					   .use_crmsh = crm};
 	size_t count = 0;
 
@@ -742,8 +742,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 		count++;
 	}
 	if (count > PLAN_RESOURCES_MAX) {
-		plan->error = -E2BIG;
-		return plan->error;
+		plan->overflow_error = -E2BIG;
+		return plan->overflow_error;
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		const struct stock_agent *agent = stock_agent_of(primitive);
@@ -759,9 +759,9 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 	}
 	if (buf_error(&script.prepare_step) || buf_error(&script.validate_step) ||
 	    buf_error(&script.stop_step) || buf_error(&script.verify_stopped_step) ||
-	    buf_error(&script.change_step) || buf_error(&script.start_step))
+	    buf_error(&script.modify_cib_step) || buf_error(&script.start_step))
 		return -ENOMEM;
-	if (script.change_step.length)
+	if (script.modify_cib_step.length)
 		print_conversion_script(&script, text);
 	return buf_error(text);
 }

@@ -80,15 +80,15 @@ bool validate_parameters(struct plan *plan, const char *id, const char *type, js
 	const int r = run_validate_all(plan, params, program, &output, &status);
 
 	if (r) {
-		plan_add_problem(plan, "cannot validate parameters: cannot run %s: %s", program,
-				 strerror(-r));
+		plan_add_error(plan, "cannot validate parameters: cannot run %s: %s", program,
+			       strerror(-r));
 		return false;
 	}
 	if (!status || failed_only_on_config_file(plan, id, params, config_from_copy, status))
 		return true;
 	reason = text_after(output.data, EXIT_REASON_PREFIX) ?: "it reported no reason";
-	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s", id, type,
-			 (int)strcspn(reason, "\n"), reason);
+	plan_add_error(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s", id, type,
+		       (int)strcspn(reason, "\n"), reason);
 	return false;
 }
 
@@ -99,9 +99,9 @@ static void check_required_params(struct plan *plan, const struct plan_resource 
 		const char *name = xml_attr_or_empty(parameter, "name");
 
 		if (xml_attr_equals(parameter, "required", "1") && !json_object_get(values, name))
-			plan_add_problem(plan,
-					 "%s: %s requires the parameter %s; add it to the command",
-					 resource->id, resource->agent, name);
+			plan_add_error(plan,
+				       "%s: %s requires the parameter %s; add it to the command",
+				       resource->id, resource->agent, name);
 	}
 }
 

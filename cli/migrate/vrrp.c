@@ -201,7 +201,7 @@ static void mark_sync_group_converted(const struct vrrp_failover_unit *unit,
 }
 
 /* Returns the interface if all nodes use the same one, otherwise "". */
-static const char *convert_common_interface(const struct vrrp_failover_unit *unit, size_t member)
+static const char *interface_common_to_peers(const struct vrrp_failover_unit *unit, size_t member)
 {
 	const char *name = block_keyword_value(unit->peers[0].instances[member], "interface");
 	bool same = true;
@@ -237,14 +237,14 @@ static void convert_failover_unit_addrs(struct vrrp_failover_unit *unit)
 		const json_t *instance = first->instances[member];
 		const size_t position = plan->resource_count;
 
-		unit->rsc = vrrp_address_convert(plan, instance,
-						 convert_common_interface(unit, member), unit->rsc);
+		unit->rsc = vrrp_address_convert(
+			plan, instance, interface_common_to_peers(unit, member), unit->rsc);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
 			vrrp_report_address_diffs(plan, instance, unit->peers[i].instances[member],
 						  unit->peers[i].node);
 	}
-	plan_add_top_resource(plan, unit->rsc, line_word(named, 1), line_file_position(named));
+	plan_add_toplevel_rsc(plan, unit->rsc, line_word(named, 1), line_file_position(named));
 }
 
 /* A Pacemaker group has one location score per node, so a sync group uses its first instance's priority. */
@@ -306,7 +306,7 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 		if (peer->priority > top->priority)
 			top = peer;
 	if (read_and_mark_nopreempt(unit, top, NULL))
-		plan_set_stickiness(unit->plan, unit->rsc, STICKINESS_NO_FAILBACK);
+		plan_set_stickiness_if_unset(unit->plan, unit->rsc, STICKINESS_NO_FAILBACK);
 	else
 		reason = "the node with the highest priority preempts";
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
@@ -316,7 +316,7 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 }
 
 /* Scores stay positive, because Pacemaker never uses a node with a negative score. */
-static void add_node_preferences(const struct vrrp_failover_unit *unit)
+static void add_location_constraints(const struct vrrp_failover_unit *unit)
 {
 	int lowest = 1;
 
@@ -324,8 +324,9 @@ static void add_node_preferences(const struct vrrp_failover_unit *unit)
 		if (unit->peers[i].priority < lowest)
 			lowest = unit->peers[i].priority;
 	for (size_t i = 0; unit->peer_count > 1 && i < unit->peer_count; i++)
-		plan_constrain(unit->plan, unit->rsc, LOCATION_PREFERS, unit->peers[i].node,
-			       unit->peers[i].priority + 1 - lowest);
+		plan_add_basic_constraint(unit->plan, unit->rsc, LOCATION_PREFERS,
+					  unit->peers[i].node,
+					  unit->peers[i].priority + 1 - lowest);
 	JSON_EACH(file, unit->plan->keepalived_files) {
 		const char *node = json_get_string(file, "node");
 		bool known = !node || !unit->peers[0].node;
@@ -333,7 +334,7 @@ static void add_node_preferences(const struct vrrp_failover_unit *unit)
 		for (size_t i = 0; !known && i < unit->peer_count; i++)
 			known = !strcmp(unit->peers[i].node, node);
 		if (!known)
-			plan_constrain(unit->plan, unit->rsc, LOCATION_AVOIDS, node, 0);
+			plan_add_basic_constraint(unit->plan, unit->rsc, LOCATION_AVOIDS, node, 0);
 	}
 }
 
@@ -355,7 +356,7 @@ static void convert_failover_unit(struct plan *plan, const json_t *file, const j
 	}
 	convert_nopreempt(unit);
 	vrrp_track_convert(unit);
-	add_node_preferences(unit);
+	add_location_constraints(unit);
 	vrrp_notify_convert(unit);
 }
 
@@ -365,7 +366,7 @@ void vrrp_convert(struct plan *plan)
 		vrrp_build_index(plan, json_array_get(plan->keepalived_files, i));
 	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
-			if (!plan->error && is_unconverted_vrrp_instance(line))
+			if (!plan->overflow_error && is_unconverted_vrrp_instance(line))
 				convert_failover_unit(plan, file, line);
 	vrrp_ban_trackers_where_unused(plan);
 }

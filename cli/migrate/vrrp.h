@@ -71,7 +71,7 @@ const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const c
 json_t *vrrp_address_keys(struct plan *plan, const json_t *instance);
 
 /* Adds the interfaces of the instance's addresses to the keys of `devices`. */
-void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices);
+void vrrp_collect_vip_devices(struct plan *plan, const json_t *instance, json_t *devices);
 
 /*
  * Adds one resource for each combination of interface, label and address options. The instance

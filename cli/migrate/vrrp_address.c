@@ -106,7 +106,7 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 			if (inet_parse(line_word(line, 0), &address))
 				continue;
 			(void)inet_text_no_prefix(&address, text);
-			if (inet_is_link_local(&address))
+			if (inet_is_ipv6_link_local(&address))
 				json_array_append_new(
 					list, json_sprintf("%s%%%s", text,
 							   address_device(plan, instance, line)));
@@ -118,7 +118,7 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 	return list;
 }
 
-void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices)
+void vrrp_collect_vip_devices(struct plan *plan, const json_t *instance, json_t *devices)
 {
 	JSON_EACH(block, block_children(instance))
 		JSON_EACH(line, lines_of_address_block(block))
@@ -149,7 +149,7 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 
 	for (size_t i = 0; i < ADDRESS_BLOCK_COUNT; i++) {
 		AUTO_JSON json_t *lines =
-			collect_block_lines(instance, address_and_routing_blocks[i]);
+			concat_block_contents(instance, address_and_routing_blocks[i]);
 
 		JSON_EACH(line, lines) {
 			const char *label = line_word_after(line, "label");
@@ -245,16 +245,16 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 			i++;
 		}
 	}
-	plan_set_parameter(plan, resource, "ip", buf_text_or_exit(&addresses));
+	plan_add_parameter(plan, resource, "ip", buf_text_or_exit(&addresses));
 	if (*device)
-		plan_set_parameter(plan, resource, "nic",
+		plan_add_parameter(plan, resource, "nic",
 				   plan_sprintf(plan, "%s%s", device, kind.label));
 	else if (*kind.label)
-		plan_set_parameter(plan, resource, "iflabel", kind.label + 1);
-	plan_set_parameter(plan, resource, "broadcast", kind.broadcast);
+		plan_add_parameter(plan, resource, "iflabel", kind.label + 1);
+	plan_add_parameter(plan, resource, "broadcast", kind.broadcast);
 	if (kind.preferred_lft && strcmp(kind.preferred_lft, "forever"))
-		plan_set_parameter(plan, resource, "preferred_lft", kind.preferred_lft);
-	plan_set_parameter(plan, resource, "noprefixroute", kind.noprefixroute ? "true" : NULL);
+		plan_add_parameter(plan, resource, "preferred_lft", kind.preferred_lft);
+	plan_add_parameter(plan, resource, "noprefixroute", kind.noprefixroute ? "true" : NULL);
 	resource->starts_disabled = true;
 	return resource;
 }
@@ -263,22 +263,22 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group)
 {
 	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
-	struct plan_resource *resource = &plan->overflow_resource;
+	struct plan_resource *resource = &plan->dummy_resource;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
 		ARRAY_PUSH(addresses.items, addresses.count, address_of_line(line));
-	while (json_array_size(lines) && !plan->error) {
+	while (json_array_size(lines) && !plan->overflow_error) {
 		resource = add_vip_for_addresses(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
 			group = plan_reserve_id(plan, line_word(instance, 1));
 		resource->group = group;
 	}
-	if (plan->error)
+	if (plan->overflow_error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
 	vrrp_routing_convert(plan, instance, &addresses, resource);
-	return plan_top_resource_id(resource);
+	return plan_toplevel_rsc_id(resource);
 }
 
 static const char *config_line_key(struct plan *plan, const json_t *line)
@@ -305,8 +305,8 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 {
 	for (size_t i = 0; i < ARRAY_SIZE(address_and_routing_blocks); i++) {
 		const char *keyword = address_and_routing_blocks[i];
-		AUTO_JSON json_t *ours = collect_block_lines(instance, keyword);
-		AUTO_JSON json_t *theirs = collect_block_lines(other, keyword);
+		AUTO_JSON json_t *ours = concat_block_contents(instance, keyword);
+		AUTO_JSON json_t *theirs = concat_block_contents(other, keyword);
 		AUTO_JSON json_t *our_index = index_config_lines(plan, ours);
 		AUTO_JSON json_t *their_index = index_config_lines(plan, theirs);
 
@@ -409,9 +409,9 @@ static void set_initial_garp(struct plan *plan, struct plan_resource *resource, 
 
 	if (repeat == GARP_REPEAT_DEFAULT && delay == GARP_DELAY_DEFAULT_S)
 		return;
-	plan_set_parameter(plan, resource, "arp_count", plan_sprintf(plan, "%lld", count));
+	plan_add_parameter(plan, resource, "arp_count", plan_sprintf(plan, "%lld", count));
 	if (count > 1)
-		plan_set_parameter(
+		plan_add_parameter(
 			plan, resource, "arp_interval",
 			plan_sprintf(plan, "%lld",
 				     MAX(delay * 1000 / (count - 1), GARP_INTERVAL_MIN_MS)));
@@ -441,7 +441,7 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 		set_initial_garp(plan, resource, MAX(repeat, 1), delay);
 		if (!refresh)
 			continue;
-		plan_set_parameter(plan, resource, "arp_count_refresh",
+		plan_add_parameter(plan, resource, "arp_count_refresh",
 				   plan_sprintf(plan, "%lld", MAX(refresh_repeat, 1)));
 		plan_warn(plan, position,
 			  "%s repeats its announcements at every monitor, not every %lld s",

@@ -187,13 +187,13 @@ static void translate_routing_option(struct routing_parser *r, const struct rout
 
 static const char *report_skipped_line(const struct routing_parser *r, const char *reason)
 {
-	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", line_file_position(r->line),
-			 r->is_rule ? "rule" : "route", reason);
+	plan_add_error(r->plan, "%s: the %s is not carried over: %s", line_file_position(r->line),
+		       r->is_rule ? "rule" : "route", reason);
 	return NULL;
 }
 
 /* Returns whether a host usually has a route with the same destination, table and metric. */
-static bool may_collide_with_host_route(const struct routing_parser *r)
+static bool may_duplicate_system_route(const struct routing_parser *r)
 {
 	const char *metric = r->metric ? r->metric : "0";
 	struct inet net;
@@ -227,7 +227,7 @@ static const char *format_route(struct routing_parser *r)
 
 	if (!r->network)
 		return report_skipped_line(r, "it has no destination");
-	if (may_collide_with_host_route(r))
+	if (may_duplicate_system_route(r))
 		plan_warn(
 			r->plan, line_file_position(r->line),
 			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
@@ -278,7 +278,7 @@ static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
 				    struct plan_resource *resource)
 {
 	AUTO_JSON json_t *lines =
-		collect_block_lines(instance, rules ? "virtual_rules" : "virtual_routes");
+		concat_block_contents(instance, rules ? "virtual_rules" : "virtual_routes");
 	AUTO_BUF struct buf list = BUF_INIT;
 
 	JSON_EACH(line, lines) {
@@ -295,7 +295,7 @@ static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}
-	plan_set_parameter(plan, resource, rules ? "rules" : "routes", buf_text_or_exit(&list));
+	plan_add_parameter(plan, resource, rules ? "rules" : "routes", buf_text_or_exit(&list));
 }
 
 void vrrp_routing_convert(struct plan *plan, const json_t *instance,

@@ -96,7 +96,7 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 		[SCRIPT_UNPRINTABLE] =
 			"is not carried over: the command contains a control character; move it into a script file",
 	};
-	const char *command = line_script_arg(line, 1);
+	const char *command = script_line_word(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
 	const enum script_syntax syntax = shell_can_quote(command) ?
 						  split_and_quote_script_command(command, &quoted) :
@@ -119,14 +119,14 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_t index,
 				    const json_t *lines)
 {
-	if (!*line_script_arg(line, index)) {
+	if (!*script_line_word(line, index)) {
 		line = global_defs_line(lines, "script_user");
 		index = 1;
 	}
 	mark_line_converted(line);
-	return plan_sprintf(plan, "%s%s%s", line_script_arg(line, index),
-			    *line_script_arg(line, index + 1) ? " " : "",
-			    line_script_arg(line, index + 1));
+	return plan_sprintf(plan, "%s%s%s", script_line_word(line, index),
+			    *script_line_word(line, index + 1) ? " " : "",
+			    script_line_word(line, index + 1));
 }
 
 /* Checks --------------------------------------------------------------------------------------- */
@@ -177,7 +177,7 @@ static void convert_rise_or_fall(struct track_conversion *track, const char *key
 
 	mark_line_converted(line);
 	if (!num_parse(line_word(line, 1), 1, INT_MAX, &count))
-		plan_set_parameter(track->plan, &track->resource, keyword,
+		plan_add_parameter(track->plan, &track->resource, keyword,
 				   plan_sprintf(track->plan, "%lld", count));
 	else if (line)
 		report_invalid_value(track->plan, line);
@@ -188,8 +188,8 @@ static void track_set_command(struct track_conversion *track, const char *comman
 {
 	struct plan *plan = track->plan;
 
-	plan_set_parameter(plan, &track->resource, "script", command);
-	plan_set_parameter(plan, &track->resource, "timeout", format_duration(plan, timeout));
+	plan_add_parameter(plan, &track->resource, "script", command);
+	plan_add_parameter(plan, &track->resource, "timeout", format_duration(plan, timeout));
 	track->resource.agent = TRACK_AGENT;
 	track->resource.clone_kind = PLAN_CLONE;
 	track->resource.monitor_interval = format_duration(plan, interval);
@@ -206,7 +206,7 @@ static const char *convert_track_script(struct track_conversion *track, const ch
 
 	if (!*command)
 		return NULL;
-	if (*line_script_arg(script, 2))
+	if (*script_line_word(script, 2))
 		line_warnf(
 			plan, script,
 			"the arguments of script are not carried over: keepalived ignores them unless the whole command is quoted");
@@ -214,17 +214,17 @@ static const char *convert_track_script(struct track_conversion *track, const ch
 	track_set_command(track, command, interval, read_duration_ms(track, "timeout", interval));
 	convert_rise_or_fall(track, "rise");
 	convert_rise_or_fall(track, "fall");
-	plan_set_parameter(plan, &track->resource, "user",
+	plan_add_parameter(plan, &track->resource, "user",
 			   vrrp_script_user(plan, block_find_line(track->definition, "user"), 1,
 					    track->peer->file_lines));
-	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
+	plan_add_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
 	mark_line_converted(init_fail);
 	return tracked;
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
-static void track_set_poll_command(struct track_conversion *track, const char *format,
-				   const char *argument)
+static void track_set_builtin_command(struct track_conversion *track, const char *format,
+				      const char *argument)
 {
 	AUTO_BUF struct buf command = BUF_INIT;
 
@@ -236,8 +236,8 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 
 static const char *track_set_link_check_command(struct track_conversion *track, const char *name)
 {
-	track_set_poll_command(track, "grep -qx -e up -e unknown ",
-			       plan_sprintf(track->plan, "/sys/class/net/%s/operstate", name));
+	track_set_builtin_command(track, "grep -qx -e up -e unknown ",
+				  plan_sprintf(track->plan, "/sys/class/net/%s/operstate", name));
 	return plan_sprintf(track->plan, "%s-link", name);
 }
 
@@ -248,9 +248,9 @@ static const char *convert_track_process(struct track_conversion *track, const c
 
 	if (!*name)
 		return NULL;
-	track_set_poll_command(track, "pgrep -x -- ",
-			       plan_sprintf(track->plan, "%.*s", TRACK_PROCESS_NAME_MAX,
-					    slash ? slash + 1 : name));
+	track_set_builtin_command(track, "pgrep -x -- ",
+				  plan_sprintf(track->plan, "%.*s", TRACK_PROCESS_NAME_MAX,
+					       slash ? slash + 1 : name));
 	mark_line_converted(process);
 	if (slash || *line_word(process, 2))
 		line_warnf(
@@ -333,7 +333,7 @@ static const char *find_or_add_track_resource(struct track_conversion *track, co
 		track->resource.id = plan_unique_id(plan, "check-%s", name);
 	resource = plan_add_resource(plan, track->resource.id, TRACK_AGENT);
 	*resource = track->resource;
-	plan_set_parameter(plan, resource, "attribute", resource->id);
+	plan_add_parameter(plan, resource, "attribute", resource->id);
 	return resource->id;
 }
 
@@ -405,7 +405,8 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, const json_t *owner)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(track_kinds); i++) {
-		AUTO_JSON json_t *lines = collect_block_lines(owner, track_kinds[i].block_keyword);
+		AUTO_JSON json_t *lines =
+			concat_block_contents(owner, track_kinds[i].block_keyword);
 
 		JSON_EACH(line, lines)
 			convert_track_line(&(struct track_conversion){plan, peer, owner,
@@ -415,8 +416,8 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 }
 
 /* Requires the link that the line names after `option`, unless it is a key of `covered`. */
-static void add_link_tracker_for_option(const struct track_conversion *instance, const json_t *line,
-					const char *option, json_t *covered)
+static void track_interface_in_line(const struct track_conversion *instance, const json_t *line,
+				    const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
 	struct vrrp_tracker tracker = {.id = NULL};
@@ -448,25 +449,25 @@ static void add_implicit_link_trackers(const struct vrrp_failover_unit *unit,
 	struct plan *plan = unit->plan;
 
 	for (size_t i = 0; i < unit->instance_count; i++)
-		vrrp_collect_interfaces(plan, peer->instances[i], covered);
+		vrrp_collect_vip_devices(plan, peer->instances[i], covered);
 	for (size_t i = 0; i < unit->instance_count; i++) {
 		const json_t *owner = peer->instances[i],
 			     *own = block_find_line(owner, "interface");
 		const json_t *untracked = block_find_line(owner, "dont_track_primary");
 		const struct track_conversion track = {plan, peer, .vrrp_block = owner};
-		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
-		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
+		AUTO_JSON json_t *routes = concat_block_contents(owner, "virtual_routes");
+		AUTO_JSON json_t *rules = concat_block_contents(owner, "virtual_rules");
 
 		JSON_EACH(line, routes) {
-			add_link_tracker_for_option(&track, line, "dev", covered);
-			add_link_tracker_for_option(&track, line, "oif", covered);
+			track_interface_in_line(&track, line, "dev", covered);
+			track_interface_in_line(&track, line, "oif", covered);
 		}
 		JSON_EACH(line, rules) {
-			add_link_tracker_for_option(&track, line, "dev", covered);
-			add_link_tracker_for_option(&track, line, "iif", covered);
+			track_interface_in_line(&track, line, "dev", covered);
+			track_interface_in_line(&track, line, "iif", covered);
 		}
 		if (!untracked)
-			add_link_tracker_for_option(&track, own, "interface", covered);
+			track_interface_in_line(&track, own, "interface", covered);
 		else if (!json_object_get(covered, line_word(own, 1)))
 			mark_line_converted(untracked);
 	}
@@ -492,7 +493,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 						      .score = abs(tracker->weight),
 						      .invert_track_attr = tracker->reverse,
 						      .only_node = everywhere ? NULL : peer->node});
-	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
+	plan_add_basic_constraint(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
 void vrrp_track_convert(struct vrrp_failover_unit *unit)
@@ -522,8 +523,8 @@ void vrrp_ban_trackers_where_unused(struct plan *plan)
 
 			if (node &&
 			    !json_object_get(plan->used_trackers, plan_append_word(plan, id, node)))
-				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
-					       LOCATION_AVOIDS, node, 0);
+				plan_add_basic_constraint(plan, plan_sprintf(plan, "%s-clone", id),
+							  LOCATION_AVOIDS, node, 0);
 		}
 	}
 }
@@ -589,21 +590,21 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 
 		if (!*command)
 			continue;
-		plan_set_parameter(plan, &resource, notify_keywords[i], command);
-		plan_set_parameter(plan, &resource,
+		plan_add_parameter(plan, &resource, notify_keywords[i], command);
+		plan_add_parameter(plan, &resource,
 				   plan_sprintf(plan, "%s_user", notify_keywords[i]),
 				   vrrp_script_user(plan, line, 2, peer->file_lines));
-		if (*line_script_arg(line, 2))
+		if (*script_line_word(line, 2))
 			line_warnf(
 				plan, line,
 				"%s runs as user '%s', as with keepalived; to pass arguments, quote the whole command",
-				notify_keywords[i], line_script_arg(line, 2));
+				notify_keywords[i], script_line_word(line, 2));
 	}
 	if (!resource.param_count)
 		return resource;
-	plan_set_parameter(plan, &resource, "name", line_word(owner, 1));
-	plan_set_parameter(plan, &resource, "type", owner == peer->sync_group ? "GROUP" : NULL);
-	plan_set_parameter(plan, &resource, "track",
+	plan_add_parameter(plan, &resource, "name", line_word(owner, 1));
+	plan_add_parameter(plan, &resource, "type", owner == peer->sync_group ? "GROUP" : NULL);
+	plan_add_parameter(plan, &resource, "track",
 			   format_tracker_list(plan, peer, notify_needs_priority(owner)));
 	return resource;
 }
@@ -637,15 +638,15 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	}
 	JSON_EACH(file, plan->keepalived_files)
 		named += json_object_get(file, "node") != NULL;
-	plan_set_parameter(plan, &resource, "priority",
+	plan_add_parameter(plan, &resource, "priority",
 			   notify_needs_priority(owner) ? priorities : NULL);
-	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
+	plan_add_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", line_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_constrain(plan, unit->rsc, NOTIFY_CLONE_FOLLOWS_RSC, resource.id, 0);
+	plan_add_basic_constraint(plan, unit->rsc, PROMOTE_CLONE_WITH_RSC, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
-		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
-			       unit->peers[first].trackers[i].id, 0);
+		plan_add_basic_constraint(plan, plan_sprintf(plan, "%s-clone", resource.id),
+					  ORDER_AFTER_CLONE, unit->peers[first].trackers[i].id, 0);
 }
 
 void vrrp_notify_convert(const struct vrrp_failover_unit *unit)

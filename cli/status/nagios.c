@@ -28,8 +28,8 @@ static void nagios_add_problem(struct nagios_report *n, enum nagios_state state,
 }
 
 /* This and the other nagios_state_of_*() functions also add the problems that they find to the report. */
-static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const char *id,
-						  const json_t *status)
+static enum nagios_state nagios_check_balancer(struct nagios_report *n, const char *id,
+					       const json_t *status)
 {
 	enum nagios_state state = NAGIOS_OK;
 
@@ -38,7 +38,7 @@ static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const
 
 		JSON_EACH(server, json_object_get(service, "servers")) {
 			available |= real_server_is_available(server);
-			if (real_server_is_drained(server))
+			if (real_server_in_drain_or_maint(server))
 				buf_addf(&n->problems[NAGIOS_WARNING], "%s: %s is drained. ", id,
 					 json_string_or_empty(server, "server"));
 			else if (state == NAGIOS_OK && !json_get_bool(server, "fallback") &&
@@ -55,9 +55,9 @@ static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const
 }
 
 /* Pacemaker regards a hung or dead primary as serving until its monitor fails, and throughout maintenance. */
-static enum nagios_state nagios_state_of_database(struct nagios_report *n,
-						  const struct resource_state *resource,
-						  const json_t *status)
+static enum nagios_state nagios_check_database(struct nagios_report *n,
+					       const struct resource_state *resource,
+					       const json_t *status)
 {
 	enum nagios_state state = NAGIOS_CRITICAL;
 
@@ -65,7 +65,7 @@ static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 		return *json_string_or_empty(status, "error") ? NAGIOS_CRITICAL : NAGIOS_OK;
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *report =
-			node_report_by_id_or_name(status, xml_child(instance->element, "node"));
+			node_status_by_id_or_name(status, xml_child(instance->element, "node"));
 
 		if (!instance->promoted)
 			continue;
@@ -89,8 +89,8 @@ static bool nagios_has_replica_out_of_sync(const json_t *item)
 	return false;
 }
 
-static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const char *id,
-						  const json_t *item)
+static enum nagios_state nagios_check_resource(struct nagios_report *n, const char *id,
+					       const json_t *item)
 {
 	const struct resource_state *resource = state_find_resource(n->input->state, id);
 	const json_t *status = json_object_get(n->input->daemon_statuses, id);
@@ -107,9 +107,9 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 	else if (json_is_string(status))
 		state = NAGIOS_UNKNOWN;
 	else if (status && daemon_agent_of(resource->instances->agent) == DAEMON_MYSQL)
-		state = nagios_state_of_database(n, resource, status);
+		state = nagios_check_database(n, resource, status);
 	else if (daemon_agent_of(resource->instances->agent) == DAEMON_IPVS)
-		state = nagios_state_of_balancer(n, id, status);
+		state = nagios_check_balancer(n, id, status);
 	if (state == NAGIOS_OK && nagios_has_replica_out_of_sync(item))
 		state = NAGIOS_WARNING;
 	n->serving_resource_count += state <= NAGIOS_WARNING;
@@ -134,7 +134,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 		} else if (!strcmp(list->json_path, "failures")) {
 			n->failure_count += !healthy;
 		} else if (!word_is_in(list->json_path, "notices fencing.devices")) {
-			state = nagios_state_of_resource(n, name, item);
+			state = nagios_check_resource(n, name, item);
 		}
 		nagios_add_problem(n, state == NAGIOS_OK && !healthy ? NAGIOS_WARNING : state, name,
 				   screen_item_text(summary, list, item, &text));

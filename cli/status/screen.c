@@ -66,7 +66,6 @@ static const json_t *serving_nodes(const json_t *item)
 	return json_is_array(promoted) ? promoted : json_object_get(item, "nodes");
 }
 
-/* Prints some of the item's nodes, or why there is none. */
 static void print_nodes_or_why_none(const json_t *item, const json_t *nodes, struct buf *text)
 {
 	if (json_array_size(nodes))

@@ -101,7 +101,7 @@ static void on_nagios_timeout(int number)
 }
 
 /* Only memory_exhausted() exits while the alarm is set, that is, before the line has been written. */
-static void status_on_exit(void)
+static void report_nagios_oom_at_exit(void)
 {
 	if (alarm(0))
 		(void)fputs(NAGIOS_UNKNOWN_OUTPUT("out of memory"), stdout);
@@ -114,7 +114,7 @@ static int status_run(const struct command_line *line)
 					     status_query_and_print);
 	if (command_has_option(line, "json") || command_has_option(line, "watch"))
 		return status_fail_nagios("--nagios cannot be combined with --json or --watch");
-	(void)atexit(status_on_exit);
+	(void)atexit(report_nagios_oom_at_exit);
 	(void)signal(SIGALRM, on_nagios_timeout);
 	(void)alarm(NAGIOS_TIMEOUT_S);
 	return status_query_and_print(line);

@@ -20,7 +20,7 @@ struct status_summary {
 	bool healthy;
 };
 
-static void set_json_healthy_keys(json_t *object, bool healthy)
+static void json_put_health(json_t *object, bool healthy)
 {
 	json_put(object, "healthy", json_boolean(healthy));
 	json_put(object, "well", json_boolean(healthy));
@@ -30,7 +30,7 @@ static void set_json_healthy_keys(json_t *object, bool healthy)
 static void summary_add_item(struct status_summary *summary, const char *list, bool healthy,
 			     json_t *item)
 {
-	set_json_healthy_keys(item, healthy);
+	json_put_health(item, healthy);
 	json_append((json_t *)json_at(summary->json, list), item);
 	summary->healthy &= healthy;
 }
@@ -39,7 +39,7 @@ static void summary_add_item(struct status_summary *summary, const char *list, b
 struct resource_row {
 	const struct status_input *input;
 	const struct resource_state *resource;
-	const struct cib_resource *primitive; /* NULL for an orphan or a bundle's own resource */
+	const struct cib_primitive *primitive; /* NULL for an orphan or a bundle's own resource */
 	const char *id, *agent;
 	const json_t *daemon_status; /* see status_input */
 	json_t *notes;		     /* "conditions" in the summary */
@@ -163,7 +163,7 @@ static json_t *summarize_ipvs_resource(struct resource_row *row)
  */
 static json_t *summarize_rsync_target(const struct resource_row *row, const char *node)
 {
-	const json_t *report = node_report_by_id_or_name(row->daemon_status,
+	const json_t *report = node_status_by_id_or_name(row->daemon_status,
 							 state_find_node(row->input->state, node));
 	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
 
@@ -217,7 +217,7 @@ static json_t *summarize_mysql_resource(struct resource_row *row)
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
-		const json_t *report = node_report_by_name(row->daemon_status, node);
+		const json_t *report = node_status_by_name(row->daemon_status, node);
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
@@ -294,7 +294,7 @@ static void add_instance_notes(struct resource_row *row, const struct instance_s
 }
 
 /* Adds the notes of all instances. Returns whether the row is disabled. */
-static bool add_resource_notes(struct resource_row *row)
+static bool add_notes_and_test_disabled(struct resource_row *row)
 {
 	AUTO_JSON json_t *problems =
 		daemon_health_problems(row->resource, row->id, row->daemon_status);
@@ -343,7 +343,7 @@ static void summary_add_resource(struct status_summary *summary, const struct in
 		.notes = json_array(),
 		.healthy = true,
 	};
-	const bool disabled = add_resource_notes(&row);
+	const bool disabled = add_notes_and_test_disabled(&row);
 	size_t kind = 0;
 	json_t *item;
 
@@ -422,7 +422,8 @@ static void add_fencing_notices(const struct status_input *input, struct status_
 				   "fencing (%s) is pending", xml_attr_or_empty(event, "action"));
 }
 
-static void add_node_notices(const struct cluster_state *state, struct status_summary *summary)
+static void add_failcount_and_ping_notices(const struct cluster_state *state,
+					   struct status_summary *summary)
 {
 	XML_EACH(node, state_section(state, "node_history"), "node")
 		XML_EACH(history, node, "resource_history")
@@ -558,7 +559,7 @@ json_t *summary_make(const struct status_input *input)
 	summary_add_degraded_attrs(state, &summary);
 	add_cluster_notices(state, &summary);
 	add_fencing_notices(input, &summary);
-	add_node_notices(state, &summary);
-	set_json_healthy_keys(json, summary.healthy);
+	add_failcount_and_ping_notices(state, &summary);
+	json_put_health(json, summary.healthy);
 	return json;
 }

@@ -43,8 +43,8 @@ static int await_rsync_target_in_sync(const struct move *move, const char *id, c
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double wanted =
-		json_get_number(primary_node_report(DAEMON_RSYNC, status), "sequence");
-	double reached = json_get_number(node_report_by_name(status, node), "sequence");
+		json_get_number(primary_node_status(DAEMON_RSYNC, status), "sequence");
+	double reached = json_get_number(node_status_by_name(status, node), "sequence");
 
 	while (reached < wanted) {
 		AUTO_JSON json_t *later = NULL;
@@ -56,7 +56,7 @@ static int await_rsync_target_in_sync(const struct move *move, const char *id, c
 				id, node);
 		(void)poll(NULL, 0, RSYNC_POLL_INTERVAL_MS);
 		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
-			reached = json_get_number(node_report_by_name(later, node), "sequence");
+			reached = json_get_number(node_status_by_name(later, node), "sequence");
 	}
 	return 0;
 }
@@ -75,12 +75,12 @@ static int check_replica_in_sync(const struct move *move, enum agent_with_daemon
 			fault,
 			"cannot verify that %s is in sync: %s; run this command as root on %s", id,
 			query.reason, node);
-	if (json_get_bool(primary_node_report(agent, status), "stale"))
+	if (json_get_bool(primary_node_status(agent, status), "stale"))
 		return candidate_reject(
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
 			id, id);
-	replica = node_report_by_name(status, node);
+	replica = node_status_by_name(status, node);
 	problem = daemon_status_replica_problem(agent, status, replica);
 	if (problem)
 		return candidate_reject(fault, "%s is not in sync on %s: %s", id, node, problem);
@@ -130,8 +130,8 @@ static int check_promotion_allowed(const struct move *move, const char *id, cons
 	return r;
 }
 
-static int check_dependent_promotions(const struct move *move,
-				      const struct cluster_state *predicted, struct fault *fault)
+static int check_affected_resources(const struct move *move, const struct cluster_state *predicted,
+				    struct fault *fault)
 {
 	const struct cib *cib = &move->before->cib;
 	const char *stopped = find_stopped_resource(move, predicted);
@@ -156,22 +156,23 @@ static int check_dependent_promotions(const struct move *move,
 /* Simulates adding and then removing the constraint. Returns an enum simulated_move_result, or -errno. */
 static int simulate_move_to_candidate(const struct move *move,
 				      const struct move_constraint *constraint, const char *without,
-				      struct fault *fault, struct placement *ret_end)
+				      struct fault *fault, struct cib_snapshot *ret_end)
 {
 	const char *const omitted_ids[] = {MOVE_CONSTRAINT_ID, without, NULL};
-	AUTO_PLACEMENT struct placement moved = PLACEMENT_INIT;
-	int r = placement_simulate(move->before, constraint->xml.data, omitted_ids, fault, &moved);
+	AUTO_CIB_SNAPSHOT struct cib_snapshot moved = CIB_SNAPSHOT_INIT;
+	int r = cib_snapshot_simulate(move->before, constraint->xml.data, omitted_ids, fault,
+				      &moved);
 
 	if (r)
 		return r;
-	if (!move_has_arrived(move, &moved.state))
+	if (!move_reached_target(move, &moved.state))
 		return RESOURCE_NOT_MOVED;
-	r = placement_simulate(&moved, NULL, (const char *const[]){MOVE_CONSTRAINT_ID, NULL}, fault,
-			       ret_end);
+	r = cib_snapshot_simulate(&moved, NULL, (const char *const[]){MOVE_CONSTRAINT_ID, NULL},
+				  fault, ret_end);
 	if (r)
 		return r;
-	return move_has_arrived(move, &ret_end->state) ? RESOURCE_STAYS_ON_CANDIDATE :
-							 RESOURCE_MOVES_AWAY_AGAIN;
+	return move_reached_target(move, &ret_end->state) ? RESOURCE_STAYS_ON_CANDIDATE :
+							    RESOURCE_MOVES_AWAY_AGAIN;
 }
 
 static bool refers_to_moved_resource(const struct move *move, const xmlNode *constraint,
@@ -179,7 +180,7 @@ static bool refers_to_moved_resource(const struct move *move, const xmlNode *con
 {
 	const char *id = xml_get_attr(constraint, key);
 
-	return id && !strcmp(cib_top_resource_id(&move->before->cib, id), move->resource);
+	return id && !strcmp(cib_toplevel_rsc_id(&move->before->cib, id), move->resource);
 }
 
 /*
@@ -192,7 +193,7 @@ static const char *find_blocking_constraint(const struct move *move,
 	size_t tested = 0;
 
 	XML_EACH(suspect, cib_section(&move->before->cib, "constraints"), NULL) {
-		AUTO_PLACEMENT struct placement end = PLACEMENT_INIT;
+		AUTO_CIB_SNAPSHOT struct cib_snapshot end = CIB_SNAPSHOT_INIT;
 		int r;
 
 		if (!refers_to_moved_resource(move, suspect, "rsc") &&
@@ -233,7 +234,7 @@ static int explain_rejected_move(const struct move *move, const struct move_cons
 }
 
 int check_switchover_candidate(const struct move *move, struct move_constraint *constraint,
-			       struct fault *fault, struct placement *ret_predicted)
+			       struct fault *fault, struct cib_snapshot *ret_predicted)
 {
 	const xmlNode *node = state_find_node(&move->before->state, move->to);
 	const struct cib *cib = &move->before->cib;
@@ -253,7 +254,7 @@ int check_switchover_candidate(const struct move *move, struct move_constraint *
 	r = simulate_move_to_candidate(move, constraint, NULL, fault, ret_predicted);
 	if (r > 0)
 		return explain_rejected_move(move, constraint, r, fault);
-	return r ? r : check_dependent_promotions(move, &ret_predicted->state, fault);
+	return r ? r : check_affected_resources(move, &ret_predicted->state, fault);
 }
 
 static long total_promotion_score(const struct move *move, const char *node)

@@ -23,7 +23,7 @@
 #define MOVE_POLL_INTERVAL_MS 500
 #define REMOVER_EXIT_POLL_NS 50000000L
 /* A request of the dead command to create the constraint may still take effect for this long. */
-#define CONSTRAINT_CREATE_WAIT_MS 6000
+#define PENDING_CREATE_GRACE_MS 6000
 /* how long an unfinished move may postpone the expiry */
 #define CONSTRAINT_EXTENSION_MAX_MS 3600000
 #define CONSTRAINT_REMOVE_ATTEMPTS_MAX 3
@@ -121,7 +121,7 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	const char *const argv[] = {"cibadmin",	  "--create",		"--scope", "constraints",
 				    "--xml-text", constraint->xml.data, NULL};
-	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
+	AUTO_CIB_SNAPSHOT struct cib_snapshot now = CIB_SNAPSHOT_INIT;
 	const char *expiry;
 	const xmlNode *earlier = constraint_find_rule(&move->before->cib, &expiry);
 	int r = 0;
@@ -131,7 +131,7 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 	if (!r)
 		r = program_read_output(argv, &deadline, fault, NULL);
 	/* Another switchover may have started since the checks. */
-	if (r && !placement_read(NULL, &now) && !constraint_exists(constraint, &now.cib) &&
+	if (r && !cib_snapshot_read(NULL, &now) && !constraint_exists(constraint, &now.cib) &&
 	    check_no_other_switchover(&now.cib, fault))
 		return -EBUSY;
 	return r;
@@ -172,18 +172,18 @@ void constraint_free(struct move_constraint *constraint)
  */
 
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
-static bool constraint_keep_if_needed(const struct move *move, struct move_constraint *constraint,
-				      const struct deadline *creation,
-				      const struct deadline *extension,
-				      struct move_failure_detector *detector)
+static bool constraint_still_needed(const struct move *move, struct move_constraint *constraint,
+				    const struct deadline *creation,
+				    const struct deadline *extension,
+				    struct move_failure_detector *detector)
 {
-	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
+	AUTO_CIB_SNAPSHOT struct cib_snapshot now = CIB_SNAPSHOT_INIT;
 
-	if (placement_read(NULL, &now))
+	if (cib_snapshot_read(NULL, &now))
 		return true;
 	if (!constraint_exists(constraint, &now.cib))
 		return !deadline_passed(creation);
-	if (move_started_on_target(move, &now.state))
+	if (move_begun_and_promotions_done(move, &now.state))
 		return move_would_reach_target(move, &now, MOVE_CONSTRAINT_ID, NULL) != 1;
 	if (!deadline_passed(extension))
 		constraint_extend_expiry(constraint);
@@ -193,12 +193,12 @@ static bool constraint_keep_if_needed(const struct move *move, struct move_const
 /* Returns 0 once the constraint is removed, or -errno. */
 static int remove_constraint_after_move(const struct move *move, struct move_constraint *constraint)
 {
-	const struct deadline creation = deadline_in(CONSTRAINT_CREATE_WAIT_MS);
+	const struct deadline creation = deadline_in(PENDING_CREATE_GRACE_MS);
 	const struct deadline extension = deadline_in(CONSTRAINT_EXTENSION_MAX_MS);
 	struct move_failure_detector detector = MOVE_FAILURE_DETECTOR_INIT;
 	int r = -EAGAIN;
 
-	while (constraint_keep_if_needed(move, constraint, &creation, &extension, &detector) &&
+	while (constraint_still_needed(move, constraint, &creation, &extension, &detector) &&
 	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < CONSTRAINT_REMOVE_ATTEMPTS_MAX; attempt++) {
@@ -262,14 +262,14 @@ bool constraint_remover_await(struct constraint_remover *remover, const sigset_t
 	const struct timespec pause = {.tv_nsec = REMOVER_EXIT_POLL_NS};
 	int status = -1;
 
-	constraint_remover_activate(remover);
+	constraint_remover_take_over(remover);
 	while (!waitpid(remover->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void constraint_remover_activate(struct constraint_remover *remover)
+void constraint_remover_take_over(struct constraint_remover *remover)
 {
 	cleanup_close(&remover->socket);
 	remover->socket = -1;

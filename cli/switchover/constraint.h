@@ -67,6 +67,6 @@ bool constraint_remover_await(struct constraint_remover *remover, const sigset_t
 			      const struct deadline *deadline);
 
 /* A remover that has not been cancelled takes over. */
-void constraint_remover_activate(struct constraint_remover *remover);
+void constraint_remover_take_over(struct constraint_remover *remover);
 
-#define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_activate)
+#define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_take_over)

@@ -56,7 +56,7 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 	return state_node_attr(state, node, name);
 }
 
-int placement_read(struct fault *fault, struct placement *ret_placement)
+int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_placement)
 {
 	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	const int r = cib_load(NULL, &deadline, fault, &ret_placement->cib, NULL);
@@ -71,8 +71,8 @@ static void set_cib_promotion_score(struct cib *cib, const char *primitive, cons
 
 	(void)STR_CONCAT(name, "master-", primitive);
 	XML_EACH(state, cib->status, "node_state") {
-		const xmlNode *pair = cib_find_nvpair(cib, xml_child(state, "transient_attributes"),
-						      "instance_attributes", name);
+		const xmlNode *pair = cib_find_own_nvpair(
+			cib, xml_child(state, "transient_attributes"), "instance_attributes", name);
 
 		if (xml_attr_equals(state, "uname", node))
 			xml_set_attr(pair, "value", score);
@@ -83,7 +83,7 @@ static void set_cib_promotion_score(struct cib *cib, const char *primitive, cons
  * Swaps the promotion scores of the old and the new promoted node after a simulated move.
  * crm_simulate runs no agent, so the old node would otherwise keep its higher score.
  */
-static void swap_promotion_scores(const struct cluster_state *before, struct placement *after)
+static void swap_promotion_scores(const struct cluster_state *before, struct cib_snapshot *after)
 {
 	for (size_t i = 0; i < before->resource_count; i++) {
 		const char *id = before->resources[i].id;
@@ -127,9 +127,9 @@ static int print_simulation_cib(const struct cib *cib, const char *added_xml,
 	return 0;
 }
 
-int placement_simulate(const struct placement *from, const char *added_xml,
-		       const char *const omitted_ids[], struct fault *fault,
-		       struct placement *ret_placement)
+int cib_snapshot_simulate(const struct cib_snapshot *from, const char *added_xml,
+			  const char *const omitted_ids[], struct fault *fault,
+			  struct cib_snapshot *ret_placement)
 {
 	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	AUTO_BUF struct buf text = BUF_INIT, result = BUF_INIT;
@@ -159,19 +159,19 @@ int placement_simulate(const struct placement *from, const char *added_xml,
 	return r;
 }
 
-void placement_release(struct placement *placement)
+void cib_snapshot_release(struct cib_snapshot *placement)
 {
 	state_release(&placement->state);
 	cib_release(&placement->cib);
 }
 
-bool move_includes_primitive(const struct move *move, const struct cib_resource *primitive)
+bool move_includes_primitive(const struct move *move, const struct cib_primitive *primitive)
 {
 	return resource_or_ancestor_has_id(primitive->element, move->resource) &&
 	       first_serving_node(&move->before->state, primitive->id);
 }
 
-bool move_has_arrived(const struct move *move, const struct cluster_state *state)
+bool move_reached_target(const struct move *move, const struct cluster_state *state)
 {
 	CIB_EACH_PRIMITIVE(primitive, &move->before->cib)
 		if (move_includes_primitive(move, primitive) &&
@@ -194,8 +194,8 @@ const char *find_stopped_resource(const struct move *move, const struct cluster_
 }
 
 /* Unlike is_serving_on(), this accepts a start or promotion that has not finished. */
-static bool is_assigned_to_target(const struct move *move, const struct cluster_state *state,
-				  const char *id)
+static bool starts_or_runs_on_target(const struct move *move, const struct cluster_state *state,
+				     const char *id)
 {
 	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
 		if (instance->node && !instance->failed && !strcmp(instance->node, move->to) &&
@@ -205,7 +205,7 @@ static bool is_assigned_to_target(const struct move *move, const struct cluster_
 	return false;
 }
 
-bool move_started_on_target(const struct move *move, const struct cluster_state *state)
+bool move_begun_and_promotions_done(const struct move *move, const struct cluster_state *state)
 {
 	bool begun = false;
 
@@ -215,28 +215,28 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 			    serving_instance_count(&move->before->state, primitive->id))
 			return false;
 		begun |= move_includes_primitive(move, primitive) &&
-			 is_assigned_to_target(move, state, primitive->id);
+			 starts_or_runs_on_target(move, state, primitive->id);
 	}
 	return begun;
 }
 
-int move_would_reach_target(const struct move *move, const struct placement *now,
+int move_would_reach_target(const struct move *move, const struct cib_snapshot *now,
 			    const char *without, struct fault *fault)
 {
 	const char *const omitted_ids[] = {without, NULL};
-	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
-	const int r = placement_simulate(now, NULL, omitted_ids, fault, &next);
+	AUTO_CIB_SNAPSHOT struct cib_snapshot next = CIB_SNAPSHOT_INIT;
+	const int r = cib_snapshot_simulate(now, NULL, omitted_ids, fault, &next);
 
 	if (r)
 		return r;
 	CIB_EACH_PRIMITIVE(primitive, &move->before->cib)
 		if (move_includes_primitive(move, primitive) &&
-		    !is_assigned_to_target(move, &next.state, primitive->id))
+		    !starts_or_runs_on_target(move, &next.state, primitive->id))
 			return 0;
 	return 1;
 }
 
-int move_has_failed(const struct move *move, const struct placement *now,
+int move_has_failed(const struct move *move, const struct cib_snapshot *now,
 		    struct move_failure_detector *detector, struct fault *fault)
 {
 	int r;
@@ -268,7 +268,7 @@ static int check_cluster_allows_move(const struct cluster_state *state, struct f
 	return 0;
 }
 
-static int check_primitive_is_movable(struct move *move, const struct cib_resource *primitive,
+static int check_primitive_is_movable(struct move *move, const struct cib_primitive *primitive,
 				      struct fault *fault)
 {
 	const struct cluster_state *state = &move->before->state;
@@ -305,7 +305,7 @@ static int check_primitive_is_movable(struct move *move, const struct cib_resour
  * that one apply their last commits first, which could then overwrite later ones.
  */
 static int refuse_move_between_primaries(const struct move *move,
-					 const struct cib_resource *database, struct fault *fault)
+					 const struct cib_primitive *database, struct fault *fault)
 {
 	const struct cib *cib = &move->before->cib;
 
@@ -316,8 +316,8 @@ static int refuse_move_between_primaries(const struct move *move,
 		const char *id = xml_get_attr(c, "rsc"), *with = xml_get_attr(c, "with-rsc");
 
 		if (id && with && xml_get_attr(c, "with-rsc-role") &&
-		    !strcmp(cib_top_resource_id(cib, id), move->resource) &&
-		    !strcmp(cib_top_resource_id(cib, with), cib_top_resource_id(cib, database->id)))
+		    !strcmp(cib_toplevel_rsc_id(cib, id), move->resource) &&
+		    !strcmp(cib_toplevel_rsc_id(cib, with), cib_toplevel_rsc_id(cib, database->id)))
 			return fault_set(
 				fault, FAULT_ARGS, -EINVAL,
 				"%s has two primaries, and the other may not have applied the latest commits; put this resource's node in standby instead",
@@ -335,7 +335,7 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
 
 	if (!cib_element_is_resource(element))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource");
-	move->resource = cib_top_resource_id(cib, xml_get_attr(element, "id"));
+	move->resource = cib_toplevel_rsc_id(cib, xml_get_attr(element, "id"));
 	if (xml_has_tag(cib_element(cib, move->resource), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
 	r = check_cluster_allows_move(&move->before->state, fault);

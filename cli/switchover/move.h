@@ -12,15 +12,15 @@
 struct move_constraint;
 
 /* A CIB and the state that Pacemaker derives from it. */
-struct placement {
+struct cib_snapshot {
 	struct cib cib;
 	struct cluster_state state;
 };
 
-#define PLACEMENT_INIT ((struct placement){CIB_INIT, CLUSTER_STATE_INIT})
+#define CIB_SNAPSHOT_INIT ((struct cib_snapshot){CIB_INIT, CLUSTER_STATE_INIT})
 
 /* The functions that return an int return 0, or -errno with the fault set. */
-int placement_read(struct fault *fault, struct placement *ret_placement);
+int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_placement);
 
 /*
  * Runs Pacemaker's scheduler on a changed copy of the CIB, and returns the result of the transition. If the
@@ -28,18 +28,17 @@ int placement_read(struct fault *fault, struct placement *ret_placement);
  * arrange. The copy gains the constraint added_xml, unless that is NULL, and lacks the constraints that
  * omitted_ids lists up to its first NULL.
  */
-int placement_simulate(const struct placement *from, const char *added_xml,
-		       const char *const omitted_ids[], struct fault *fault,
-		       struct placement *ret_placement);
+int cib_snapshot_simulate(const struct cib_snapshot *from, const char *added_xml,
+			  const char *const omitted_ids[], struct fault *fault,
+			  struct cib_snapshot *ret_placement);
 
-void placement_release(struct placement *placement);
+void cib_snapshot_release(struct cib_snapshot *placement);
 
-#define AUTO_PLACEMENT CLEANUP(placement_release)
+#define AUTO_CIB_SNAPSHOT CLEANUP(cib_snapshot_release)
 
 /* Returns the node on which the primitive serves, or NULL. If it serves on several, returns the first. */
 const char *first_serving_node(const struct cluster_state *state, const char *primitive);
 
-/* Returns the number of nodes on which the primitive serves. */
 size_t serving_instance_count(const struct cluster_state *state, const char *primitive);
 
 /* Returns whether the primitive serves on the node, with no operation in progress there. */
@@ -50,8 +49,8 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 			       const char *node);
 
 struct move {
-	const struct placement *before; /* the cluster before the move; owns the strings */
-	const char *resource;		/* id of the top-level resource */
+	const struct cib_snapshot *before; /* the cluster before the move; owns the strings */
+	const char *resource;		   /* id of the top-level resource */
 	bool promotable;
 	const char *from, *to; /* nodes; to is NULL until one is chosen */
 	long long timeout_ms, max_lag_ms;
@@ -68,13 +67,13 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
  * Returns whether the primitive is part of the moved resource and was running (if promotable:
  * promoted) before the move.
  */
-bool move_includes_primitive(const struct move *move, const struct cib_resource *primitive);
+bool move_includes_primitive(const struct move *move, const struct cib_primitive *primitive);
 
 /*
  * Returns whether all primitives of the move (see move_includes_primitive()) are running or promoted on the
  * destination.
  */
-bool move_has_arrived(const struct move *move, const struct cluster_state *state);
+bool move_reached_target(const struct move *move, const struct cluster_state *state);
 
 /*
  * Returns a primitive that is running (if promotable: promoted) on fewer nodes than before the
@@ -86,13 +85,13 @@ const char *find_stopped_resource(const struct move *move, const struct cluster_
  * Returns whether the resource has begun to start on the destination, and every promoted role, including its
  * own, has been taken up again. A promotion that is still running does not count, since it changes scores.
  */
-bool move_started_on_target(const struct move *move, const struct cluster_state *state);
+bool move_begun_and_promotions_done(const struct move *move, const struct cluster_state *state);
 
 /*
  * Returns 1 if Pacemaker, without the constraint of that id (may be NULL), would place the resource on the
  * destination; 0 if not; or -errno with the fault set.
  */
-int move_would_reach_target(const struct move *move, const struct placement *now,
+int move_would_reach_target(const struct move *move, const struct cib_snapshot *now,
 			    const char *without, struct fault *fault);
 
 struct move_failure_detector {
@@ -108,7 +107,7 @@ struct move_failure_detector {
  * Call this repeatedly while the move is incomplete. Returns 1 once Pacemaker has kept rejecting the
  * destination despite the constraint, otherwise 0, or -errno with the fault set.
  */
-int move_has_failed(const struct move *move, const struct placement *now,
+int move_has_failed(const struct move *move, const struct cib_snapshot *now,
 		    struct move_failure_detector *detector, struct fault *fault);
 
 /*
@@ -116,7 +115,7 @@ int move_has_failed(const struct move *move, const struct placement *now,
  * in the fault if the node is unsuitable, or another -errno with the fault set.
  */
 int check_switchover_candidate(const struct move *move, struct move_constraint *constraint,
-			       struct fault *fault, struct placement *ret_predicted);
+			       struct fault *fault, struct cib_snapshot *ret_predicted);
 
 /* Returns the other nodes by descending promotion score, followed by NULL. The caller frees the array. */
 const char **candidate_nodes_by_score(const struct move *move);

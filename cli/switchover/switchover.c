@@ -40,7 +40,7 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct move_constraint constraint;
-	struct placement initial, predicted, latest; /* initial precedes the move */
+	struct cib_snapshot initial, predicted, latest; /* initial precedes the move */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
@@ -53,9 +53,9 @@ struct switchover {
 static void switchover_release(struct switchover *s)
 {
 	constraint_free(&s->constraint);
-	placement_release(&s->initial);
-	placement_release(&s->predicted);
-	placement_release(&s->latest);
+	cib_snapshot_release(&s->initial);
+	cib_snapshot_release(&s->predicted);
+	cib_snapshot_release(&s->latest);
 	json_release(&s->json_report);
 }
 
@@ -103,7 +103,7 @@ static void report_plan(struct switchover *s)
 	(void)fflush(stdout);
 }
 
-static const char *instance_role(const struct placement *placement, const char *id,
+static const char *instance_role(const struct cib_snapshot *placement, const char *id,
 				 const char *node)
 {
 	const xmlNode *state = xml_find_child(placement->cib.status, "node_state", "uname", node);
@@ -124,8 +124,8 @@ static const char *instance_role(const struct placement *placement, const char *
 	return "Stopped";
 }
 
-static void report_role_changes(const struct switchover *s, const struct placement *before,
-				const struct placement *now)
+static void report_role_changes(const struct switchover *s, const struct cib_snapshot *before,
+				const struct cib_snapshot *now)
 {
 	const long long elapsed = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 
@@ -153,8 +153,8 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 {
 	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * NS_PER_MS};
 	const int number = sigtimedwait(&s->interrupt_signals, NULL, &pause);
-	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
-	struct placement previous = s->latest;
+	AUTO_CIB_SNAPSHOT struct cib_snapshot now = CIB_SNAPSHOT_INIT;
+	struct cib_snapshot previous = s->latest;
 	int r;
 
 	if (number > 0)
@@ -164,7 +164,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	if (deadline_passed(&s->deadline))
 		return fault_set(&s->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				 "timed out: %s; see quorate status", timeout_reason);
-	r = placement_read(&s->fault, &now);
+	r = cib_snapshot_read(&s->fault, &now);
 	if (r)
 		return r;
 	report_role_changes(s, previous.state.root ? &previous : &s->initial, &now);
@@ -202,7 +202,7 @@ static int await_move_to_target(struct switchover *s)
 
 	while (!r) {
 		r = poll_cluster(s, "the move is not complete");
-		if (r || move_has_arrived(&s->move, &s->latest.state)) {
+		if (r || move_reached_target(&s->move, &s->latest.state)) {
 			s->duration_ms = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 			return r;
 		}
@@ -223,7 +223,7 @@ static int await_stable_placement(struct switchover *s)
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
-		if (!stopped && move_has_arrived(&s->move, &s->latest.state))
+		if (!stopped && move_reached_target(&s->move, &s->latest.state))
 			r = move_would_reach_target(&s->move, &s->latest, MOVE_CONSTRAINT_ID,
 						    &s->fault);
 		if (r)
@@ -354,7 +354,7 @@ static int choose_destination(struct switchover *s)
 				    json_pack("{s:o, s:o}", "node", json_sanitized_string(*node),
 					      "reason", json_sanitized_string(s->fault.reason)),
 				    "Skipping %s: %s\n", *node, s->fault.reason);
-		placement_release(&s->predicted);
+		cib_snapshot_release(&s->predicted);
 	}
 	move->to = NULL;
 	return fault_set(&s->fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
@@ -375,7 +375,7 @@ static void warn_about_long_writes(struct switchover *s)
 		    is_serving_on(&s->predicted.state, id, from) ||
 		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
 			continue;
-		seconds = json_get_number(node_report_by_name(status, from), "longest_write");
+		seconds = json_get_number(node_status_by_name(status, from), "longest_write");
 		if (seconds <= 0)
 			continue;
 		buf_addf(
@@ -387,7 +387,7 @@ static void warn_about_long_writes(struct switchover *s)
 	}
 }
 
-static int switchover_perform(struct switchover *s, const struct command_line *line)
+static int plan_and_move(struct switchover *s, const struct command_line *line)
 {
 	struct move *move = &s->move;
 	int r = move_resolve_resource(move, line->operands[0], &s->fault);
@@ -398,7 +398,7 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	if (r)
 		return r;
 	move->to = command_option_value(line, "to");
-	if (move->to && move_has_arrived(move, &move->before->state)) {
+	if (move->to && move_reached_target(move, &move->before->state)) {
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
@@ -461,7 +461,7 @@ static int switchover_report_result(const struct command_line *line, const struc
 }
 
 /* After memory_exhausted(), the switchover has failed; the remover finishes a move that has begun. */
-static void switchover_on_exit(int status, void *unused)
+static void exit_as_failed_on_oom(int status, void *unused)
 {
 	if (status == CLI_EXIT_CLUSTER_UNREADABLE)
 		_exit(COMMAND_FAILED);
@@ -483,15 +483,15 @@ static int switchover_run(const struct command_line *line)
 	if (command_has_option(line, "json"))
 		s.json_report = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
 					  "steps");
-	r = placement_read(&s.fault, &s.initial);
+	r = cib_snapshot_read(&s.fault, &s.initial);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
 				   s.fault.kind ? s.fault.reason : strerror(-r));
 		return CLI_EXIT_CLUSTER_UNREADABLE;
 	}
 	s.move.before = &s.initial;
-	(void)on_exit(switchover_on_exit, NULL);
-	return switchover_report_result(line, &s, switchover_perform(&s, line));
+	(void)on_exit(exit_as_failed_on_oom, NULL);
+	return switchover_report_result(line, &s, plan_and_move(&s, line));
 }
 
 const struct command switchover_command = {

@@ -137,7 +137,8 @@ static struct fence_agent_error *fence_error_find(struct fence_agent_errors *err
 {
 	for (size_t i = 0; i < ARRAY_SIZE(errors->items); i++)
 		if (!strcmp(errors->items[i].event.error_source.pid, source->pid) &&
-		    !strcmp(errors->items[i].event.error_source.node, source->node))
+		    !strcmp(errors->items[i].event.error_source.executing_node,
+			    source->executing_node))
 			return &errors->items[i];
 	return NULL;
 }
@@ -206,7 +207,7 @@ static bool parse_fence_error_attr(struct fence_agent_errors *errors, const char
 	struct fence_error_source *source = &event->error_source;
 	int start = 0;
 
-	if (!value || sscanf(name, "Setting fencing-error[%127[^]]", source->node) != 1 ||
+	if (!value || sscanf(name, "Setting fencing-error[%127[^]]", source->executing_node) != 1 ||
 	    sscanf(value, " -> v1 %63[^[][%11[0-9]] %127[^:]: %n", source->agent, source->pid,
 		   event->subject, &start) != 3 ||
 	    !start)
@@ -263,7 +264,7 @@ static bool parse_fence_agent_result(struct fence_agent_errors *errors, const ch
  * The fencer logs an agent's standard output after its result, as "DEVICE[7] [ TEXT ]". If the event is the
  * error of that agent and has no text, this stores the text in it and returns true.
  */
-static bool fill_fence_error_text(const char *line, struct event *error)
+static bool parse_fence_agent_stdout(const char *line, struct event *error)
 {
 	char prefix[LOGGED_NAME_MAX + 32];
 	const char *text;
@@ -285,13 +286,13 @@ static bool fill_fence_error_text(const char *line, struct event *error)
  * Reads a line from its host name on. Returns whether it concerns a fence agent. If it also completes an
  * error, the event's kind becomes EVENT_FENCE_DEVICE_ERROR.
  */
-static bool fence_error_parse_line(struct fence_agent_errors *errors, const char *line,
+static bool parse_fence_agent_line(struct fence_agent_errors *errors, const char *line,
 				   struct event *event)
 {
 	struct event found = *event;
 
 	if ((!strstr(line, "pacemaker-fenced") && !strstr(line, "fencing-error")) ||
-	    sscanf(line, "%127s", found.error_source.node) != 1 ||
+	    sscanf(line, "%127s", found.error_source.executing_node) != 1 ||
 	    (!parse_fence_error_attr(errors, line, &found) &&
 	     !parse_fence_agent_stderr(errors, line, &found) &&
 	     !parse_fence_agent_result(errors, line, &found)))
@@ -510,7 +511,7 @@ static void events_append(struct events *events, struct event *event)
 	line_sanitize(event->subject);
 	line_sanitize(event->node_or_reason);
 	line_sanitize(event->error_source.device);
-	line_sanitize(event->error_source.node);
+	line_sanitize(event->error_source.executing_node);
 	line_sanitize(event->error_source.agent);
 	ARRAY_PUSH(events->items, events->count, *event);
 }
@@ -520,7 +521,7 @@ const char *event_fence_device(const struct event *error)
 	return *error->error_source.device ? error->error_source.device : error->error_source.agent;
 }
 
-bool event_lacks_fence_device(const struct event *event)
+bool event_is_no_device_failure(const struct event *event)
 {
 	return event->kind == EVENT_FENCE_FAILED &&
 	       strcasestr(event->node_or_reason, "no fence device");
@@ -530,7 +531,7 @@ bool event_is_same_fence_device(const struct event *one, const struct event *oth
 {
 	const struct fence_error_source *a = &one->error_source, *b = &other->error_source;
 
-	return !strcmp(a->node, b->node) &&
+	return !strcmp(a->executing_node, b->executing_node) &&
 	       (*a->device && *b->device ? !strcmp(a->device, b->device) :
 					   !strcmp(a->agent, b->agent));
 }
@@ -550,9 +551,9 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	if (!events->log_message_count++ ||
 	    event.timestamp.local_time_ms > events->last_timestamp.local_time_ms)
 		events->last_timestamp = event.timestamp;
-	if (events->count && fill_fence_error_text(line, &events->items[events->count - 1]))
+	if (events->count && parse_fence_agent_stdout(line, &events->items[events->count - 1]))
 		return;
-	if (fence_error_parse_line(&events->fence_agent_errors, line, &event)) {
+	if (parse_fence_agent_line(&events->fence_agent_errors, line, &event)) {
 		if (event.kind == EVENT_FENCE_DEVICE_ERROR)
 			events_append(events, &event);
 		return;
@@ -562,7 +563,7 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	    parse_op_request(line, &event) || parse_fail_count(line, &event) ||
 	    parse_local_node_event(line, &event))
 		events_append(events, &event);
-	while (event_lacks_fence_device(&event) &&
+	while (event_is_no_device_failure(&event) &&
 	       pop_untargeted_fence_error(&events->fence_agent_errors, &event, &error))
 		events_append(events, &error);
 }

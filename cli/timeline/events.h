@@ -60,7 +60,7 @@ enum event_kind {
 
 /* The fence agent that reported an error. Unknown members are empty. */
 struct fence_error_source {
-	char device[LOGGED_NAME_MAX], node[LOGGED_NAME_MAX], agent[64], pid[12];
+	char device[LOGGED_NAME_MAX], executing_node[LOGGED_NAME_MAX], agent[64], pid[12];
 };
 
 struct event {
@@ -84,7 +84,7 @@ struct fence_agent_errors {
 const char *event_fence_device(const struct event *error);
 
 /* Returns whether the event is an attempt to fence for which Pacemaker had no device. */
-bool event_lacks_fence_device(const struct event *event);
+bool event_is_no_device_failure(const struct event *event);
 
 /* Returns whether two errors come from the same device on the same node, as far as that is known. */
 bool event_is_same_fence_device(const struct event *one, const struct event *other);

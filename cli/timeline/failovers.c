@@ -24,9 +24,9 @@
 
 enum membership {
 	MEMBERSHIP_MEMBER,
-	MEMBERSHIP_LEAVING, /* the node requested a shutdown */
+	MEMBERSHIP_SHUTTING_DOWN, /* the node requested a shutdown */
 	/* the node left as planned; when Corosync stops later, that is logged as another loss */
-	MEMBERSHIP_LEFT,
+	MEMBERSHIP_SHUT_DOWN,
 	MEMBERSHIP_FAILED,
 };
 
@@ -149,8 +149,8 @@ static long long operation_start_time(const struct failover *failover, const str
 }
 
 /* Returns whether the recovery had ended when the operation with this result began. */
-static bool failover_has_ended(const struct failover *failover, const struct events *events,
-			       const struct event *result)
+static bool op_began_after_recovery(const struct failover *failover, const struct events *events,
+				    const struct event *result)
 {
 	long long began;
 
@@ -163,8 +163,8 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 }
 
 /* Returns whether a resource event or a loss of quorum is part of the response to this failure. */
-static bool failover_includes_event(const struct failover *failover, const struct events *events,
-				    const struct event *event)
+static bool is_recovery_step(const struct failover *failover, const struct events *events,
+			     const struct event *event)
 {
 	const long long pause = event->time_ms - failover->last_step_at_ms;
 
@@ -175,7 +175,7 @@ static bool failover_includes_event(const struct failover *failover, const struc
 		return false;
 	if (event->kind == EVENT_MONITOR_OK)
 		return failover_has_recovered(failover, event->subject);
-	if (!failover_has_ended(failover, events, event))
+	if (!op_began_after_recovery(failover, events, event))
 		return true;
 	return !failover->node_rejoined && pause < LATE_FAILOVER_STEP_WINDOW_MS &&
 	       (!failover->step_count || event->kind == EVENT_PROMOTED ||
@@ -186,7 +186,7 @@ static void failover_start_for_node(struct failover_search *search, struct clust
 				    const struct event *event)
 {
 	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
-	const bool crashed = member->membership == MEMBERSHIP_LEFT &&
+	const bool crashed = member->membership == MEMBERSHIP_SHUT_DOWN &&
 			     event->kind == EVENT_NODE_UNCLEAN;
 	struct failovers *failovers = search->failovers;
 
@@ -209,7 +209,7 @@ static struct failover *member_latest_failover(const struct failover_search *sea
 }
 
 /* A node can rejoin before it is fenced, or before the result of the fencing is logged. */
-static bool event_continues_failover(const struct failover *failover, const struct event *event)
+static bool is_same_node_failure(const struct failover *failover, const struct event *event)
 {
 	const long long pause = event->time_ms - failover->last_step_at_ms;
 
@@ -226,14 +226,14 @@ static void track_node_failure(struct failover_search *search, struct cluster_me
 {
 	struct failover *failover = member_latest_failover(search, member);
 
-	if (event->kind == EVENT_NODE_LOST &&
-	    (member->membership == MEMBERSHIP_LEAVING || member->membership == MEMBERSHIP_LEFT)) {
+	if (event->kind == EVENT_NODE_LOST && (member->membership == MEMBERSHIP_SHUTTING_DOWN ||
+					       member->membership == MEMBERSHIP_SHUT_DOWN)) {
 		search->failovers->planned_shutdown_count += member->membership ==
-							     MEMBERSHIP_LEAVING;
-		member->membership = MEMBERSHIP_LEFT;
+							     MEMBERSHIP_SHUTTING_DOWN;
+		member->membership = MEMBERSHIP_SHUT_DOWN;
 		return;
 	}
-	if (!failover || !event_continues_failover(failover, event))
+	if (!failover || !is_same_node_failure(failover, event))
 		failover_start_for_node(search, member, event);
 	failover = &search->failovers->items[member->failover_index];
 	if (event->kind == EVENT_NODE_LOST) {
@@ -257,19 +257,19 @@ static void track_node_membership(struct failover_search *search, const char *na
 	if (event->kind == EVENT_SHUTDOWN_REQUESTED) {
 		if (member->membership == MEMBERSHIP_MEMBER ||
 		    (failover && failover->node_rejoined))
-			member->membership = MEMBERSHIP_LEAVING;
+			member->membership = MEMBERSHIP_SHUTTING_DOWN;
 	} else if (event->kind != EVENT_NODE_JOINED && event->kind != EVENT_STARTED) {
 		track_node_failure(search, member, event);
 	} else if (failover && failover->node_lost) {
 		failover->node_rejoined = true;
 		failover->awaits_fencing &= event->kind == EVENT_NODE_JOINED;
-	} else if (member->membership == MEMBERSHIP_LEFT) {
+	} else if (member->membership == MEMBERSHIP_SHUT_DOWN) {
 		member->membership = MEMBERSHIP_MEMBER;
 	}
 }
 
 /* Returns the failover with the most recent activity, or NULL. */
-static struct failover *current_failover(const struct failover_search *search)
+static struct failover *last_active_failover(const struct failover_search *search)
 {
 	const size_t count = search->failovers->count;
 	struct failover *current = count ? &search->failovers->items[count - 1] : NULL;
@@ -289,7 +289,7 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 
 	for (size_t i = 0; i < events->count; i++) {
 		const struct event *event = &events->items[i];
-		struct failover *current = current_failover(&search);
+		struct failover *current = last_active_failover(&search);
 
 		if (event->kind <= EVENT_NODE_JOINED && event->kind != EVENT_NO_QUORUM)
 			track_node_membership(&search, event->subject, event);
@@ -297,7 +297,7 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 			 (event->kind >= EVENT_TRANSITION || event->kind == EVENT_MONITOR_FAILED ||
 			  event->kind == EVENT_OP_REQUESTED))
 			failover_track_recovery(current, event);
-		else if (current && failover_includes_event(current, events, event))
+		else if (current && is_recovery_step(current, events, event))
 			failover_add_step(current, event);
 		if (event->kind == EVENT_STARTED)
 			track_node_membership(&search, event->node_or_reason, event);

@@ -17,7 +17,6 @@
 #define CHART_BARS_X 320
 #define CHART_BARS_WIDTH 380
 
-/* How each kind of step is presented. */
 static const struct failover_step_format {
 	const char *json_event_name, *json_subject_key, *json_detail_key;
 	const char *text_after_subject; /* and before the detail */
@@ -43,7 +42,7 @@ void describe_failover_step(const struct event *step, struct buf *text)
 
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
 		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
-			 step->error_source.node, step->subject, step->node_or_reason);
+			 step->error_source.executing_node, step->subject, step->node_or_reason);
 	else
 		buf_addf(text, "%s%s%s", step->subject,
 			 failover_step_formats[step->kind].text_after_subject,
@@ -62,7 +61,7 @@ static json_t *step_to_json(const struct event *step, long long start)
 			 json_sanitized_string(step->node_or_reason));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
 		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
-		json_put(json, "by", json_sanitized_string(step->error_source.node));
+		json_put(json, "by", json_sanitized_string(step->error_source.executing_node));
 	}
 	return json;
 }

@@ -300,7 +300,7 @@ static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 }
 
 /* Returns true, because the cause applies. */
-static bool report_blocking_option(const struct diagnosis *diagnosis, const char *effect,
+static bool report_blocking_nvpair(const struct diagnosis *diagnosis, const char *effect,
 				   const xmlNode *pair)
 {
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->rsc_id, effect,
@@ -318,9 +318,9 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 	const char *role = xml_attr_or_empty(pair, "value");
 
 	if (!strcasecmp(role, "Stopped"))
-		return report_blocking_option(diagnosis, "is disabled", pair);
+		return report_blocking_nvpair(diagnosis, "is disabled", pair);
 	return diagnosis->is_about_promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
-	       report_blocking_option(diagnosis, "cannot be promoted", pair);
+	       report_blocking_nvpair(diagnosis, "cannot be promoted", pair);
 }
 
 static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
@@ -330,11 +330,11 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->managed)
 			return false;
-	return pair && report_blocking_option(diagnosis, "is unmanaged", pair);
+	return pair && report_blocking_nvpair(diagnosis, "is unmanaged", pair);
 }
 
 static const struct direct_cause {
-	const char *rule_name;
+	const char *finding_rule;
 	bool (*diagnose)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
 	{"fencing-pending", diagnose_on_unclean_node},
@@ -358,7 +358,7 @@ static const struct direct_cause {
 static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(direct_causes); i++) {
-		diagnosis->findings->current_rule = direct_causes[i].rule_name;
+		diagnosis->findings->current_rule = direct_causes[i].finding_rule;
 		if (direct_causes[i].diagnose(diagnosis))
 			return true;
 	}
@@ -374,8 +374,9 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 /* An inactive resource that the search has reached. */
 struct queued_dependency {
 	const struct resource_state *resource;
-	const struct resource_state *first_hop_resource; /* the one that leads to it */
-	const struct dependency *first_hop_link; /* to that one; NULL within a bundle's replica */
+	const struct resource_state *direct_prerequisite; /* the one that leads to it */
+	const struct dependency
+		*direct_dependency; /* to that one; NULL within a bundle's replica */
 };
 
 struct dependency_search {
@@ -385,11 +386,11 @@ struct dependency_search {
 	bool *is_queued; /* by resource */
 };
 
-static const struct dependency_status *examine_dependency(const struct cluster_snapshot *snapshot,
-							  const struct resource_state *resource)
+static const struct prerequisite_status *get_prerequisite_status(
+	const struct cluster_snapshot *snapshot, const struct resource_state *resource)
 {
-	struct dependency_status *result =
-		&snapshot->dependency_cache[resource - snapshot->state.resources];
+	struct prerequisite_status *result =
+		&snapshot->prerequisite_cache[resource - snapshot->state.resources];
 	AUTO_FINDINGS struct findings scratch = FINDINGS_INIT;
 	const struct diagnosis diagnosis = diagnosis_prepare(snapshot, resource, &scratch);
 
@@ -409,21 +410,22 @@ static const struct dependency_status *examine_dependency(const struct cluster_s
  * Queues a dependency that is not in the required role and is not about to be. Returns true for
  * such a dependency, even if it was queued before.
  */
-static bool queue_dependency(struct dependency_search *search, const struct queued_dependency *from,
-			     const char *id, const struct dependency *link)
+static bool queue_if_inactive(struct dependency_search *search,
+			      const struct queued_dependency *from, const char *id,
+			      const struct dependency *link)
 {
 	const struct resource_state *resource = state_find_resource(&search->snapshot->state, id);
-	const struct dependency_status *result =
-		resource ? examine_dependency(search->snapshot, resource) : NULL;
+	const struct prerequisite_status *result =
+		resource ? get_prerequisite_status(search->snapshot, resource) : NULL;
 	struct queued_dependency step = *from;
 
 	if (!result || (link && link->prerequisite_promoted && resource->promotable ?
 				result->will_be_promoted :
 				result->will_run))
 		return false;
-	if (!from->first_hop_resource)
-		step = (struct queued_dependency){.first_hop_resource = resource,
-						  .first_hop_link = link};
+	if (!from->direct_prerequisite)
+		step = (struct queued_dependency){.direct_prerequisite = resource,
+						  .direct_dependency = link};
 	step.resource = resource;
 	if (!search->is_queued[resource - search->snapshot->state.resources])
 		search->queue[search->queue_length++] = step;
@@ -444,8 +446,8 @@ static int bundle_start_order(const struct cib *cib, const xmlNode *instance)
 }
 
 /* Queues the inactive dependencies of a resource. Returns whether it has any. */
-static bool queue_dependencies(struct dependency_search *search,
-			       const struct queued_dependency *from)
+static bool queue_inactive_dependencies(struct dependency_search *search,
+					const struct queued_dependency *from)
 {
 	const struct cluster_snapshot *snapshot = search->snapshot;
 	const struct diagnosis diagnosis = diagnosis_prepare(snapshot, from->resource, NULL);
@@ -456,8 +458,8 @@ static bool queue_dependencies(struct dependency_search *search,
 
 	XML_EACH(part, in_replica && !diagnosis.is_about_promotion ? own->parent : NULL, "resource")
 		if (bundle_start_order(cib, part) < bundle_start_order(cib, own))
-			waits |=
-				queue_dependency(search, from, xml_attr_or_empty(part, "id"), NULL);
+			waits |= queue_if_inactive(search, from, xml_attr_or_empty(part, "id"),
+						   NULL);
 	for (const xmlNode *up = diagnosis.rsc_element; cib_element_is_resource(up);
 	     up = up->parent) {
 		const struct dependency *link = NULL;
@@ -471,7 +473,7 @@ static bool queue_dependencies(struct dependency_search *search,
 				continue;
 			for (const xmlNode *node = top; node; node = xml_next_in_tree(top, node))
 				if (xml_has_tag(node, "primitive"))
-					waits |= queue_dependency(
+					waits |= queue_if_inactive(
 						search, from, xml_attr_or_empty(node, "id"), link);
 		}
 	}
@@ -481,7 +483,7 @@ static bool queue_dependencies(struct dependency_search *search,
 static void report_blocking_dependency(const struct diagnosis *diagnosis,
 				       const struct queued_dependency *root)
 {
-	const struct dependency *link = root->first_hop_link;
+	const struct dependency *link = root->direct_dependency;
 	const xmlNode *source = link ? link->constraint_or_group : NULL;
 	const bool colocation = xml_has_tag(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
@@ -497,12 +499,12 @@ static void report_blocking_dependency(const struct diagnosis *diagnosis,
 	else
 		findings_append_text(findings, "constraint %s %s", xml_attr_or_empty(source, "id"),
 				     colocation ? "colocates it with" : "orders it after");
-	findings_append_text(findings, " %s, which is not %s", root->first_hop_resource->id,
-			     root->first_hop_resource->running ? "promoted" : "running");
-	if (root->resource != root->first_hop_resource)
+	findings_append_text(findings, " %s, which is not %s", root->direct_prerequisite->id,
+			     root->direct_prerequisite->running ? "promoted" : "running");
+	if (root->resource != root->direct_prerequisite)
 		findings_append_text(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
-	    examine_dependency(diagnosis->snapshot, root->resource)->will_run)
+	    get_prerequisite_status(diagnosis->snapshot, root->resource)->will_run)
 		findings_append_text(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
@@ -518,11 +520,11 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	if (deadline_passed(diagnosis->snapshot->deadline))
 		return false;
 	is_queued[diagnosis->resource - state->resources] = true;
-	(void)queue_dependencies(
+	(void)queue_inactive_dependencies(
 		&search, &(const struct queued_dependency){.resource = diagnosis->resource});
 	for (size_t i = 0; i < search.queue_length; i++) {
-		if (!examine_dependency(search.snapshot, queue[i].resource)->has_own_cause &&
-		    queue_dependencies(&search, &queue[i]))
+		if (!get_prerequisite_status(search.snapshot, queue[i].resource)->has_own_cause &&
+		    queue_inactive_dependencies(&search, &queue[i]))
 			continue;
 		report_blocking_dependency(diagnosis, &queue[i]);
 		return true;

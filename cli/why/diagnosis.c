@@ -26,18 +26,18 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 	}
 	if (r)
 		return r;
-	snapshot->dependency_cache =
-		xcalloc(state->resource_count + 1, sizeof(*snapshot->dependency_cache));
+	snapshot->prerequisite_cache =
+		xcalloc(state->resource_count + 1, sizeof(*snapshot->prerequisite_cache));
 	snapshot->schedule_without_utilization =
 		xcalloc(1, sizeof(*snapshot->schedule_without_utilization));
 	dependencies_read(cib, &snapshot->dependencies);
-	xml_index_build(state_section(state, "bans"), "ban", "resource", &snapshot->bans);
-	xml_index_build(state_section(state, "node_history"), "resource_history", "id",
-			&snapshot->fail_counts);
-	xml_index_build(cib->status, "lrm_resource", "id", &snapshot->op_histories);
+	xml_resource_index_build(state_section(state, "bans"), "ban", "resource", &snapshot->bans);
+	xml_resource_index_build(state_section(state, "node_history"), "resource_history", "id",
+				 &snapshot->fail_counts);
+	xml_resource_index_build(cib->status, "lrm_resource", "id", &snapshot->op_histories);
 	/* crm_mon does not mark a bundle as promotable, and state_from_saved_cib() marks nothing. */
 	for (size_t i = 0; i < state->resource_count; i++) {
-		const struct cib_resource *primitive =
+		const struct cib_primitive *primitive =
 			cib_find_primitive(cib, state->resources[i].id);
 
 		if (primitive && (!tools || xml_has_tag(primitive->element->parent, "bundle")))
@@ -51,13 +51,13 @@ void cluster_snapshot_release(struct cluster_snapshot *snapshot)
 	state_release(&snapshot->state);
 	schedule_release(&snapshot->schedule);
 	dependencies_release(&snapshot->dependencies);
-	xml_index_release(&snapshot->bans);
-	xml_index_release(&snapshot->fail_counts);
-	xml_index_release(&snapshot->op_histories);
+	xml_resource_index_release(&snapshot->bans);
+	xml_resource_index_release(&snapshot->fail_counts);
+	xml_resource_index_release(&snapshot->op_histories);
 	if (snapshot->schedule_without_utilization)
 		schedule_release(snapshot->schedule_without_utilization);
 	free(snapshot->schedule_without_utilization);
-	free(snapshot->dependency_cache);
+	free(snapshot->prerequisite_cache);
 }
 
 /*
@@ -80,7 +80,7 @@ void blocking_settings_add(struct blocking_settings *settings, const xmlNode *el
 struct diagnosis diagnosis_prepare(const struct cluster_snapshot *snapshot,
 				   const struct resource_state *resource, struct findings *findings)
 {
-	const struct cib_resource *primitive = cib_find_primitive(snapshot->cib, resource->id);
+	const struct cib_primitive *primitive = cib_find_primitive(snapshot->cib, resource->id);
 	const xmlNode *bundle = xml_find_self_or_ancestor(resource->instances->element, "bundle");
 
 	return (struct diagnosis){
@@ -141,6 +141,6 @@ bool suggest_status_command(const struct diagnosis *diagnosis)
 
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource)
 {
-	fixes_add(fixes, FIX_CLEANUP_FAILURE,
+	fixes_add(fixes, FIX_CLEAR_FAILURE,
 		  "crm_resource --%s --resource %s   # after fixing the cause", option, resource);
 }

@@ -20,11 +20,11 @@ struct cluster_snapshot {
 	struct cluster_state state;
 	struct scheduler_result schedule;
 	struct dependencies dependencies;
-	struct xml_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
-	struct xml_index op_histories;	    /* the CIB's <lrm_resource> */
-	const struct deadline *deadline;    /* for further simulations */
+	struct xml_resource_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
+	struct xml_resource_index op_histories;	     /* the CIB's <lrm_resource> */
+	const struct deadline *deadline;	     /* for further simulations */
 	struct scheduler_result *schedule_without_utilization; /* the last such simulation; owned */
-	struct dependency_status *dependency_cache;	       /* by resource of the state; owned */
+	struct prerequisite_status *prerequisite_cache;	       /* by resource of the state; owned */
 	const json_t *fencing_failures; /* see fencing/fencing.h; NULL for a saved CIB */
 };
 
@@ -50,7 +50,7 @@ void blocking_settings_add(struct blocking_settings *settings, const xmlNode *el
 
 /* One reason why a resource is inactive, or why a node is excluded. */
 struct inactive_reason {
-	const char *rule_name; /* for a node: NULL, or a more specific rule than no-node */
+	const char *finding_rule; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
 	const char *excluded_node;
@@ -60,7 +60,7 @@ struct inactive_reason {
 void inactive_reason_release(struct inactive_reason *reason);
 
 /* What the search through dependencies has learned about a resource. */
-struct dependency_status {
+struct prerequisite_status {
 	bool is_cached;
 	/* whether the resource is, or is about to be, started or promoted */
 	bool will_run, will_be_promoted;
@@ -139,7 +139,7 @@ void append_excluded_nodes(const struct diagnosis *diagnosis);
 
 /*
  * find_hard_probe_failure() returns the probe in an <lrm_resource> that reported "not installed" or
- * "invalid parameter", or NULL. describe_probe_failure() returns that probe's reason, for which it may use the empty buffer.
+ * "invalid parameter", or NULL. probe_failure_reason() returns that probe's reason, for which it may use the empty buffer.
  */
 const xmlNode *find_hard_probe_failure(const xmlNode *history);
-const char *describe_probe_failure(const xmlNode *probe, struct buf *reason);
+const char *probe_failure_reason(const xmlNode *probe, struct buf *reason);

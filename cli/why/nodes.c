@@ -16,8 +16,8 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 		return false;
 	if (xml_attr_is_true(node, "standby_onfail")) {
 		buf_adds(&exclusion->text, "in standby after a failure (on-fail=standby)");
-		fixes_add(&exclusion->fixes, FIX_CLEANUP_FAILURE,
-			  "crm_resource --cleanup --node %s", name);
+		fixes_add(&exclusion->fixes, FIX_CLEAR_FAILURE, "crm_resource --cleanup --node %s",
+			  name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->text, "in %s", status);
 		exclusion->blocking_setting =
@@ -66,7 +66,8 @@ static bool excluded_by_ban_of_resource(const struct diagnosis *diagnosis, const
 {
 	const xmlNode *ban;
 
-	for (size_t at = 0; (ban = xml_index_next(&diagnosis->snapshot->bans, resource, &at));) {
+	for (size_t at = 0;
+	     (ban = xml_resource_index_next(&diagnosis->snapshot->bans, resource, &at));) {
 		if (!xml_attr_equals(ban, "node", exclusion->excluded_node) ||
 		    (xml_attr_is_true(ban, "promoted-only") && !diagnosis->is_about_promotion))
 			continue;
@@ -94,10 +95,11 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_r
 
 static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
 {
-	const struct xml_index *fail_counts = &diagnosis->snapshot->fail_counts;
+	const struct xml_resource_index *fail_counts = &diagnosis->snapshot->fail_counts;
 	const xmlNode *history;
 
-	for (size_t at = 0; (history = xml_index_next(fail_counts, diagnosis->rsc_id, &at));)
+	for (size_t at = 0;
+	     (history = xml_resource_index_next(fail_counts, diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(history->parent, "name", node))
 			break;
 	return history;
@@ -117,7 +119,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
-	exclusion->rule_name = hard || count == CIB_INFINITY ? "failed" : "migration-threshold";
+	exclusion->finding_rule = hard || count == CIB_INFINITY ? "failed" : "migration-threshold";
 	if (!hard && count < CIB_INFINITY)
 		buf_addf(&exclusion->text, "fail count %ld reached migration-threshold %ld", count,
 			 threshold);
@@ -148,7 +150,7 @@ const xmlNode *find_hard_probe_failure(const xmlNode *history)
 	return NULL;
 }
 
-const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
+const char *probe_failure_reason(const xmlNode *probe, struct buf *reason)
 {
 	if (*xml_attr_or_empty(probe, "exit-reason"))
 		return unescape_xml_entities(xml_get_attr(probe, "exit-reason"), reason);
@@ -160,19 +162,19 @@ const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
 				     struct inactive_reason *exclusion)
 {
-	const struct xml_index *histories = &diagnosis->snapshot->op_histories;
+	const struct xml_resource_index *histories = &diagnosis->snapshot->op_histories;
 	const char *id = diagnosis->rsc_id, *node = exclusion->excluded_node;
 	const xmlNode *probe = NULL, *history;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t at = 0; !probe && (history = xml_index_next(histories, id, &at));)
+	for (size_t at = 0; !probe && (history = xml_resource_index_next(histories, id, &at));)
 		if (xml_attr_equals(xml_find_self_or_ancestor(history, "node_state"), "uname",
 				    node))
 			probe = find_hard_probe_failure(history);
 	if (!probe || schedule_node_score(diagnosis->schedule, id, node) >= 0)
 		return false;
-	exclusion->rule_name = "failed";
-	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
+	exclusion->finding_rule = "failed";
+	buf_addf(&exclusion->text, "probe failed (%s)", probe_failure_reason(probe, &reason));
 	fixes_add_cleanup(&exclusion->fixes, "refresh", id);
 	return true;
 }
@@ -216,7 +218,7 @@ static bool collect_node_exclusions(const struct diagnosis *diagnosis, struct in
 		    !excluded_by_failure(diagnosis, &reason) &&
 		    !excluded_by_failed_probe(diagnosis, &reason))
 			continue;
-		all->rule_name = reason.rule_name ?: all->rule_name;
+		all->finding_rule = reason.finding_rule ?: all->finding_rule;
 		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.excluded_node,
 			 reason.text.data);
 		blocking_settings_add(settings, reason.blocking_setting);
@@ -246,14 +248,15 @@ static bool explain_missing_instance(const struct diagnosis *diagnosis, const xm
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->node && !strcmp(instance->node, exclusion->excluded_node))
 			return false;
-	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at));)
+	for (size_t at = 0;
+	     (action = xml_resource_index_next(&schedule->actions, diagnosis->rsc_id, &at));)
 		if (!strcmp(schedule_action_node(action), exclusion->excluded_node) &&
 		    !xml_attr_is_true(action, "blocked")) {
 			buf_adds(&exclusion->text, "it is scheduled to start");
 			return true;
 		}
 	if (xml_attr_is_true(node, "standby_onfail"))
-		exclusion->rule_name = "failed";
+		exclusion->finding_rule = "failed";
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
 	       excluded_by_failed_probe(diagnosis, exclusion) ||
@@ -283,8 +286,8 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		buf_addf(&text, " %s: %s", reason.excluded_node, reason.text.data);
 		if (strstr(reported, text.data))
 			continue;
-		if (reason.rule_name) {
-			diagnosis->findings->current_rule = reason.rule_name;
+		if (reason.finding_rule) {
+			diagnosis->findings->current_rule = reason.finding_rule;
 			findings_add(diagnosis->findings, "%s is stopped on%s", id, text.data);
 			fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		} else if (diagnosis->resource->running) {
@@ -301,14 +304,14 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 {
 	CLEANUP(inactive_reason_release)
-	struct inactive_reason all = {.rule_name = "no-node", .text = BUF_INIT};
+	struct inactive_reason all = {.finding_rule = "no-node", .text = BUF_INIT};
 	struct blocking_settings settings = {.count = 0};
 
 	if (!xml_child(state_section(diagnosis->state, "nodes"), "node"))
 		buf_adds(&all.text, " The cluster has no nodes");
 	else if (!collect_node_exclusions(diagnosis, &all, &settings))
 		return false;
-	diagnosis->findings->current_rule = all.rule_name;
+	diagnosis->findings->current_rule = all.finding_rule;
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->rsc_id,
 		     diagnosis->start_or_promote_verb, all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
@@ -346,8 +349,8 @@ static bool is_promotion_score(const struct diagnosis *diagnosis, const xmlNode 
 	const char *id = skip_prefix(xml_attr_or_empty(attribute, "name"), "master-");
 	const struct resource_state *owner = id ? state_find_resource(diagnosis->state, id) : NULL;
 
-	return owner && !strcmp(cib_top_resource_id(cib, owner->id),
-				cib_top_resource_id(cib, diagnosis->rsc_id));
+	return owner && !strcmp(cib_toplevel_rsc_id(cib, owner->id),
+				cib_toplevel_rsc_id(cib, diagnosis->rsc_id));
 }
 
 /* Appends each node's latest failure, which is often the reason for a withdrawn score. */

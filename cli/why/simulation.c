@@ -34,13 +34,13 @@ static bool is_top_level_cib_object(const xmlNode *element)
  * Returns the disjoint set of the top-level resource, constraint or tag that contains the element.
  * All other elements, and NULL, belong to the set that is always in scope.
  */
-static size_t scope_find_root(const struct simulation_scope *scope, const xmlNode *element)
+static size_t scope_find_set(const struct simulation_scope *scope, const xmlNode *element)
 {
 	size_t set;
 
 	while (element && !is_top_level_cib_object(element))
 		element = element->parent;
-	set = cib_element_index(scope->cib, xml_get_attr(element, "id"));
+	set = cib_element_position(scope->cib, xml_get_attr(element, "id"));
 	while (scope->union_find[set] != set) {
 		scope->union_find[set] = scope->union_find[scope->union_find[set]];
 		set = scope->union_find[set];
@@ -48,12 +48,12 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 	return set;
 }
 
-static void scope_union(const struct simulation_scope *scope, const xmlNode *element,
-			const xmlNode *other)
+static void scope_merge_sets(const struct simulation_scope *scope, const xmlNode *element,
+			     const xmlNode *other)
 {
-	const size_t set = scope_find_root(scope, element);
+	const size_t set = scope_find_set(scope, element);
 
-	scope->union_find[set] = scope_find_root(scope, other);
+	scope->union_find[set] = scope_find_set(scope, other);
 }
 
 static bool is_always_in_scope(const xmlNode *element)
@@ -68,24 +68,26 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 {
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
-	const struct simulation_scope scope = {cib, xcalloc(cib->element_count + 1,
+	const struct simulation_scope scope = {cib, xcalloc(cib->id_element_count + 1,
 							    sizeof(*scope.union_find))};
 
-	for (size_t i = 0; i <= cib->element_count; i++)
+	for (size_t i = 0; i <= cib->id_element_count; i++)
 		scope.union_find[i] = i;
-	scope_union(&scope, resource, NULL);
+	scope_merge_sets(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
 			if (xml_get_attr(element, references[i]))
-				scope_union(&scope, element,
-					    cib_element(cib, xml_get_attr(element, references[i])));
+				scope_merge_sets(&scope, element,
+						 cib_element(cib,
+							     xml_get_attr(element, references[i])));
 		if (xml_has_tag(element, "resource_ref") || xml_has_tag(element, "obj_ref"))
-			scope_union(&scope, element, cib_element(cib, xml_get_attr(element, "id")));
+			scope_merge_sets(&scope, element,
+					 cib_element(cib, xml_get_attr(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
-			scope_union(&scope, element,
-				    cib_element(cib, xml_get_attr(element, "value")));
+			scope_merge_sets(&scope, element,
+					 cib_element(cib, xml_get_attr(element, "value")));
 		else if (is_always_in_scope(element))
-			scope_union(&scope, element, NULL);
+			scope_merge_sets(&scope, element, NULL);
 	}
 	return scope;
 }
@@ -112,7 +114,7 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	} else if (!is_top_level_cib_object(element)) {
 		return false;
 	}
-	return scope_find_root(scope, element) != scope_find_root(scope, NULL);
+	return scope_find_set(scope, element) != scope_find_set(scope, NULL);
 }
 
 /* A resource that needs capacity competes with all others, whether or not constraints connect them. */
@@ -121,7 +123,7 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
 	XML_EACH(resource, cib_section(scope->cib, "resources"), NULL)
 		XML_EACH_IN_TREE(element, scope_excludes(scope, resource) ? NULL : resource)
 			if (xml_has_tag(element, "utilization"))
-				return cib_nondefault_placement_nvpair(scope->cib) != NULL;
+				return cib_utilization_strategy_nvpair(scope->cib) != NULL;
 	return false;
 }
 
@@ -175,16 +177,16 @@ static int rank_nvpair_as_blocker(const xmlNode *pair)
 	const enum fix_kind kind = fix_kind_of_deletion(pair);
 
 	if (starts_with(name, "fail-count-"))
-		return FIX_CLEANUP_FAILURE;
+		return FIX_CLEAR_FAILURE;
 	if (word_is_in(name, "placement-strategy symmetric-cluster node-health-strategy"))
 		return FIX_OTHER;
-	return kind == FIX_RETURN_TO_SERVICE   ? FIX_RETURN_TO_SERVICE :
-	       kind == FIX_LIFT_INSTANCE_LIMIT ? BLOCKER_RANK_INSTANCE_LIMIT :
-						 BLOCKER_RANK_NONE;
+	return kind == FIX_RETURN_TO_SERVICE	? FIX_RETURN_TO_SERVICE :
+	       kind == FIX_RELAX_INSTANCE_LIMIT ? BLOCKER_RANK_INSTANCE_LIMIT :
+						  BLOCKER_RANK_NONE;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
-static bool history_records_failure(const struct blocker_search *search, const xmlNode *history)
+static bool has_unrecovered_failure(const struct blocker_search *search, const xmlNode *history)
 {
 	const struct cluster_state *state = search->diagnosis->state;
 	const char *node = xml_get_attr(xml_find_self_or_ancestor(history, "node_state"), "uname");
@@ -207,8 +209,8 @@ static int rank_suspected_blocker(const struct blocker_search *search, const xml
 	if (xml_has_tag(element->parent, "constraints"))
 		return constraint_names_resource(search, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
 								    BLOCKER_RANK_OTHER_CONSTRAINT;
-	if (xml_has_tag(element, "lrm_resource") && history_records_failure(search, element))
-		return FIX_CLEANUP_FAILURE;
+	if (xml_has_tag(element, "lrm_resource") && has_unrecovered_failure(search, element))
+		return FIX_CLEAR_FAILURE;
 	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) : BLOCKER_RANK_NONE;
 }
 
@@ -274,8 +276,8 @@ void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 	scope_release(&search.scope);
 }
 
-static bool simulation_succeeded(const struct blocker_search *search,
-				 const struct scheduler_result *schedule)
+static bool schedule_activates_resource(const struct blocker_search *search,
+					const struct scheduler_result *schedule)
 {
 	const struct diagnosis *diagnosis = search->diagnosis;
 
@@ -296,7 +298,7 @@ static bool simulate_without_suspects(struct blocker_search *search, size_t omit
 	search->omitted_suspect_count = omitted;
 	xml_print(snapshot->cib->root, simulation_omits_element, search, &text);
 	return !schedule_simulate(&text, snapshot->deadline, NULL, schedule) &&
-	       simulation_succeeded(search, schedule);
+	       schedule_activates_resource(search, schedule);
 }
 
 static bool activates_without_suspects(struct blocker_search *search, size_t omitted)
@@ -309,14 +311,14 @@ static bool activates_without_suspects(struct blocker_search *search, size_t omi
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
 static bool is_blocked_by_utilization(struct blocker_search *search)
 {
-	const xmlNode *strategy = cib_nondefault_placement_nvpair(search->diagnosis->cib);
+	const xmlNode *strategy = cib_utilization_strategy_nvpair(search->diagnosis->cib);
 	struct scheduler_result *last_schedule =
 		search->diagnosis->snapshot->schedule_without_utilization;
 
 	if (!strategy)
 		return false;
 	search->blockers = (struct blocking_settings){{strategy}, 1};
-	if (simulation_succeeded(search, last_schedule))
+	if (schedule_activates_resource(search, last_schedule))
 		return true;
 	schedule_release(last_schedule);
 	if (simulate_without_suspects(search, 0, last_schedule))
@@ -407,7 +409,7 @@ static void describe_blocking_constraint(const struct diagnosis *diagnosis,
 		    (!best || resource_or_ancestor_has_id(diagnosis->rsc_element,
 							  links->items[i].dependent)))
 			best = &links->items[i];
-	to->rule_name = order ? "order" : "colocation";
+	to->finding_rule = order ? "order" : "colocation";
 	buf_addf(&to->text, "%s constraint %s", order ? "ordering" : "colocation",
 		 xml_attr_or_empty(constraint, "id"));
 	if (best)
@@ -417,7 +419,7 @@ static void describe_blocking_constraint(const struct diagnosis *diagnosis,
 					   "with",
 			 best->prerequisite);
 	if (order && schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id)) {
-		to->rule_name = "ordering-loop";
+		to->finding_rule = "ordering-loop";
 		buf_adds(&to->text, " is part of an ordering loop");
 	} else {
 		buf_adds(&to->text, " cannot be satisfied");
@@ -439,13 +441,13 @@ static void describe_blocking_failure(const struct diagnosis *diagnosis, const x
 
 	buf_add(&id, name, strcspn(name, ":#"));
 	failure = state_last_failure(diagnosis->state, id.data, node);
-	to->rule_name = "failed";
+	to->finding_rule = "failed";
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
 		buf_addf(&to->text, " (%s: %s)", xml_attr_or(failure, "task", "operation"),
 			 state_failure_reason(failure));
 	else if (probe)
-		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
+		buf_addf(&to->text, " (probe: %s)", probe_failure_reason(probe, &reason));
 	fixes_add_cleanup(&to->fixes, probe ? "refresh" : "cleanup", id.data);
 }
 
@@ -458,12 +460,12 @@ static void describe_blocking_option(const struct diagnosis *diagnosis, const xm
 		xml_attr_or(xml_find_self_or_ancestor(pair, "node"), "uname",
 			    xml_get_attr(xml_find_self_or_ancestor(pair, "node_state"), "uname"));
 
-	to->rule_name = "no-node";
+	to->finding_rule = "no-node";
 	if (node) {
 		buf_addf(&to->text, "%s is in %s", node, name);
 		fixes_add_deletion(&to->fixes, pair);
 	} else if (!strcmp(name, "placement-strategy")) {
-		to->rule_name = "utilization";
+		to->finding_rule = "utilization";
 		buf_addf(&to->text,
 			 "no eligible node has enough free capacity (placement-strategy is %s)",
 			 value);
@@ -477,7 +479,7 @@ static void describe_blocking_option(const struct diagnosis *diagnosis, const xm
 			  diagnosis->findings->use_crmsh ?
 				  "crm configure location NAME %s 0: NODE" :
 				  "pcs constraint location %s prefers NODE=0",
-			  cib_top_resource_id(diagnosis->cib,
+			  cib_toplevel_rsc_id(diagnosis->cib,
 					      xml_attr_or_empty(diagnosis->rsc_element, "id")));
 	} else if (!strcmp(name, "node-health-strategy")) {
 		buf_addf(&to->text, "the eligible nodes are unhealthy (node-health-strategy is %s)",
@@ -485,7 +487,7 @@ static void describe_blocking_option(const struct diagnosis *diagnosis, const xm
 		fixes_add(&to->fixes, FIX_OTHER,
 			  "cibadmin --query --xpath '//nvpair[starts-with(@name, \"#health\")]'");
 	} else {
-		to->rule_name = "option";
+		to->finding_rule = "option";
 		buf_addf(&to->text, "%s is %s in %s", name, value, cib_nvpair_owner_id(pair));
 		fixes_add_deletion(&to->fixes, pair);
 	}
@@ -497,13 +499,13 @@ static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *e
 	if (xml_has_tag(element, "rsc_ticket")) {
 		const char *ticket = xml_attr_or_empty(element, "ticket");
 
-		to->rule_name = "ticket";
+		to->finding_rule = "ticket";
 		buf_addf(&to->text,
 			 "constraint %s requires ticket %s, which is not granted or is in standby",
 			 xml_attr_or_empty(element, "id"), ticket);
 		fixes_add(&to->fixes, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
 	} else if (xml_has_tag(element, "rsc_location")) {
-		to->rule_name = "no-node";
+		to->finding_rule = "no-node";
 		buf_addf(
 			&to->text,
 			cib_parse_score(xml_get_attr(element, "score")) > 0 ?
@@ -522,7 +524,7 @@ static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *e
 }
 
 /* A blocker on one node usually matters only because a colocation rules out the other nodes. */
-static void describe_colocations(const struct diagnosis *diagnosis)
+static void append_mandatory_colocations(const struct diagnosis *diagnosis)
 {
 	size_t count = 0;
 
@@ -559,7 +561,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
-			findings->current_rule = reason.rule_name;
+			findings->current_rule = reason.finding_rule;
 			findings_add(findings, "%s cannot %s", diagnosis->rsc_id,
 				     diagnosis->start_or_promote_verb);
 		}
@@ -569,7 +571,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		buf_adds(&described, reason.text.data);
 	}
 	if (word_is_in(findings->current_rule, "failed no-node"))
-		describe_colocations(diagnosis);
+		append_mandatory_colocations(diagnosis);
 	append_excluded_nodes(diagnosis);
 	return true;
 }

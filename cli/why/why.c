@@ -35,7 +35,7 @@ static const xmlNode *find_stop_causing_outage(const struct diagnosis *diagnosis
 		if (promotable ? !instance->promoted : !instance->running)
 			continue;
 		do
-			stop = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at);
+			stop = xml_resource_index_next(&schedule->actions, diagnosis->rsc_id, &at);
 		while (stop && strcmp(xml_attr_or(stop, "source", schedule_action_node(stop)),
 				      instance->node) != 0);
 		if (!stop || xml_attr_is_true(stop, "blocked"))
@@ -47,7 +47,7 @@ static const xmlNode *find_stop_causing_outage(const struct diagnosis *diagnosis
 static void explain_active_resource(const struct diagnosis *diagnosis,
 				    struct explanation *explanation)
 {
-	struct findings *stopping = &explanation->stopping_findings;
+	struct findings *stopping = &explanation->pending_stop_findings;
 	const bool promotable = diagnosis->resource->promotable;
 	const xmlNode *stop = find_stop_causing_outage(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
@@ -184,7 +184,7 @@ static size_t explain_invalid_resources(const struct cluster_snapshot *snapshot,
 }
 
 /* The fencing history is not part of the CIB. Returns NULL if it cannot be read. */
-static json_t *read_fencing_history(const struct cluster_snapshot *snapshot)
+static json_t *read_fencing_failures(const struct cluster_snapshot *snapshot)
 {
 	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
 
@@ -267,7 +267,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 	struct cluster_snapshot snapshot = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
 	const int r = cluster_snapshot_read(&snapshot, fault);
-	AUTO_JSON json_t *fencing = !r && daemons ? read_fencing_history(&snapshot) : NULL;
+	AUTO_JSON json_t *fencing = !r && daemons ? read_fencing_failures(&snapshot) : NULL;
 	size_t count = 0;
 
 	if (r) {
@@ -293,7 +293,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 						&explanation->informational_text);
 	}
 	count += explain_invalid_resources(&snapshot, name, findings);
-	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
+	findings->current_resource = explanation->pending_stop_findings.current_resource = NULL;
 	explain_failed_fencing(&snapshot, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
 		explain_blocked_recovery(&snapshot, findings);
@@ -305,21 +305,22 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 void explanation_release(struct explanation *explanation)
 {
 	findings_release(&explanation->findings);
-	findings_release(&explanation->stopping_findings);
+	findings_release(&explanation->pending_stop_findings);
 	findings_release(&explanation->instance_findings);
 	buf_release(&explanation->informational_text);
 }
 
 static int print_explanation(const struct command_line *line, const struct explanation *explanation)
 {
-	const size_t count = explanation->findings.count + explanation->stopping_findings.count +
+	const size_t count = explanation->findings.count +
+			     explanation->pending_stop_findings.count +
 			     explanation->instance_findings.count;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command_has_option(line, "json")) {
 		json_t *json = json_pack("{s:o, s:o, s:o, s:s*}", "findings",
 					 findings_to_json(&explanation->findings), "stopping",
-					 findings_to_json(&explanation->stopping_findings),
+					 findings_to_json(&explanation->pending_stop_findings),
 					 "instances",
 					 findings_to_json(&explanation->instance_findings),
 					 "not_examined", explanation->findings.skipped_checks_note);
@@ -329,9 +330,9 @@ static int print_explanation(const struct command_line *line, const struct expla
 		if (line->operands[0])
 			buf_adds(&text, explanation->informational_text.data);
 		findings_print(&explanation->findings, &text);
-		findings_print(&explanation->stopping_findings, &text);
+		findings_print(&explanation->pending_stop_findings, &text);
 		findings_print(&explanation->instance_findings, &text);
-		findings_print_count(count, explanation->findings.skipped_checks_note, &text);
+		findings_print_summary(count, explanation->findings.skipped_checks_note, &text);
 	}
 	if (command_print(line, &text))
 		return CLI_EXIT_CLUSTER_UNREADABLE;

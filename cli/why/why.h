@@ -9,9 +9,9 @@ struct daemon_statuses;
 struct deadline;
 
 struct explanation {
-	struct findings findings;	   /* for inactive, degraded and unhealthy resources */
-	struct findings stopping_findings; /* for resources about to be stopped or demoted */
-	struct findings instance_findings; /* for clone instances that failed or were lost */
+	struct findings findings;	       /* for inactive, degraded and unhealthy resources */
+	struct findings pending_stop_findings; /* for resources about to be stopped or demoted */
+	struct findings instance_findings;     /* for clone instances that failed or were lost */
 	struct buf informational_text; /* where the other resources are running, one line each */
 	size_t verified_fix_count;     /* resources whose fix needed a simulation */
 };

@@ -32,7 +32,6 @@ enum external_check_style {
 	EXTERNAL_STYLE_MISC_DYNAMIC, /* as MISC_CHECK, but exit 2 to 255 is healthy with weight = code - 2 */
 };
 
-/* The certificate that a TLS check presents to the server. */
 struct client_certificate {
 	const char *file;     /* PEM, optionally followed by its chain; NULL: no certificate */
 	const char *key_file; /* PEM; NULL: the key is in `file` */

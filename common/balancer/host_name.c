@@ -24,7 +24,7 @@ bool host_name_is_valid(const char *text)
 			return false;
 		letter |= isalpha((unsigned char)text[i]) != 0;
 	}
-	return letter && length < HOST_NAME_LENGTH_MAX && isalnum((unsigned char)text[0]) &&
+	return letter && length < HOST_NAME_SIZE && isalnum((unsigned char)text[0]) &&
 	       !strstr(text, "..");
 }
 

@@ -7,7 +7,7 @@
 struct inet;
 struct inet_list;
 
-#define HOST_NAME_LENGTH_MAX 254 /* with the NUL */
+#define HOST_NAME_SIZE 254 /* with the NUL */
 
 /*
  * Returns whether text consists of letters, digits, '-', '_' and dots. It must contain a letter, so

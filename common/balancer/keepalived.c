@@ -48,21 +48,21 @@ static int read_string_or_unset(struct keepalived_parser *p, const struct keepal
 #define NOTE_GROUPS_ARE_SPLIT "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
-		name, .read_line = skip_silently, .note = (reason)                                 \
+		name, .handle_line = skip_silently, .note = (reason)                               \
 	}
 
 static const struct keyword_def global_keywords[] = {
-	{"lvs_timeouts", "the kernel's defaults", .read_line = read_lvs_timeouts},
-	{"script_user", "root", .read_line = read_string_or_unset,
+	{"lvs_timeouts", "the kernel's defaults", .handle_line = read_lvs_timeouts},
+	{"script_user", "root", .handle_line = read_string_or_unset,
 	 TARGET_FIELD(globals, script_user)},
-	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
-	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
-	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
-	{"lvs_sync_daemon", .read_line = warn_and_skip,
+	{"lvs_flush", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
+	{"lvs_flush_on_stop", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
+	{"lvs_flush_onstop", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
+	{"lvs_sync_daemon", .handle_line = warn_and_skip,
 	 .note = "use the resource's sync_* parameters"},
-	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"lvs_notify_fifo", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"lvs_notify_fifo_script", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"rs_init_notifies", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
 	SKIPPED_KEYWORD("nftables_ipvs", NOTE_GROUPS_ARE_SPLIT),
 	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_GROUPS_ARE_SPLIT),
@@ -207,9 +207,9 @@ static const struct block_type global_defs_block_type = {
 	"global_defs", {global_keywords, global_daemon_keywords, global_vrrp_keywords}};
 
 static const struct keyword_def track_file_keywords[] = {
-	{"file", .read_line = read_string_or_unset, TARGET_FIELD(track_file, path)},
-	{"weight", "1", .read_line = read_weight_factor, TARGET_FIELD(track_file, weight_factor)},
-	{"init_file", .read_line = warn_and_skip,
+	{"file", .handle_line = read_string_or_unset, TARGET_FIELD(track_file, path)},
+	{"weight", "1", .handle_line = read_weight_factor, TARGET_FIELD(track_file, weight_factor)},
+	{"init_file", .handle_line = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
 };
@@ -242,11 +242,12 @@ static int read_ssl_password(struct keepalived_parser *p, const struct keepalive
 }
 
 static const struct keyword_def ssl_keywords[] = {
-	{"ca", .read_line = read_string_or_unset, TARGET_FIELD(globals, ca_file)},
-	{"certificate", .read_line = read_string_or_unset, TARGET_FIELD(globals, client_cert.file)},
-	{"key", "the certificate's file", .read_line = read_string_or_unset,
+	{"ca", .handle_line = read_string_or_unset, TARGET_FIELD(globals, ca_file)},
+	{"certificate", .handle_line = read_string_or_unset,
+	 TARGET_FIELD(globals, client_cert.file)},
+	{"key", "the certificate's file", .handle_line = read_string_or_unset,
 	 TARGET_FIELD(globals, client_cert.key_file)},
-	{"password", .read_line = read_ssl_password},
+	{"password", .handle_line = read_ssl_password},
 	{.name = NULL},
 };
 
@@ -254,32 +255,32 @@ static const struct block_type ssl_block_type = {"SSL", {ssl_keywords}};
 
 static const struct keyword_def top_level_keywords[] = {
 	{"global_defs", .child_block = &global_defs_block_type},
-	{"virtual_server", .read_line = read_virtual_server},
-	{"virtual_server_group", .read_line = read_server_group},
-	{"track_file", .read_line = read_track_file},
-	{"vrrp_track_file", .read_line = read_track_file},
+	{"virtual_server", .handle_line = read_virtual_server},
+	{"virtual_server_group", .handle_line = read_server_group},
+	{"track_file", .handle_line = read_track_file},
+	{"vrrp_track_file", .handle_line = read_track_file},
 	{"SSL", .child_block = &ssl_block_type},
-	{"net_namespace", .read_line = warn_and_skip,
+	{"net_namespace", .handle_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
-	{"net_namespace_ipvs", .read_line = warn_and_skip,
+	{"net_namespace_ipvs", .handle_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
 	SKIPPED_KEYWORD("namespace_with_ipsets", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("instance", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("use_pid_dir", NOTE_DAEMON_TUNING),
 	SKIPPED_KEYWORD("child_wait_time", NOTE_DAEMON_TUNING),
-	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"track_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"garp_group", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"static_routes", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"static_rules", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
-	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_instance", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_sync_group", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_script", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"vrrp_track_process", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"track_group", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"garp_group", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_ipaddress", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_routes", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"static_rules", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"linkbeat_interfaces", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"linkbeat_use_polling", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"interface_up_down_delays", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
+	{"bfd_instance", .handle_line = warn_and_skip, .note = NOTE_NOT_LOAD_BALANCING},
 	{.name = NULL},
 };
 
@@ -310,7 +311,7 @@ int keepalived_read(struct config_reader *reader, const char *text)
 	struct keepalived_parser p = {.reader = reader, .globals = &globals};
 	int r = keepalived_lines_read(reader, text, &p.lines);
 
-	reader->lb_config->files_read = p.lines.autoreload_paths;
+	reader->lb_config->autoreload_paths = p.lines.autoreload_paths;
 	if (!r)
 		r = parse_block_body(&p, &top_level_block_type);
 	return r ? r : keepalived_build_services(&p);

@@ -83,15 +83,15 @@ static void apply_connect_options(const struct lb_check *connection,
 	check->bind_interface = connection->bind_interface;
 	check->fwmark = connection->fwmark;
 	check->timeout_ms = inherited_value(connection->timeout_ms,
-					    server->inherited.connect_timeout_ms,
-					    virtual->inherited.connect_timeout_ms, 5000);
+					    server->inheritable.connect_timeout_ms,
+					    virtual->inheritable.connect_timeout_ms, 5000);
 }
 
 static int build_check(const struct check_block *from, const struct real_server *server,
 		       const struct virtual_server *virtual, struct lb_check *check)
 {
-	const struct inherited_options *c = &from->inherited, *s = &server->inherited,
-				       *v = &virtual->inherited;
+	const struct inheritable_settings *c = &from->inheritable, *s = &server->inheritable,
+					  *v = &virtual->inheritable;
 	const long long retry =
 		inherited_value(c->retry, s->retry, v->retry, from->default_retries);
 	const long long interval =
@@ -127,7 +127,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	return 0;
 }
 
-static bool check_has_own_target(const struct check_block *from)
+static bool uses_own_connect_options(const struct check_block *from)
 {
 	const struct lb_check *connection = &from->config;
 
@@ -144,9 +144,10 @@ static int add_checks(const struct check_block *from, const struct real_server *
 	struct lb_check check;
 	int r = build_check(from, server, virtual, &check);
 
-	to->needs_rise_at_start |= inherited_value(from->inherited.alpha, server->inherited.alpha,
-						   virtual->inherited.alpha, 0) == 1;
-	if (!r && check_has_own_target(from))
+	to->needs_rise_at_start |= inherited_value(from->inheritable.alpha,
+						   server->inheritable.alpha,
+						   virtual->inheritable.alpha, 0) == 1;
+	if (!r && uses_own_connect_options(from))
 		r = reader_add_check(&from->defined_at, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
 		apply_connect_options(&from->smtp_hosts[i], server, virtual, &check);
@@ -194,8 +195,8 @@ static int add_real_server(const struct virtual_server *virtual, struct lb_servi
 
 	if (!from->has_lvs_method)
 		copy_forwarding_method(&virtual->lvs_method, s);
-	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit_on_failure,
-					   virtual->inherited.inhibit_on_failure, 0);
+	server.quiescent = inherited_value(VALUE_UNSET, from->inheritable.inhibit_on_failure,
+					   virtual->inheritable.inhibit_on_failure, 0);
 	if (!server_family_is_allowed(service, warn, &from->defined_at, &server))
 		return 0;
 	if (s->lower_threshold > s->upper_threshold) {
@@ -285,7 +286,7 @@ static int fwmark_address_family(const struct virtual_server *virtual)
 	return virtual->family ?: virtual->sorry_server.ipvs.address.family ?: AF_INET;
 }
 
-static void apply_weights_and_quorum(struct virtual_server *virtual)
+static void fill_weights_and_clamp_quorum(struct virtual_server *virtual)
 {
 	struct lb_service *service = &virtual->config;
 	long long sum = 0;
@@ -371,16 +372,16 @@ static int build_virtual_server(struct keepalived_parser *p, struct virtual_serv
 			"the configuration is too large: the limits are %d services, %d real servers per service and %d real servers in total",
 			SERVICES_MAX, SERVERS_PER_SERVICE_MAX, TOTAL_SERVERS_MAX);
 
-	apply_weights_and_quorum(virtual);
+	fill_weights_and_clamp_quorum(virtual);
 	apply_non_fwmark_defaults(virtual, keys, count);
 	if (s->persistence_timeout_s)
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
 	/* A group may mix address families, and a mask applies to only one. */
-	if (group && s->persistence_host_mask)
+	if (group && s->persistence_wildcard_mask)
 		reader_warn(&virtual->defined_at,
 			    "persistence_granularity has no effect in a group, as with keepalived");
 	if (group || !s->persistence_timeout_s)
-		s->persistence_host_mask = 0;
+		s->persistence_wildcard_mask = 0;
 	for (size_t i = 0; !r && i < count; i++) {
 		struct ipvs_key key = keys[i];
 

@@ -117,23 +117,23 @@ static int read_regex_options(struct keepalived_parser *p, const struct keepaliv
 static const struct keyword_def url_keywords[] = {
 	{"path", .set_value = store_string, TARGET_FIELD(url, path)},
 	{"digest", "none", .set_value = set_digest},
-	{"status_code", "200-299", .read_line = read_status_code},
-	{"virtualhost", "inherited from the check", .read_line = read_string_value,
+	{"status_code", "200-299", .handle_line = read_status_code},
+	{"virtualhost", "inherited from the check", .handle_line = read_string_value,
 	 TARGET_FIELD(url, host_header)},
-	{"regex", "none", .read_line = read_regex},
-	{"regex_no_match", "off", .read_line = enable_flag, TARGET_FIELD(url, negate_body_regex)},
-	{"regex_options", "none", .read_line = read_regex_options},
+	{"regex", "none", .handle_line = read_regex},
+	{"regex_no_match", "off", .handle_line = store_true, TARGET_FIELD(url, negate_body_regex)},
+	{"regex_options", "none", .handle_line = read_regex_options},
 	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
-	{"regex_stack", .read_line = skip_silently, .note = "the stack is sized automatically"},
-	{"tls_compliant", .read_line = skip_silently,
+	{"regex_stack", .handle_line = skip_silently, .note = "the stack is sized automatically"},
+	{"tls_compliant", .handle_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
 
 const struct block_type url_block_type = {"url", {url_keywords}};
 
-static int build_url_pattern(struct keepalived_parser *p)
+static int build_body_regex(struct keepalived_parser *p)
 {
 	const struct url_regex *regex = p->regex;
 	const bool has_max_offset = regex->max_offset != VALUE_UNSET &&
@@ -173,7 +173,7 @@ static int read_url_block(struct keepalived_parser *p, const struct keepalived_l
 	p->regex = &regex;
 	r = parse_block(p, &url_block_type, line);
 	if (!r)
-		r = build_url_pattern(p);
+		r = build_body_regex(p);
 	p->regex = NULL;
 	if (p->url->path)
 		check->url_count++;
@@ -184,7 +184,7 @@ static int read_url_block(struct keepalived_parser *p, const struct keepalived_l
 
 /* The check blocks ----------------------------------------------------------------------------- */
 
-static int set_check_address(struct keepalived_parser *p, const char *value)
+static int store_address(struct keepalived_parser *p, const char *value)
 {
 	struct inet address;
 
@@ -199,25 +199,25 @@ static int set_check_address(struct keepalived_parser *p, const char *value)
 #define INHERITED_DEFAULT_TEXT "inherited from real_server"
 
 static const struct keyword_def common_check_keywords[] = {
-	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 0, UINT32_MAX)},
 	{"delay_before_retry", INHERITED_DEFAULT_TEXT,
-	 DURATION_FIELD(inherited, delay_before_retry_ms)},
-	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, warmup_ms)},
-	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
-	{"alpha", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
-	 TARGET_FIELD(inherited, alpha)},
-	{"log_all_failures", .read_line = skip_silently,
+	 DURATION_FIELD(inheritable, delay_before_retry_ms)},
+	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, warmup_ms)},
+	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, delay_loop_ms),
+	 .min = 1},
+	{"alpha", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
+	 TARGET_FIELD(inheritable, alpha)},
+	{"log_all_failures", .handle_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
 };
 
 static const struct keyword_def connect_keywords[] = {
-	{"connect_ip", "the real server", .set_value = set_check_address,
+	{"connect_ip", "the real server", .set_value = store_address,
 	 TARGET_FIELD(connect_options, address)},
 	{"connect_port", "the real server's port",
 	 NUMBER_FIELD(connect_options, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set_value = set_check_address,
-	 TARGET_FIELD(connect_options, bind_address)},
+	{"bindto", "any", .set_value = store_address, TARGET_FIELD(connect_options, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
 	{"bind_if", "any", .set_value = store_string,
 	 TARGET_FIELD(connect_options, bind_interface)},
@@ -244,16 +244,17 @@ static int read_http_protocol(struct keepalived_parser *p, const struct keepaliv
 }
 
 static const struct keyword_def http_keywords[] = {
-	{"url", .read_line = read_url_block},
-	{"nb_get_retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"virtualhost", INHERITED_DEFAULT_TEXT, .read_line = read_string_value,
-	 TARGET_FIELD(inherited, virtualhost)},
-	{"http_protocol", "1.0", .read_line = read_http_protocol},
-	{"enable_sni", "off", .read_line = read_boolean, TARGET_FIELD(check, config.send_sni)},
-	{"sni_name", "virtualhost", .read_line = read_string_value,
+	{"url", .handle_line = read_url_block},
+	{"nb_get_retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 0, UINT32_MAX)},
+	{"virtualhost", INHERITED_DEFAULT_TEXT, .handle_line = read_string_value,
+	 TARGET_FIELD(inheritable, virtualhost)},
+	{"http_protocol", "1.0", .handle_line = read_http_protocol},
+	{"enable_sni", "off", .handle_line = read_boolean, TARGET_FIELD(check, config.send_sni)},
+	{"sni_name", "virtualhost", .handle_line = read_string_value,
 	 TARGET_FIELD(check, config.tls_server_name)},
-	{"fast_recovery", .read_line = skip_silently, .note = "all URLs are checked concurrently"},
-	{"tls_compliant", .read_line = skip_silently,
+	{"fast_recovery", .handle_line = skip_silently,
+	 .note = "all URLs are checked concurrently"},
+	{"tls_compliant", .handle_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
@@ -278,9 +279,9 @@ static int read_smtp_host(struct keepalived_parser *p, const struct keepalived_l
 }
 
 static const struct keyword_def smtp_keywords[] = {
-	{"helo_name", "quorate", .read_line = read_string_value,
+	{"helo_name", "quorate", .handle_line = read_string_value,
 	 TARGET_FIELD(check, config.vhost_or_helo)},
-	{"host", "the real server", .read_line = read_smtp_host},
+	{"host", "the real server", .handle_line = read_smtp_host},
 	{.name = NULL},
 };
 
@@ -300,7 +301,7 @@ static int set_dns_type(struct keepalived_parser *p, const char *value)
 
 static const struct keyword_def dns_keywords[] = {
 	{"type", "SOA", .set_value = set_dns_type},
-	{"name", "the root zone", .read_line = read_string_value,
+	{"name", "the root zone", .handle_line = read_string_value,
 	 TARGET_FIELD(check, config.request)},
 	{.name = NULL},
 };
@@ -349,12 +350,12 @@ static int read_hex_bytes(struct keepalived_parser *p, const struct keepalived_l
 }
 
 static const struct keyword_def udp_keywords[] = {
-	{"payload", "one zero byte", .read_line = read_hex_bytes,
+	{"payload", "one zero byte", .handle_line = read_hex_bytes,
 	 TARGET_FIELD(check, config.request)},
-	{"require_reply", "off", .read_line = read_hex_bytes,
+	{"require_reply", "off", .handle_line = read_hex_bytes,
 	 TARGET_FIELD(check, config.reply_pattern)},
 	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
-	{"max_reply_length", "255", .read_line = warn_and_skip,
+	{"max_reply_length", "255", .handle_line = warn_and_skip,
 	 .note = "longer replies are accepted too"},
 	{.name = NULL},
 };
@@ -389,11 +390,11 @@ static int read_misc_check_user(struct keepalived_parser *p, const struct keepal
 }
 
 static const struct keyword_def misc_check_keywords[] = {
-	{"misc_path", .read_line = read_misc_path},
+	{"misc_path", .handle_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
 	 NUMBER_FIELD(check, misc_timeout_s, 0, 86400)},
-	{"misc_dynamic", "off", .read_line = enable_flag, TARGET_FIELD(check, misc_dynamic)},
-	{"user", "script_user, or root", .read_line = read_misc_check_user},
+	{"misc_dynamic", "off", .handle_line = store_true, TARGET_FIELD(check, misc_dynamic)},
+	{"user", "script_user, or root", .handle_line = read_misc_check_user},
 	{.name = NULL},
 };
 
@@ -412,7 +413,7 @@ static int set_track_file(struct keepalived_parser *p, const char *value)
 
 static const struct keyword_def file_check_keywords[] = {
 	{"track_file", .set_value = set_track_file},
-	{"weight", "inherited from track_file", .read_line = read_weight_factor,
+	{"weight", "inherited from track_file", .handle_line = read_weight_factor,
 	 TARGET_FIELD(check, weight_factor)},
 	{.name = NULL},
 };
@@ -465,16 +466,16 @@ static int read_check_block(struct keepalived_parser *p, const struct keepalived
 	*p->check = (struct check_block){
 		.defined_at = at,
 		.config = default_health_check(defaults->kind),
-		.inherited = INHERITED_OPTIONS_INIT,
+		.inheritable = INHERITABLE_SETTINGS_INIT,
 		.default_retries = defaults->retries,
 		.default_retry_delay_ms = defaults->retry_delay_ms,
 	};
 	p->connect_options = &p->check->config;
-	p->inherited = &p->check->inherited;
+	p->inheritable = &p->check->inheritable;
 	p->check->config.timeout_ms = VALUE_UNSET;
 	p->check->config.tls = type == BLOCK_SSL_GET;
 	if (type == BLOCK_FILE_CHECK)
-		p->check->inherited.alpha = 0;
+		p->check->inheritable.alpha = 0;
 	p->check->config.payload_is_hex = type == BLOCK_UDP_CHECK;
 	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
 	p->check->config.dns_type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
@@ -491,21 +492,21 @@ static int read_check_block(struct keepalived_parser *p, const struct keepalived
 		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", line->words[0],
 			    missing);
 	server->check_count += !missing;
-	p->inherited = &server->inherited;
+	p->inheritable = &server->inheritable;
 	return r;
 }
 
 const struct keyword_def check_block_keywords[] = {
-	[BLOCK_HTTP_GET] = {"HTTP_GET", .read_line = read_check_block},
-	[BLOCK_SSL_GET] = {"SSL_GET", .read_line = read_check_block},
-	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .read_line = read_check_block},
-	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", .read_line = read_check_block},
-	[BLOCK_DNS_CHECK] = {"DNS_CHECK", .read_line = read_check_block},
-	[BLOCK_UDP_CHECK] = {"UDP_CHECK", .read_line = read_check_block},
-	[BLOCK_PING_CHECK] = {"PING_CHECK", .read_line = read_check_block},
-	[BLOCK_MISC_CHECK] = {"MISC_CHECK", .read_line = read_check_block},
-	[BLOCK_FILE_CHECK] = {"FILE_CHECK", .read_line = read_check_block},
-	{"BFD_CHECK", .read_line = warn_and_skip,
+	[BLOCK_HTTP_GET] = {"HTTP_GET", .handle_line = read_check_block},
+	[BLOCK_SSL_GET] = {"SSL_GET", .handle_line = read_check_block},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .handle_line = read_check_block},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", .handle_line = read_check_block},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", .handle_line = read_check_block},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", .handle_line = read_check_block},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", .handle_line = read_check_block},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", .handle_line = read_check_block},
+	[BLOCK_FILE_CHECK] = {"FILE_CHECK", .handle_line = read_check_block},
+	{"BFD_CHECK", .handle_line = warn_and_skip,
 	 .note = "BFD is not supported; use PING_CHECK or TCP_CHECK"},
 	{.name = NULL},
 };

@@ -420,7 +420,6 @@ static int watch_glob_directory(struct lexer *lexer, const char *path)
 	return stat(directory, &st) ? 0 : add_autoreload_path(lexer, directory);
 }
 
-/* Returns whether the path is a wildcard pattern for the files of a readable directory. */
 static bool is_glob_in_readable_dir(const struct lexer *lexer, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
@@ -553,7 +552,7 @@ static int split_at_braces(struct lexer *lexer, const char *line)
 }
 
 /* Strips comments and whitespace in place. Returns whether the line ended with a backslash. */
-static bool strip_line(char *line)
+static bool strip_and_detect_continuation(char *line)
 {
 	char *from = line + strspn(line, " \t"), *to = line, *comment = NULL;
 	bool quoted = false, continues = false;
@@ -642,7 +641,7 @@ static int lex_expanded_text(struct lexer *lexer, const char *lines)
 
 		if (!line)
 			return -ENOMEM;
-		(void)strip_line(line);
+		(void)strip_and_detect_continuation(line);
 		r = lex_line(lexer, line);
 		lines += length + (lines[length] == '\n');
 	}
@@ -698,7 +697,7 @@ static int lex_line(struct lexer *lexer, const char *line)
 
 static int lex_raw_line(struct lexer *lexer, char *raw)
 {
-	const bool blank = !raw[strspn(raw, " \t")], continues = strip_line(raw);
+	const bool blank = !raw[strspn(raw, " \t")], continues = strip_and_detect_continuation(raw);
 	const char *line = raw;
 	int r;
 

@@ -23,11 +23,11 @@ void *keyword_target_field(const struct keepalived_parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)p + p->keyword->parser_member_offset, sizeof(object));
+	memcpy(&object, (const char *)p + p->keyword->struct_pointer_offset, sizeof(object));
 	return object + p->keyword->field_offset;
 }
 
-static void store_integer(const struct keepalived_parser *p, long long number)
+static void write_target_integer(const struct keepalived_parser *p, long long number)
 {
 	void *field = keyword_target_field(p);
 
@@ -104,12 +104,12 @@ int store_number(struct keepalived_parser *p, const char *value)
 	long long number;
 
 	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, p->keyword->max, &number))
-		store_integer(p, number);
+		write_target_integer(p, number);
 	return 0;
 }
 
 /* Parses seconds such as "5", "0.5" or "2.". Returns milliseconds, or -1. */
-static long long parse_seconds(const char *text)
+static long long parse_seconds_as_ms(const char *text)
 {
 	char *end;
 	long long seconds, fraction = 0;
@@ -129,7 +129,7 @@ static long long parse_seconds(const char *text)
 int store_duration(struct keepalived_parser *p, const char *value)
 {
 	const struct keyword_def *key = p->keyword;
-	long long time = parse_seconds(value);
+	long long time = parse_seconds_as_ms(value);
 
 	if (time < 0 && !num_parse_duration(value, &time) && time >= key->min)
 		reader_warn(p->reader,
@@ -145,7 +145,7 @@ int store_duration(struct keepalived_parser *p, const char *value)
 	}
 	if (time > DURATION_MAX_MS)
 		reader_warn(p->reader, "%s is reduced to the maximum of one day", key->name);
-	store_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
+	write_target_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
 	return 0;
 }
 
@@ -156,16 +156,16 @@ int read_boolean(struct keepalived_parser *p, const struct keepalived_line *line
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcmp(text, words[i])) {
-			store_integer(p, i % 2 == 1);
+			write_target_integer(p, i % 2 == 1);
 			return 0;
 		}
 	warn_invalid_value(p, p->keyword, "true or false", text);
 	return 0;
 }
 
-int enable_flag(struct keepalived_parser *p, const struct keepalived_line *line)
+int store_true(struct keepalived_parser *p, const struct keepalived_line *line)
 {
-	store_integer(p, true);
+	write_target_integer(p, true);
 	return 0;
 }
 
@@ -377,8 +377,8 @@ static int parse_line(struct keepalived_parser *p, const struct keepalived_line 
 	p->keyword = key;
 	if (key->child_block)
 		return parse_block(p, key->child_block, line);
-	if (key->read_line)
-		return key->read_line(p, line);
+	if (key->handle_line)
+		return key->handle_line(p, line);
 	value = line_single_value(p, line);
 	return value ? key->set_value(p, value) : -EINVAL;
 }
@@ -464,8 +464,8 @@ void keepalived_visit_keywords(keyword_visitor visit, void *data)
 	for (const struct block_type *const *type = all_block_types; *type; type++)
 		for (const struct keyword_def *const *keys = (*type)->keyword_tables; *keys; keys++)
 			for (const struct keyword_def *key = *keys; key->name; key++) {
-				const bool ignored = key->read_line == warn_and_skip ||
-						     key->read_line == skip_silently;
+				const bool ignored = key->handle_line == warn_and_skip ||
+						     key->handle_line == skip_silently;
 				const struct keyword_doc keyword = {
 					.parent_block = (*type)->name,
 					.name = key->name,

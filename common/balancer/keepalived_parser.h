@@ -27,16 +27,16 @@ struct keyword_def {
 	const char *name;
 	const char *default_text; /* description of the default, or NULL */
 	value_handler *set_value;
-	line_handler *read_line;
+	line_handler *handle_line;
 	const struct block_type *child_block; /* instead of a handler: the block that it opens */
-	size_t parser_member_offset, field_offset, field_size; /* see TARGET_FIELD */
+	size_t struct_pointer_offset, field_offset, field_size; /* see TARGET_FIELD */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
 /* In a row of a table: names the field p->pointer->member, which keyword_target_field() then returns. */
 #define TARGET_FIELD(pointer, member)                                                              \
-	.parser_member_offset = offsetof(struct keepalived_parser, pointer),                       \
+	.struct_pointer_offset = offsetof(struct keepalived_parser, pointer),                      \
 	.field_offset =                                                                            \
 		offsetof(__typeof__(*((struct keepalived_parser *)NULL)->pointer), member),        \
 	.field_size = sizeof(((struct keepalived_parser *)NULL)->pointer->member)
@@ -69,21 +69,21 @@ enum check_block_type {
 	CHECK_BLOCK_TYPE_COUNT
 };
 
-struct inherited_options {
+struct inheritable_settings {
 	/* each may be VALUE_UNSET */
 	long long delay_loop_ms, connect_timeout_ms, delay_before_retry_ms, warmup_ms, retry;
 	const char *virtualhost;
 	int alpha, inhibit_on_failure; /* 0, 1 or VALUE_UNSET */
 };
 
-#define INHERITED_OPTIONS_INIT                                                                     \
-	((struct inherited_options){VALUE_UNSET, VALUE_UNSET, VALUE_UNSET, VALUE_UNSET,            \
-				    VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
+#define INHERITABLE_SETTINGS_INIT                                                                  \
+	((struct inheritable_settings){VALUE_UNSET, VALUE_UNSET, VALUE_UNSET, VALUE_UNSET,         \
+				       VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
 
 struct check_block {
 	struct config_reader defined_at;
 	struct lb_check config; /* its timeout_ms may be VALUE_UNSET */
-	struct inherited_options inherited;
+	struct inheritable_settings inheritable;
 	struct lb_check *smtp_hosts; /* host blocks; only the connection fields are used */
 	size_t smtp_host_count;
 	long long default_retries;
@@ -97,7 +97,7 @@ struct check_block {
 struct real_server {
 	struct config_reader defined_at;
 	struct lb_server config; /* still without checks; its weight may be VALUE_UNSET */
-	struct inherited_options inherited;
+	struct inheritable_settings inheritable;
 	bool has_lvs_method; /* the block sets its own forwarding method */
 	struct check_block *checks;
 	size_t check_count;
@@ -109,7 +109,7 @@ struct virtual_server {
 	const char *group_name;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */
 	struct ipvs_server lvs_method; /* only the forwarding fields are used */
-	struct inherited_options inherited;
+	struct inheritable_settings inheritable;
 	const struct global_options *globals; /* may be set anywhere in the file */
 	long long default_weight;
 	struct real_server *servers;
@@ -158,7 +158,7 @@ struct keepalived_parser {
 	struct lb_check *connect_options; /* the check itself, or one of its host blocks */
 	struct check_url *url;
 	struct url_regex *regex;
-	struct inherited_options *inherited; /* of the innermost open block */
+	struct inheritable_settings *inheritable; /* of the innermost open block */
 	struct virtual_server_group *server_groups;
 	size_t server_group_count;
 	struct track_file *track_files, *track_file;
@@ -177,7 +177,7 @@ value_handler store_number, store_string;
 value_handler store_duration;	/* fractional seconds to milliseconds, capped at one day */
 line_handler read_string_value; /* a missing value is only a warning, as in keepalived */
 line_handler read_boolean;	/* true, on, yes or no value; false, off or no */
-line_handler enable_flag; /* always enables its option, even if a value such as "off" follows */
+line_handler store_true; /* always enables its option, even if a value such as "off" follows */
 line_handler read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
 
 extern const struct block_type virtual_server_block_type, real_server_block_type;

@@ -97,29 +97,30 @@ static int read_notify_script(struct keepalived_parser *p, const struct keepaliv
 static const struct keyword_def real_server_keywords[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
-	{"lvs_method", INHERITED_DEFAULT_TEXT, .read_line = read_forwarding_method,
+	{"lvs_method", INHERITED_DEFAULT_TEXT, .handle_line = read_forwarding_method,
 	 TARGET_FIELD(server, config.ipvs)},
 	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
-	{"inhibit_on_failure", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
-	 TARGET_FIELD(inherited, inhibit_on_failure)},
-	{"notify_up", .read_line = read_notify_script,
+	{"inhibit_on_failure", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
+	 TARGET_FIELD(inheritable, inhibit_on_failure)},
+	{"notify_up", .handle_line = read_notify_script,
 	 TARGET_FIELD(server, config.notify_up_command)},
-	{"notify_down", .read_line = read_notify_script,
+	{"notify_down", .handle_line = read_notify_script,
 	 TARGET_FIELD(server, config.notify_down_command)},
-	{"alpha", INHERITED_DEFAULT_TEXT, .read_line = read_boolean,
-	 TARGET_FIELD(inherited, alpha)},
-	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"alpha", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
+	 TARGET_FIELD(inheritable, alpha)},
+	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", INHERITED_DEFAULT_TEXT,
-	 DURATION_FIELD(inherited, delay_before_retry_ms)},
-	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, warmup_ms)},
-	{"connect_timeout", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, connect_timeout_ms),
+	 DURATION_FIELD(inheritable, delay_before_retry_ms)},
+	{"warmup", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, warmup_ms)},
+	{"connect_timeout", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, connect_timeout_ms),
 	 .min = 1},
-	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"virtualhost", INHERITED_DEFAULT_TEXT, .read_line = read_string_value,
-	 TARGET_FIELD(inherited, virtualhost)},
-	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
+	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, delay_loop_ms),
+	 .min = 1},
+	{"smtp_alert", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"virtualhost", INHERITED_DEFAULT_TEXT, .handle_line = read_string_value,
+	 TARGET_FIELD(inheritable, virtualhost)},
+	{"snmp_name", .handle_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
 };
 
@@ -162,18 +163,18 @@ static int read_real_server(struct keepalived_parser *p, const struct keepalived
 			    sizeof(*v->servers)))
 		return -ENOMEM;
 	p->server = &v->servers[v->server_count];
-	*p->server =
-		(struct real_server){.inherited = INHERITED_OPTIONS_INIT, .defined_at = *p->reader};
+	*p->server = (struct real_server){.inheritable = INHERITABLE_SETTINGS_INIT,
+					  .defined_at = *p->reader};
 	p->server->config.ipvs.weight = VALUE_UNSET;
 	if (parse_server_address(p, line, &p->server->config)) {
 		v->server_count++;
-		p->inherited = &p->server->inherited;
+		p->inheritable = &p->server->inheritable;
 		r = parse_block(p, &real_server_block_type, line);
 	} else {
 		r = skip_silently(p, line);
 	}
 	p->server = NULL;
-	p->inherited = &v->inherited;
+	p->inheritable = &v->inheritable;
 	return r;
 }
 
@@ -263,7 +264,7 @@ static int set_persistence_granularity(struct keepalived_parser *p, const char *
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (netmask_to_host_mask(value, family, &v->config.ipvs.persistence_host_mask)) {
+	if (netmask_to_host_mask(value, family, &v->config.ipvs.persistence_wildcard_mask)) {
 		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
@@ -290,7 +291,7 @@ static int set_persistence_engine(struct keepalived_parser *p, const char *value
 	return 0;
 }
 
-static int set_quorum(struct keepalived_parser *p, const char *value)
+static int store_clamped_int(struct keepalived_parser *p, const char *value)
 {
 	long long number;
 
@@ -302,56 +303,56 @@ static int set_quorum(struct keepalived_parser *p, const char *value)
 #define PER_CHECK_DEFAULT_TEXT "depends on the check type"
 
 static const struct keyword_def virtual_server_keywords[] = {
-	{"real_server", .read_line = read_real_server},
+	{"real_server", .handle_line = read_real_server},
 	{"ip_family", "derived from the addresses", .set_value = set_ip_family},
-	{"retry", PER_CHECK_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"retry", PER_CHECK_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", PER_CHECK_DEFAULT_TEXT,
-	 DURATION_FIELD(inherited, delay_before_retry_ms)},
-	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup_ms)},
-	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout_ms), .min = 1},
-	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
-	{"inhibit_on_failure", "off", .read_line = enable_flag,
-	 TARGET_FIELD(inherited, inhibit_on_failure)},
+	 DURATION_FIELD(inheritable, delay_before_retry_ms)},
+	{"warmup", "delay_loop", DURATION_FIELD(inheritable, warmup_ms)},
+	{"connect_timeout", "5 s", DURATION_FIELD(inheritable, connect_timeout_ms), .min = 1},
+	{"delay_loop", "60 s", DURATION_FIELD(inheritable, delay_loop_ms), .min = 1},
+	{"inhibit_on_failure", "off", .handle_line = store_true,
+	 TARGET_FIELD(inheritable, inhibit_on_failure)},
 	{"lb_algo", "wlc", .set_value = set_scheduler},
 	{"lvs_sched", "wlc", .set_value = set_scheduler},
-	{"hashed", .read_line = warn_and_skip, .note = "the kernel sets it automatically"},
-	{"ops", "off", .read_line = read_service_flag},
-	{"flag-1", "off", .read_line = read_service_flag},
-	{"flag-2", "off", .read_line = read_service_flag},
-	{"flag-3", "off", .read_line = read_service_flag},
-	{"sh-port", "off", .read_line = read_service_flag},
-	{"sh-fallback", "off", .read_line = read_service_flag},
-	{"mh-port", "off", .read_line = read_service_flag},
-	{"mh-fallback", "off", .read_line = read_service_flag},
-	{"lb_kind", "NAT", .read_line = read_forwarding_method,
+	{"hashed", .handle_line = warn_and_skip, .note = "the kernel sets it automatically"},
+	{"ops", "off", .handle_line = read_service_flag},
+	{"flag-1", "off", .handle_line = read_service_flag},
+	{"flag-2", "off", .handle_line = read_service_flag},
+	{"flag-3", "off", .handle_line = read_service_flag},
+	{"sh-port", "off", .handle_line = read_service_flag},
+	{"sh-fallback", "off", .handle_line = read_service_flag},
+	{"mh-port", "off", .handle_line = read_service_flag},
+	{"mh-fallback", "off", .handle_line = read_service_flag},
+	{"lb_kind", "NAT", .handle_line = read_forwarding_method,
 	 TARGET_FIELD(virtual_server, lvs_method)},
-	{"lvs_method", "NAT", .read_line = read_forwarding_method,
+	{"lvs_method", "NAT", .handle_line = read_forwarding_method,
 	 TARGET_FIELD(virtual_server, lvs_method)},
 	{"persistence_engine", "none", .set_value = set_persistence_engine},
-	{"persistence_timeout", "0: none; without a value 360 s", .read_line = read_persistence},
+	{"persistence_timeout", "0: none; without a value 360 s", .handle_line = read_persistence},
 	{"persistence_granularity", "a single address", .set_value = set_persistence_granularity},
 	{"protocol", "UDP", .set_value = set_protocol},
-	{"ha_suspend", .read_line = warn_and_skip,
+	{"ha_suspend", .handle_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"virtualhost", .read_line = read_string_value, TARGET_FIELD(inherited, virtualhost)},
-	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .read_line = enable_flag, TARGET_FIELD(inherited, alpha)},
-	{"omega", "off", .read_line = enable_flag,
+	{"smtp_alert", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"virtualhost", .handle_line = read_string_value, TARGET_FIELD(inheritable, virtualhost)},
+	{"snmp_name", .handle_line = warn_and_skip, .note = NOTE_NO_SNMP},
+	{"alpha", "off", .handle_line = store_true, TARGET_FIELD(inheritable, alpha)},
+	{"omega", "off", .handle_line = store_true,
 	 TARGET_FIELD(virtual_server, config.notify_on_stop)},
-	{"quorum_up", .read_line = read_notify_script,
+	{"quorum_up", .handle_line = read_notify_script,
 	 TARGET_FIELD(virtual_server, config.quorum_up_command)},
-	{"quorum_down", .read_line = read_notify_script,
+	{"quorum_down", .handle_line = read_notify_script,
 	 TARGET_FIELD(virtual_server, config.quorum_down_command)},
-	{"quorum", "1", .set_value = set_quorum, TARGET_FIELD(virtual_server, config.quorum_weight),
-	 .min = 1},
-	{"hysteresis", "0", .set_value = set_quorum,
+	{"quorum", "1", .set_value = store_clamped_int,
+	 TARGET_FIELD(virtual_server, config.quorum_weight), .min = 1},
+	{"hysteresis", "0", .set_value = store_clamped_int,
 	 TARGET_FIELD(virtual_server, config.hysteresis)},
 	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
-	{"sorry_server", "none", .read_line = read_sorry_server},
-	{"sorry_server_inhibit", .read_line = warn_and_skip,
+	{"sorry_server", "none", .handle_line = read_sorry_server},
+	{"sorry_server_inhibit", .handle_line = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
-	{"sorry_server_lvs_method", "lb_kind", .read_line = read_forwarding_method,
+	{"sorry_server_lvs_method", "lb_kind", .handle_line = read_forwarding_method,
 	 TARGET_FIELD(virtual_server, sorry_server.ipvs)},
 	{.name = NULL},
 };
@@ -370,7 +371,8 @@ static bool parse_fwmark(struct keepalived_parser *p, const char *text, struct i
 }
 
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
-static bool parse_service_address(struct keepalived_parser *p, const struct keepalived_line *line)
+static bool parse_virtual_server_args(struct keepalived_parser *p,
+				      const struct keepalived_line *line)
 {
 	struct ipvs_key *key = &p->virtual_server->config.ipvs.key;
 	const char *first = line->words[1], *value = line->word_count > 2 ? line->words[2] : "";
@@ -407,15 +409,15 @@ int read_virtual_server(struct keepalived_parser *p, const struct keepalived_lin
 		return -ENOMEM;
 	p->virtual_server = &p->virtual_servers[p->virtual_server_count];
 	*p->virtual_server = (struct virtual_server){.defined_at = *p->reader,
-						     .inherited = INHERITED_OPTIONS_INIT,
+						     .inheritable = INHERITABLE_SETTINGS_INIT,
 						     .globals = p->globals,
 						     .default_weight = 1};
 	p->virtual_server->config = (struct lb_service){.ipvs.scheduler = "wlc",
 							.quorum_weight = 1,
 							.file = line->file,
 							.line = line->line};
-	p->inherited = &p->virtual_server->inherited;
-	if (!parse_service_address(p, line))
+	p->inheritable = &p->virtual_server->inheritable;
+	if (!parse_virtual_server_args(p, line))
 		return skip_silently(p, line);
 	p->virtual_server_count++;
 	return parse_block(p, &virtual_server_block_type, line);
@@ -458,7 +460,8 @@ static bool parse_range_end(const char *text, const struct inet *first, struct i
 }
 
 /* Returns false if the address `first` has host bits set. */
-static bool network_last_address(const char *text, const struct inet *first, struct inet *ret_last)
+static bool parse_prefix_to_last_address(const char *text, const struct inet *first,
+					 struct inet *ret_last)
 {
 	struct inet network;
 	int bits;
@@ -492,8 +495,9 @@ static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_
 		parse_lenient_port(p, line->words[1], &key.port);
 	last = key.address;
 	if (valid && *suffix)
-		valid = *suffix == '-' ? parse_range_end(suffix + 1, &key.address, &last) :
-					 network_last_address(suffix + 1, &key.address, &last);
+		valid = *suffix == '-' ?
+				parse_range_end(suffix + 1, &key.address, &last) :
+				parse_prefix_to_last_address(suffix + 1, &key.address, &last);
 	if (!valid || memcmp(key.address.bytes, last.bytes, sizeof(last.bytes)) > 0) {
 		reader_warn(
 			p->reader,

@@ -34,7 +34,7 @@ struct lb_server {
 /* Maps a real server to its cluster node, if the address is not one of that node's own. */
 struct server_node_mapping {
 	struct inet server_address;
-	const char *node_name; /* node name or ID */
+	const char *node_name_or_id; /* node name or ID */
 };
 
 enum lb_balance_mode {
@@ -52,7 +52,7 @@ struct lb_service {
 	/* quorum is regained at quorum_weight + hysteresis, and lost below quorum_weight - hysteresis */
 	int hysteresis;
 	/* remove the service from the kernel while it is below `quorum_weight` and has no fallback */
-	bool withdraw_below_quorum;
+	bool remove_below_quorum;
 	bool notify_on_stop; /* also run notify_down_command and quorum_down_command at shutdown */
 	bool fwmark_uses_server_ports; /* in a firewall mark service, servers keep their configured ports */
 	enum lb_balance_mode balance_mode;
@@ -63,7 +63,7 @@ struct lb_service {
 	int line;
 };
 
-struct lb_config_position {
+struct config_file_position {
 	const char *file;
 	int line;
 };
@@ -80,10 +80,10 @@ struct lb_config {
 	size_t service_count, server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
 	long timeout_tcp_s, timeout_fin_s, timeout_udp_s;
-	bool autoreload;		       /* reload when one of `files_read` changes */
-	bool expire_quiescent_template_is_set; /* the parameter expire_quiescent_template is set */
+	bool autoreload;		      /* reload when one of `autoreload_paths` changes */
+	bool expire_quiescent_template_given; /* the parameter expire_quiescent_template is set */
 	/* NULL-terminated list of the configuration files read, or NULL */
-	const char **files_read;
+	const char **autoreload_paths;
 	long long drain_timeout_s; /* maximum drain time in seconds; 0: unlimited */
 	/* argv or NULL; `notify_command` runs when a server or service goes up or down */
 	const char *const *after_reload_command, *const *notify_command;
@@ -95,7 +95,7 @@ struct lb_config {
 	size_t warning_count;
 	const char **errors; /* "FILE:LINE: ..." for each error in a file */
 	size_t error_count;
-	struct lb_config_position *error_positions;
+	struct config_file_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
 	struct pool_chunk *memory_pool;			    /* see balancer/pool.h */

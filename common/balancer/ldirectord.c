@@ -59,9 +59,8 @@ static void warn_trailing_text(const struct config_reader *at, const char *name,
 		reader_warn(at, "%s: '%.60s' is ignored", name, rest);
 }
 
-/* Parses the first number in text. */
-static int parse_number(const struct ldirectord_parser *p, const char *text, long min, long max,
-			long *ret_value)
+static int parse_first_number(const struct ldirectord_parser *p, const char *text, long min,
+			      long max, long *ret_value)
 {
 	const char *digits = text + strcspn(text, DIGITS);
 	const size_t length = strspn(digits, DIGITS);
@@ -128,12 +127,12 @@ static void *option_field(struct ldirectord_parser *p)
 
 static int set_seconds_option(struct ldirectord_parser *p, char *value)
 {
-	return parse_number(p, value, 1, 86400, option_field(p));
+	return parse_first_number(p, value, 1, 86400, option_field(p));
 }
 
 static int set_count_option(struct ldirectord_parser *p, char *value)
 {
-	return parse_number(p, value, 1, 1000, option_field(p));
+	return parse_first_number(p, value, 1, 1000, option_field(p));
 }
 
 static int set_string_option(struct ldirectord_parser *p, char *value)
@@ -144,7 +143,7 @@ static int set_string_option(struct ldirectord_parser *p, char *value)
 	return parse_quoted(p, value, &field->text);
 }
 
-static int set_word_option(struct ldirectord_parser *p, char *value)
+static int set_single_word_option(struct ldirectord_parser *p, char *value)
 {
 	struct option_value *field = option_field(p);
 
@@ -210,7 +209,7 @@ static int set_fork_option(struct ldirectord_parser *p, char *value)
 	return parse_boolean(p, value, &p->global_options.fork);
 }
 
-static int ignore_option(struct ldirectord_parser *p, char *value)
+static int warn_and_ignore(struct ldirectord_parser *p, char *value)
 {
 	reader_warn(p->reader, "%s has no effect: %s", p->option->name, p->option->note);
 	return 0;
@@ -233,7 +232,7 @@ static int add_real_server(struct ldirectord_parser *p, char *value)
 static int set_checkport(struct ldirectord_parser *p, char *value)
 {
 	long port = 0;
-	int r = parse_number(p, value, 1, 65535, &port);
+	int r = parse_first_number(p, value, 1, 65535, &port);
 
 	p->section.checkport = (uint16_t)port;
 	return r;
@@ -243,7 +242,7 @@ static int set_checkport(struct ldirectord_parser *p, char *value)
 static int set_scheduler(struct ldirectord_parser *p, char *value)
 {
 	struct ipvs_service *service = &p->section.ipvs;
-	const char *const *words = pool_split_words(p->reader->lb_config, value);
+	const char *const *words = pool_split_shell_words(p->reader->lb_config, value);
 
 	if (!words || !scheduler_is_known(words[0]))
 		return reader_error(
@@ -338,28 +337,29 @@ static const struct option_def option_table[] = {
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
 	{"execute", SCOPE_GLOBAL, add_nested_config, 0, NULL,
 	 "the services of that file are added"},
-	{"cleanstop", SCOPE_ANY, ignore_option, 0, "yes", "stop removes the services"},
-	{"readdquiescent", SCOPE_GLOBAL, ignore_option, 0, "no",
+	{"cleanstop", SCOPE_ANY, warn_and_ignore, 0, "yes", "stop removes the services"},
+	{"readdquiescent", SCOPE_GLOBAL, warn_and_ignore, 0, "no",
 	 "missing servers are always added back"},
-	{"logfile", SCOPE_GLOBAL, ignore_option, 0, "/var/log/ldirectord.log",
+	{"logfile", SCOPE_GLOBAL, warn_and_ignore, 0, "/var/log/ldirectord.log",
 	 "messages go to the cluster's log"},
-	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_PACEMAKER_SUPERVISES},
+	{"supervised", SCOPE_GLOBAL, warn_and_ignore, 0, "no", NOTE_PACEMAKER_SUPERVISES},
 	{"fork", SCOPE_GLOBAL, set_fork_option, 0, "no", "checks always run concurrently"},
-	{"emailalert", SCOPE_ANY, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"emailalertfreq", SCOPE_ANY, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
-	{"emailalertstatus", SCOPE_ANY, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
-	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"smtp", SCOPE_ANY, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"emailalert", SCOPE_ANY, warn_and_ignore, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfreq", SCOPE_ANY, warn_and_ignore, 0, "0", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertstatus", SCOPE_ANY, warn_and_ignore, 0, "all", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfrom", SCOPE_GLOBAL, warn_and_ignore, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"smtp", SCOPE_ANY, warn_and_ignore, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
 	{"connecttimeout", SCOPE_ANY, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
-	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
-	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
-	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
-	{"load", SCOPE_SERVICE, ignore_option, 0, NULL, "ldirectord ignores it too"},
+	{"monitorfile", SCOPE_SERVICE, warn_and_ignore, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"servicename", SCOPE_SERVICE, warn_and_ignore, 0, NULL, NOTE_ONLY_A_COMMENT},
+	{"comment", SCOPE_SERVICE, warn_and_ignore, 0, NULL, NOTE_ONLY_A_COMMENT},
+	{"load", SCOPE_SERVICE, warn_and_ignore, 0, NULL, "ldirectord ignores it too"},
 	{"real", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
 	{"real6", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
-	{"checktype", SCOPE_SERVICE, set_word_option, SECTION_OFFSET(checktype), "negotiate", NULL},
-	{"service", SCOPE_SERVICE, set_word_option, SECTION_OFFSET(checked_protocol),
+	{"checktype", SCOPE_SERVICE, set_single_word_option, SECTION_OFFSET(checktype), "negotiate",
+	 NULL},
+	{"service", SCOPE_SERVICE, set_single_word_option, SECTION_OFFSET(checked_protocol),
 	 "derived from the port", NULL},
 	{"checkcommand", SCOPE_SERVICE, set_string_option, SECTION_OFFSET(checkcommand),
 	 "/bin/true", NULL},
@@ -396,7 +396,7 @@ static const struct option_def *find_option(const char *name)
 static void visit_option(const struct option_def *option, const char *block, keyword_visitor visit,
 			 void *data)
 {
-	const bool ignored = option->set_value == ignore_option ||
+	const bool ignored = option->set_value == warn_and_ignore ||
 			     option->set_value == set_fork_option;
 	struct keyword_doc keyword = {
 		.parent_block = block,
@@ -475,9 +475,8 @@ static int finish_virtual_service(struct ldirectord_parser *p)
 									       &p->global_options));
 }
 
-/* Reports an option that is unknown or in the wrong section, with the fix. */
-static int reject_misplaced_option(const struct ldirectord_parser *p, const char *name, int scope,
-				   bool indented)
+static int reject_unknown_or_misplaced(const struct ldirectord_parser *p, const char *name,
+				       int scope, bool indented)
 {
 	if (!indented && scope)
 		return reader_error(
@@ -519,7 +518,7 @@ static int assign_option(struct ldirectord_parser *p, enum parser_pass pass, con
 		return 0;
 	if (!(scope & (indented ? SCOPE_SERVICE : SCOPE_GLOBAL)) ||
 	    indented != p->in_virtual_section)
-		return reject_misplaced_option(p, name, scope, indented);
+		return reject_unknown_or_misplaced(p, name, scope, indented);
 	p->option = option;
 	return option->set_value(p, value);
 }
@@ -570,10 +569,10 @@ static int add_autoreload_file(struct lb_config *lb_config, const char *name)
 {
 	size_t count = 0;
 
-	for (; lb_config->files_read && lb_config->files_read[count]; count++)
-		if (!strcmp(lb_config->files_read[count], name))
+	for (; lb_config->autoreload_paths && lb_config->autoreload_paths[count]; count++)
+		if (!strcmp(lb_config->autoreload_paths[count], name))
 			return -EEXIST;
-	return pool_append_string(lb_config, &lb_config->files_read, &count, name);
+	return pool_append_string(lb_config, &lb_config->autoreload_paths, &count, name);
 }
 
 /* Reads the file of an execute= option into `text`, and points `at` to it. */

@@ -85,7 +85,7 @@ static bool is_udp(const struct virtual_section *v)
 	return v->ipvs.key.protocol == IPPROTO_UDP;
 }
 
-static int use_negotiate_check(const struct virtual_section *v, struct lb_check *check)
+static int set_up_negotiate_check(const struct virtual_section *v, struct lb_check *check)
 {
 	const struct known_protocol *service = find_protocol(v);
 	const struct config_reader at = option_defined_at(v, &v->checked_protocol);
@@ -121,11 +121,11 @@ static int use_negotiate_check(const struct virtual_section *v, struct lb_check 
 	return 0;
 }
 
-static int use_external_check(const struct virtual_section *v, bool perl, struct lb_check *check)
+static int set_up_external_check(const struct virtual_section *v, bool perl, struct lb_check *check)
 {
 	const struct config_reader at = option_defined_at(v, &v->checkcommand);
 	const char *command = v->checkcommand.text ? v->checkcommand.text : "/bin/true";
-	const char *const *words = pool_split_words(at.lb_config, command);
+	const char *const *words = pool_split_shell_words(at.lb_config, command);
 	const char **argv = NULL;
 	size_t count = 0;
 	int r = 0;
@@ -155,9 +155,9 @@ static int select_check_type(const struct virtual_section *v, struct lb_check *c
 			&at,
 			"a numeric checktype is treated as negotiate: every check uses the service's protocol, whereas ldirectord mixes in plain connect checks");
 	if (numeric || !strcmp(type, "negotiate"))
-		return use_negotiate_check(v, check);
+		return set_up_negotiate_check(v, check);
 	if (!strcmp(type, "external") || !strcmp(type, "external-perl"))
-		return use_external_check(v, type[8] != '\0', check);
+		return set_up_external_check(v, type[8] != '\0', check);
 	if (!strcmp(type, "connect"))
 		check->kind = is_udp(v) ? CHECK_PING : CHECK_CONNECT;
 	else if (!strcmp(type, "ping"))
@@ -206,7 +206,6 @@ static void set_check_timing(const struct virtual_section *v,
 			"the service's own checkinterval is used, although ldirectord would need fork=yes for that");
 }
 
-/* Replaces each two-character sequence \n with a line feed. */
 static const char *unescape_newlines(struct lb_config *lb_config, const char *text)
 {
 	char *copy = pool_alloc(lb_config, strlen(text) + 1), *to = copy;
@@ -277,8 +276,8 @@ static int set_http_request(const struct virtual_section *v, const struct config
 }
 
 /* A real server may override the request and the response. Returns 0 or -errno. */
-static int set_check_request(const struct virtual_section *v, const struct config_reader *at,
-			     const char *request, const char *receive, struct lb_check *check)
+static int set_request_and_reply(const struct virtual_section *v, const struct config_reader *at,
+				 const char *request, const char *receive, struct lb_check *check)
 {
 	const char *relative = request ? request + (*request == '/') : NULL;
 
@@ -379,7 +378,7 @@ static int build_check(const struct virtual_section *v, const struct inheritable
 	if (check->kind == CHECK_RADIUS && !v->radius_secret.text)
 		reader_warn(&v->defined_at,
 			    "secret= is not set: a RADIUS server will not answer the health check");
-	return set_check_request(v, &at, v->request.text, v->receive.text, check);
+	return set_request_and_reply(v, &at, v->request.text, v->receive.text, check);
 }
 
 /* Real servers: ADDRESS[->LAST][:PORT] METHOD [OPTIONS] ---------------------------------------- */
@@ -416,7 +415,8 @@ static int parse_request_and_receive(struct real_server_line *real, const char *
 		request = pool_strndup(lb_config, text + 1, (size_t)(first - text - 1));
 	if (end - second > 1)
 		answer = pool_strndup(lb_config, second + 1, (size_t)(end - second - 1));
-	return set_check_request(real->section, &real->defined_at, request, answer, &real->check);
+	return set_request_and_reply(real->section, &real->defined_at, request, answer,
+				     &real->check);
 }
 
 /* Parses "l:5" or "u:10", optionally in angle brackets as in ldirectord's manual. */
@@ -491,7 +491,7 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 		memset(quote, ' ', (size_t)(end - quote) + 1);
 	for (char *comma = strchr(plain, ','); comma; comma = strchr(comma, ','))
 		*comma = ' ';
-	words = pool_split_words(lb_config, plain);
+	words = pool_split_shell_words(lb_config, plain);
 	if (!words)
 		return reader_error(&real->defined_at,
 				    "a real server needs gate, masq or ipip after its address");
@@ -518,7 +518,7 @@ static int add_server(struct real_server_line *real)
 	return real->check.kind == CHECK_ON ? 0 : reader_add_check(at, entry, &real->check);
 }
 
-static bool lookup_ipv4(const char *host, struct inet *ret_address)
+static bool parse_ipv4_or_hosts_name(const char *host, struct inet *ret_address)
 {
 	if (host_name_is_valid(host))
 		return !hosts_file_find(host, AF_INET, ret_address);
@@ -555,7 +555,7 @@ static int add_address_range(struct real_server_line *real, const struct inet *f
 }
 
 /* Finds the digits that end the first label, as in "sql07.example.org". Returns their offset. */
-static size_t find_trailing_digits(const char *name, size_t *ret_length)
+static size_t find_first_label_digits(const char *name, size_t *ret_length)
 {
 	const size_t label = strcspn(name, ".");
 	size_t at = label;
@@ -570,10 +570,10 @@ static size_t find_trailing_digits(const char *name, size_t *ret_length)
 static int add_host_name_range(struct real_server_line *real, const char *first, const char *last)
 {
 	size_t digits, last_digits;
-	const size_t at = find_trailing_digits(first, &digits),
-		     last_at = find_trailing_digits(last, &last_digits);
+	const size_t at = find_first_label_digits(first, &digits),
+		     last_at = find_first_label_digits(last, &last_digits);
 	long from = 0, to = -1;
-	char name[HOST_NAME_LENGTH_MAX];
+	char name[HOST_NAME_SIZE];
 	int r = 0;
 
 	if (at == last_at && digits && digits < 7 && last_digits && last_digits < 7 &&
@@ -652,7 +652,7 @@ static int add_server_or_range(struct real_server_line *real, char *text)
 		return r;
 	real->server.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
 	set_check_port(real->section, &real->defined_at, real->port, &real->check);
-	if (last && lookup_ipv4(text, &from) && lookup_ipv4(last, &to))
+	if (last && parse_ipv4_or_hosts_name(text, &from) && parse_ipv4_or_hosts_name(last, &to))
 		return add_address_range(real, &from, &to);
 	if (last)
 		return add_host_name_range(real, text, last);
@@ -744,9 +744,9 @@ static void set_service_flags(struct virtual_section *v)
 		reader_warn(&v->defined_at, "ops has no effect: it needs protocol=udp");
 	if (s->persistence_timeout_s) {
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
-	} else if (s->persistence_host_mask) {
+	} else if (s->persistence_wildcard_mask) {
 		reader_warn(&v->defined_at, "netmask has no effect without persistent");
-		s->persistence_host_mask = 0;
+		s->persistence_wildcard_mask = 0;
 	}
 }
 
@@ -791,7 +791,7 @@ static const char *const *fallback_command_argv(const struct virtual_section *v,
 	if (!line)
 		return NULL;
 	if (*text == '/' && !strpbrk(text, "|&;<>()$`*?~"))
-		return pool_split_words(v->defined_at.lb_config, line);
+		return pool_split_shell_words(v->defined_at.lb_config, line);
 	shell[2] = line;
 	return pool_memdup(v->defined_at.lb_config, shell, sizeof(shell));
 }

@@ -110,7 +110,7 @@ static int copy_word(const char **text, char *to)
 	return quote ? -1 : 0;
 }
 
-const char *const *pool_split_words(struct lb_config *lb_config, const char *text)
+const char *const *pool_split_shell_words(struct lb_config *lb_config, const char *text)
 {
 	char *copy = pool_alloc(lb_config, strlen(text) + 1);
 	const char **words = NULL;

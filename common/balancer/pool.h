@@ -39,4 +39,4 @@ int pool_append_string(struct lb_config *lb_config, const char ***list, size_t *
  * Splits a command into words, with quotes and backslashes as in a shell. Returns a NULL-terminated
  * array, or NULL if the text is empty, a quote is unclosed, or memory is exhausted.
  */
-const char *const *pool_split_words(struct lb_config *lb_config, const char *text);
+const char *const *pool_split_shell_words(struct lb_config *lb_config, const char *text);

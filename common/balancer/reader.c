@@ -52,7 +52,7 @@ int reader_error(const struct config_reader *reader, const char *format, ...)
 	    !pool_grow_array(lb_config, &lb_config->error_positions, count,
 			     sizeof(*lb_config->error_positions))) {
 		lb_config->error_positions[count] =
-			(struct lb_config_position){reader->file, reader->line};
+			(struct config_file_position){reader->file, reader->line};
 		add_error_or_warning(reader, text, &lb_config->errors, &lb_config->error_count);
 	}
 	if (count)
@@ -139,7 +139,7 @@ int reader_parse_host(const struct config_reader *reader, const char *text,
 int reader_parse_server(const struct config_reader *reader, const char *text, int protocol,
 			struct lb_server *server)
 {
-	char host[HOST_NAME_LENGTH_MAX];
+	char host[HOST_NAME_SIZE];
 	const char *colon = strrchr(text, ':');
 	size_t length;
 
@@ -217,7 +217,7 @@ int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
 	if (!inet_prefix_parse(text, family, &bits)) {
 		if (family == AF_INET6 && !bits)
 			return -EINVAL;
-		*ret_mask = ipvs_host_mask_from_prefix(family, bits);
+		*ret_mask = ipvs_wildcard_mask_from_prefix(family, bits);
 		return 0;
 	}
 	if (family != AF_INET || inet_pton(AF_INET, text, &mask) != 1)
@@ -229,7 +229,7 @@ int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
 int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service)
 {
-	if (netmask_to_host_mask(text, service->key.family, &service->persistence_host_mask))
+	if (netmask_to_host_mask(text, service->key.family, &service->persistence_wildcard_mask))
 		return reader_error(reader, "'%.40s' must be a netmask or a prefix length", text);
 	return 0;
 }
@@ -273,7 +273,7 @@ int protocol_from_name(const char *text)
 int reader_parse_command(const struct config_reader *reader, const char *text,
 			 const char *const **ret_command)
 {
-	const char *const *words = pool_split_words(reader->lb_config, text);
+	const char *const *words = pool_split_shell_words(reader->lb_config, text);
 
 	if (!words)
 		return reader_error(reader, INVALID_COMMAND_MESSAGE, text);
@@ -436,7 +436,7 @@ static int finish_check_config(const struct config_reader *at, struct lb_check *
 		return reader_error(
 			at,
 			"a mysql or pgsql check needs a login to run a query or select a database");
-	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_PAYLOAD) && !check->request &&
+	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_REQUEST_OR_REPLY) && !check->request &&
 	    !check->reply_pattern)
 		return reader_error(
 			at,
@@ -544,7 +544,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 			end = other->line;
 	}
 	for (size_t i = 0; i < count; i++) {
-		const struct lb_config_position *position = &lb_config->error_positions[i];
+		const struct config_file_position *position = &lb_config->error_positions[i];
 
 		if (position->line >= service->line && position->line < end &&
 		    !strcmp(position->file, service->file))

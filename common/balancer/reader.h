@@ -72,7 +72,7 @@ int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service);
 
 /*
- * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.persistence_host_mask.
+ * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.persistence_wildcard_mask.
  * Returns 0, or -EINVAL without setting a fault.
  */
 int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask);

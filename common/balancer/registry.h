@@ -17,8 +17,8 @@ enum check_trait {
 	TRAIT_MULTIPLE_URLS = 1 << 0, /* may have several URLs, each probed separately */
 	TRAIT_LINE_BASED = 1 << 1,    /* line-based protocol: values must not contain line feeds */
 	TRAIT_NEEDS_COMMAND = 1 << 2,
-	TRAIT_NEEDS_PAYLOAD = 1 << 3,	  /* needs `request` or `reply_pattern` */
-	TRAIT_QUERY_NEEDS_LOGIN = 1 << 4, /* needs a login for any query */
+	TRAIT_NEEDS_REQUEST_OR_REPLY = 1 << 3, /* needs `request` or `reply_pattern` */
+	TRAIT_QUERY_NEEDS_LOGIN = 1 << 4,      /* needs a login for any query */
 	/* `request` names a file to fetch; TLS is then unsupported, and the login defaults to anonymous */
 	TRAIT_DOWNLOADS_FILE = 1 << 5,
 	TRAIT_HAPROXY_AGENT_CHECK = 1 << 6, /* queries an agent program, not the service itself */
@@ -41,7 +41,7 @@ enum check_trait {
 	ROW(PGSQL, pgsql, TRAIT_QUERY_NEEDS_LOGIN, "pgsql")                                        \
 	ROW(RADIUS, radius, 0, "radius")                                                           \
 	ROW(SIP, sip, TRAIT_LINE_BASED, "sip")                                                     \
-	ROW(TEXT, text, TRAIT_NEEDS_PAYLOAD, "simpletcp")                                          \
+	ROW(TEXT, text, TRAIT_NEEDS_REQUEST_OR_REPLY, "simpletcp")                                 \
 	ROW(EXTERNAL, external, TRAIT_NEEDS_COMMAND, "external")                                   \
 	ROW(AGENT, agent, TRAIT_HAPROXY_AGENT_CHECK, "agent")                                      \
 	ROW(ON, always_up, 0, "on")                                                                \

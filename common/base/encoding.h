@@ -5,10 +5,10 @@
 #include <stddef.h>
 
 /* Buffer size needed to decode length bytes, including the NUL. */
-#define ENCODING_DECODED_SIZE(length) ((length) + (length) / 2 + 1)
+#define ENCODING_UTF8_SIZE(length) ((length) + (length) / 2 + 1)
 
 /*
- * Decodes bytes into text, a buffer of ENCODING_DECODED_SIZE(length). Removes the byte-order mark, converts
+ * Decodes bytes into text, a buffer of ENCODING_UTF8_SIZE(length). Removes the byte-order mark, converts
  * CRLF to LF and appends a NUL. Returns 0, or -EILSEQ for an embedded NUL or malformed UTF-16.
  *
  * Notepad and PowerShell write UTF-16 with a byte-order mark, and other editors write UTF-8 with

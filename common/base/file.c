@@ -45,7 +45,7 @@ const char *file_error_text(int error, size_t limit, char text[FILE_ERROR_TEXT_M
 
 int file_decode_text(const struct buf *raw, struct buf *buf)
 {
-	AUTO_FREE char *text = malloc(ENCODING_DECODED_SIZE(raw->length));
+	AUTO_FREE char *text = malloc(ENCODING_UTF8_SIZE(raw->length));
 	int r;
 
 	if (!text)
@@ -81,7 +81,7 @@ int file_write_fd(int fd, const char *bytes, size_t length)
 	return 0;
 }
 
-int file_create(const char *path, const void *bytes, size_t length)
+int file_create_exclusive(const char *path, const void *bytes, size_t length)
 {
 	AUTO_CLOSE int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	int r;

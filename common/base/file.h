@@ -36,7 +36,7 @@ const char *file_error_text(int error, size_t limit, char text[FILE_ERROR_TEXT_M
  * Creates the file with mode 0600; -EEXIST if it exists. Not atomic: a reader may find it empty,
  * permanently if the writer is killed.
  */
-int file_create(const char *path, const void *bytes, size_t length);
+int file_create_exclusive(const char *path, const void *bytes, size_t length);
 
 #define FILE_TEMP_SUFFIX ".new"
 

@@ -19,10 +19,10 @@ uint64_t hash_text(const char *text)
 
 void hash_index_allocate(struct hash_index *lookup, size_t items)
 {
-	size_t capacity = HASH_INDEX_MIN_ITEMS - 1;
+	size_t capacity = HASH_INDEX_THRESHOLD - 1;
 
 	hash_index_release(lookup);
-	if (items < HASH_INDEX_MIN_ITEMS || items > UINT32_MAX / 2)
+	if (items < HASH_INDEX_THRESHOLD || items > UINT32_MAX / 2)
 		return;
 	while (capacity < items)
 		capacity *= 2;

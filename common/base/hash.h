@@ -29,7 +29,7 @@ uint64_t hash_update(uint64_t hash, const void *bytes, size_t length);
  * loop becomes a linear search.
  */
 
-#define HASH_INDEX_MIN_ITEMS 17 /* fewer items are searched linearly */
+#define HASH_INDEX_THRESHOLD 17 /* fewer items are searched linearly */
 
 struct hash_index {
 	/*

@@ -181,7 +181,7 @@ struct inet inet_broadcast(const struct inet *inet)
 	return broadcast;
 }
 
-bool inet_is_link_local(const struct inet *inet)
+bool inet_is_ipv6_link_local(const struct inet *inet)
 {
 	return inet->family == AF_INET6 && inet->bytes[0] == 0xfe &&
 	       (inet->bytes[1] & 0xc0) == 0x80;

@@ -74,7 +74,7 @@ struct inet inet_subnet(const struct inet *address, int bits);
 /* Returns the directed broadcast address. inet must be IPv4 with a prefix. */
 struct inet inet_broadcast(const struct inet *inet);
 
-bool inet_is_link_local(const struct inet *inet);
+bool inet_is_ipv6_link_local(const struct inet *inet);
 bool inet_is_loopback(const struct inet *inet); /* 127.0.0.0/8, ::1 */
 
 /* Formats the address, with "/prefix" if it has one. Returns text. */

@@ -28,7 +28,7 @@ void log_init(struct log *log, const char *program, const char *instance)
 	line_sanitize(log->tag);
 }
 
-static const char *getenv_with_fallback(const char *name, const char *other)
+static const char *getenv_either(const char *name, const char *other)
 {
 	const char *value = getenv(name);
 
@@ -65,10 +65,10 @@ PRINTF_LIKE(4, 0)
 static void log_write(const struct log *log, int level, bool quiet, const char *format,
 		      va_list args)
 {
-	const char *facility = getenv_with_fallback("HA_LOGFACILITY", "HA_logfacility");
-	const char *file = getenv_with_fallback("HA_LOGFILE", "HA_logfile");
-	const char *debug = getenv_with_fallback("HA_debug", NULL);
-	const char *debug_file = getenv_with_fallback("HA_DEBUGLOG", NULL);
+	const char *facility = getenv_either("HA_LOGFACILITY", "HA_logfacility");
+	const char *file = getenv_either("HA_LOGFILE", "HA_logfile");
+	const char *debug = getenv_either("HA_debug", NULL);
+	const char *debug_file = getenv_either("HA_DEBUGLOG", NULL);
 	char text[LOG_LINE_MAX];
 	const size_t used = STR_CONCAT(text, log_level_names[LOG_PRI(level)] ?: "INFO", ": ");
 

@@ -109,7 +109,7 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 	if (!r)
 		r = secret_read_fd(fd, path, fault, raw.text, &length);
 	if (!r)
-		r = secret_allocate(ENCODING_DECODED_SIZE(length), fault, &secret);
+		r = secret_allocate(ENCODING_UTF8_SIZE(length), fault, &secret);
 	if (r)
 		return r;
 	r = encoding_to_utf8(raw.text, length, secret.text);

@@ -198,7 +198,7 @@ struct user_credentials {
 };
 
 /* setfsuid() and setfsgid() report no errors; an invalid ID queries the current one. */
-static int switch_credentials(const struct user_credentials *to)
+static int switch_fs_credentials(const struct user_credentials *to)
 {
 	(void)setfsgid(to->gid);
 	(void)setfsuid(to->uid);
@@ -220,12 +220,12 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 	own.group_count = getgroups(USER_GROUPS_MAX, own.groups);
 	if (own.group_count < 0 || prctl(PR_GET_PDEATHSIG, &death_signal) < 0)
 		return -errno;
-	r = switch_credentials(other);
+	r = switch_fs_credentials(other);
 	if (!r) {
 		*ret_fd = (int)syscall(SYS_openat2, AT_FDCWD, path, &how, sizeof(how));
 		r = *ret_fd < 0 ? -errno : 0;
 	}
-	(void)switch_credentials(&own);
+	(void)switch_fs_credentials(&own);
 	/* Changing the identity has reset the parent-death signal and the dumpable flag. */
 	(void)prctl(PR_SET_PDEATHSIG, death_signal);
 	if (dumpable == 1)

@@ -23,9 +23,9 @@
  * ordinary request short.
  */
 #define API_UNREACHABLE_TIMEOUT_MS 10000
-#define API_UNREACHABLE_FINAL_TIMEOUT_MS 2000
+#define API_UNREACHABLE_AT_DEADLINE_MS 2000
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
-#define FINAL_METADATA_QUERY_TIMEOUT_MS 200
+#define METADATA_DEADLINE_GRACE_MS 200
 
 static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
@@ -182,8 +182,8 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 }
 
 /* If `shown` is false, the response does not list the address, so no server has it. */
-static int address_parse_response(struct cloud *cloud, const json_t *response, bool shown,
-				  struct fault *fault, enum address_owner *ret_owner)
+static int parse_owner_and_traffic_state(struct cloud *cloud, const json_t *response, bool shown,
+					 struct fault *fault, enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	struct template_vars *v = &cloud->variables;
@@ -193,10 +193,10 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 		   *after;
 	int r;
 
-	cloud->address_is_locked =
-		response_field_equals(cloud, response, api->address_locked_field, "true");
+	cloud->address_op_in_progress =
+		response_field_equals(cloud, response, api->op_in_progress_field, "true");
 	cloud->traffic_state = TRAFFIC_OK;
-	cloud->api_lists_address = shown;
+	cloud->address_in_last_response = shown;
 	if (!cloud_json_text_at(cloud, response, api->assignment_id_field, v->operation_id))
 		*v->operation_id = '\0';
 	if (!cloud_json_text_at(cloud, response, api->assign_property_field, v->assign_property))
@@ -237,8 +237,8 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
  * unassigned, so the request is repeated. If three valid lists omit it, the account does not have
  * the address.
  */
-static int address_read_owner(struct cloud *cloud, struct fault *fault,
-			      enum address_owner *ret_owner)
+static int query_owner_of_ip_id(struct cloud *cloud, struct fault *fault,
+				enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const char *required_field = api->read_response_required_field;
@@ -260,9 +260,11 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 					 "%s is the primary address of %.80s and cannot be moved",
 					 cloud->variables.ip, server);
 		if (address_is_in_response(cloud, response))
-			return address_parse_response(cloud, response, true, fault, ret_owner);
+			return parse_owner_and_traffic_state(cloud, response, true, fault,
+							     ret_owner);
 		if (api->unlisted_is_unassigned && json_at(response, required_field))
-			return address_parse_response(cloud, response, false, fault, ret_owner);
+			return parse_owner_and_traffic_state(cloud, response, false, fault,
+							     ret_owner);
 		omissions += required_field && json_at(response, required_field) != NULL;
 		if (omissions > STALE_READ_RETRIES)
 			return address_not_found_error(cloud, fault);
@@ -280,7 +282,7 @@ int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_o
 
 	do {
 		(void)address_next_route_table(cloud, &route_tables);
-		r = address_read_owner(cloud, fault, ret_owner);
+		r = query_owner_of_ip_id(cloud, fault, ret_owner);
 	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK &&
 		 *route_tables);
 	return r;
@@ -293,7 +295,8 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 		int r = address_query_owner(cloud, fault, ret_owner);
 
 		if (r || *ret_owner == ADDRESS_OURS || polls == STALE_READ_RETRIES ||
-		    (will_reread && deadline_left_ms(cloud->deadline) < 3 * cloud->latency_ms))
+		    (will_reread &&
+		     deadline_left_ms(cloud->deadline) < 3 * cloud->last_api_latency_ms))
 			return r;
 		r = cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault);
 		if (r)
@@ -313,12 +316,12 @@ static void record_unassign_result(struct cloud *cloud, int result)
 {
 	struct ip_release_progress *release = &cloud->ip_release_progress;
 
-	release->request_had_no_effect |= release->request_accepted;
+	release->request_failed_or_resent |= release->request_accepted;
 	if (result && result != API_OUTCOME_UNKNOWN)
 		return;
-	release->request_sent = true;
+	release->request_maybe_accepted = true;
 	release->request_accepted |= !result;
-	release->last_success_as_of_unassign = cloud->last_api_success_at;
+	release->saved_last_api_success_at = cloud->last_api_success_at;
 }
 
 /*
@@ -338,7 +341,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 	if (request == &api->unassign)
 		record_unassign_result(cloud, r);
 	else if (!r || r == API_OUTCOME_UNKNOWN)
-		cloud->assign_request_sent = true;
+		cloud->assign_maybe_accepted = true;
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "%s: cannot find the floating address, or this node's server %s",
@@ -355,13 +358,13 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 	change->operation_failed = r == API_OPERATION_FAILED;
 	if (change->operation_failed) {
 		change->last_error = *fault;
-		cloud->ip_release_progress.request_had_no_effect = true;
+		cloud->ip_release_progress.request_failed_or_resent = true;
 	}
 	return r < 0 ? r : 0;
 }
 
 /* Returns whether the change was sent so recently that it may still take effect. */
-static bool address_change_is_pending(const struct address_change *change)
+static bool change_was_sent_recently(const struct address_change *change)
 {
 	return change->sent_at_ns && clock_ns(CLOCK_MONOTONIC) - change->sent_at_ns <
 					     ADDRESS_CHANGE_RESEND_MS * NS_PER_MS;
@@ -370,7 +373,7 @@ static bool address_change_is_pending(const struct address_change *change)
 /* Returns whether to send the change now: no operation is in progress, and the last request is old enough. */
 static bool address_change_begin_if_due(struct address_change *change, bool locked)
 {
-	if (locked || address_change_is_pending(change))
+	if (locked || change_was_sent_recently(change))
 		return false;
 	change->sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	return true;
@@ -395,7 +398,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
  * with the offending value in {found_value} if it is violated, 0 if it is met or cannot be read, or
  * -errno.
  */
-static int assign_precondition_is_violated(struct cloud *cloud, struct fault *fault)
+static int find_precondition_violation(struct cloud *cloud, struct fault *fault)
 {
 	const struct assign_precondition *precondition = &cloud->address_api->precondition;
 	struct template_vars *v = &cloud->variables;
@@ -433,7 +436,7 @@ static int address_check_assignable(struct cloud *cloud, struct fault *fault)
 	if (api->assign_to_private_ip.method)
 		metadata_resolve_private_ip(cloud);
 	for (int polls = 0; api->precondition.request.method; polls++) {
-		int r = assign_precondition_is_violated(cloud, fault);
+		int r = find_precondition_violation(cloud, fault);
 
 		if (!r)
 			break;
@@ -459,8 +462,8 @@ static const struct cloud_request *choose_assign_request(const struct cloud *clo
 
 	if (api->assign_to_private_ip.method && *cloud->variables.private_ip)
 		return &api->assign_to_private_ip;
-	return api->create_route.method && !cloud->api_lists_address ? &api->create_route :
-								       &api->assign;
+	return api->create_route.method && !cloud->address_in_last_response ? &api->create_route :
+									      &api->assign;
 }
 
 /*
@@ -472,10 +475,10 @@ static int address_poll_during_move(struct cloud *cloud, bool first,
 				    enum address_owner *owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	int r = address_read_owner(cloud, fault, owner);
+	int r = query_owner_of_ip_id(cloud, fault, owner);
 
 	if (!r && *owner == ADDRESS_OURS)
-		cloud->assign_request_sent = true;
+		cloud->assign_maybe_accepted = true;
 	if (!r && first && cloud->traffic_state != TRAFFIC_BLOCKED &&
 	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_NEEDS_REASSIGN ||
 	     api->precondition.check_even_if_assigned))
@@ -515,14 +518,14 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		 * server.
 		 */
 		unassigning = unassign.sent_at_ns > assign.sent_at_ns &&
-			      address_change_is_pending(&unassign);
+			      change_was_sent_recently(&unassign);
 		if (r ||
 		    (owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK && !unassigning))
 			return r;
 		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->must_unassign_first;
 		change = detach ? &unassign : &assign;
 		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_NEEDS_REASSIGN;
-		if (wait || !address_change_begin_if_due(change, cloud->address_is_locked))
+		if (wait || !address_change_begin_if_due(change, cloud->address_op_in_progress))
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		else
 			r = address_send_change(cloud,
@@ -553,7 +556,7 @@ static int address_check_route_tables(struct cloud *cloud, struct fault *fault)
 
 	(void)address_next_route_table(cloud, &route_tables);
 	while (!r && address_next_route_table(cloud, &route_tables)) {
-		r = address_read_owner(cloud, fault, &owner);
+		r = query_owner_of_ip_id(cloud, fault, &owner);
 		if (!r && cloud->traffic_state == TRAFFIC_BLOCKED)
 			r = fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
 				      cloud->traffic_problem.reason);
@@ -591,7 +594,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 
 	for (unsigned int polls = 0;; polls++) {
 		struct fault error = FAULT_INIT;
-		int r = just_read && !polls ? 0 : address_read_owner(cloud, fault, &owner);
+		int r = just_read && !polls ? 0 : query_owner_of_ip_id(cloud, fault, &owner);
 
 		if (!r && owner == ADDRESS_UNASSIGNED && change.operation_failed &&
 		    cloud->address_api->shows_change_before_applied) {
@@ -599,7 +602,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 			r = template_var_set(cloud->variables.owner, cloud->variables.nic);
 		}
 		/* While the address is locked, the operation in progress may be assigning it to this server. */
-		if (r || (owner != ADDRESS_OURS && !cloud->address_is_locked))
+		if (r || (owner != ADDRESS_OURS && !cloud->address_op_in_progress))
 			return r;
 		/*
 		 * Report a refused unassign request only now that the owner has been read again,
@@ -610,7 +613,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 			*fault = change.last_error;
 			return refused;
 		}
-		if (address_change_begin_if_due(&change, cloud->address_is_locked)) {
+		if (address_change_begin_if_due(&change, cloud->address_op_in_progress)) {
 			r = refused = address_send_change(cloud, &cloud->address_api->unassign,
 							  &change, &error);
 			sent |= !r && change.sent_at_ns;
@@ -648,8 +651,8 @@ static enum metadata_ip_presence address_find_in_metadata(struct cloud *cloud,
 	    (template_expand(&cloud->variables, api->expected_metadata_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
-	if (!r && api->ip_is_active_query.path) {
-		r = metadata_get(cloud, &api->ip_is_active_query, NULL, value);
+	if (!r && api->active_flag_metadata_query.path) {
+		r = metadata_get(cloud, &api->active_flag_metadata_query, NULL, value);
 		if (!r && strcmp(value, "true"))
 			return METADATA_LACKS_IP;
 	}
@@ -673,7 +676,7 @@ static enum metadata_ip_presence query_metadata_during_unassign(struct cloud *cl
 	const struct metadata_query *query = &cloud->address_api->release_metadata_query;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at_ns = outer->at_ns +
-						FINAL_METADATA_QUERY_TIMEOUT_MS * NS_PER_MS};
+						METADATA_DEADLINE_GRACE_MS * NS_PER_MS};
 	enum metadata_ip_presence presence;
 
 	if (!query->path)
@@ -691,20 +694,20 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presen
 	/* After a permanent error, the API counts as silent for the remaining time. */
 	const long long silence =
 		(clock_ns(CLOCK_MONOTONIC) - cloud->last_api_success_at) / NS_PER_MS -
-		2 * cloud->latency_ms + (last ? deadline_left_ms(cloud->deadline) : 0);
+		2 * cloud->last_api_latency_ms + (last ? deadline_left_ms(cloud->deadline) : 0);
 
-	if (!release->request_sent || metadata == METADATA_LISTS_IP ||
+	if (!release->request_maybe_accepted || metadata == METADATA_LISTS_IP ||
 	    (metadata == METADATA_INCONCLUSIVE && release->still_in_metadata))
 		return false;
 	/* An API that still responds would have confirmed the release. */
-	if (last && cloud->last_api_success_at != release->last_success_as_of_unassign &&
-	    silence < API_UNREACHABLE_FINAL_TIMEOUT_MS)
+	if (last && cloud->last_api_success_at != release->saved_last_api_success_at &&
+	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
 	if (release->was_in_metadata && metadata == METADATA_LACKS_IP)
 		return true;
-	return release->request_accepted && !release->request_had_no_effect &&
-	       silence >= (last ? API_UNREACHABLE_FINAL_TIMEOUT_MS : API_UNREACHABLE_TIMEOUT_MS);
+	return release->request_accepted && !release->request_failed_or_resent &&
+	       silence >= (last ? API_UNREACHABLE_AT_DEADLINE_MS : API_UNREACHABLE_TIMEOUT_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */
@@ -712,7 +715,7 @@ static bool unassign_can_stop_retrying(struct cloud *cloud)
 {
 	struct ip_release_progress *release = &cloud->ip_release_progress;
 
-	if (release->request_sent && !release->appears_released) {
+	if (release->request_maybe_accepted && !release->appears_released) {
 		const enum metadata_ip_presence metadata = query_metadata_during_unassign(cloud);
 
 		if (metadata != METADATA_INCONCLUSIVE)

@@ -101,8 +101,8 @@ static int api_append_base_url(struct cloud *cloud, const char *service, struct 
 	return r;
 }
 
-static int api_build_request(struct cloud *cloud, const struct cloud_request *request,
-			     struct buf *url, struct buf *body, struct fault *fault)
+static int api_build_url_and_body(struct cloud *cloud, const struct cloud_request *request,
+				  struct buf *url, struct buf *body, struct fault *fault)
 {
 	const bool form = cloud->provider->uses_form_encoding;
 	const char *missing = NULL;
@@ -132,8 +132,8 @@ static bool api_is_write(const struct cloud_request *request)
 	       !(request->body && strstr(request->body, "Action=Describe"));
 }
 
-static int api_send(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
-		    struct http_response *response)
+static int api_build_and_send(struct cloud *cloud, const struct cloud_request *request,
+			      struct fault *fault, struct http_response *response)
 {
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_BUF struct buf body = BUF_INIT;
@@ -143,7 +143,7 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 	const char *headers[5] = {"Accept: application/json", NULL}, *missing;
 	struct http_request http = {
 		.method = request->method, .headers = headers, .is_write = api_is_write(request)};
-	int count = 1, r = api_build_request(cloud, request, &url, &body, fault);
+	int count = 1, r = api_build_url_and_body(cloud, request, &url, &body, fault);
 
 	if (r)
 		return r;
@@ -161,8 +161,8 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 		headers[count++] = extra_header.data;
 	http.url = url.data;
 	http.body = request->body ? body.data : NULL;
-	r = http_send_request(cloud->http, &http, cloud->deadline, fault, response);
-	cloud->latency_ms = http_latency_ms(cloud->http);
+	r = http_perform(cloud->http, &http, cloud->deadline, fault, response);
+	cloud->last_api_latency_ms = http_latency_ms(cloud->http);
 	explicit_bzero(header.data, header.length);
 	return r;
 }
@@ -268,7 +268,7 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 		r = auth_ensure_credentials(cloud, fault);
 	changes = !r && api_is_write(request); /* after a failure so far, nothing was sent */
 	if (!r)
-		r = api_send(cloud, request, fault, &response);
+		r = api_build_and_send(cloud, request, fault, &response);
 	if (changes && cloud->provider->operation_url_header)
 		api_save_operation_url(cloud, &response);
 	if (!r && !api_status_is_ok(request, response.status))
@@ -348,7 +348,7 @@ bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 
 	if (provider->operation_url_header)
 		return *v->operation_url != '\0';
-	if (cloud_json_text_at(cloud, response, provider->operation_zone_field, url))
+	if (cloud_json_text_at(cloud, response, provider->operation_zone_url_field, url))
 		zone = strrchr(url, '/');
 	(void)template_var_set(v->operation_zone, zone ? zone + 1 : v->zone);
 	return cloud_json_text_at(cloud, response, provider->operation_id_field, url) && *url &&

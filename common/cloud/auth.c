@@ -60,12 +60,12 @@ static bool login_cache_load(struct cloud *cloud)
 	credentials_fingerprint(cloud, fingerprint);
 	if (strcmp(cached_hash.text, fingerprint) != 0 ||
 	    num_parse(until.text, time(NULL) + LOGIN_MIN_REMAINING_S, INT64_MAX, &end) ||
-	    secret_find_value(&cached, "token", &cloud->session_token))
+	    secret_find_value(&cached, "token", &cloud->login_or_sts_token))
 		return false;
 	free(cloud->service_catalog);
 	cloud->service_catalog = strdup(services + 1 + strlen(LOGIN_CACHE_CATALOG_MARKER));
 	if (!cloud->service_catalog)
-		secret_wipe(&cloud->session_token);
+		secret_wipe(&cloud->login_or_sts_token);
 	return cloud->service_catalog;
 }
 
@@ -79,7 +79,7 @@ void login_cache_save(const struct cloud *cloud, long long until)
 		return;
 	credentials_fingerprint(cloud, fingerprint);
 	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" LOGIN_CACHE_CATALOG_MARKER "%s",
-			  until, fingerprint, cloud->session_token.text,
+			  until, fingerprint, cloud->login_or_sts_token.text,
 			  cloud->service_catalog ?: "");
 	if (length < 0)
 		return;
@@ -87,8 +87,9 @@ void login_cache_save(const struct cloud *cloud, long long until)
 	explicit_bzero(text, (size_t)length);
 }
 
-int auth_fail_login_and_back_off(const struct cloud *cloud, const struct http_response *response,
-				 bool permanent, const char *message, struct fault *fault)
+int auth_report_login_error_and_wait(const struct cloud *cloud,
+				     const struct http_response *response, bool permanent,
+				     const char *message, struct fault *fault)
 {
 	const long seconds = http_retry_after_s(response, time(NULL));
 
@@ -114,7 +115,7 @@ static int oauth_save_token(struct cloud *cloud, const json_t *json, struct faul
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "%s: the login response contains no token",
 				 cloud->provider->display_name);
-	r = secret_copy(token, fault, &cloud->session_token);
+	r = secret_copy(token, fault, &cloud->login_or_sts_token);
 	if (!r && json_scalar_text_at(json, "expires_in", seconds, sizeof(seconds)) &&
 	    !num_parse(seconds, 0, 86400, &lifetime))
 		login_cache_save(cloud, time(NULL) + lifetime);
@@ -140,7 +141,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 		r = fault_set(fault, FAULT_ARGS, -EINVAL,
 			      "the OAuth login URL must begin with https://");
 	if (!r)
-		r = http_send_request(cloud->http, &request, cloud->deadline, fault, &response);
+		r = http_perform(cloud->http, &request, cloud->deadline, fault, &response);
 	explicit_bzero(form->data, form->length);
 	if (r)
 		return r;
@@ -151,7 +152,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 	    !json_scalar_text_at(json, "error", message, sizeof(message)))
 		*message = '\0';
 	permanent = response.status / 100 == 4 && response.status != 408 && response.status != 429;
-	return auth_fail_login_and_back_off(cloud, &response, permanent, message, fault);
+	return auth_report_login_error_and_wait(cloud, &response, permanent, message, fault);
 }
 
 /* Returns whether the text is visible ASCII, and so cannot break out of an HTTP header. */
@@ -202,7 +203,7 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	if (!r)
 		r = copy_json_secret(response, "SecretAccessKey", fault, &cloud->aws_secret_key);
 	if (!r)
-		r = copy_json_secret(response, "Token", fault, &cloud->session_token);
+		r = copy_json_secret(response, "Token", fault, &cloud->login_or_sts_token);
 	if (r) {
 		secret_wipe(&cloud->aws_key_id);
 		secret_wipe(&cloud->aws_secret_key);
@@ -274,7 +275,8 @@ static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must contain aws_access_key_id and aws_secret_access_key");
-	(void)secret_find_value(&cloud->credentials, "aws_session_token", &cloud->session_token);
+	(void)secret_find_value(&cloud->credentials, "aws_session_token",
+				&cloud->login_or_sts_token);
 	return 0;
 }
 
@@ -285,14 +287,14 @@ int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *
 	int r = metadata_get_json(cloud, query, fault, &response);
 
 	return r ? auth_wrap_metadata_error(r, fault) :
-		   copy_json_secret(response, "access_token", fault, &cloud->session_token);
+		   copy_json_secret(response, "access_token", fault, &cloud->login_or_sts_token);
 }
 
 static int auth_ensure_token(struct cloud *cloud, struct fault *fault)
 {
 	int r;
 
-	if (cloud->session_token.text || (cloud->credentials.text && login_cache_load(cloud)))
+	if (cloud->login_or_sts_token.text || (cloud->credentials.text && login_cache_load(cloud)))
 		return 0;
 	r = cloud->credentials.text ? cloud->provider->login(cloud, fault) : LOGIN_NOT_NEEDED;
 	if (r != LOGIN_NOT_NEEDED)
@@ -341,12 +343,12 @@ int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 
 bool auth_discard_login(struct cloud *cloud)
 {
-	if (!cloud->session_token.text || cloud->login_already_retried ||
+	if (!cloud->login_or_sts_token.text || cloud->login_already_retried ||
 	    (cloud->provider->auth_method == CLOUD_AUTH_SIGV4 && cloud->credentials.text))
 		return false;
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->aws_secret_key);
-	secret_wipe(&cloud->session_token);
+	secret_wipe(&cloud->login_or_sts_token);
 	if (cloud->config->login_cache_path)
 		file_remove(cloud->config->login_cache_path);
 	cloud->login_already_retried = true;
@@ -357,15 +359,16 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 			 struct buf *header, struct buf *signature)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	const char *token = cloud->session_token.text ?: cloud->credentials.text;
+	const char *token = cloud->login_or_sts_token.text ?: cloud->credentials.text;
 
 	if (provider->auth_method == CLOUD_AUTH_SIGV4) {
 		buf_addf(signature, "%s/ec2", cloud->variables.region);
 		request->sigv4_scope = signature->data;
 		request->user = cloud->aws_key_id.text;
 		request->password = cloud->aws_secret_key.text;
-		if (cloud->session_token.text)
-			buf_addf(header, "X-Amz-Security-Token: %s", cloud->session_token.text);
+		if (cloud->login_or_sts_token.text)
+			buf_addf(header, "X-Amz-Security-Token: %s",
+				 cloud->login_or_sts_token.text);
 	} else if (provider->auth_header) {
 		buf_addf(header, "%s: %s", provider->auth_header, token);
 	} else {

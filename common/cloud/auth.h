@@ -45,8 +45,9 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
  * Reports a failed login with the server's message, which may be empty. Returns -EACCES if it is
  * `permanent`. Otherwise obeys Retry-After and returns -EIO, or -EAGAIN if that exceeds the deadline.
  */
-int auth_fail_login_and_back_off(const struct cloud *cloud, const struct http_response *response,
-				 bool permanent, const char *message, struct fault *fault);
+int auth_report_login_error_and_wait(const struct cloud *cloud,
+				     const struct http_response *response, bool permanent,
+				     const char *message, struct fault *fault);
 
 /* Caches the current login. The expiry time is in seconds since the epoch. */
 void login_cache_save(const struct cloud *cloud, long long until);

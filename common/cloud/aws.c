@@ -166,7 +166,7 @@ static const struct cloud_address_api aws_route_api = {
 	.unlisted_is_unassigned = true,
 	.owner_field = ROUTE_XML_PATH ".networkInterfaceId",
 	.owner_if_assigned_here = "{nic}",
-	.default_interface = "eth0",
+	.default_host_interface = "eth0",
 	.required_params = "routing_table",
 };
 
@@ -226,7 +226,7 @@ static const struct cloud_power_api aws_power_api = {
 	.paused_states = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
 	.stop_reason_field = "stateReason.code",
 	/* Only a start discards the memory image of a hibernated instance. */
-	.leave_paused_state = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
+	.prepare_paused_for_off = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.stopping_states = CLOUD_STRING_LIST("stopping", "shutting-down"),
 	.list_scope = CLOUD_SCOPE_REGION,
 	.own_location_query = {.path = "/latest/meta-data/placement/region"},
@@ -244,7 +244,7 @@ const struct cloud_provider cloud_aws = {
 	.metadata_api =
 		{
 			.token_path = "/latest/api/token",
-			.token_ttl_header = "X-aws-ec2-metadata-token-ttl-seconds: 300",
+			.token_ttl_header_line = "X-aws-ec2-metadata-token-ttl-seconds: 300",
 			.token_header = "X-aws-ec2-metadata-token",
 			.server_id = {.path = "/latest/meta-data/instance-id"},
 			.region = {.path = "/latest/meta-data/placement/region"},

@@ -530,7 +530,8 @@ static const struct cloud_power_api azure_power_api = {
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
 	.stop_reason_field = "statuses[code=HibernationState/*].code",
-	.leave_paused_state = {"POST", .path = VM_PATH("/deallocate"), .ok_statuses = {200, 202}},
+	.prepare_paused_for_off = {"POST", .path = VM_PATH("/deallocate"),
+				   .ok_statuses = {200, 202}},
 	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
 	.busy_field = "statuses[code=ProvisioningState/updating].code",
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */

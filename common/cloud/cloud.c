@@ -13,7 +13,7 @@
 #include "text/json.h"
 
 #define CLOUD_FIRST_POLL_DELAY_MS 50LL
-#define CLOUD_BACKOFF_MAX_MS 8000LL
+#define BUSY_BACKOFF_MAX_MS 8000LL
 
 int cloud_check_config(const struct cloud_provider *provider, const struct cloud_config *config,
 		       const char *required_params, struct fault *fault)
@@ -110,7 +110,7 @@ void cloud_close(struct cloud *cloud)
 {
 	http_close(&cloud->http);
 	secret_wipe(&cloud->credentials);
-	secret_wipe(&cloud->session_token);
+	secret_wipe(&cloud->login_or_sts_token);
 	secret_wipe(&cloud->aws_secret_key);
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->metadata_token);
@@ -128,7 +128,7 @@ long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals
 {
 	const long long shortest = cloud->provider->poll_interval_ms;
 	const long long left = deadline_left_ms(cloud->deadline);
-	const long long wait = MIN(shortest << MIN(refusals, 8), CLOUD_BACKOFF_MAX_MS);
+	const long long wait = MIN(shortest << MIN(refusals, 8), BUSY_BACKOFF_MAX_MS);
 
 	return wait >= left && left / 2 > shortest ? left / 2 : wait;
 }

@@ -46,13 +46,13 @@ enum cloud_traffic_state {
 };
 
 struct ip_release_progress {
-	bool request_sent;     /* the provider may have received an unassign request */
-	bool request_accepted; /* it has accepted one */
-	long long last_success_as_of_unassign; /* last_api_success_at right after the last one */
-	bool request_had_no_effect; /* an accepted request has failed, or had to be repeated */
-	bool was_in_metadata;	    /* before, the metadata service listed the address */
-	bool still_in_metadata;	    /* so did its latest response after the request */
-	bool appears_released;	    /* address_appears_released() has returned true */
+	bool request_maybe_accepted; /* the provider may have received an unassign request */
+	bool request_accepted;	     /* it has accepted one */
+	long long saved_last_api_success_at; /* last_api_success_at right after the last one */
+	bool request_failed_or_resent; /* an accepted request has failed, or had to be repeated */
+	bool was_in_metadata;	       /* before, the metadata service listed the address */
+	bool still_in_metadata;	       /* so did its latest response after the request */
+	bool appears_released;	       /* address_appears_released() has returned true */
 };
 
 struct cloud {
@@ -66,7 +66,7 @@ struct cloud {
 	struct secret credentials;
 	json_t *openrc_settings;	  /* OpenStack: the settings in `credentials`; owned */
 	struct http_options http_options; /* as configured, with the CA file of the openrc */
-	struct secret session_token;	  /* a login's token, or AWS's session token */
+	struct secret login_or_sts_token; /* a login's token, or AWS's session token */
 	struct secret aws_secret_key, aws_key_id; /* AWS */
 	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
 	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
@@ -74,14 +74,14 @@ struct cloud {
 	struct secret metadata_token;
 	int metadata_retry_limit_ms;		/* 0: a request is sent once */
 	enum cloud_traffic_state traffic_state; /* as of the last read of the address */
-	struct fault traffic_problem; /* why traffic does not arrive; unused for TRAFFIC_OK */
-	bool api_lists_address;	      /* as of the last read, with or without an owner */
-	bool acquiring_address;	      /* the address is being read in order to move it here */
-	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
+	struct fault traffic_problem;  /* why traffic does not arrive; unused for TRAFFIC_OK */
+	bool address_in_last_response; /* as of the last read, with or without an owner */
+	bool acquiring_address;	       /* the address is being read in order to move it here */
+	bool assign_maybe_accepted; /* the provider may have accepted a request to assign the address here */
 	bool login_already_retried;    /* a rejected login has already been discarded once */
-	long long latency_ms;	       /* of the API's last response */
+	long long last_api_latency_ms; /* of the API's last response */
 	long long last_api_success_at; /* CLOCK_MONOTONIC ns */
-	bool address_is_locked;	       /* the last read showed an operation on the address */
+	bool address_op_in_progress;   /* the last read showed an operation on the address */
 	struct ip_release_progress ip_release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);

@@ -20,7 +20,7 @@ static const struct cloud_address_api digitalocean_ipv6_api = {
 	.owner_field = "reserved_ipv6.droplet.id",
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
 	.expected_metadata_value = "{ip}",
-	.ip_is_active_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
+	.active_flag_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
 };
 
 static const struct cloud_address_api digitalocean_floating_api = {
@@ -32,10 +32,10 @@ static const struct cloud_address_api digitalocean_floating_api = {
 	.poll_operation = {"GET", .path = "/v2/reserved_ips/{ip}/actions/{operation_id}"},
 	.address_field = "reserved_ip.ip",
 	.owner_field = "reserved_ip.droplet.id",
-	.address_locked_field = "reserved_ip.locked",
+	.op_in_progress_field = "reserved_ip.locked",
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
 	.expected_metadata_value = "{ip}",
-	.ip_is_active_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
+	.active_flag_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
 };
 
 static const struct cloud_power_api digitalocean_power_api = {

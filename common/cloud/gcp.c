@@ -236,7 +236,7 @@ static int gcp_check_list_complete(const json_t *list, struct fault *fault)
 }
 
 /* Reads all pages of the response to the `read_address` request. */
-static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **ret_json)
+static int gcp_list_addresses_or_routes(struct cloud *cloud, struct fault *fault, json_t **ret_json)
 {
 	const int r = gcp_list(cloud, cloud->address_api->read_address.path, fault, ret_json);
 
@@ -646,7 +646,7 @@ static const struct cloud_address_api gcp_route_api = {
 		},
 	.find_nic = gcp_find_network_project,
 	.check_assignable = gcp_check_route_name,
-	.read_address_hook = gcp_fetch_address,
+	.read_address_hook = gcp_list_addresses_or_routes,
 	.postprocess_read_response = gcp_owner_from_routes,
 	.address_field = "items[destRange={ip_cidr}].destRange",
 	.read_response_required_field = "kind",
@@ -654,7 +654,7 @@ static const struct cloud_address_api gcp_route_api = {
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.vpc_metadata_query = {.path = NIC_METADATA_PATH "/network", .value_prefix = "/networks/"},
-	.default_interface = "eth0",
+	.default_host_interface = "eth0",
 };
 
 static int gcp_find_instance_zone(struct cloud *cloud, struct fault *fault)
@@ -697,7 +697,7 @@ static const struct cloud_address_api gcp_floating_api = {
 	.unassign = {"POST", .path = OWNER_INSTANCE_PATH
 			     "/deleteAccessConfig"
 			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
-	.read_address_hook = gcp_fetch_address,
+	.read_address_hook = gcp_list_addresses_or_routes,
 	.postprocess_read_response = gcp_check_attachable,
 	.change_assignment = gcp_change_external_ip,
 	.assign_property_field = ADDRESS_JSON_PATH ".networkTier",
@@ -775,7 +775,7 @@ const struct cloud_provider cloud_gcp = {
 				"or an access token. Without a file, the instance's service account is used.",
 		},
 	.operation_id_field = "name",
-	.operation_zone_field = "zone",
+	.operation_zone_url_field = "zone",
 	.operation_state_field = "status",
 	.operation_error_field = "error.errors[0].code",
 	.operation_running_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),

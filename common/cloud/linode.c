@@ -69,7 +69,7 @@ const struct cloud_provider cloud_linode = {
 		{
 			.required_header = "Accept: application/json",
 			.token_path = "/v1/token",
-			.token_ttl_header = "Metadata-Token-Expiry-Seconds: 300",
+			.token_ttl_header_line = "Metadata-Token-Expiry-Seconds: 300",
 			.token_header = "Metadata-Token",
 			.server_id = {.path = "/v1/instance", .json_path = "id"},
 			.region = {.path = "/v1/instance", .json_path = "region"},

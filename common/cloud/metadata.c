@@ -29,7 +29,7 @@ static int metadata_http_error(const char *path, int status, struct fault *fault
 static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fault *fault)
 {
 	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
-	const char *const headers[] = {m->token_ttl_header, NULL};
+	const char *const headers[] = {m->token_ttl_header_line, NULL};
 	const struct plain_http_request request = {
 		.method = "PUT",
 		.host = cloud->metadata_host,
@@ -43,7 +43,7 @@ static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fau
 
 	if (!m->token_path || cloud->metadata_token.text)
 		return 0;
-	r = plain_http_send_request(&request, cloud->deadline, fault, &status, &body);
+	r = plain_http_perform(&request, cloud->deadline, fault, &status, &body);
 	if (r)
 		return r;
 	if (status != 200) /* a 404 here does not mean that the requested value is missing */
@@ -84,7 +84,7 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 		headers[count++] = m->required_header;
 	request.path = path.data;
 	buf_clear(body);
-	r = plain_http_send_request(&request, cloud->deadline, fault, &status, body);
+	r = plain_http_perform(&request, cloud->deadline, fault, &status, body);
 	if (r || status == 200)
 		return r;
 	if (status == 401)
@@ -97,11 +97,11 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
  * Retries temporary failures for metadata_retry_limit_ms. An action that cannot do without the response waits
  * for a slow service until its deadline.
  */
-static int metadata_fetch(struct cloud *cloud, const struct metadata_query *query,
-			  struct fault *fault, struct buf *body)
+static int metadata_fetch_with_retries(struct cloud *cloud, const struct metadata_query *query,
+				       struct fault *fault, struct buf *body)
 {
 	const struct deadline until = deadline_in(cloud->metadata_retry_limit_ms);
-	const int timeout_ms = cloud->metadata_retry_limit_ms > METADATA_SHORT_TIMEOUT_MS ?
+	const int timeout_ms = cloud->metadata_retry_limit_ms > METADATA_RETRY_BRIEFLY_MS ?
 				       INT_MAX :
 				       2 * cloud->metadata_retry_limit_ms;
 
@@ -127,7 +127,7 @@ int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, s
 		      json_t **ret_json)
 {
 	AUTO_BUF struct buf body = BUF_INIT;
-	int r = metadata_fetch(cloud, query, fault, &body);
+	int r = metadata_fetch_with_retries(cloud, query, fault, &body);
 
 	return r ? r : json_parse(body.data, body.length, fault, ret_json);
 }
@@ -158,7 +158,7 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 	AUTO_JSON json_t *json = NULL;
 	char text[TEMPLATE_VAR_SIZE], line[TEMPLATE_VAR_SIZE];
 	const char *found, *after;
-	int r = metadata_fetch(cloud, query, fault, &body);
+	int r = metadata_fetch_with_retries(cloud, query, fault, &body);
 
 	if (!r && query->json_path)
 		r = json_parse(body.data, body.length, fault, &json);

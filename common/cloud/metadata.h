@@ -8,7 +8,7 @@
 #include "cloud/cloud.h"
 
 /* Values of cloud->metadata_retry_limit_ms. */
-#define METADATA_SHORT_TIMEOUT_MS 1500 /* short, because this host may have no metadata service */
+#define METADATA_RETRY_BRIEFLY_MS 1500 /* short, because this host may have no metadata service */
 #define METADATA_RETRY_UNTIL_DEADLINE INT_MAX
 
 /*

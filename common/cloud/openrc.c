@@ -118,7 +118,7 @@ static void openrc_parse_assignment(json_t *settings, const char *line)
 		buf_adds(&value, literal.data);
 	}
 	if (!is_prompt_placeholder(literal.data))
-		openrc_set_if_unset(settings, OPENRC_LITERAL_PREFIX, name, &literal);
+		openrc_set_if_unset(settings, OPENRC_UNEXPANDED_KEY_PREFIX, name, &literal);
 	if (!is_prompt_placeholder(value.data))
 		openrc_set_if_unset(settings, "", name, &value);
 }

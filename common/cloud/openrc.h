@@ -17,7 +17,7 @@
 struct fault;
 
 /* With this prefix, a script's variable has the rest of its line as its value, without enclosing quotes. */
-#define OPENRC_LITERAL_PREFIX "LITERAL:"
+#define OPENRC_UNEXPANDED_KEY_PREFIX "LITERAL:"
 
 /*
  * Returns the settings as an object of strings, by their openrc names ("OS_AUTH_URL"). `cloud`

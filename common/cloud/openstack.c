@@ -168,7 +168,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	int r;
 
 	if (response->status != 201)
-		return auth_fail_login_and_back_off(
+		return auth_report_login_error_and_wait(
 			cloud, response, response->status == 401 || response->status == 403, "",
 			fault);
 	if (!token || !http_response_header(response, "x-subject-token", token, KEYSTONE_TOKEN_MAX))
@@ -181,7 +181,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	if (!r)
 		r = keystone_save_catalog(cloud, json);
 	if (!r)
-		r = secret_copy(token, fault, &cloud->session_token);
+		r = secret_copy(token, fault, &cloud->login_or_sts_token);
 	if (!r && json_scalar_text_at(json, "token.expires_at", until, sizeof(until)) &&
 	    strptime(until, "%Y-%m-%dT%H:%M:%S", &tm))
 		login_cache_save(cloud, timegm(&tm));
@@ -189,7 +189,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	return r;
 }
 
-static int keystone_request_token(struct cloud *cloud, struct fault *fault)
+static int keystone_login_once(struct cloud *cloud, struct fault *fault)
 {
 	static const char *const headers[] = {"Content-Type: application/json", NULL};
 	const char *auth_url = openrc_get(cloud->openrc_settings, "OS_AUTH_URL");
@@ -226,7 +226,7 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 		return fault_no_memory(fault);
 	request.url = url.data;
 	request.body = text;
-	r = http_send_request(cloud->http, &request, cloud->deadline, fault, &response);
+	r = http_perform(cloud->http, &request, cloud->deadline, fault, &response);
 	explicit_bzero(text, strlen(text));
 	return r ? r : keystone_save_login(cloud, &response, fault);
 }
@@ -239,18 +239,18 @@ static int keystone_login(struct cloud *cloud, struct fault *fault)
 {
 	const bool application = openrc_get(cloud->openrc_settings, APP_CREDENTIAL_SECRET_VAR);
 	const char *name = application ? APP_CREDENTIAL_SECRET_VAR : "OS_PASSWORD";
-	json_t *literal = json_object_get(cloud->openrc_settings,
-					  application ?
-						  OPENRC_LITERAL_PREFIX APP_CREDENTIAL_SECRET_VAR :
-						  OPENRC_LITERAL_PREFIX "OS_PASSWORD");
-	const int r = keystone_request_token(cloud, fault);
+	json_t *literal = json_object_get(
+		cloud->openrc_settings,
+		application ? OPENRC_UNEXPANDED_KEY_PREFIX APP_CREDENTIAL_SECRET_VAR :
+			      OPENRC_UNEXPANDED_KEY_PREFIX "OS_PASSWORD");
+	const int r = keystone_login_once(cloud, fault);
 
 	if (r != -EACCES || !literal ||
 	    json_equal(literal, json_object_get(cloud->openrc_settings, name)) ||
 	    json_object_set(cloud->openrc_settings, name, literal))
 		return r;
 	*fault = FAULT_INIT;
-	return keystone_request_token(cloud, fault);
+	return keystone_login_once(cloud, fault);
 }
 
 /* Appends the public endpoint of a service type (NULL: "compute"). Returns 0 or -ENOENT. */
@@ -337,8 +337,9 @@ static const struct cloud_power_api openstack_power_api = {
 	.power_off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
 		      .ok_statuses = {202}},
 	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
-	.leave_paused_state = {"POST", .path = "/servers/{server}/action",
-			       .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
+	.prepare_paused_for_off = {"POST", .path = "/servers/{server}/action",
+				   .body = "{\"reboot\":{\"type\":\"HARD\"}}",
+				   .ok_statuses = {202}},
 	.server_object_field = "server",
 	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("ACTIVE"),

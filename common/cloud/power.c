@@ -19,8 +19,8 @@
 
 struct server_scan {
 	const struct cloud_request *request;
-	listed_server_fn on_server;
-	void *on_server_data;
+	listed_server_fn callback;
+	void *callback_data;
 	const char *plug_to_prove_absent; /* or NULL */
 	char first_id_on_page[TEMPLATE_VAR_SIZE];
 	long long listed_count, reported_total; /* so far; on all pages, according to the API */
@@ -87,7 +87,7 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
 }
 
 /*
- * Calls `on_server` for each server on a page, and returns the number of items. "[*]" in the provider's
+ * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items_field matches every element of an array.
  */
 static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response,
@@ -118,8 +118,8 @@ static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response
 				scan->has_unidentified_server = true;
 			if (!count)
 				(void)snprintf(scan->first_id_on_page, TEMPLATE_VAR_SIZE, "%s", id);
-			scan->on_server(id, item_name && *item_name ? item_name : id,
-					power_parse_state(cloud, item), scan->on_server_data);
+			scan->callback(id, item_name && *item_name ? item_name : id,
+				       power_parse_state(cloud, item), scan->callback_data);
 		}
 	}
 	return count;
@@ -211,8 +211,8 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan scan, st
 	return 0;
 }
 
-/* Calls `on_server` for each server that the request lists, across all server kinds and pages. */
-static int server_scan(struct cloud *cloud, const struct server_scan *scan, struct fault *fault)
+/* Calls `callback` for each server that the request lists, across all server kinds and pages. */
+static int scan_servers(struct cloud *cloud, const struct server_scan *scan, struct fault *fault)
 {
 	const char *const *kind = cloud->provider->power_api->server_kinds;
 	int r;
@@ -228,12 +228,12 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 		       listed_server_fn callback, void *data)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
-	struct server_scan scan = {&api->list_servers, .on_server = callback,
-				   .on_server_data = data, .plug_to_prove_absent = missing};
+	struct server_scan scan = {&api->list_servers, .callback = callback, .callback_data = data,
+				   .plug_to_prove_absent = missing};
 
 	if (missing && api->list_including_unreachable.method)
 		scan.request = &api->list_including_unreachable;
-	return server_scan(cloud, &scan, fault);
+	return scan_servers(cloud, &scan, fault);
 }
 
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
@@ -307,9 +307,8 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 				     .name_may_be_id = by_id,
 				     .ignore_case = api->names_ignore_case};
 	const struct server_scan scan = {by_id ? &api->list_servers : &api->find_by_name,
-					 .on_server = match_listed_server,
-					 .on_server_data = &match};
-	int r = server_scan(cloud, &scan, fault);
+					 .callback = match_listed_server, .callback_data = &match};
+	int r = scan_servers(cloud, &scan, fault);
 
 	if (r)
 		return r;
@@ -344,8 +343,8 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 				       struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
-	const struct deadline limit =
-		deadline_capped(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	const struct deadline limit = deadline_capped(
+		outer, POWER_PROGRESS_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct template_vars *v = &cloud->variables;
 	enum api_progress progress = API_PROGRESS_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
@@ -382,9 +381,9 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	return r == API_NOT_FOUND ? API_OUTCOME_UNKNOWN : r;
 }
 
-int power_leave_paused_state(struct cloud *cloud, struct fault *fault)
+int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_request *request = &cloud->provider->power_api->leave_paused_state;
+	const struct cloud_request *request = &cloud->provider->power_api->prepare_paused_for_off;
 	int r;
 
 	if (!request->method)

@@ -48,7 +48,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
  * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
  * with the fault set if it was requested; or -errno.
  */
-int power_leave_paused_state(struct cloud *cloud, struct fault *fault);
+int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault);
 
 /* Polls the operation briefly. The fault is set only for API_PROGRESS_FAILED. */
 enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *operation,

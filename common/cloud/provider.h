@@ -140,7 +140,7 @@ struct cloud_address_api {
 	const char *owner_field;	    /* null or "" means unassigned */
 	const char *owner_if_assigned_here; /* a template; NULL: "{server}" */
 	const char *owner_prefix;	    /* the owner's name follows this prefix, or NULL */
-	const char *address_locked_field; /* path of a flag for an operation in progress, or NULL */
+	const char *op_in_progress_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
 	const char *assignment_id_field;
 	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
@@ -149,14 +149,14 @@ struct cloud_address_api {
 	struct metadata_query ip_metadata_query;  /* its path may use variables */
 	/* of `ip_metadata_query` ("{ip}"); NULL accepts any value */
 	const char *expected_metadata_value;
-	struct metadata_query ip_is_active_query; /* optional; must also return "true" */
+	struct metadata_query active_flag_metadata_query; /* optional; must also return "true" */
 	/*
 	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
 	struct metadata_query release_metadata_query;
-	const char *default_interface; /* default host interface for the address, or NULL */
-	const char *required_params;   /* required parameters, such as "zone region", or NULL */
+	const char *default_host_interface; /* default host interface for the address, or NULL */
+	const char *required_params; /* required parameters, such as "zone region", or NULL */
 };
 
 enum cloud_auth {
@@ -170,7 +170,7 @@ struct cloud_metadata_api {
 	const char *host;	     /* NULL: 169.254.169.254 */
 	const char *required_header; /* sent with every query, or NULL */
 	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
-	const char *token_header, *token_ttl_header;
+	const char *token_header, *token_ttl_header_line;
 	struct metadata_query server_id;
 	struct metadata_query mac;	  /* {mac}, which paths below may need */
 	struct metadata_query nic;	  /* this server's port, interface or MAC address */
@@ -234,7 +234,7 @@ struct cloud_power_api {
 	const char *const *paused_states;
 	const char *stop_reason_field;
 	/* takes a paused server to a state in which `power_off` works; not needed if it works anyway */
-	struct cloud_request leave_paused_state;
+	struct cloud_request prepare_paused_for_off;
 	int min_read_interval_ms, min_change_interval_ms; /* under a per-server rate limit, or 0 */
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
@@ -285,8 +285,8 @@ struct cloud_provider {
 	const struct cloud_power_api *power_api;
 	struct cloud_fence_agent fence_agent;
 	const char *operation_id_field, *operation_state_field, *operation_error_field;
-	const char *operation_zone_field; /* path of the URL of an operation's zone, or NULL */
-	const char *operation_url_header; /* replaces operation_id_field */
+	const char *operation_zone_url_field; /* path of the URL of an operation's zone, or NULL */
+	const char *operation_url_header;     /* replaces operation_id_field */
 	/* States of an operation. With any other state its outcome is unknown. */
 	const char *const *operation_running_states, *const *operation_done_states,
 							     *const *operation_failed_states;

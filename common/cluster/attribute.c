@@ -12,11 +12,11 @@
 #define ATTRIBUTE_RETRY_DELAY_MS 1000
 #define ATTRIBUTE_RETRY_DELAY_MAX_MS 60000
 
-static void attribute_run_updater(void *data);
+static void update_attrd_if_needed(void *data);
 
 static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 {
-	struct attribute *attribute = data;
+	struct async_attribute *attribute = data;
 
 	attribute->attrd_updater_child = NULL;
 	if (timed_out || status) {
@@ -25,14 +25,14 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 	}
 	retry_reset(&attribute->retry);
 	attribute->attrd_holds_sent_value = true;
-	attribute_run_updater(attribute);
+	update_attrd_if_needed(attribute);
 }
 
 /* Does nothing while an updater is running. An empty `wanted_value` deletes the attribute. */
-static void attribute_run_updater(void *data)
+static void update_attrd_if_needed(void *data)
 {
 	static const struct child_ops ops = {.on_exited = attribute_on_updater_exit};
-	struct attribute *attribute = data;
+	struct async_attribute *attribute = data;
 	const char *argv[NODE_ATTRIBUTE_ARGV_SIZE];
 	const struct child_options options = {.argv = argv,
 					      .timeout_ms = ATTRD_UPDATER_TIMEOUT_MS,
@@ -54,28 +54,28 @@ static void attribute_run_updater(void *data)
 		retry_later(&attribute->retry);
 }
 
-void attribute_init(struct attribute *attribute, struct loop *loop, const char *name)
+void async_attribute_init(struct async_attribute *attribute, struct loop *loop, const char *name)
 {
-	*attribute = (struct attribute){.loop = loop};
+	*attribute = (struct async_attribute){.loop = loop};
 	(void)snprintf(attribute->name, sizeof(attribute->name), "%s", name);
 	retry_init(&attribute->retry, loop, ATTRIBUTE_RETRY_DELAY_MS, ATTRIBUTE_RETRY_DELAY_MAX_MS,
-		   attribute_run_updater, attribute);
+		   update_attrd_if_needed, attribute);
 }
 
-void attribute_set(struct attribute *attribute, const char *value)
+void async_attribute_set(struct async_attribute *attribute, const char *value)
 {
 	(void)snprintf(attribute->wanted_value, sizeof(attribute->wanted_value), "%s",
 		       value ? value : "");
-	attribute_run_updater(attribute);
+	update_attrd_if_needed(attribute);
 }
 
-void attribute_resend(struct attribute *attribute)
+void async_attribute_resend(struct async_attribute *attribute)
 {
 	attribute->attrd_holds_sent_value = false;
-	attribute_run_updater(attribute);
+	update_attrd_if_needed(attribute);
 }
 
-void attribute_release(struct attribute *attribute)
+void async_attribute_release(struct async_attribute *attribute)
 {
 	child_kill(&attribute->attrd_updater_child);
 	loop_timer_clear(&attribute->retry.timer);

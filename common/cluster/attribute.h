@@ -2,9 +2,9 @@
 /*
  * A transient node attribute that a daemon sets without blocking its event loop.
  *
- *	attribute_init(&me->lag, loop, "rsync-web-lag");
- *	attribute_set(&me->lag, "12");		as often as you like
- *	attribute_release(&me->lag);
+ *	async_attribute_init(&me->lag, loop, "rsync-web-lag");
+ *	async_attribute_set(&me->lag, "12");		as often as you like
+ *	async_attribute_release(&me->lag);
  *
  * Each change runs Pacemaker's attrd_updater, which takes about 30 ms. Of the values set while it
  * runs, only the latest is sent. A failed update is retried after 1 s, backing off to one minute,
@@ -22,7 +22,7 @@ struct child;
 #define ATTRIBUTE_NAME_MAX 300
 #define ATTRIBUTE_VALUE_MAX 128
 
-struct attribute {
+struct async_attribute {
 	struct loop *loop;
 	char name[ATTRIBUTE_NAME_MAX];
 	char wanted_value[ATTRIBUTE_VALUE_MAX], sent_value[ATTRIBUTE_VALUE_MAX];
@@ -32,16 +32,16 @@ struct attribute {
 	struct retry retry;
 };
 
-void attribute_init(struct attribute *attribute, struct loop *loop, const char *name);
+void async_attribute_init(struct async_attribute *attribute, struct loop *loop, const char *name);
 
 /*
  * Sets the value; NULL deletes the attribute. Call it periodically, also with an unchanged value: it
  * restores the attribute if pacemaker-attrd has restarted since the value was sent.
  */
-void attribute_set(struct attribute *attribute, const char *value);
+void async_attribute_set(struct async_attribute *attribute, const char *value);
 
 /* Sends the value again, because something else may have changed or deleted it. */
-void attribute_resend(struct attribute *attribute);
+void async_attribute_resend(struct async_attribute *attribute);
 
 /* Kills a running attrd_updater. The attribute keeps its value in Pacemaker. */
-void attribute_release(struct attribute *attribute);
+void async_attribute_release(struct async_attribute *attribute);

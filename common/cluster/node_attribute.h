@@ -28,7 +28,7 @@ void node_attribute_build_argv(const char *name, const char *value,
  * The command line that queries an attribute on all nodes. It unsets OCF_RESKEY_CRM_meta_on_node, with
  * which attrd_updater of Pacemaker 2.1.5 ignores -A.
  */
-#define NODE_ATTRIBUTE_QUERY_ARGV(name)                                                            \
+#define NODE_ATTRIBUTE_QUERY_ALL_ARGV(name)                                                        \
 	{                                                                                          \
 		"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node", ATTRD_UPDATER_PATH, "-n",     \
 			(name), "-Q", "-A", NULL                                                   \

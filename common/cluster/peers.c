@@ -33,7 +33,7 @@
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEADER_SIZE 4
 static const char peers_data_header[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
-static const char peers_extension_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
+static const char peers_ignorable_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
 static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
@@ -65,8 +65,8 @@ struct peers {
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
 	uint64_t sent_ping_seq, echoed_ping_seq;
-	struct deadline ping_deadline; /* timeout of the oldest outstanding ping */
-	long long ping_sent_at;	       /* send time of the last ping */
+	struct deadline ping_timeout_deadline; /* timeout of the oldest outstanding ping */
+	long long ping_sent_at;		       /* send time of the last ping */
 	long long echoed_ping_sent_at;
 	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
 	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
@@ -127,7 +127,8 @@ static void peers_flush_queue(void *data)
 	}
 }
 
-static int peers_enqueue(struct peers *peers, const char *header, const void *bytes, size_t length)
+static int enqueue_and_flush(struct peers *peers, const char *header, const void *bytes,
+			     size_t length)
 {
 	struct queued_message *message = malloc(sizeof(*message) + PEERS_HEADER_SIZE + length);
 
@@ -148,9 +149,9 @@ static void peers_send_ping(struct peers *peers)
 	const uint64_t number = peers->sent_ping_seq + 1;
 
 	if (peers->echoed_ping_seq == peers->sent_ping_seq)
-		peers->ping_deadline = deadline_in(PEERS_PING_TIMEOUT_MS);
+		peers->ping_timeout_deadline = deadline_in(PEERS_PING_TIMEOUT_MS);
 	peers->ping_sent_at = clock_ms(CLOCK_MONOTONIC);
-	if (!peers_enqueue(peers, peers_ping_header, &number, sizeof(number)))
+	if (!enqueue_and_flush(peers, peers_ping_header, &number, sizeof(number)))
 		peers->sent_ping_seq = number;
 }
 
@@ -173,7 +174,7 @@ static void peers_on_ping_timer(void *data)
 		return;
 	}
 	peers_set_ping_overdue(peers, true);
-	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_deadline))
+	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_timeout_deadline))
 		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
 }
 
@@ -231,7 +232,7 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
 				   length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
-		 !memcmp(bytes, peers_extension_header, PEERS_HEADER_SIZE))
+		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
 				       peers->ops_data);
 }
@@ -472,7 +473,7 @@ static int peers_send_with_header(struct peers *peers, const char *header, const
 		return -ENOTCONN;
 	if (peers->queued_bytes + length > PEERS_QUEUE_BYTES_MAX)
 		return -ENOBUFS;
-	return peers_enqueue(peers, header, bytes, length);
+	return enqueue_and_flush(peers, header, bytes, length);
 }
 
 int peers_send(struct peers *peers, const void *bytes, size_t length)
@@ -480,9 +481,9 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return peers_send_with_header(peers, peers_data_header, bytes, length);
 }
 
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_send_with_header(peers, peers_extension_header, bytes, length);
+	return peers_send_with_header(peers, peers_ignorable_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)

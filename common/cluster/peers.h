@@ -82,7 +82,7 @@ void peers_close(struct peers **peers);
 int peers_send(struct peers *peers, const void *bytes, size_t length);
 
 /* Like peers_send(), but members of a release without this function drop the message silently. */
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length);
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length);
 
 enum peers_state peers_state(const struct peers *peers);
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count);

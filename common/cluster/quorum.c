@@ -44,7 +44,7 @@ struct quorum {
 	enum peers_state last_peers_state;
 	unsigned unreported_events; /* enum quorum_event bits for the next on_changed() */
 	bool was_confirmed;	    /* quorum_is_confirmed() at the last on_changed() */
-	struct quorum_expiry grace_timer;
+	struct quorum_grace_timer grace_timer;
 };
 
 /* The state -------------------------------------------------------------------------------- */
@@ -106,10 +106,10 @@ static void quorum_update_grace_timer(struct quorum *quorum)
 
 	if (peers_ping_is_on_time(quorum->peers, &confirmed_at) &&
 	    quorum_holds_in_current_ring(quorum))
-		quorum_expiry_stop_timer(&quorum->grace_timer);
+		quorum_grace_timer_stop(&quorum->grace_timer);
 	else
-		quorum_expiry_start_timer(&quorum->grace_timer,
-					  confirmed_at ? confirmed_at : clock_ms(CLOCK_MONOTONIC));
+		quorum_grace_timer_start(&quorum->grace_timer,
+					 confirmed_at ? confirmed_at : clock_ms(CLOCK_MONOTONIC));
 }
 
 static void quorum_report_events(struct quorum *quorum)
@@ -122,7 +122,7 @@ static void quorum_report_events(struct quorum *quorum)
 	if (confirmed && !quorum->was_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
-		quorum_expiry_reread_timeouts(&quorum->grace_timer);
+		quorum_grace_timer_reread_timeouts(&quorum->grace_timer);
 	quorum->unreported_events = 0;
 	quorum->was_confirmed = confirmed;
 	if (quorum_events)
@@ -329,11 +329,11 @@ static void quorum_on_stall(long long milliseconds, void *data)
 	struct quorum *quorum = data;
 
 	quorum->unreported_events |= QUORUM_PROCESS_STALLED;
-	quorum_expiry_record_stall(&quorum->grace_timer, milliseconds);
+	quorum_grace_timer_record_stall(&quorum->grace_timer, milliseconds);
 	quorum_report_events(quorum);
 }
 
-static void quorum_on_expiry(void *data)
+static void quorum_on_grace_expired(void *data)
 {
 	struct quorum *quorum = data;
 
@@ -371,7 +371,7 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 		   QUORUM_RECONNECT_DELAY_MAX_MS, quorum_try_connect, quorum);
 	quorum->last_peers_state = peers_state(peers);
 	peers_set_quorum_listener(peers, quorum_on_peers_changed, quorum);
-	quorum_expiry_init(&quorum->grace_timer, loop, quorum_on_expiry, quorum);
+	quorum_grace_timer_init(&quorum->grace_timer, loop, quorum_on_grace_expired, quorum);
 	quorum_update_grace_timer(quorum);
 	quorum_try_connect(quorum);
 	*ret_quorum = quorum;
@@ -387,7 +387,7 @@ void quorum_close(struct quorum **quorum)
 	blocking_job_abandon(&self->connect_job);
 	loop_remove_stall_handler(self->loop, self);
 	loop_timer_clear(&self->connect_retry.timer);
-	quorum_expiry_release(&self->grace_timer);
+	quorum_grace_timer_release(&self->grace_timer);
 	peers_set_quorum_listener(self->peers, NULL, NULL);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);

@@ -17,7 +17,7 @@
 
 struct blocking_job;
 
-struct quorum_expiry {
+struct quorum_grace_timer {
 	void (*on_expired)(void *data);
 	void *data;
 	struct ring_timing ring_timing;
@@ -30,19 +30,19 @@ struct quorum_expiry {
 	struct retry ring_timing_retry;
 };
 
-/* expired() is called from the event loop, at most once per quorum_expiry_start_timer(). */
-void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*expired)(void *),
-			void *data);
-void quorum_expiry_release(struct quorum_expiry *expiry);
+/* expired() is called from the event loop, at most once per quorum_grace_timer_start(). */
+void quorum_grace_timer_init(struct quorum_grace_timer *expiry, struct loop *loop,
+			     void (*expired)(void *), void *data);
+void quorum_grace_timer_release(struct quorum_grace_timer *expiry);
 
 /*
  * Starts the timer, unless it is running. `confirmed_at` is the time at which quorum was last confirmed,
  * in milliseconds of CLOCK_MONOTONIC.
  */
-void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed_at);
-void quorum_expiry_stop_timer(struct quorum_expiry *expiry);
+void quorum_grace_timer_start(struct quorum_grace_timer *expiry, long long confirmed_at);
+void quorum_grace_timer_stop(struct quorum_grace_timer *expiry);
 
-void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds);
+void quorum_grace_timer_record_stall(struct quorum_grace_timer *expiry, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */
-void quorum_expiry_reread_timeouts(struct quorum_expiry *expiry);
+void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *expiry);

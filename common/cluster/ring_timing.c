@@ -19,10 +19,10 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
 				 long long *ret_wait)
 {
 	/* Long ring timeouts allow corosync more time to respond. */
-	const long long due = unconfirmed->ping_sent_at +
+	const long long due = unconfirmed->pending_ping_sent_at +
 			      MAX(timing->formation_ms / 4, COROSYNC_RESPONSE_TIMEOUT_MS);
 	const bool stalled = unconfirmed->corosync_stalled ||
-			     (unconfirmed->ping_sent_at && now >= due);
+			     (unconfirmed->pending_ping_sent_at && now >= due);
 	long long end = unconfirmed->confirmed_at + timing->formation_ms;
 
 	if (!stalled)
@@ -33,7 +33,7 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
-	if (unconfirmed->ping_sent_at && now < due && due < end)
+	if (unconfirmed->pending_ping_sent_at && now < due && due < end)
 		end = due;
 	*ret_wait = end - now;
 	return false;

@@ -24,9 +24,9 @@ struct ring_timing {
 
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
-	long long confirmed_at; /* when quorum was last confirmed */
-	long long ping_sent_at; /* of the pending check of the local corosync; 0 if none */
-	bool corosync_stalled;	/* corosync stalled long enough for the others to form a ring */
+	long long confirmed_at;		/* when quorum was last confirmed */
+	long long pending_ping_sent_at; /* of the pending check of the local corosync; 0 if none */
+	bool corosync_stalled; /* corosync stalled long enough for the others to form a ring */
 	long long own_stall_ended_at; /* 0 if this process did not stall */
 };
 

@@ -121,7 +121,7 @@ static int run_shell_completion(struct command_line *line, int argc, char **argv
 }
 
 /* Prints the help of line->command, or of the program if that is NULL. */
-static int run_help_option(const struct command_line *line)
+static int print_help(const struct command_line *line)
 {
 	const struct command *command = line->command;
 	const char *details = command ? command->help_details : line->program->help_details;
@@ -146,7 +146,7 @@ static int run_help_option(const struct command_line *line)
 	return command_print(line, &text);
 }
 
-static int run_version_option(const struct command_line *line)
+static int print_program_version(const struct command_line *line)
 {
 	(void)printf("%s %s\n", line->program->name, version_text);
 	if (line->program->print_extra_versions)
@@ -166,9 +166,9 @@ int command_main(const struct command_program *program, int argc, char **argv)
 		return line.command->delegate_program ? exec_delegate_program(&line, NULL, NULL) :
 							line.command->run(&line);
 	case PARSED_SHOW_HELP:
-		return run_help_option(&line);
+		return print_help(&line);
 	case PARSED_SHOW_VERSION:
-		return run_version_option(&line);
+		return print_program_version(&line);
 	case -EINVAL:
 		if (program->on_usage_error)
 			return program->on_usage_error(&line, argv, fault.reason);

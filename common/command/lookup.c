@@ -91,12 +91,12 @@ static int daemon_scan_visit_file(const char *rest, void *data)
 
 int lookup_all_daemons(const struct daemon_kind *kind, struct local_daemons *ret_daemons)
 {
-	return for_each_instance_file(call_run_directory(), kind->run_file_prefix,
-				      daemon_scan_visit_file,
-				      &(struct daemon_scan){kind, ret_daemons});
+	return for_each_file_with_prefix(call_run_directory(), kind->run_file_prefix,
+					 daemon_scan_visit_file,
+					 &(struct daemon_scan){kind, ret_daemons});
 }
 
-static bool name_matches_resource(const char *name, const char *resource)
+static bool name_equals_resource(const char *name, const char *resource)
 {
 	return !strcmp(name, resource);
 }
@@ -140,7 +140,7 @@ static bool name_matches_clone_or_group(const char *name, const char *resource)
 static void filter_daemons_by_name(struct local_daemons *daemons, const char *name)
 {
 	static bool (*const rules[])(const char *name, const char *resource) = {
-		name_matches_resource, name_matches_clone_instance, name_matches_clone_or_group};
+		name_equals_resource, name_matches_clone_instance, name_matches_clone_or_group};
 	size_t kept = 0;
 
 	for (size_t rule = 0; !kept && rule < ARRAY_SIZE(rules); rule++)

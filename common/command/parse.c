@@ -87,7 +87,7 @@ const struct command_option *find_option_by_word(const struct command_line *line
 	return NULL;
 }
 
-static void parse_add_operand(struct command_line *line, const char *word)
+static void add_operand_or_option_value(struct command_line *line, const char *word)
 {
 	for (size_t i = 0; isdigit((unsigned char)*word) && i < line->argument_count; i++) {
 		struct command_argument *earlier = &line->arguments[i];
@@ -133,7 +133,7 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		if (code < 0)
 			return PARSED_RUN_COMMAND;
 		if (code == GETOPT_OPERAND) {
-			parse_add_operand(line, optarg);
+			add_operand_or_option_value(line, optarg);
 			continue;
 		}
 		if (!option)
@@ -160,7 +160,8 @@ static int select_command(struct command_line *line, const char *name, struct fa
 }
 
 /* argv[0] is the command's name. */
-static int parse_arguments(struct command_line *line, int argc, char **argv, struct fault *fault)
+static int parse_subcommand_args(struct command_line *line, int argc, char **argv,
+				 struct fault *fault)
 {
 	const struct command *command = line->command;
 	const int r = command->delegate_program ? PARSED_RUN_COMMAND :
@@ -169,7 +170,7 @@ static int parse_arguments(struct command_line *line, int argc, char **argv, str
 	if (r)
 		return r;
 	for (int i = command->delegate_program ? 1 : optind; i < argc; i++)
-		parse_add_operand(line, argv[i]);
+		add_operand_or_option_value(line, argv[i]);
 	if (command->delegate_program)
 		return PARSED_RUN_COMMAND;
 	if (line->operand_count < command->min_operands)
@@ -204,7 +205,7 @@ int parse_command_line(struct command_line *line, int argc, char **argv, struct 
 		return r ? r : PARSED_SHOW_HELP;
 	}
 	r = select_command(line, argv[first], fault);
-	return r ? r : parse_arguments(line, argc - first, argv + first, fault);
+	return r ? r : parse_subcommand_args(line, argc - first, argv + first, fault);
 }
 
 void command_line_release(struct command_line *line)

@@ -54,8 +54,8 @@ static void query_daemon_version(const struct local_daemon *daemon, char version
 	(void)snprintf(version, VERSION_TEXT_MAX, "%s", r ? fallback : answer.data);
 }
 
-static void describe_daemon_version(const struct command_line *line,
-				    const struct local_daemon *daemon, struct buf *text)
+static void append_version_status(const struct command_line *line,
+				  const struct local_daemon *daemon, struct buf *text)
 {
 	char version[VERSION_TEXT_MAX];
 
@@ -75,7 +75,7 @@ void print_daemon_version(const struct command_line *line, const struct local_da
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_addf(&text, "%s: ", daemon->resource_name);
-	describe_daemon_version(line, daemon, &text);
+	append_version_status(line, daemon, &text);
 	(void)command_print(line, &text);
 }
 
@@ -88,7 +88,7 @@ void print_all_daemon_versions(const struct command_line *line)
 		print_daemon_version(line, &daemons.items[i]);
 }
 
-static int fail_node_not_responding(const struct command_line *line,
+static int report_unresponsive_node(const struct command_line *line,
 				    const struct local_daemon *daemon)
 {
 	return command_fail(
@@ -118,7 +118,7 @@ static int print_daemon_status_json(const struct command_line *line,
 		return COMMAND_FAILED;
 	JSON_EACH(node, json_object_get(status, "nodes"))
 		if (json_is_true(json_object_get(node, "stale")))
-			return fail_node_not_responding(line, daemon);
+			return report_unresponsive_node(line, daemon);
 	return COMMAND_OK;
 }
 
@@ -134,11 +134,11 @@ int print_daemon_status(const struct command_line *line, const struct local_daem
 		return status;
 	if (json)
 		return print_daemon_status_json(line, daemon, &text);
-	describe_daemon_version(line, daemon, &text);
+	append_version_status(line, daemon, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
 	if (strstr(text.data, NODE_NOT_RESPONDING_TEXT))
-		return fail_node_not_responding(line, daemon);
+		return report_unresponsive_node(line, daemon);
 	return COMMAND_OK;
 }
 

@@ -40,7 +40,7 @@ struct child {
 	size_t stdin_bytes_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
 	struct loop_timer timeout_timer;
-	bool timed_out;
+	bool sigterm_sent;
 };
 
 static void child_close_fd(struct child *child, int *fd)
@@ -51,7 +51,7 @@ static void child_close_fd(struct child *child, int *fd)
 	(void)close(TAKE_FD(*fd));
 }
 
-static void child_release(struct child *child)
+static void child_free(struct child *child)
 {
 	loop_timer_clear(&child->timeout_timer);
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
@@ -106,14 +106,14 @@ static void child_on_exit(int fd, short events, void *data)
 	struct child *child = data;
 	const struct child_ops *ops = child->ops;
 	void *owner = child->data;
-	const bool timed_out = child->timed_out;
+	const bool timed_out = child->sigterm_sent;
 	int status = 0;
 
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++)
 		while (child->stream_fds[s] >= 0 && child_read_output(child, s))
 			;
 	(void)TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
-	child_release(child);
+	child_free(child);
 	ops->on_exited(status, timed_out, owner);
 }
 
@@ -121,10 +121,10 @@ static void child_on_timeout(void *data)
 {
 	struct child *child = data;
 
-	if (child->timed_out)
+	if (child->sigterm_sent)
 		(void)kill(-child->pid, SIGKILL);
 	else
-		child_terminate(child);
+		child_terminate_async(child);
 }
 
 /* Creates the pipes for the child's standard streams, and stores the child's ends in `launch`. */
@@ -232,7 +232,7 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 	return 0;
 }
 
-int child_write_input(struct child *child, const void *bytes, size_t length)
+int child_write_and_close_stdin(struct child *child, const void *bytes, size_t length)
 {
 	const int r = child_queue_input(child, bytes, length);
 
@@ -260,7 +260,7 @@ void child_pass_to_reexec(struct child **child, struct reexec_state *state)
 		loop_unwatch(self->loop, fd);
 		reexec_pass_fd(state, child_stream_names[s], fd);
 	}
-	child_release(self);
+	child_free(self);
 }
 
 int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, void *data,
@@ -284,9 +284,9 @@ int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, voi
 	return r;
 }
 
-void child_terminate(struct child *child)
+void child_terminate_async(struct child *child)
 {
-	child->timed_out = true;
+	child->sigterm_sent = true;
 	(void)kill(-child->pid, SIGTERM);
 	loop_timer_set(&child->timeout_timer, CHILD_TERM_GRACE_MS);
 }
@@ -301,7 +301,7 @@ void child_kill(struct child **child)
 		(void)kill(-self->pid, SIGKILL);
 		(void)TEMP_FAILURE_RETRY(waitpid(self->pid, NULL, 0));
 	}
-	child_release(self);
+	child_free(self);
 }
 
 pid_t child_pid(const struct child *child)

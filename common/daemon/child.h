@@ -32,7 +32,7 @@ struct child_ops {
 
 	/*
 	 * Called after the child has exited and all its output was delivered. `status` is as in
-	 * wait(2). `timed_out` is set if the child timed out or child_terminate() was called. The struct child
+	 * wait(2). `timed_out` is set if the child timed out or child_terminate_async() was called. The struct child
 	 * is already freed.
 	 */
 	void (*on_exited)(int status, bool timed_out, void *data);
@@ -50,7 +50,7 @@ struct child_options {
 	bool nosymfollow;	/* as in struct launch_options (host/launch.h) */
 	const void *stdin_data; /* copied; NULL: /dev/null */
 	size_t stdin_length;
-	bool stdin_is_written_later; /* stdin is a pipe that child_write_input() fills later */
+	bool stdin_is_written_later; /* stdin is a pipe that child_write_and_close_stdin() fills later */
 	long long timeout_ms;	     /* 0: none */
 	const struct privileges *max_privileges; /* see host/privileges.h; NULL: all */
 	const struct child_ops *ops;
@@ -65,7 +65,7 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
  * Copies data to the stdin of a child that was started with `stdin_is_written_later`, then closes it. Call it only
  * once. Returns 0 or -ENOMEM. If the child has closed its stdin, only its exit is reported.
  */
-int child_write_input(struct child *child, const void *bytes, size_t length);
+int child_write_and_close_stdin(struct child *child, const void *bytes, size_t length);
 
 void child_set_callbacks(struct child *child, const struct child_ops *ops, void *data);
 
@@ -82,7 +82,7 @@ int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, voi
  * Sends SIGTERM to the child's process group, and SIGKILL after the grace period. on_exited() is still
  * called.
  */
-void child_terminate(struct child *child);
+void child_terminate_async(struct child *child);
 
 /*
  * Kills the child's process group and waits for the child, without any further callback. Sets

@@ -182,7 +182,8 @@ static int daemon_ctl_terminate(const struct daemon_ctl *ctl, pid_t pid, bool gr
  * Kills leftover children and removes the socket and the lock file, under the lock so that no new
  * daemon starts.
  */
-static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadline *deadline)
+static int kill_children_and_remove_files(const struct daemon_ctl *ctl,
+					  const struct deadline *deadline)
 {
 	AUTO_CLOSE int lock = -1;
 	char mark[600], temporary[CONTROL_SOCKET_PATH_MAX];
@@ -213,7 +214,7 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 			pid = daemon_ctl_pid(ctl);
 	}
 	if (!r)
-		r = pid < 0 ? pid : daemon_ctl_clean_up(ctl, deadline);
+		r = pid < 0 ? pid : kill_children_and_remove_files(ctl, deadline);
 	if (r == -ETIMEDOUT)
 		return fault_set(fault, FAULT_TIMEOUT, r,
 				 "timed out waiting for the daemon to exit");
@@ -243,13 +244,13 @@ int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const cha
 	int r;
 
 	if (pid <= 0)
-		return daemon_ctl_start(ctl, name, base, deadline, fault);
+		return daemon_ctl_ensure_running(ctl, name, base, deadline, fault);
 	r = daemon_find_program(name, program, fault);
 	return r ? r : daemon_launch(argv, ctl->lock_path, pid, deadline, fault);
 }
 
-int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char *base,
-		     const struct deadline *deadline, struct fault *fault)
+int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, const char *base,
+			      const struct deadline *deadline, struct fault *fault)
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	const char *const argv[] = {program, "daemon", base, NULL};
@@ -282,7 +283,7 @@ void restart_lock_release(const char *base, int fd)
 	(void)close(fd);
 }
 
-int restart_lock_await(const char *base, const struct deadline *deadline)
+int restart_lock_wait_until_free(const char *base, const struct deadline *deadline)
 {
 	char path[RESTART_LOCK_PATH_MAX];
 	int fd = -1, r;

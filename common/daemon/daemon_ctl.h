@@ -9,7 +9,7 @@
  * died.
  *
  *	daemon_ctl_init(&ctl, call->record_path);
- *	agent:   daemon_ctl_start(&ctl, "quorate-rsync", call->record_path, &deadline, &fault)
+ *	agent:   daemon_ctl_ensure_running(&ctl, "quorate-rsync", call->record_path, &deadline, &fault)
  *	         daemon_ctl_ping(&ctl, &deadline, &fault) == DAEMON_RESPONSIVE
  *	         daemon_ctl_stop(&ctl, &deadline, &fault)
  *	daemon:  daemon_ctl_lock_at_startup(&ctl, &fd, &fault)		before anything else
@@ -72,13 +72,13 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
  * daemon BASE" and waits until it is ready. See daemon/ready.h for how the program `name` is found,
  * and for the errors.
  */
-int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char *base,
-		     const struct deadline *deadline, struct fault *fault);
+int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, const char *base,
+			      const struct deadline *deadline, struct fault *fault);
 
 /*
  * Replaces the running daemon with a new process of the program given in `name`. The old daemon
  * runs until the new one is ready, and keeps running unless this returns 0. Without a running
- * daemon, it is equivalent to daemon_ctl_start().
+ * daemon, it is equivalent to daemon_ctl_ensure_running().
  */
 int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,
 		       const struct deadline *deadline, struct fault *fault);
@@ -102,4 +102,4 @@ int restart_lock_take(const char *base, const struct deadline *deadline, int *re
 void restart_lock_release(const char *base, int fd);
 
 /* Waits for a restart to end. Returns 1 if one has ended, 0 if there was none, or -ETIMEDOUT. */
-int restart_lock_await(const char *base, const struct deadline *deadline);
+int restart_lock_wait_until_free(const char *base, const struct deadline *deadline);

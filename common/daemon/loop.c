@@ -153,7 +153,7 @@ void loop_stop(struct loop *loop)
 	qb_loop_stop(loop->qb_loop);
 }
 
-static bool loop_is_watched(const struct loop *loop, int fd)
+static bool fd_is_watched(const struct loop *loop, int fd)
 {
 	return fd >= 0 && (size_t)fd < loop->watch_capacity && loop->fd_watches[fd].on_ready;
 }
@@ -163,7 +163,7 @@ static int loop_dispatch_fd(int fd, int events, void *data)
 	struct loop *loop = data;
 
 	loop_detect_stall(loop);
-	if (loop_is_watched(loop, fd)) /* a stall handler may have removed the watch */
+	if (fd_is_watched(loop, fd)) /* a stall handler may have removed the watch */
 		loop->fd_watches[fd].on_ready(fd, (short)events, loop->fd_watches[fd].data);
 	return 0;
 }
@@ -190,7 +190,7 @@ static int loop_grow_watches(struct loop *loop, int fd)
 int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short, void *),
 	       void *data)
 {
-	int r = loop_is_watched(loop, fd) ? -EEXIST : loop_grow_watches(loop, fd);
+	int r = fd_is_watched(loop, fd) ? -EEXIST : loop_grow_watches(loop, fd);
 
 	if (!r)
 		r = qb_loop_poll_add(loop->qb_loop, QB_LOOP_MED, fd, events, loop,
@@ -202,14 +202,14 @@ int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short
 
 int loop_modify_watch(struct loop *loop, int fd, short events)
 {
-	if (!loop_is_watched(loop, fd))
+	if (!fd_is_watched(loop, fd))
 		return -ENOENT;
 	return qb_loop_poll_mod(loop->qb_loop, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
 }
 
 void loop_unwatch(struct loop *loop, int fd)
 {
-	if (!loop_is_watched(loop, fd))
+	if (!fd_is_watched(loop, fd))
 		return;
 	(void)qb_loop_poll_del(loop->qb_loop, fd);
 	loop->fd_watches[fd].on_ready = NULL;

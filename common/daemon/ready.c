@@ -21,10 +21,10 @@
 #define KILL_WAIT_TIMEOUT_MS 1000 /* wait for killed processes to exit, even past the deadline */
 #define DAEMON_EXIT_POLL_INTERVAL_MS 10
 
-static bool is_daemon_env_variable(const char *variable)
+static bool is_startup_protocol_env_var(const char *variable)
 {
-	static const char *const ours[] = {STARTUP_STATUS_ENV_VAR "=", DAEMON_LOCK_ENV_VAR "=",
-					   DAEMON_PREDECESSOR_ENV_VAR "="};
+	static const char *const ours[] = {STARTUP_STATUS_WANTED_ENV_VAR "=",
+					   DAEMON_LOCK_ENV_VAR "=", DAEMON_PREDECESSOR_ENV_VAR "="};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
 		if (!strncmp(variable, ours[i], strlen(ours[i])))
@@ -57,9 +57,9 @@ static const char **build_daemon_environment(const char *lock_mark, const char *
 	if (!list)
 		return NULL;
 	for (size_t i = 0; i < count; i++)
-		if (!is_daemon_env_variable(environ[i]))
+		if (!is_startup_protocol_env_var(environ[i]))
 			list[kept++] = environ[i];
-	list[kept++] = STARTUP_STATUS_ENV_VAR "=1";
+	list[kept++] = STARTUP_STATUS_WANTED_ENV_VAR "=1";
 	list[kept++] = lock_mark;
 	list[kept] = successor_mark; /* may be NULL */
 	return list;
@@ -180,9 +180,9 @@ bool report_startup_status(const struct fault *fault)
 	char line[STARTUP_STATUS_LINE_MAX];
 	int length;
 
-	if (!getenv(STARTUP_STATUS_ENV_VAR))
+	if (!getenv(STARTUP_STATUS_WANTED_ENV_VAR))
 		return false;
-	(void)unsetenv(STARTUP_STATUS_ENV_VAR);
+	(void)unsetenv(STARTUP_STATUS_WANTED_ENV_VAR);
 	length = snprintf(line, sizeof(line), "%d 0 %s\n", kind, fault ? fault->reason : "");
 	(void)!write(STARTUP_STATUS_FD, line, (size_t)length);
 	(void)close(STARTUP_STATUS_FD);

@@ -58,7 +58,7 @@ static struct control_client *control_server_find_free_slot(struct control_serve
 }
 
 /* Accepts connections only while a client slot is free. */
-static void control_server_accept_if_room(void *data)
+static void pause_or_resume_accepting(void *data)
 {
 	struct control_server *server = data;
 
@@ -81,7 +81,7 @@ static void control_client_drop(void *data)
 	buf_release(&client->answer_buf);
 	client->bytes_sent = 0;
 	if (!server->accept_retry_timer.is_armed)
-		control_server_accept_if_room(server);
+		pause_or_resume_accepting(server);
 }
 
 static void control_client_send_answer(struct control_client *client)
@@ -118,9 +118,9 @@ static void control_dispatch_request(struct control_client *client, size_t lengt
 	(void)loop_modify_watch(server->loop, client->fd, 0);
 	if (!strcmp(line, "ping")) {
 		(void)snprintf(line, sizeof(line), "pong %d\n", (int)getpid());
-		control_answer(request, 0, line);
+		control_send_answer(request, 0, line);
 	} else if (!strcmp(line, "version")) {
-		control_answer(request, 0, version_text);
+		control_send_answer(request, 0, version_text);
 	} else {
 		server->on_request(request, line, server->data);
 	}
@@ -169,7 +169,7 @@ static void control_server_add_client(struct control_server *server, int fd)
 	}
 	client->fd = fd;
 	loop_timer_set(&client->timeout_timer, CONTROL_CLIENT_TIMEOUT_MS);
-	control_server_accept_if_room(server);
+	pause_or_resume_accepting(server);
 }
 
 static void control_server_accept(int listener, short events, void *data)
@@ -232,7 +232,7 @@ int control_server_open(struct loop *loop, const char *path,
 	server->listen_fd = TAKE_FD(fd);
 	server->on_request = handle;
 	server->data = data;
-	loop_timer_init(&server->accept_retry_timer, loop, control_server_accept_if_room, server);
+	loop_timer_init(&server->accept_retry_timer, loop, pause_or_resume_accepting, server);
 	for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++) {
 		struct control_client *client = &server->clients[i];
 
@@ -246,7 +246,7 @@ int control_server_open(struct loop *loop, const char *path,
 	return 0;
 }
 
-static void control_server_drop_clients(struct control_server *self)
+static void control_server_stop_serving(struct control_server *self)
 {
 	loop_timer_clear(&self->accept_retry_timer);
 	for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++)
@@ -268,7 +268,7 @@ void control_server_close(struct control_server **server)
 
 	if (!self)
 		return;
-	control_server_drop_clients(self);
+	control_server_stop_serving(self);
 	(void)close(self->listen_fd);
 	/* A new daemon may have replaced the socket file with its own. */
 	if (!lstat(self->socket_path, &now) && now.st_ino == self->socket_stat.st_ino &&
@@ -283,12 +283,12 @@ void control_server_pass_to_reexec(struct control_server **server, struct reexec
 
 	if (!self)
 		return;
-	control_server_drop_clients(self);
+	control_server_stop_serving(self);
 	reexec_pass_fd(state, "socket", self->listen_fd);
 	free(self);
 }
 
-void control_answer(struct control_request *request, int code, const char *text)
+void control_send_answer(struct control_request *request, int code, const char *text)
 {
 	struct control_request **link = &request->server->pending_requests;
 	struct control_client *client = request->client;
@@ -317,7 +317,7 @@ void control_answer(struct control_request *request, int code, const char *text)
 	control_client_send_answer(client);
 }
 
-void control_answer_with_error(struct control_request *request, int code, const struct fault *fault)
+void control_send_error(struct control_request *request, int code, const struct fault *fault)
 {
-	control_answer(request, code, fault->reason);
+	control_send_answer(request, code, fault->reason);
 }

@@ -5,9 +5,9 @@
  * 	static void handle(struct control_request *request, const char *line, void *data)
  * 	{
  * 		if (!strcmp(line, "status"))
- * 			control_answer(request, 0, "ready\n");
+ * 			control_send_answer(request, 0, "ready\n");
  * 		else
- * 			control_answer(request, -EINVAL, "unknown request");
+ * 			control_send_answer(request, -EINVAL, "unknown request");
  * 	}
  * 	control_server_open(loop, path, handle, data, &server, &fault);
  *
@@ -50,6 +50,5 @@ void control_server_pass_to_reexec(struct control_server **server, struct reexec
  * Answers a request and frees it. Call it exactly once per request, immediately or later, even if
  * the client has disconnected. `code` is 0, or -errno with the error message in `text`.
  */
-void control_answer(struct control_request *request, int code, const char *text);
-void control_answer_with_error(struct control_request *request, int code,
-			       const struct fault *fault);
+void control_send_answer(struct control_request *request, int code, const char *text);
+void control_send_error(struct control_request *request, int code, const struct fault *fault);

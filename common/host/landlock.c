@@ -13,9 +13,9 @@
 
 #include "base/attr.h"
 
-#define LANDLOCK_MIN_ABI_VERSION 2  /* first ABI version that allows renames across directories */
-#define LANDLOCK_REFER (1ULL << 13) /* missing from older kernel headers */
-#define LANDLOCK_TRUNCATE (1ULL << 14)
+#define LANDLOCK_MIN_ABI_VERSION 2 /* first ABI version that allows renames across directories */
+#define LANDLOCK_REFER_RIGHT (1ULL << 13) /* missing from older kernel headers */
+#define LANDLOCK_TRUNCATE_RIGHT (1ULL << 14)
 #define LANDLOCK_TRUNCATE_MIN_ABI 3
 
 #define LANDLOCK_DIRECTORY_RIGHTS                                                                  \
@@ -23,7 +23,7 @@
 	 LANDLOCK_ACCESS_FS_MAKE_CHAR | LANDLOCK_ACCESS_FS_MAKE_DIR |                              \
 	 LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_MAKE_SOCK |                              \
 	 LANDLOCK_ACCESS_FS_MAKE_FIFO | LANDLOCK_ACCESS_FS_MAKE_BLOCK |                            \
-	 LANDLOCK_ACCESS_FS_MAKE_SYM | LANDLOCK_REFER)
+	 LANDLOCK_ACCESS_FS_MAKE_SYM | LANDLOCK_REFER_RIGHT)
 
 static int landlock_allow_writes(int rules, const char *path, uint64_t file)
 {
@@ -46,7 +46,7 @@ int landlock_build_ruleset(const char *const *writable_paths, int *ret_rules)
 	const long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
 	const uint64_t file = LANDLOCK_ACCESS_FS_WRITE_FILE |
-			      (version < LANDLOCK_TRUNCATE_MIN_ABI ? 0 : LANDLOCK_TRUNCATE);
+			      (version < LANDLOCK_TRUNCATE_MIN_ABI ? 0 : LANDLOCK_TRUNCATE_RIGHT);
 	const struct landlock_ruleset_attr handled = {.handled_access_fs =
 							      file | LANDLOCK_DIRECTORY_RIGHTS};
 	AUTO_CLOSE int rules = -1;

@@ -13,9 +13,9 @@
 
 #include "base/attr.h"
 
-#define NOSYMFOLLOW_FLAG 0x2000 /* ST_NOSYMFOLLOW of statfs(2), which older C libraries lack */
+#define STATFS_NOSYMFOLLOW 0x2000 /* ST_NOSYMFOLLOW of statfs(2), which older C libraries lack */
 
-bool nosymfollow_is_possible(void)
+bool nosymfollow_mounts_propagate(void)
 {
 	FILE *mounts = fopen("/proc/self/mountinfo", "re");
 	AUTO_FREE char *line = NULL;
@@ -65,5 +65,5 @@ bool nosymfollow_is_active(const char *path)
 {
 	struct statfs fs;
 
-	return !statfs(path, &fs) && fs.f_flags & NOSYMFOLLOW_FLAG;
+	return !statfs(path, &fs) && fs.f_flags & STATFS_NOSYMFOLLOW;
 }

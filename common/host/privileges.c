@@ -119,8 +119,8 @@ int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t grou
 	return setresuid(user, user, user) < 0 ? -errno : 0;
 }
 
-int privileges_switch_user(const char *user, const char *fallback_user,
-			   const struct privileges *max_privileges, struct fault *fault)
+int privileges_drop_to_user(const char *user, const char *fallback_user,
+			    const struct privileges *max_privileges, struct fault *fault)
 {
 	int r = 0;
 

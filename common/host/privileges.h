@@ -41,5 +41,5 @@ int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t grou
  * its primary group. Then applies the limits, and disables tracing and core dumps. A caller that is
  * not root keeps its account. Returns 0, or -errno with the fault set.
  */
-int privileges_switch_user(const char *user, const char *fallback_user,
-			   const struct privileges *max_privileges, struct fault *fault);
+int privileges_drop_to_user(const char *user, const char *fallback_user,
+			    const struct privileges *max_privileges, struct fault *fault);

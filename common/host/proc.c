@@ -38,7 +38,7 @@ bool proc_file_has_entry(pid_t pid, const char *file, const char *entry)
 	return false;
 }
 
-int proc_for_each_pid(int (*visit)(pid_t pid, void *data), void *data)
+int proc_for_each_other_pid(int (*visit)(pid_t pid, void *data), void *data)
 {
 	AUTO_DIR DIR *processes = opendir("/proc");
 	long long pid;
@@ -81,7 +81,7 @@ int proc_kill_by_env(const char *mark, const struct deadline *deadline)
 {
 	for (;;) {
 		struct kill_by_env_scan scan = {mark, deadline, false};
-		const int r = proc_for_each_pid(proc_kill_if_env_matches, &scan);
+		const int r = proc_for_each_other_pid(proc_kill_if_env_matches, &scan);
 
 		if (r || !scan.found_process)
 			return r;

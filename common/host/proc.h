@@ -15,7 +15,7 @@ int proc_read(pid_t pid, const char *file, struct buf *text);
 bool proc_file_has_entry(pid_t pid, const char *file, const char *entry);
 
 /* Visits every process but the caller. Returns the first result other than 0, else 0 or -errno. */
-int proc_for_each_pid(int (*visit)(pid_t pid, void *data), void *data);
+int proc_for_each_other_pid(int (*visit)(pid_t pid, void *data), void *data);
 
 /*
  * Kills every other process whose initial environment contains `mark`, a NAME=VALUE entry, and waits

@@ -11,7 +11,7 @@
 #include "base/attr.h"
 #include "base/fault.h"
 
-int script_account_find(const char *names, struct script_command *script, struct fault *fault)
+int script_resolve_user_group(const char *names, struct script_command *script, struct fault *fault)
 {
 	AUTO_FREE char *copy = strdup(names ? names : SCRIPT_ACCOUNT_DEFAULT);
 	const char *user_name, *group_name;
@@ -50,7 +50,7 @@ int script_prepare_shell_command(const char *command, const char *names,
 	/* The command may contain a password, which a service that it starts must not inherit. */
 	static const char *const argv[] = {"/bin/sh", "-c",
 					   "eval \"unset QUORATE_SH; $QUORATE_SH\"", NULL};
-	const int r = script_account_find(names, script, fault);
+	const int r = script_resolve_user_group(names, script, fault);
 
 	script->argv = argv;
 	if (r || !setenv("QUORATE_SH", command, 1))

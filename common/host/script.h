@@ -22,10 +22,11 @@ struct script_command {
  * Looks up "USER" or "USER GROUP". NULL selects SCRIPT_ACCOUNT_DEFAULT if it exists and root otherwise,
  * so a script gains no privileges when it moves from keepalived. Returns 0, or -errno with the fault set.
  */
-int script_account_find(const char *names, struct script_command *script, struct fault *fault);
+int script_resolve_user_group(const char *names, struct script_command *script,
+			      struct fault *fault);
 
 /*
- * Like script_account_find(), and also sets the argv that runs the command in a child. Stores the command
+ * Like script_resolve_user_group(), and also sets the argv that runs the command in a child. Stores the command
  * in this process's environment, so it is not thread-safe. In the shell's arguments, a command such as
  * `pgrep -f NAME` would match its own parent.
  */

@@ -86,7 +86,7 @@ static int spawn_start_pipe_drainer(int fd, struct spawned_process *spawn)
 }
 
 /* Hands the pipe over to the drainer. Reaps the drainer if nothing can write to the pipe any more. */
-static void spawn_release(struct spawned_process *spawn)
+static void hand_pipe_to_drainer(struct spawned_process *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output_fd};
 
@@ -126,7 +126,7 @@ static int spawn_begin_with_options(const struct spawn_options *options,
 		r = launch_process(&launch, &ret_spawn->pid, &ret_spawn->pidfd);
 	(void)close(ends[1]);
 	if (r)
-		spawn_release(ret_spawn);
+		hand_pipe_to_drainer(ret_spawn);
 	return r;
 }
 
@@ -153,7 +153,7 @@ int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline,
 	}
 	if (TEMP_FAILURE_RETRY(waitpid(spawn->pid, ret_status, 0)) < 0 && !r)
 		r = -errno;
-	spawn_release(spawn);
+	hand_pipe_to_drainer(spawn);
 	return r;
 }
 

@@ -60,7 +60,7 @@ struct http_transfer {
 	bool has_socket;
 	bool is_finished;
 	CURLcode curl_result;		 /* valid once is_finished is set */
-	long long started_at;		 /* clock_ns(CLOCK_MONOTONIC) when it was started */
+	long long started_at_ns;	 /* clock_ns(CLOCK_MONOTONIC) when it was started */
 	struct deadline caller_deadline; /* of the call that started it */
 	struct curl_slist *headers;
 	struct buf request_body;
@@ -282,8 +282,8 @@ static bool sigv4_add_signature(const struct libcrypto_api *crypto, struct buf *
 }
 
 /* Adds a header to the signed ones, if the request contains it. The name is in lower case. */
-static void sigv4_add_header(const struct http_request *request, const char *name,
-			     struct buf *canonical, struct buf *names)
+static void sigv4_add_canonical_header(const struct http_request *request, const char *name,
+				       struct buf *canonical, struct buf *names)
 {
 	const size_t length = strlen(name);
 
@@ -319,10 +319,10 @@ static int sigv4_sign(const struct libcrypto_api *crypto, const struct http_requ
 	percent_encode(&canonical, host + host_length, "/");
 	buf_adds(&canonical, "\n\n");
 	/* The headers must be sorted by name. */
-	sigv4_add_header(request, "content-type", &canonical, &names);
+	sigv4_add_canonical_header(request, "content-type", &canonical, &names);
 	buf_addf(&canonical, "host:%.*s\nx-amz-date:%s\n", host_length, host, date);
 	buf_adds(&names, ";host;x-amz-date");
-	sigv4_add_header(request, "x-amz-security-token", &canonical, &names);
+	sigv4_add_canonical_header(request, "x-amz-security-token", &canonical, &names);
 	if (buf_error(&names) || buf_error(&scope))
 		return -ENOMEM;
 	buf_addf(&canonical, "\n%s\n", names.data + 1);
@@ -373,21 +373,21 @@ static curl_socket_t http_on_open_socket(void *data, curlsocktype purpose,
 	return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-static int http_on_resolve(void *resolver, void *reserved, void *transfer)
+static int http_on_resolver_start(void *resolver, void *reserved, void *transfer)
 {
 	((struct http_transfer *)transfer)->dns_lookup_started = true;
 	return 0;
 }
 
 /* Ensures that http_drop_transfer() does not wait for a name server. */
-static void http_avoid_dns_wait(struct http_session *http, struct http_transfer *t)
+static void make_dns_cleanup_nonblocking(struct http_session *http, struct http_transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
 	if (http->libcurl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
 		return;
 #endif
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_FUNCTION,
-					http_on_resolve);
+					http_on_resolver_start);
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
@@ -412,7 +412,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
 	/* HTTP/2 would send the next copy of a request over the same dead connection. */
 	(void)setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	http_avoid_dns_wait(http, t);
+	make_dns_cleanup_nonblocking(http, t);
 	(void)setopt(easy, CURLOPT_WRITEFUNCTION, http_on_body);
 	(void)setopt(easy, CURLOPT_WRITEDATA, &t->response.body);
 	(void)setopt(easy, CURLOPT_HEADERFUNCTION, http_on_header);
@@ -486,7 +486,7 @@ static uint64_t http_request_hash(const struct http_request *request)
 	return hash_add_text(hash, request->body_varies_on_retry ? NULL : request->body);
 }
 
-static bool http_is_same_request(const struct http_transfer *t, uint64_t hash)
+static bool is_unanswered_request_copy(const struct http_transfer *t, uint64_t hash)
 {
 	return t->curl_handle && t->request_hash == hash && !t->duplicate_was_answered;
 }
@@ -496,8 +496,9 @@ static bool http_is_same_request(const struct http_transfer *t, uint64_t hash)
  * response would be stale, and changes that this request supersedes. Returns whether a copy of the
  * request remains.
  */
-static bool http_drop_stale_transfers(struct http_session *http, const struct http_request *request,
-				      uint64_t hash, const struct deadline *deadline)
+static bool drop_stale_and_detect_retry(struct http_session *http,
+					const struct http_request *request, uint64_t hash,
+					const struct deadline *deadline)
 {
 	bool repeated = false;
 
@@ -506,7 +507,7 @@ static bool http_drop_stale_transfers(struct http_session *http, const struct ht
 		if (t->is_write ? request->is_write && t->request_hash != hash :
 				  t->caller_deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
-		repeated = repeated || http_is_same_request(t, hash);
+		repeated = repeated || is_unanswered_request_copy(t, hash);
 	}
 	return repeated;
 }
@@ -521,13 +522,13 @@ static struct http_transfer *http_start_transfer(struct http_session *http,
 
 	for (size_t i = 1; i < HTTP_TRANSFERS_MAX && t->curl_handle; i++)
 		if (!http->transfers[i].curl_handle ||
-		    http->transfers[i].started_at > t->started_at)
+		    http->transfers[i].started_at_ns > t->started_at_ns)
 			t = &http->transfers[i];
 	http_drop_transfer(http, t);
 	*t = (struct http_transfer){.curl_handle = http->libcurl.easy_init(),
 				    .request_hash = http_request_hash(request),
 				    .is_write = request->is_write,
-				    .started_at = clock_ns(CLOCK_MONOTONIC),
+				    .started_at_ns = clock_ns(CLOCK_MONOTONIC),
 				    .caller_deadline = *deadline,
 				    .request_body = BUF_INIT,
 				    .response = HTTP_RESPONSE_INIT};
@@ -564,7 +565,8 @@ static struct http_transfer *http_poll_transfers(struct http_session *http, uint
 			}
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (t->is_finished && t->curl_result == CURLE_OK && http_is_same_request(t, hash))
+		if (t->is_finished && t->curl_result == CURLE_OK &&
+		    is_unanswered_request_copy(t, hash))
 			return t;
 		if (t->is_finished && t != current)
 			http_drop_transfer(http, t);
@@ -585,7 +587,7 @@ static struct deadline http_transfer_deadline(const struct http_session *http,
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
 	return (struct deadline){
-		.at_ns = MIN(t->started_at + max_ms * NS_PER_MS, t->caller_deadline.at_ns)};
+		.at_ns = MIN(t->started_at_ns + max_ms * NS_PER_MS, t->caller_deadline.at_ns)};
 }
 
 /* Waits for a result as http_poll_transfers() defines it. Returns NULL after the timeout. */
@@ -608,17 +610,17 @@ static struct http_transfer *http_wait_for_response(struct http_session *http,
  * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
-static void http_accept_response(struct http_session *http, struct http_transfer *ended,
-				 struct http_response *ret_response)
+static void take_response_and_drop_copies(struct http_session *http, struct http_transfer *ended,
+					  struct http_response *ret_response)
 {
 	const uint64_t hash = ended->request_hash;
 
-	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / NS_PER_MS;
+	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at_ns) / NS_PER_MS;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (!http_is_same_request(t, hash))
+		if (!is_unanswered_request_copy(t, hash))
 			continue;
 		t->duplicate_was_answered = true;
 		if (t->is_finished || !t->is_write)
@@ -626,12 +628,12 @@ static void http_accept_response(struct http_session *http, struct http_transfer
 	}
 }
 
-int http_send_request(struct http_session *http, const struct http_request *request,
-		      const struct deadline *deadline, struct fault *fault,
-		      struct http_response *ret_response)
+int http_perform(struct http_session *http, const struct http_request *request,
+		 const struct deadline *deadline, struct fault *fault,
+		 struct http_response *ret_response)
 {
 	const uint64_t hash = http_request_hash(request);
-	const bool repeated = http_drop_stale_transfers(http, request, hash, deadline);
+	const bool repeated = drop_stale_and_detect_retry(http, request, hash, deadline);
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	struct http_transfer *t;
 	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
@@ -660,11 +662,11 @@ int http_send_request(struct http_session *http, const struct http_request *requ
 					 &t->response.status);
 	http_trace(http, request, t->response.status,
 		   t->curl_result ? http->libcurl.easy_strerror(t->curl_result) : "",
-		   t->started_at);
+		   t->started_at_ns);
 	if (t->curl_result)
 		r = http_set_fault(http, request, t->curl_result, t->error_text, fault);
 	else
-		http_accept_response(http, t, ret_response);
+		take_response_and_drop_copies(http, t, ret_response);
 	http_drop_transfer(http, t);
 	return r;
 }

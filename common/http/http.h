@@ -76,9 +76,9 @@ void http_close(struct http_session **session);
  * -ETIMEDOUT, -ECONNREFUSED (connection or TLS handshake failed), -EHOSTUNREACH (name not
  * resolved), -EPROTO (bad certificate), -EMSGSIZE, -ECONNRESET (connection lost) or -EIO.
  */
-int http_send_request(struct http_session *http, const struct http_request *request,
-		      const struct deadline *deadline, struct fault *fault,
-		      struct http_response *ret_response);
+int http_perform(struct http_session *http, const struct http_request *request,
+		 const struct deadline *deadline, struct fault *fault,
+		 struct http_response *ret_response);
 void http_response_release(struct http_response *response);
 
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */

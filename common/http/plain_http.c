@@ -112,7 +112,7 @@ static int plain_http_receive(int fd, const struct deadline *deadline, struct bu
 			r = -errno;
 		if (r)
 			return r;
-		if (response->length > PLAIN_HTTP_BODY_MAX)
+		if (response->length > PLAIN_HTTP_RESPONSE_MAX)
 			return -EMSGSIZE;
 		if (deadline_passed(deadline))
 			return -ETIMEDOUT;
@@ -169,9 +169,8 @@ int plain_http_parse_response(const char *bytes, size_t length, int *ret_status,
 	return 0;
 }
 
-int plain_http_send_request(const struct plain_http_request *request,
-			    const struct deadline *deadline, struct fault *fault, int *ret_status,
-			    struct buf *body)
+int plain_http_perform(const struct plain_http_request *request, const struct deadline *deadline,
+		       struct fault *fault, int *ret_status, struct buf *body)
 {
 	struct deadline limit =
 		deadline_capped(deadline, request->timeout_ms ?: PLAIN_HTTP_TIMEOUT_MS);

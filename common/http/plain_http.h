@@ -10,8 +10,8 @@
 struct deadline;
 struct fault;
 
-#define PLAIN_HTTP_BODY_MAX (256U << 10) /* bytes */
-#define PLAIN_HTTP_TIMEOUT_MS 1000	 /* default of plain_http_request.timeout_ms */
+#define PLAIN_HTTP_RESPONSE_MAX (256U << 10) /* bytes */
+#define PLAIN_HTTP_TIMEOUT_MS 1000	     /* default of plain_http_request.timeout_ms */
 
 struct plain_http_request {
 	const char *method;	    /* "GET", "PUT" */
@@ -26,9 +26,8 @@ struct plain_http_request {
  * seconds, and the first response on any of them counts. Returns 0 with the status and the body appended, or -errno with the fault set,
  * such as -ETIMEDOUT, -ECONNREFUSED, -EBADMSG (not HTTP) or -EMSGSIZE.
  */
-int plain_http_send_request(const struct plain_http_request *request,
-			    const struct deadline *deadline, struct fault *fault, int *ret_status,
-			    struct buf *body);
+int plain_http_perform(const struct plain_http_request *request, const struct deadline *deadline,
+		       struct fault *fault, int *ret_status, struct buf *body);
 
 /* Parses a response's status and the offset of its body. Returns 0 or -EBADMSG. */
 int plain_http_parse_response(const char *bytes, size_t length, int *ret_status, size_t *ret_body);

@@ -44,8 +44,8 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 	return added;
 }
 
-int ipvs_table_add_missing_services(struct ipvs_table *to, const struct ipvs_table *from,
-				    const struct ipvs_table *known)
+int ipvs_table_add_services_except(struct ipvs_table *to, const struct ipvs_table *from,
+				   const struct ipvs_table *known)
 {
 	for (size_t i = 0; i < from->service_count; i++)
 		if (!ipvs_table_find(known, &from->services[i].key) &&

@@ -68,7 +68,7 @@ struct ipvs_service {
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
 	 */
-	uint32_t persistence_host_mask;
+	uint32_t persistence_wildcard_mask;
 	struct ipvs_server *servers; /* owned */
 	size_t server_count;
 	struct hash_index server_hash_index; /* by address and port */
@@ -115,8 +115,8 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 struct ipvs_server *ipvs_service_add_server(struct ipvs_service *service,
 					    const struct ipvs_server *server);
 /* Appends the services of `from` that are not in `known`. Returns 0 or -ENOMEM. */
-int ipvs_table_add_missing_services(struct ipvs_table *to, const struct ipvs_table *from,
-				    const struct ipvs_table *known);
+int ipvs_table_add_services_except(struct ipvs_table *to, const struct ipvs_table *from,
+				   const struct ipvs_table *known);
 /* Removal keeps the order of the other servers. */
 void ipvs_service_remove_server(struct ipvs_service *service, struct ipvs_server *server);
 void ipvs_service_clear_servers(struct ipvs_service *service);

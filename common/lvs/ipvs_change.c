@@ -30,7 +30,7 @@ static bool same_service_settings(const struct ipvs_service *a, const struct ipv
 	       !strcmp(a->persistence_engine, b->persistence_engine) &&
 	       !((a->flags ^ b->flags) & IPVS_CONFIGURABLE_FLAGS) &&
 	       (!persistent || (a->persistence_timeout_s == b->persistence_timeout_s &&
-				a->persistence_host_mask == b->persistence_host_mask));
+				a->persistence_wildcard_mask == b->persistence_wildcard_mask));
 }
 
 static bool same_server_settings(const struct ipvs_server *have, const struct ipvs_server *want)
@@ -122,7 +122,7 @@ void ipvs_changes_release(struct ipvs_changes *changes)
 	*changes = IPVS_CHANGES_INIT;
 }
 
-const char *ipvs_change_text(const struct ipvs_change *change, char text[IPVS_CHANGE_TEXT_MAX])
+const char *ipvs_mismatch_text(const struct ipvs_change *change, char text[IPVS_MISMATCH_TEXT_MAX])
 {
 	char service[IPVS_KEY_TEXT_MAX], server[IPVS_KEY_TEXT_MAX];
 	const char *what = "differs from the configuration";
@@ -133,9 +133,9 @@ const char *ipvs_change_text(const struct ipvs_change *change, char text[IPVS_CH
 		what = "should not be in the table";
 	(void)ipvs_key_text(&change->service->key, service);
 	if (change->server)
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "%s: server %s %s", service,
+		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX, "%s: server %s %s", service,
 			       ipvs_server_text(change->server, server), what);
 	else
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "%s %s", service, what);
+		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX, "%s %s", service, what);
 	return text;
 }

@@ -33,8 +33,8 @@ int ipvs_table_diff(const struct ipvs_table *have, const struct ipvs_table *want
 
 void ipvs_changes_release(struct ipvs_changes *changes);
 
-#define IPVS_CHANGE_TEXT_MAX 200
+#define IPVS_MISMATCH_TEXT_MAX 200
 /* Describes the difference, for example "tcp 192.0.2.1:80: server 192.0.2.7:80 is missing". */
-const char *ipvs_change_text(const struct ipvs_change *change, char text[IPVS_CHANGE_TEXT_MAX]);
+const char *ipvs_mismatch_text(const struct ipvs_change *change, char text[IPVS_MISMATCH_TEXT_MAX]);
 
 #define AUTO_IPVS_CHANGES CLEANUP(ipvs_changes_release)

@@ -16,7 +16,7 @@
 #define IPVS_SYNC_DEFAULT_PORT 8848
 #define IPVS_SYNC_DEFAULT_GROUP "224.0.0.81"
 
-static struct nlmsghdr *ipvs_begin_request(struct ipvs *ipvs, uint8_t command)
+static struct nlmsghdr *ipvs_begin_request(struct ipvs_socket *ipvs, uint8_t command)
 {
 	struct genlmsghdr *header =
 		netlink_begin(&ipvs->netlink, (unsigned int)ipvs->genl_family, 0, sizeof(*header));
@@ -26,13 +26,13 @@ static struct nlmsghdr *ipvs_begin_request(struct ipvs *ipvs, uint8_t command)
 	return netlink_current_request(&ipvs->netlink);
 }
 
-int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
+int ipvs_open(struct ipvs_socket *ipvs, const struct deadline *deadline, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = ipvs_parse_genl_family,
 						   .data = &ipvs->genl_family};
 	int r;
 
-	*ipvs = IPVS_INIT;
+	*ipvs = IPVS_SOCKET_INIT;
 	r = netlink_open(&ipvs->netlink, NETLINK_GENERIC, deadline, fault);
 	if (r)
 		return r;
@@ -50,7 +50,7 @@ int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *
 	return r;
 }
 
-void ipvs_close(struct ipvs *ipvs)
+void ipvs_close(struct ipvs_socket *ipvs)
 {
 	netlink_close(&ipvs->netlink);
 }
@@ -86,7 +86,8 @@ static void on_server_dump_restart(void *data)
 	ipvs_service_clear_servers(data);
 }
 
-static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, struct fault *fault)
+static int ipvs_dump_servers(struct ipvs_socket *ipvs, struct ipvs_service *service,
+			     struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_server,
 						   .on_restart = on_server_dump_restart,
@@ -102,7 +103,7 @@ static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, st
 	return r;
 }
 
-int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
+int ipvs_dump(struct ipvs_socket *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_service,
 						   .on_restart = on_table_dump_restart,
@@ -126,8 +127,8 @@ static int batch_add_change(struct netlink_batch *batch, int family,
 			    const struct ipvs_change *change)
 {
 	struct genlmsghdr *header;
-	struct nlmsghdr *message = netlink_batch_begin(batch, (unsigned int)family, 0,
-						       sizeof(*header), IPVS_ATTRIBUTES_SIZE_MAX);
+	struct nlmsghdr *message = netlink_batch_add_request(
+		batch, (unsigned int)family, 0, sizeof(*header), IPVS_ATTRIBUTES_SIZE_MAX);
 
 	if (!message)
 		return -ENOMEM;
@@ -143,7 +144,7 @@ static int batch_add_change(struct netlink_batch *batch, int family,
 	return 0;
 }
 
-static int send_change_batch(struct ipvs *ipvs, struct ipvs_change *changes, size_t count,
+static int send_change_batch(struct ipvs_socket *ipvs, struct ipvs_change *changes, size_t count,
 			     struct fault *fault)
 {
 	AUTO_NETLINK_BATCH struct netlink_batch batch = NETLINK_BATCH_INIT(&ipvs->netlink);
@@ -173,7 +174,7 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
 				 "%s: the kernel lacks the IPVS scheduler '%s'%s%s", text,
 				 service->scheduler, engine[0] ? " or the persistence engine " : "",
 				 engine);
-	(void)netlink_fault(fault, change->error);
+	(void)netlink_set_fault(fault, change->error);
 	if (change->error == -EINVAL && change->server &&
 	    change->server->address.family != service->key.family)
 		(void)fault_set(
@@ -191,7 +192,8 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
  * Handles a change that failed because another program changed the table first: sends the command
  * that now has the intended effect, or accepts that the entry is already gone.
  */
-static int resolve_change_race(struct ipvs *ipvs, struct ipvs_change *change, struct fault *fault)
+static int resolve_change_race(struct ipvs_socket *ipvs, struct ipvs_change *change,
+			       struct fault *fault)
 {
 	static const struct {
 		int command, error, retry_command;
@@ -214,7 +216,7 @@ static int resolve_change_race(struct ipvs *ipvs, struct ipvs_change *change, st
 	return 0;
 }
 
-int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
+int ipvs_apply_changes(struct ipvs_socket *ipvs, struct ipvs_changes *changes, struct fault *fault)
 {
 	int first = 0;
 
@@ -254,7 +256,7 @@ static void on_sync_dump_restart(void *data)
 	*sync = (struct ipvs_sync_daemon){.role = sync->role};
 }
 
-int ipvs_sync_read_settings(struct ipvs *ipvs, enum ipvs_sync_role role,
+int ipvs_sync_read_settings(struct ipvs_socket *ipvs, enum ipvs_sync_role role,
 			    struct ipvs_sync_daemon *ret_sync, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_sync_daemon,
@@ -306,14 +308,15 @@ const char *ipvs_sync_role_text(enum ipvs_sync_role role)
 	return role == IPVS_SYNC_MASTER ? "master" : "backup";
 }
 
-int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, struct fault *fault)
+int ipvs_sync_start(struct ipvs_socket *ipvs, const struct ipvs_sync_daemon *sync,
+		    struct fault *fault)
 {
 	int r = ipvs_sync_stop(ipvs, sync->role, fault);
 
 	if (r)
 		return r;
 	ipvs_put_sync_daemon(ipvs_begin_request(ipvs, IPVS_CMD_NEW_DAEMON), sync);
-	r = netlink_request(&ipvs->netlink, fault);
+	r = netlink_request_with_ack(&ipvs->netlink, fault);
 	if (r == -ENODEV)
 		r = fault_set(fault, FAULT_GENERIC, r, "interface %s does not exist",
 			      sync->interface);
@@ -328,7 +331,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, stru
 	return r;
 }
 
-int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
+int ipvs_sync_stop(struct ipvs_socket *ipvs, enum ipvs_sync_role role, struct fault *fault)
 {
 	static const int absent[] = {ESRCH, 0};
 	const struct ipvs_sync_daemon sync = {.role = role};
@@ -341,7 +344,8 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 	return r < 0 ? r : 0;
 }
 
-int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, struct fault *fault)
+int ipvs_get_timeouts(struct ipvs_socket *ipvs, struct ipvs_timeouts *ret_timeouts,
+		      struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = ipvs_parse_timeouts,
 						   .data = ret_timeouts};
@@ -354,7 +358,8 @@ int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, str
 	return r;
 }
 
-int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, struct fault *fault)
+int ipvs_set_timeouts(struct ipvs_socket *ipvs, const struct ipvs_timeouts *timeouts,
+		      struct fault *fault)
 {
 	struct nlmsghdr *message = ipvs_begin_request(ipvs, IPVS_CMD_SET_CONFIG);
 	int r;
@@ -362,7 +367,7 @@ int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, s
 	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP, uint32_t, timeouts->tcp_s);
 	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, uint32_t, timeouts->tcp_fin_s);
 	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_UDP, uint32_t, timeouts->udp_s);
-	r = netlink_request(&ipvs->netlink, fault);
+	r = netlink_request_with_ack(&ipvs->netlink, fault);
 	if (r)
 		fault_prepend(fault, "cannot set the IPVS timeouts: ");
 	return r;

@@ -41,7 +41,7 @@ void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *servi
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_CONFIGURABLE_FLAGS};
-	const uint32_t host_mask = service->persistence_host_mask;
+	const uint32_t host_mask = service->persistence_wildcard_mask;
 	const uint32_t netmask = service->key.family == AF_INET6 ? 128 - host_mask :
 								   htonl(~host_mask);
 
@@ -149,7 +149,7 @@ static int parse_nested_attrs(const struct nlmsghdr *message, unsigned int type,
 static int parse_inet_attr(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if ((family != AF_INET && family != AF_INET6) || !attr ||
-	    NLATTR_SIZE(attr) < inet_address_size(family))
+	    NLATTR_DATA_SIZE(attr) < inet_address_size(family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;
@@ -220,7 +220,8 @@ int ipvs_parse_service(const struct nlmsghdr *message, struct ipvs_service *ret_
 			  service.key.family == AF_INET ? UINT32_MAX : 128);
 	if (service.key.family == AF_INET6 && mask > 128)
 		return -EBADMSG;
-	service.persistence_host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
+	service.persistence_wildcard_mask = service.key.family == AF_INET6 ? 128 - mask :
+									     ~ntohl(mask);
 	*ret_service = service;
 	return 0;
 }

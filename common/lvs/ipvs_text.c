@@ -23,18 +23,18 @@
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
 	if (service->key.family == AF_INET6)
-		return 128 - (int)service->persistence_host_mask;
-	return 32 - __builtin_popcount(service->persistence_host_mask);
+		return 128 - (int)service->persistence_wildcard_mask;
+	return 32 - __builtin_popcount(service->persistence_wildcard_mask);
 }
 
-uint32_t ipvs_host_mask_from_prefix(int family, int bits)
+uint32_t ipvs_wildcard_mask_from_prefix(int family, int bits)
 {
 	if (family == AF_INET6)
 		return 128U - (unsigned)bits;
 	return bits < 32 ? UINT32_MAX >> bits : 0;
 }
 
-void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
+void ipvs_table_serialize(const struct ipvs_table *table, struct buf *text)
 {
 	char address[INET_TEXT_MAX];
 
@@ -48,9 +48,9 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 			 k->fwmark ? "-" : inet_text_no_prefix(&k->address, address), k->port,
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
 			 s->flags, s->persistence_timeout_s, bits);
-		if (s->persistence_host_mask != ipvs_host_mask_from_prefix(k->family, bits))
+		if (s->persistence_wildcard_mask != ipvs_wildcard_mask_from_prefix(k->family, bits))
 			buf_addf(text, HOST_MASK_FIELD_PREFIX "%08" PRIx32,
-				 s->persistence_host_mask);
+				 s->persistence_wildcard_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
@@ -88,9 +88,10 @@ static int parse_service_line(const char *line, struct ipvs_table *table)
 	if (bits < 0 || bits > inet_address_bits(s.key.family) ||
 	    s.flags & ~(uint32_t)IPVS_CONFIGURABLE_FLAGS)
 		return -EINVAL;
-	s.persistence_host_mask = ipvs_host_mask_from_prefix(s.key.family, bits);
+	s.persistence_wildcard_mask = ipvs_wildcard_mask_from_prefix(s.key.family, bits);
 	mask = family == 4 ? strstr(line + end, HOST_MASK_FIELD_PREFIX) : NULL;
-	if (mask && sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.persistence_host_mask) != 1)
+	if (mask &&
+	    sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.persistence_wildcard_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))

@@ -9,15 +9,14 @@
 
 struct buf;
 
-void ipvs_table_print(const struct ipvs_table *table, struct buf *text);
+void ipvs_table_serialize(const struct ipvs_table *table, struct buf *text);
 
 /* Returns the number of client address bits that persistence uses. */
 int ipvs_persistence_prefix_length(const struct ipvs_service *service);
 
-/* Returns the persistence_host_mask that corresponds to that prefix length. */
-uint32_t ipvs_host_mask_from_prefix(int family, int bits);
+uint32_t ipvs_wildcard_mask_from_prefix(int family, int bits);
 
-/* Parses the output of ipvs_table_print(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM. */
+/* Parses the output of ipvs_table_serialize(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM. */
 int ipvs_table_parse(const char *text, struct ipvs_table *ret_table);
 
 /* Like ipvs_table_parse(), for a file. Also returns the errors of file_read(). */

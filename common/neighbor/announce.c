@@ -18,7 +18,8 @@ int announce_open(struct fault *fault)
 	const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
 	if (fd < 0)
-		return packet_fault(NULL, fault, "open a packet socket for announcements", -errno);
+		return packet_set_fault(NULL, fault, "open a packet socket for announcements",
+					-errno);
 	return fd;
 }
 
@@ -98,7 +99,7 @@ int announce_send_to_routers(int fd, const struct link *link, const struct inet 
 	if (!link_uses_arp_or_ndp(link))
 		return ANNOUNCE_SKIPPED;
 	for (size_t i = 0; i < count; i++)
-		if (!inet_is_link_local(&addresses[i]))
+		if (!inet_is_ipv6_link_local(&addresses[i]))
 			announce_enqueue(link, &addresses[i], ANNOUNCE_NA_TO_ROUTERS, &batch);
 	return announce_flush(&batch, fault);
 }

@@ -58,8 +58,8 @@ static uint32_t packet_checksum_add(uint32_t sum, const unsigned char *bytes, si
 	return sum;
 }
 
-uint16_t packet_checksum_payload(const struct inet *source, const struct inet *destination,
-				 unsigned char protocol, const void *payload, size_t length)
+uint16_t packet_transport_checksum(const struct inet *source, const struct inet *destination,
+				   unsigned char protocol, const void *payload, size_t length)
 {
 	/* The pseudo-header contains both addresses, the payload's length and the protocol. */
 	uint32_t sum = (uint32_t)length + protocol;
@@ -79,9 +79,9 @@ uint16_t packet_icmp6_checksum(const unsigned char *packet, size_t length)
 	const struct inet destination =
 		inet_from_bytes(AF_INET6, packet + offsetof(struct ip6_hdr, ip6_dst));
 
-	return packet_checksum_payload(&source, &destination, IPPROTO_ICMPV6,
-				       packet + sizeof(struct ip6_hdr),
-				       length - sizeof(struct ip6_hdr));
+	return packet_transport_checksum(&source, &destination, IPPROTO_ICMPV6,
+					 packet + sizeof(struct ip6_hdr),
+					 length - sizeof(struct ip6_hdr));
 }
 
 void packet_build_ndp(const struct link *link, const struct ndp_message *neighbor,
@@ -196,7 +196,7 @@ void packet_batch_add(struct packet_batch *batch, const struct packet *packet)
 		batch->count = batch->sent_count = 0;
 }
 
-int packet_fault(const struct link *link, struct fault *fault, const char *operation, int error)
+int packet_set_fault(const struct link *link, struct fault *fault, const char *operation, int error)
 {
 	enum fault_kind kind = FAULT_GENERIC;
 

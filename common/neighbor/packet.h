@@ -60,8 +60,8 @@ void packet_multicast_mac(const struct link *link, const struct inet *group,
 			  unsigned char ret_address[LINK_ADDRESS_MAX]);
 
 /* Returns the checksum of a TCP, UDP or ICMPv6 payload and its pseudo-header, in host byte order. */
-uint16_t packet_checksum_payload(const struct inet *source, const struct inet *destination,
-				 unsigned char protocol, const void *payload, size_t length);
+uint16_t packet_transport_checksum(const struct inet *source, const struct inet *destination,
+				   unsigned char protocol, const void *payload, size_t length);
 
 /*
  * Returns the ICMPv6 checksum of an IPv6 packet without extension headers. The result is 0 if the
@@ -91,7 +91,8 @@ void packet_batch_add(struct packet_batch *batch, const struct packet *packet);
 int packet_batch_flush(struct packet_batch *batch);
 
 /* Sets the fault for an error of a packet socket. link may be NULL. Returns the error. */
-int packet_fault(const struct link *link, struct fault *fault, const char *operation, int error);
+int packet_set_fault(const struct link *link, struct fault *fault, const char *operation,
+		     int error);
 
 /*
  * A claim is a packet's statement that its sender uses, or is about to use, an IP address.

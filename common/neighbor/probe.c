@@ -56,7 +56,7 @@ static int probe_open(struct conflict_probe *probe, struct fault *fault)
 	probe->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (probe->fd < 0 ||
 	    setsockopt(probe->fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
-		return packet_fault(NULL, fault, "open a packet socket for probes", -errno);
+		return packet_set_fault(NULL, fault, "open a packet socket for probes", -errno);
 	return 0;
 }
 
@@ -80,7 +80,7 @@ static uint64_t probe_target_hash(int index, const struct inet *address)
 	return hash_update(inet_hash(address), &index, sizeof(index));
 }
 
-static void probe_build_indexes(struct conflict_probe *probe)
+static void probe_build_hash_indexes(struct conflict_probe *probe)
 {
 	const struct link_list *own = probe->local_links;
 
@@ -290,7 +290,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 
 	if (error)
 		return error;
-	probe_build_indexes(probe);
+	probe_build_hash_indexes(probe);
 	if (!probe->unanswered_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
@@ -302,7 +302,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 		error = probe_run_round(probe, &half, deadline);
 	if (!error && probe->unanswered_count)
 		error = probe_run_round(probe, &end, deadline);
-	return error ? packet_fault(probe->failed_link, fault, "probe addresses", error) : 0;
+	return error ? packet_set_fault(probe->failed_link, fault, "probe addresses", error) : 0;
 }
 
 void probe_close(struct conflict_probe *probe)

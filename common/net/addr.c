@@ -116,14 +116,14 @@ const struct addr *addr_list_find_next(const struct addr_list *list, const struc
 }
 
 /* Appends the attributes that do not identify the address, which a deletion therefore omits. */
-static void addr_put_settings(struct nlmsghdr *message, const struct addr *addr)
+static void addr_put_optional_attrs(struct nlmsghdr *message, const struct addr *addr)
 {
 	const struct ifa_cacheinfo lifetimes = {
 		.ifa_prefered = addr->preferred_lft,
 		.ifa_valid = addr->valid_lft ? addr->valid_lft : ADDR_FOREVER,
 	};
 
-	netlink_put_inet(message, IFA_BROADCAST, &addr->broadcast);
+	netlink_put_inet_get_prefix(message, IFA_BROADCAST, &addr->broadcast);
 	if (addr->flags)
 		NETLINK_PUT(message, IFA_FLAGS, uint32_t, addr->flags);
 	if (lifetimes.ifa_prefered != ADDR_FOREVER || lifetimes.ifa_valid != ADDR_FOREVER)
@@ -145,12 +145,13 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 	header->ifa_family = (unsigned char)addr->inet.family;
 	header->ifa_scope = addr->scope;
 	header->ifa_index = (unsigned int)addr->ifindex;
-	header->ifa_prefixlen = netlink_put_inet(message, IFA_LOCAL, &addr->inet);
-	netlink_put_inet(message, IFA_ADDRESS, addr->peer.family ? &addr->peer : &addr->inet);
+	header->ifa_prefixlen = netlink_put_inet_get_prefix(message, IFA_LOCAL, &addr->inet);
+	netlink_put_inet_get_prefix(message, IFA_ADDRESS,
+				    addr->peer.family ? &addr->peer : &addr->inet);
 	if (addr->label[0])
 		netlink_put_string(message, IFA_LABEL, addr->label);
 	if (add)
-		addr_put_settings(message, addr);
+		addr_put_optional_attrs(message, addr);
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error >= 0)
@@ -174,7 +175,7 @@ int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fau
 	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addr, fault);
 }
 
-int addr_update_lifetimes(struct netlink *netlink, const struct addr *addr, struct fault *fault)
+int addr_add_or_replace(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
 	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, addr, fault);
 }
@@ -196,7 +197,7 @@ int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32
 	int error;
 
 	header->ifal_family = AF_INET6;
-	header->ifal_prefixlen = netlink_put_inet(message, IFAL_ADDRESS, network);
+	header->ifal_prefixlen = netlink_put_inet_get_prefix(message, IFAL_ADDRESS, network);
 	NETLINK_PUT(message, IFAL_LABEL, uint32_t, label);
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
@@ -216,7 +217,8 @@ static int addrlabel_read_prefixlen(const struct nlmsghdr *message, void *data)
 	return 0;
 }
 
-int addrlabel_check_exists(struct netlink *netlink, const struct inet *address, struct fault *fault)
+int addrlabel_check_host_entry(struct netlink *netlink, const struct inet *address,
+			       struct fault *fault)
 {
 	int prefix = 0, error;
 	const struct netlink_reply_handler handler = {.on_message = addrlabel_read_prefixlen,
@@ -255,7 +257,7 @@ int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *
 		socklen_t from_length = sizeof(from);
 		ssize_t n = TEMP_FAILURE_RETRY(recvfrom(fd, bytes, sizeof(bytes), MSG_DONTWAIT,
 							(struct sockaddr *)&from, &from_length));
-		struct netlink_walk walk = {bytes, (size_t)n};
+		struct netlink_iter walk = {bytes, (size_t)n};
 		const struct nlmsghdr *message;
 		struct addr addr;
 

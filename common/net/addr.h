@@ -76,7 +76,7 @@ const struct addr *addr_list_find_next(const struct addr_list *list, const struc
 int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fault);
 
 /* Updates the lifetimes of an address, or adds it if it is missing. Returns 0 or -errno. */
-int addr_update_lifetimes(struct netlink *netlink, const struct addr *addr, struct fault *fault);
+int addr_add_or_replace(struct netlink *netlink, const struct addr *addr, struct fault *fault);
 
 /*
  * Deletes the copy whose interface, address, prefix length, peer and label match. Returns 0,
@@ -96,8 +96,8 @@ int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32
 		     struct fault *fault);
 
 /* Checks that an IPv6 address has its own (/128) label. Returns 0, ADDR_ABSENT or -errno. */
-int addrlabel_check_exists(struct netlink *netlink, const struct inet *address,
-			   struct fault *fault);
+int addrlabel_check_host_entry(struct netlink *netlink, const struct inet *address,
+			       struct fault *fault);
 
 /*
  * Subscribes to changes of addresses, and to further multicast groups such as RTMGRP_LINK. Returns

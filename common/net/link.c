@@ -23,7 +23,7 @@ static const unsigned short link_attr_min_sizes[IFLA_LINK_NETNSID + 1] = {
 };
 
 /* The IPv6 settings are an array (linux/ipv6.h) nested in the per-family attributes. */
-static int link_read_forwarding(const struct nlattr *families, bool *ret_forwarding)
+static int link_read_ipv6_forwarding(const struct nlattr *families, bool *ret_forwarding)
 {
 	static const unsigned short min_sizes[IFLA_INET6_CONF + 1] = {
 		[IFLA_INET6_CONF] = (DEVCONF_FORWARDING + 1) * sizeof(int),
@@ -42,14 +42,14 @@ static int link_read_forwarding(const struct nlattr *families, bool *ret_forward
 static int link_read_macs(const struct nlattr *const *table, struct link *link)
 {
 	const struct nlattr *address = table[IFLA_ADDRESS], *broadcast = table[IFLA_BROADCAST];
-	size_t length = address ? NLATTR_SIZE(address) : 0;
+	size_t length = address ? NLATTR_DATA_SIZE(address) : 0;
 
 	if (length > LINK_ADDRESS_MAX)
 		return -EBADMSG;
 	link->mac_length = length;
 	if (length)
 		memcpy(link->mac, NLATTR_DATA(address), length);
-	if (broadcast && NLATTR_SIZE(broadcast) == length)
+	if (broadcast && NLATTR_DATA_SIZE(broadcast) == length)
 		memcpy(link->broadcast_mac, NLATTR_DATA(broadcast), length);
 	return 0;
 }
@@ -92,7 +92,7 @@ int link_decode(const struct nlmsghdr *message, struct link *ret_link)
 	if (!link.parent_in_other_netns)
 		link.parent_index = (int)nlattr_u32(table[IFLA_LINK], 0);
 	if (link_read_macs(table, &link) || link_read_vrf(table[IFLA_LINKINFO], &link) ||
-	    link_read_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding))
+	    link_read_ipv6_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding))
 		return -EBADMSG;
 	*ret_link = link;
 	return 0;
@@ -227,7 +227,7 @@ void link_list_release(struct link_list *list)
 	*list = LINK_LIST_INIT;
 }
 
-int link_set_up(struct netlink *netlink, const struct link *link, struct fault *fault)
+int link_bring_up(struct netlink *netlink, const struct link *link, struct fault *fault)
 {
 	struct ifinfomsg *header = netlink_begin(netlink, RTM_NEWLINK, 0, sizeof(*header));
 	int error;
@@ -235,7 +235,7 @@ int link_set_up(struct netlink *netlink, const struct link *link, struct fault *
 	header->ifi_index = link->index;
 	header->ifi_flags = IFF_UP;
 	header->ifi_change = IFF_UP;
-	error = netlink_request(netlink, fault);
+	error = netlink_request_with_ack(netlink, fault);
 	if (error)
 		fault_prepend(fault,
 			      "%s: the kernel refused to bring the interface up: ", link->name);

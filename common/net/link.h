@@ -70,7 +70,7 @@ int link_list_add(struct link_list *list, const struct link *link);
 void link_list_release(struct link_list *list);
 
 /* Brings the interface up, if it is not up already. Returns 0 or -errno. */
-int link_set_up(struct netlink *netlink, const struct link *link, struct fault *fault);
+int link_bring_up(struct netlink *netlink, const struct link *link, struct fault *fault);
 
 /* Parses one RTM_NEWLINK message, without I/O. Returns 0 or -EBADMSG. */
 int link_decode(const struct nlmsghdr *message, struct link *ret_link);

@@ -13,7 +13,7 @@
 #include "base/fault.h"
 #include "base/inet.h"
 
-int netlink_fault(struct fault *fault, int error)
+int netlink_set_fault(struct fault *fault, int error)
 {
 	enum fault_kind kind = FAULT_GENERIC;
 
@@ -34,14 +34,14 @@ int netlink_open(struct netlink *netlink, int protocol, const struct deadline *d
 	int error;
 
 	*netlink = (struct netlink){
-		.fd = -1, .deadline = deadline, .buffer = malloc(NETLINK_BUFFER_SIZE)};
-	if (!netlink->buffer)
-		return netlink_fault(fault, -ENOMEM);
+		.fd = -1, .deadline = deadline, .send_recv_buffer = malloc(NETLINK_BUFFER_SIZE)};
+	if (!netlink->send_recv_buffer)
+		return netlink_set_fault(fault, -ENOMEM);
 	/* No bind(2) is needed: the kernel assigns a port on the first send. */
 	netlink->fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
 	if (netlink->fd >= 0)
 		return 0;
-	error = netlink_fault(fault, -errno);
+	error = netlink_set_fault(fault, -errno);
 	netlink_close(netlink);
 	fault_prepend(fault, "cannot open a netlink socket: ");
 	return error;
@@ -50,7 +50,7 @@ int netlink_open(struct netlink *netlink, int protocol, const struct deadline *d
 void netlink_close(struct netlink *netlink)
 {
 	cleanup_close(&netlink->fd);
-	free(netlink->buffer);
+	free(netlink->send_recv_buffer);
 	*netlink = NETLINK_INIT;
 }
 
@@ -73,7 +73,7 @@ void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int fla
 
 struct nlmsghdr *netlink_current_request(const struct netlink *netlink)
 {
-	return (struct nlmsghdr *)netlink->buffer;
+	return (struct nlmsghdr *)netlink->send_recv_buffer;
 }
 
 struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t size,
@@ -92,7 +92,8 @@ void netlink_put_string(struct nlmsghdr *message, unsigned int type, const char 
 	netlink_put(message, type, strlen(text) + 1, text);
 }
 
-unsigned char netlink_put_inet(struct nlmsghdr *message, unsigned int type, const struct inet *inet)
+unsigned char netlink_put_inet_get_prefix(struct nlmsghdr *message, unsigned int type,
+					  const struct inet *inet)
 {
 	if (!inet->family)
 		return 0;
@@ -128,7 +129,7 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 		ssize_t length;
 
 		/* The reply is usually queued when sendto(2) returns, so read before polling. */
-		length = recvfrom(netlink->fd, netlink->buffer, NETLINK_BUFFER_SIZE,
+		length = recvfrom(netlink->fd, netlink->send_recv_buffer, NETLINK_BUFFER_SIZE,
 				  MSG_DONTWAIT | MSG_TRUNC, (struct sockaddr *)&from, &from_size);
 		if (length > NETLINK_BUFFER_SIZE)
 			return -EMSGSIZE;
@@ -178,13 +179,13 @@ static int netlink_read_status(const struct nlmsghdr *message, struct fault *fau
 	int error;
 
 	if (NLMSG_PAYLOAD(message, 0) < min_size)
-		return message->nlmsg_type == NLMSG_DONE ? 0 : netlink_fault(fault, -EBADMSG);
+		return message->nlmsg_type == NLMSG_DONE ? 0 : netlink_set_fault(fault, -EBADMSG);
 	memcpy(&error, NLMSG_DATA(message), sizeof(error));
 	if (error >= 0)
 		return 0;
 	if (error < -4095)
-		return netlink_fault(fault, -EBADMSG);
-	(void)netlink_fault(fault, error);
+		return netlink_set_fault(fault, -EBADMSG);
+	(void)netlink_set_fault(fault, error);
 	nlattr_string(netlink_find_ext_ack(message), sizeof(text), text);
 	if (*text && fault)
 		(void)fault_set(fault, fault->kind, error, "%s (%s)", text, strerror(-error));
@@ -195,12 +196,12 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 			const struct netlink_reply_handler *handler, bool *interrupted,
 			struct fault *fault)
 {
-	struct netlink_walk walk = {bytes, length};
+	struct netlink_iter walk = {bytes, length};
 	const struct nlmsghdr *message;
 	int error;
 
 	if (length > NETLINK_BUFFER_SIZE)
-		return netlink_fault(fault, -EBADMSG);
+		return netlink_set_fault(fault, -EBADMSG);
 	while ((message = netlink_next_message(&walk))) {
 		if (message->nlmsg_seq != sequence)
 			continue;
@@ -219,12 +220,12 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 		default:
 			error = handler ? handler->on_message(message, handler->data) : 0;
 			if (error)
-				return netlink_fault(fault, error);
+				return netlink_set_fault(fault, error);
 			if (handler && !(message->nlmsg_flags & NLM_F_MULTI))
 				return NETLINK_DONE;
 		}
 	}
-	return walk.bytes_left ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
+	return walk.bytes_left ? netlink_set_fault(fault, -EBADMSG) : NETLINK_MORE;
 }
 
 /* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_DUMP_INTR. */
@@ -239,13 +240,13 @@ static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 	message->nlmsg_flags |= (uint16_t)flags;
 	result = netlink_send(netlink, message, message->nlmsg_len);
 	if (result)
-		return netlink_fault(fault, result);
+		return netlink_set_fault(fault, result);
 	do {
 		result = netlink_receive(netlink, &length);
 		if (result)
-			return netlink_fault(fault, result);
-		result = netlink_parse_reply(netlink->buffer, length, netlink->sequence, handler,
-					     &interrupted, fault);
+			return netlink_set_fault(fault, result);
+		result = netlink_parse_reply(netlink->send_recv_buffer, length, netlink->sequence,
+					     handler, &interrupted, fault);
 	} while (result == NETLINK_MORE);
 	return result < 0 || (result == NETLINK_DUMP_INTR && flags == NLM_F_DUMP) ? result : 0;
 }
@@ -259,7 +260,7 @@ static void netlink_enable_option(const struct netlink *netlink, int option, boo
 	*enabled = true;
 }
 
-int netlink_request(struct netlink *netlink, struct fault *fault)
+int netlink_request_with_ack(struct netlink *netlink, struct fault *fault)
 {
 	netlink_enable_option(netlink, NETLINK_EXT_ACK, &netlink->ext_ack_enabled);
 	return netlink_exchange(netlink, NLM_F_ACK, NULL, fault);
@@ -269,7 +270,7 @@ int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, in
 			       struct fault *fault)
 {
 	struct fault local_fault = FAULT_INIT;
-	int error = netlink_request(netlink, &local_fault);
+	int error = netlink_request_with_ack(netlink, &local_fault);
 
 	for (; *tolerated; tolerated++)
 		if (error == -*tolerated)
@@ -295,7 +296,7 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *ha
 
 	/* Save the request for a retry, because the reply overwrites the buffer. */
 	if (size > sizeof(request))
-		return netlink_fault(fault, -EMSGSIZE);
+		return netlink_set_fault(fault, -EMSGSIZE);
 	memcpy(request, message, size);
 	while ((r = netlink_exchange(netlink, NLM_F_DUMP, handler, fault)) == NETLINK_DUMP_INTR) {
 		if (deadline_passed(netlink->deadline))
@@ -345,7 +346,7 @@ void netlink_enable_dump_filter(struct netlink *netlink)
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
-static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header_size,
+static const void *netlink_iter_advance(struct netlink_iter *walk, size_t header_size,
 					size_t length)
 {
 	const char *item = walk->next_item;
@@ -353,34 +354,34 @@ static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header
 
 	if (length < header_size || length > walk->bytes_left)
 		return NULL;
-	*walk = (struct netlink_walk){item + step, walk->bytes_left - step};
+	*walk = (struct netlink_iter){item + step, walk->bytes_left - step};
 	return item;
 }
 
-const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk)
+const struct nlmsghdr *netlink_next_message(struct netlink_iter *walk)
 {
 	const struct nlmsghdr *next = walk->next_item;
 
-	return netlink_walk_advance(walk, sizeof(*next),
+	return netlink_iter_advance(walk, sizeof(*next),
 				    walk->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
 }
 
-const struct nlattr *netlink_next_attribute(struct netlink_walk *walk)
+const struct nlattr *netlink_next_attribute(struct netlink_iter *walk)
 {
 	const struct nlattr *next = walk->next_item;
 
-	return netlink_walk_advance(walk, sizeof(*next),
+	return netlink_iter_advance(walk, sizeof(*next),
 				    walk->bytes_left < sizeof(*next) ? 0 : next->nla_len);
 }
 
-struct netlink_walk netlink_walk_attributes(const struct nlmsghdr *message, size_t header_size)
+struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_t header_size)
 {
 	const size_t start = NLMSG_SPACE(header_size);
 
-	return (struct netlink_walk){(const char *)message + start, message->nlmsg_len - start};
+	return (struct netlink_iter){(const char *)message + start, message->nlmsg_len - start};
 }
 
-static int netlink_index_attributes(struct netlink_walk walk, const unsigned short *min_sizes,
+static int netlink_index_attributes(struct netlink_iter walk, const unsigned short *min_sizes,
 				    unsigned int max, const struct nlattr **ret_table)
 {
 	const struct nlattr *attr;
@@ -391,7 +392,7 @@ static int netlink_index_attributes(struct netlink_walk walk, const unsigned sho
 
 		if (type > max)
 			continue;
-		if (min_sizes && NLATTR_SIZE(attr) < min_sizes[type])
+		if (min_sizes && NLATTR_DATA_SIZE(attr) < min_sizes[type])
 			return -EBADMSG;
 		ret_table[type] = attr;
 	}
@@ -404,15 +405,15 @@ int netlink_parse_attrs(const struct nlmsghdr *message, size_t header_size,
 {
 	if (message->nlmsg_len < NLMSG_SPACE(header_size))
 		return -EBADMSG;
-	return netlink_index_attributes(netlink_walk_attributes(message, header_size), min_sizes,
+	return netlink_index_attributes(netlink_attribute_iter(message, header_size), min_sizes,
 					max, ret_table);
 }
 
 int netlink_parse_nested(const struct nlattr *attr, const unsigned short *min_sizes,
 			 unsigned int max, const struct nlattr **ret_table)
 {
-	const struct netlink_walk walk = {attr ? NLATTR_DATA(attr) : NULL,
-					  attr ? NLATTR_SIZE(attr) : 0};
+	const struct netlink_iter walk = {attr ? NLATTR_DATA(attr) : NULL,
+					  attr ? NLATTR_DATA_SIZE(attr) : 0};
 
 	return netlink_index_attributes(walk, min_sizes, max, ret_table);
 }
@@ -420,7 +421,7 @@ int netlink_parse_nested(const struct nlattr *attr, const unsigned short *min_si
 void nlattr_string(const struct nlattr *attr, size_t size, char *ret_text)
 {
 	const char *text = attr ? NLATTR_DATA(attr) : "";
-	const size_t length = attr ? strnlen(text, MIN(NLATTR_SIZE(attr), size - 1)) : 0;
+	const size_t length = attr ? strnlen(text, MIN(NLATTR_DATA_SIZE(attr), size - 1)) : 0;
 
 	memcpy(ret_text, text, length);
 	ret_text[length] = '\0';
@@ -430,7 +431,7 @@ int nlattr_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if (!attr)
 		return 0;
-	if (NLATTR_SIZE(attr) != inet_address_size(family))
+	if (NLATTR_DATA_SIZE(attr) != inet_address_size(family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;

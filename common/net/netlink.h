@@ -3,7 +3,7 @@
  * Requests to the kernel over any netlink protocol (netlink(7), RFC 3549).
  *
  * Start a request with netlink_begin(), add attributes with netlink_put(), and send it with
- * netlink_request() (a change), netlink_query() (one object) or netlink_dump() (all objects). Every wait
+ * netlink_request_with_ack() (a change), netlink_query() (one object) or netlink_dump() (all objects). Every wait
  * ends with -ETIMEDOUT at the deadline passed to netlink_open().
  *
  * After an error the fault contains only the kernel's reason, such as "No such device"; the caller adds
@@ -31,7 +31,7 @@ struct netlink {
 	bool ext_ack_enabled;
 	bool strict_check_enabled;	 /* see netlink_enable_dump_filter() */
 	const struct deadline *deadline; /* borrowed; must stay valid while the socket is used */
-	unsigned char *buffer;		 /* owned */
+	unsigned char *send_recv_buffer; /* owned */
 };
 
 #define NETLINK_INIT ((struct netlink){.fd = -1})
@@ -70,18 +70,18 @@ void netlink_put_string(struct nlmsghdr *message, unsigned int type, const char 
 	netlink_put(message, type, sizeof(kind), (const kind[]){value})
 
 /* Appends an address, unless its family is 0. Returns its prefix length, by default the full one. */
-unsigned char netlink_put_inet(struct nlmsghdr *message, unsigned int type,
-			       const struct inet *inet);
+unsigned char netlink_put_inet_get_prefix(struct nlmsghdr *message, unsigned int type,
+					  const struct inet *inet);
 
 /* Appends an attribute that contains those that are appended until netlink_nest_end(). */
 struct nlattr *netlink_nest_begin(struct nlmsghdr *message, unsigned int type);
 void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest);
 
 /* Sends the request and waits for the ACK. Returns 0, or the kernel's error as -errno. */
-int netlink_request(struct netlink *netlink, struct fault *fault);
+int netlink_request_with_ack(struct netlink *netlink, struct fault *fault);
 
 /*
- * Like netlink_request(), for a change that may already be in effect. `tolerated` is a 0-terminated
+ * Like netlink_request_with_ack(), for a change that may already be in effect. `tolerated` is a 0-terminated
  * list of positive error numbers. Returns `outcome` for these, without setting the fault.
  */
 int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, int outcome,
@@ -126,7 +126,7 @@ int netlink_send(const struct netlink *netlink, const void *bytes, size_t length
 int netlink_receive(struct netlink *netlink, size_t *ret_length);
 
 /* Sets the fault's category and message from an error number. Returns the error. */
-int netlink_fault(struct fault *fault, int error);
+int netlink_set_fault(struct fault *fault, int error);
 
 enum netlink_progress {
 	NETLINK_MORE,	   /* the reply continues in the next datagram */
@@ -145,23 +145,23 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 
 #define NLATTR_TYPE(attr) ((unsigned int)((attr)->nla_type & NLA_TYPE_MASK))
 #define NLATTR_DATA(attr) ((void *)((attr) + 1))
-#define NLATTR_SIZE(attr) ((attr)->nla_len - sizeof(struct nlattr))
+#define NLATTR_DATA_SIZE(attr) ((attr)->nla_len - sizeof(struct nlattr))
 
 /* The value of an integer attribute of up to 32 bits whose size was checked, or 0 if attr is NULL. */
 #define NLATTR_GET(attr, kind) ((attr) ? *(const kind *)NLATTR_DATA(attr) : 0)
 
 /* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
-struct netlink_walk {
+struct netlink_iter {
 	const void *next_item;
 	size_t bytes_left;
 };
 
 /* Returns an iterator over the attributes. The message must contain its padded protocol header. */
-struct netlink_walk netlink_walk_attributes(const struct nlmsghdr *message, size_t header_size);
+struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_t header_size);
 
 /* These return the next item, or NULL at the end or if its length exceeds the remaining data. */
-const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk);
-const struct nlattr *netlink_next_attribute(struct netlink_walk *walk);
+const struct nlmsghdr *netlink_next_message(struct netlink_iter *walk);
+const struct nlattr *netlink_next_attribute(struct netlink_iter *walk);
 
 /*
  * Indexes a message's attributes by type in ret_table[0..max], with NULL for absent ones. Types above

@@ -6,8 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int type,
-				     unsigned int flags, size_t header_size, size_t attributes)
+struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned int type,
+					   unsigned int flags, size_t header_size,
+					   size_t attributes)
 {
 	size_t space = NLMSG_SPACE(header_size) + attributes;
 	size_t begin = 0;
@@ -19,14 +20,14 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 		message = (struct nlmsghdr *)(batch->bytes + batch->last_request_offset);
 		begin = batch->last_request_offset + NLMSG_ALIGN(message->nlmsg_len);
 	}
-	if (begin + space > batch->capacity) {
+	if (begin + space > batch->capacity_bytes) {
 		size_t room = 2 * (begin + space);
 		unsigned char *grown = realloc(batch->bytes, room);
 
 		if (!grown)
 			return NULL;
 		batch->bytes = grown;
-		batch->capacity = room;
+		batch->capacity_bytes = room;
 	}
 	message = (struct nlmsghdr *)(batch->bytes + begin);
 	(void)netlink_begin_in_buffer(batch->netlink, message, type, flags, header_size);
@@ -39,7 +40,7 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, unsigned int count,
 			     int *errors)
 {
-	struct netlink_walk walk = {bytes, length};
+	struct netlink_iter walk = {bytes, length};
 	const struct nlmsghdr *message;
 	int done = 0;
 
@@ -76,11 +77,12 @@ int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *re
 	while (!r) {
 		r = netlink_receive(netlink, &length);
 		if (!r)
-			r = netlink_batch_parse_acks(netlink->buffer, length, batch->first_sequence,
-						     batch->count, ret_errors);
+			r = netlink_batch_parse_acks(netlink->send_recv_buffer, length,
+						     batch->first_sequence, batch->count,
+						     ret_errors);
 	}
 	batch->count = 0;
-	return r < 0 ? netlink_fault(fault, r) : 0;
+	return r < 0 ? netlink_set_fault(fault, r) : 0;
 }
 
 void netlink_batch_release(struct netlink_batch *batch)

@@ -14,7 +14,7 @@
 struct netlink_batch {
 	struct netlink *netlink; /* borrowed; replies are read into its buffer */
 	unsigned char *bytes;	 /* owned */
-	size_t capacity;
+	size_t capacity_bytes;
 	size_t last_request_offset;
 	unsigned int count;
 	uint32_t first_sequence;
@@ -27,8 +27,9 @@ struct netlink_batch {
  * NLM_F_REQUEST to the flags. Returns the message, which is valid until the next call, or NULL if the
  * batch is full or memory is exhausted.
  */
-struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int type,
-				     unsigned int flags, size_t header_size, size_t attributes);
+struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned int type,
+					   unsigned int flags, size_t header_size,
+					   size_t attributes);
 
 /*
  * Sends a non-empty batch and empties it. ret_errors receives 0 or -errno for each request. Returns 0,

@@ -12,7 +12,7 @@
 #include "base/attr.h"
 #include "base/fault.h"
 
-static int netns_fault(struct fault *fault, const char *name, int error)
+static int netns_set_fault(struct fault *fault, const char *name, int error)
 {
 	switch (error) {
 	case -ENOENT:
@@ -40,7 +40,7 @@ int netns_enter(const char *name, struct fault *fault)
 
 	if (length >= (int)sizeof(path) || !name[0] ||
 	    (name[0] != '/' && (strchr(name, '/') || name[0] == '.')))
-		return netns_fault(fault, name, -EINVAL);
+		return netns_set_fault(fault, name, -EINVAL);
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	return fd < 0 || setns(fd, CLONE_NEWNET) < 0 ? netns_fault(fault, name, -errno) : 0;
+	return fd < 0 || setns(fd, CLONE_NEWNET) < 0 ? netns_set_fault(fault, name, -errno) : 0;
 }

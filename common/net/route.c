@@ -39,11 +39,11 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 
 	if (!attr)
 		return 0;
-	if (NLATTR_SIZE(attr) < sizeof(*via))
+	if (NLATTR_DATA_SIZE(attr) < sizeof(*via))
 		return -EBADMSG;
 	if (via->rtvia_family != AF_INET && via->rtvia_family != AF_INET6)
 		return 0;
-	if (NLATTR_SIZE(attr) < sizeof(*via) + inet_address_size(via->rtvia_family))
+	if (NLATTR_DATA_SIZE(attr) < sizeof(*via) + inet_address_size(via->rtvia_family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(via->rtvia_family, via->rtvia_addr);
 	return 0;
@@ -51,16 +51,16 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 
 static int route_read_first_hop(const struct nlattr *attr, int family, struct route *route)
 {
-	size_t size = NLATTR_SIZE(attr);
+	size_t size = NLATTR_DATA_SIZE(attr);
 	const struct rtnexthop *hop = NLATTR_DATA(attr);
-	struct netlink_walk walk;
+	struct netlink_iter walk;
 	const struct nlattr *inner;
 	int error = 0;
 
 	if (size < sizeof(*hop) || hop->rtnh_len < sizeof(*hop) || hop->rtnh_len > size)
 		return -EBADMSG;
 	route->ifindex = hop->rtnh_ifindex;
-	walk = (struct netlink_walk){hop + 1, hop->rtnh_len - sizeof(*hop)};
+	walk = (struct netlink_iter){hop + 1, hop->rtnh_len - sizeof(*hop)};
 	while (!error && (inner = netlink_next_attribute(&walk)))
 		if (NLATTR_TYPE(inner) == RTA_GATEWAY)
 			error = nlattr_inet(inner, family, &route->gateway);
@@ -83,7 +83,7 @@ int route_decode(const struct nlmsghdr *message, struct route *ret_route)
 		return -EBADMSG;
 	route.to.family = header->rtm_family;
 	if (nlattr_inet(table[RTA_DST], header->rtm_family, &route.to) ||
-	    nlattr_inet(table[RTA_PREFSRC], header->rtm_family, &route.source) ||
+	    nlattr_inet(table[RTA_PREFSRC], header->rtm_family, &route.preferred_source) ||
 	    nlattr_inet(table[RTA_GATEWAY], header->rtm_family, &route.gateway) ||
 	    route_read_via(table[RTA_VIA], &route.gateway))
 		return -EBADMSG;
@@ -122,7 +122,7 @@ int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 	hop.ifindex = (int)nlattr_u32(table[NHA_OIF], 0);
 	gateway = table[NHA_GATEWAY];
 	group = table[NHA_GROUP];
-	if (group && NLATTR_SIZE(group) >= sizeof(struct nexthop_grp))
+	if (group && NLATTR_DATA_SIZE(group) >= sizeof(struct nexthop_grp))
 		hop.first_member_id = ((const struct nexthop_grp *)NLATTR_DATA(group))->id;
 	if (gateway && header->nh_family != AF_INET && header->nh_family != AF_INET6)
 		return -EBADMSG;
@@ -138,7 +138,8 @@ static int nexthop_parse_dump_item(const struct nlmsghdr *message, const void *f
 	return nexthop_decode(message, ret_item);
 }
 
-static const struct nexthop *nexthop_by_id(const struct nexthop *hops, size_t count, uint32_t id)
+static const struct nexthop *nexthop_find_by_id(const struct nexthop *hops, size_t count,
+						uint32_t id)
 {
 	for (size_t i = 0; i < count; i++)
 		if (hops[i].id == id)
@@ -147,11 +148,13 @@ static const struct nexthop *nexthop_by_id(const struct nexthop *hops, size_t co
 }
 
 /* The kernel does not allow nested groups. */
-const struct nexthop *nexthop_find(const struct nexthop *hops, size_t count, uint32_t id)
+const struct nexthop *nexthop_find_or_first_member(const struct nexthop *hops, size_t count,
+						   uint32_t id)
 {
-	const struct nexthop *hop = nexthop_by_id(hops, count, id);
+	const struct nexthop *hop = nexthop_find_by_id(hops, count, id);
 
-	return hop && hop->first_member_id ? nexthop_by_id(hops, count, hop->first_member_id) : hop;
+	return hop && hop->first_member_id ? nexthop_find_by_id(hops, count, hop->first_member_id) :
+					     hop;
 }
 
 static int route_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
@@ -191,7 +194,7 @@ static int route_resolve_nexthops(struct netlink *netlink, struct route_list *li
 			(void)netlink_begin(netlink, RTM_GETNEXTHOP, 0, sizeof(struct nhmsg));
 			error = netlink_dump_array(netlink, &array, fault);
 		}
-		hop = nexthop_find(array.items, array.count, route->nexthop_id);
+		hop = nexthop_find_or_first_member(array.items, array.count, route->nexthop_id);
 		if (!hop)
 			continue;
 		route->ifindex = hop->ifindex;
@@ -255,8 +258,8 @@ static int route_on_reply(const struct nlmsghdr *message, void *data)
 	return route_decode(message, data);
 }
 
-int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int index,
-			 struct route *ret_route)
+int route_lookup_with_oif(struct netlink *netlink, const struct inet *to, int index,
+			  struct route *ret_route)
 {
 	/*
 	 * Reserved addresses that match only the default route. 0.0.0.0 cannot be looked up, and some
@@ -283,7 +286,7 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 
 int route_lookup(struct netlink *netlink, const struct inet *to, struct route *ret_route)
 {
-	return route_lookup_on_link(netlink, to, 0, ret_route);
+	return route_lookup_with_oif(netlink, to, 0, ret_route);
 }
 
 void route_list_release(struct route_list *list)
@@ -299,7 +302,7 @@ static void route_put_gateway(struct nlmsghdr *message, const struct route *rout
 	size_t size = inet_address_size(route->gateway.family);
 
 	if (!route->gateway.family || route->gateway.family == route->to.family) {
-		netlink_put_inet(message, RTA_GATEWAY, &route->gateway);
+		netlink_put_inet_get_prefix(message, RTA_GATEWAY, &route->gateway);
 		return;
 	}
 	memcpy(bytes, &via, sizeof(via));
@@ -324,8 +327,8 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 	header->rtm_flags = add && route->onlink ? RTNH_F_ONLINK : 0;
 	NETLINK_PUT(message, RTA_TABLE, uint32_t, route->table ? route->table : RT_TABLE_MAIN);
 	if (route->to.prefix)
-		header->rtm_dst_len = netlink_put_inet(message, RTA_DST, &route->to);
-	netlink_put_inet(message, RTA_PREFSRC, &route->source);
+		header->rtm_dst_len = netlink_put_inet_get_prefix(message, RTA_DST, &route->to);
+	netlink_put_inet_get_prefix(message, RTA_PREFSRC, &route->preferred_source);
 	route_put_gateway(message, route);
 	if (route->ifindex)
 		NETLINK_PUT(message, RTA_OIF, uint32_t, route->ifindex);
@@ -417,7 +420,7 @@ static bool route_equal(const struct route *a, const struct route *b)
 	return same_hop && a->metric == b->metric && a->table == b->table &&
 	       a->protocol == b->protocol && a->scope == b->scope && a->type == b->type &&
 	       inet_same_address(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
-	       inet_same_address(&a->source, &b->source);
+	       inet_same_address(&a->preferred_source, &b->preferred_source);
 }
 
 static int route_snapshot_copy_if_equal(const struct nlmsghdr *message, void *data)
@@ -438,7 +441,7 @@ static int route_snapshot_copy_if_equal(const struct nlmsghdr *message, void *da
 	return 0;
 }
 
-static void route_snapshot_clear(void *data)
+static void on_snapshot_dump_restart(void *data)
 {
 	route_snapshot_release(data);
 }
@@ -448,7 +451,7 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 {
 	struct route_snapshot snapshot = {.route = *route};
 	const struct netlink_reply_handler handler = {route_snapshot_copy_if_equal,
-						      route_snapshot_clear, &snapshot};
+						      on_snapshot_dump_restart, &snapshot};
 	char text[INET_TEXT_MAX];
 	int error;
 
@@ -510,7 +513,7 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
 	struct nlmsghdr *message = netlink_current_request(netlink);
-	struct netlink_walk walk = netlink_walk_attributes(from, sizeof(*header));
+	struct netlink_iter walk = netlink_attribute_iter(from, sizeof(*header));
 	const struct nlattr *attr;
 	int error;
 
@@ -521,15 +524,16 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 
 		if (route_restore_omits_attr(NLATTR_TYPE(attr), snapshot->route.nexthop_id, source))
 			continue;
-		copy = netlink_put(message, attr->nla_type, NLATTR_SIZE(attr), NLATTR_DATA(attr));
+		copy = netlink_put(message, attr->nla_type, NLATTR_DATA_SIZE(attr),
+				   NLATTR_DATA(attr));
 		if (NLATTR_TYPE(copy) == RTA_MULTIPATH)
-			clear_kernel_nexthop_flags(NLATTR_DATA(copy), NLATTR_SIZE(copy));
+			clear_kernel_nexthop_flags(NLATTR_DATA(copy), NLATTR_DATA_SIZE(copy));
 	}
 	if (source)
-		netlink_put_inet(message, RTA_PREFSRC, source);
+		netlink_put_inet_get_prefix(message, RTA_PREFSRC, source);
 	if (snapshot->route.lifetime_s)
 		NETLINK_PUT(message, RTA_EXPIRES, uint32_t, snapshot->route.lifetime_s);
-	error = netlink_request(netlink, fault);
+	error = netlink_request_with_ack(netlink, fault);
 	if (error)
 		fault_prepend(fault, "the kernel refused to set a route: ");
 	return error;

@@ -30,16 +30,16 @@ struct route {
 	 * from that of `to` (RFC 5549).
 	 */
 	struct inet gateway;
-	struct inet source;	/* preferred source address; family 0: none */
-	int ifindex;		/* outgoing interface (of the first next hop), or 0 */
-	uint32_t metric;	/* 0: unspecified, for which IPv6 uses 1024 */
-	uint32_t table;		/* table ID; 0 in a request means the main table */
-	uint32_t nexthop_id;	/* ID of its next hop object (ip-nexthop(8)), or 0 */
-	uint32_t lifetime_s;	/* remaining seconds (IPv6); 0: never expires */
-	unsigned char protocol; /* RTPROT_KERNEL, RTPROT_STATIC ... */
-	unsigned char scope;	/* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK ... */
-	unsigned char type;	/* RTN_UNICAST, RTN_LOCAL, RTN_UNREACHABLE ... */
-	bool expired;		/* no longer used, but listed until the kernel deletes it */
+	struct inet preferred_source; /* preferred source address; family 0: none */
+	int ifindex;		      /* outgoing interface (of the first next hop), or 0 */
+	uint32_t metric;	      /* 0: unspecified, for which IPv6 uses 1024 */
+	uint32_t table;		      /* table ID; 0 in a request means the main table */
+	uint32_t nexthop_id;	      /* ID of its next hop object (ip-nexthop(8)), or 0 */
+	uint32_t lifetime_s;	      /* remaining seconds (IPv6); 0: never expires */
+	unsigned char protocol;	      /* RTPROT_KERNEL, RTPROT_STATIC ... */
+	unsigned char scope;	      /* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK ... */
+	unsigned char type;	      /* RTN_UNICAST, RTN_LOCAL, RTN_UNREACHABLE ... */
+	bool expired;		      /* no longer used, but listed until the kernel deletes it */
 	/* Only route_add() uses these. */
 	bool onlink;  /* the gateway is on the link, although no connected route contains it */
 	uint32_t mtu; /* 0: that of the interface */
@@ -80,8 +80,8 @@ int route_lookup(struct netlink *netlink, const struct inet *to, struct route *r
  * Like route_lookup(), for a socket that is bound to an interface or VRF; an index of 0 means none.
  * A multipath route matches if any of its next hops uses the interface.
  */
-int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int index,
-			 struct route *ret_route);
+int route_lookup_with_oif(struct netlink *netlink, const struct inet *to, int index,
+			  struct route *ret_route);
 
 enum route_outcome {
 	ROUTE_EXISTS = 1,    /* route_add(): one with this destination, table and metric exists */
@@ -140,7 +140,8 @@ struct nexthop {
 };
 
 /* Returns the object with this ID (for a group, its first member), or NULL. */
-const struct nexthop *nexthop_find(const struct nexthop *hops, size_t count, uint32_t id);
+const struct nexthop *nexthop_find_or_first_member(const struct nexthop *hops, size_t count,
+						   uint32_t id);
 
 /* Parses one RTM_NEWNEXTHOP message, without I/O. Returns 0 or -EBADMSG. */
 int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop);

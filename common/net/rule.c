@@ -128,7 +128,7 @@ static uint32_t rule_effective_table(const struct rule *rule)
 	return rule->table || rule->action ? rule->table : RT_TABLE_MAIN;
 }
 
-void rule_print(const struct rule *rule, struct buf *text)
+void rule_format(const struct rule *rule, struct buf *text)
 {
 	const struct rule_selectors *s = &rule->selectors;
 	char address[INET_TEXT_MAX];
@@ -190,8 +190,8 @@ static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selec
 		NETLINK_PUT(message, FRA_SUPPRESS_PREFIXLEN, uint32_t, s->min_route_prefixlen - 1);
 }
 
-static int rule_change(struct netlink *netlink, const struct rule *rule, bool add,
-		       struct fault *fault)
+static int rule_add_or_delete(struct netlink *netlink, const struct rule *rule, bool add,
+			      struct fault *fault)
 {
 	static const int exists[] = {EEXIST, 0}, absent[] = {ENOENT, 0};
 	struct fib_rule_hdr *header = netlink_begin(netlink, add ? RTM_NEWRULE : RTM_DELRULE,
@@ -205,8 +205,8 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 	header->action = rule->action ? rule->action : FR_ACT_TO_TBL;
 	header->tos = rule->selectors.tos;
 	header->flags = rule->selectors.invert ? FIB_RULE_INVERT : 0;
-	header->src_len = netlink_put_inet(message, FRA_SRC, &rule->from);
-	header->dst_len = netlink_put_inet(message, FRA_DST, &rule->to);
+	header->src_len = netlink_put_inet_get_prefix(message, FRA_SRC, &rule->from);
+	header->dst_len = netlink_put_inet_get_prefix(message, FRA_DST, &rule->to);
 	rule_put_selectors(message, &rule->selectors);
 	NETLINK_PUT(message, FRA_TABLE, uint32_t, rule_effective_table(rule));
 	if (rule->priority)
@@ -216,7 +216,7 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? RULE_EXISTS : RULE_ABSENT, fault);
 	if (error < 0) {
-		rule_print(rule, &text);
+		rule_format(rule, &text);
 		fault_prepend(fault,
 			      "the kernel refused to %s the rule %s: ", add ? "add" : "delete",
 			      text.data);
@@ -226,12 +226,12 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 
 int rule_add(struct netlink *netlink, const struct rule *rule, struct fault *fault)
 {
-	return rule_change(netlink, rule, true, fault);
+	return rule_add_or_delete(netlink, rule, true, fault);
 }
 
 int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *fault)
 {
-	return rule_change(netlink, rule, false, fault);
+	return rule_add_or_delete(netlink, rule, false, fault);
 }
 
 static int rule_prefix_length(const struct inet *inet)

@@ -72,7 +72,7 @@ int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *
 size_t rule_count_matches(const struct rule_list *list, const struct rule *rule);
 
 /* Appends the selectors and the action in the syntax of ip-rule(8). */
-void rule_print(const struct rule *rule, struct buf *text);
+void rule_format(const struct rule *rule, struct buf *text);
 
 /* Parses one RTM_NEWRULE message, without I/O. Returns 0 or -EBADMSG. */
 int rule_decode(const struct nlmsghdr *message, struct rule *ret_rule);

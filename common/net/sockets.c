@@ -96,9 +96,9 @@ static int sockets_dump(struct netlink *netlink, const struct inet_diag_req_v2 *
 }
 
 /* Closes the sockets of one family and protocol. Returns 0, SOCKETS_DESTROY_UNSUPPORTED or -errno. */
-static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
-				    struct inet local, int device, struct fault *fault,
-				    size_t *count)
+static int destroy_sockets_by_protocol(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
+				       struct inet local, int device, struct fault *fault,
+				       size_t *count)
 {
 	const struct inet_list locals = {.items = &local, .count = 1};
 	struct dump_collector list;
@@ -118,7 +118,7 @@ static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_d
 		request->sdiag_protocol = kind->sdiag_protocol;
 		request->idiag_states = 1U << sockets[i].state;
 		request->id = sockets[i].diag_sockid;
-		error = netlink_request(netlink, fault);
+		error = netlink_request_with_ack(netlink, fault);
 		if (!error)
 			(*count)++;
 		else if (error == -ENOENT)
@@ -150,8 +150,8 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 		/* An IPv6 socket can use an IPv4 address, but not the reverse. */
 		if (local->family == AF_INET6 && kinds[i].sdiag_family == AF_INET)
 			continue;
-		error = sockets_destroy_protocol(netlink, &kinds[i], *local, device, &local_fault,
-						 ret_count);
+		error = destroy_sockets_by_protocol(netlink, &kinds[i], *local, device,
+						    &local_fault, ret_count);
 		if (error < 0) {
 			fault_prepend(&local_fault, "cannot close the connections of %s: ",
 				      inet_text_no_prefix(local, text));
@@ -164,9 +164,9 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 	return supported ? 0 : SOCKETS_DESTROY_UNSUPPORTED;
 }
 
-int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
-		     int (*visit)(const struct socket_endpoints *, void *), void *data,
-		     struct fault *fault)
+int sockets_for_each_open_tcp(struct netlink *netlink, const struct inet_list *locals,
+			      int (*visit)(const struct socket_endpoints *, void *), void *data,
+			      struct fault *fault)
 {
 	static const struct inet_diag_req_v2 kinds[] = {
 		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_OPEN_STATE_MASK},
@@ -189,7 +189,7 @@ int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
 
 			error = visit(&ends, data);
 			if (error)
-				(void)netlink_fault(fault, error);
+				(void)netlink_set_fault(fault, error);
 		}
 		free(list.items);
 	}

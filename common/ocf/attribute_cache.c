@@ -47,7 +47,8 @@ static struct attribute_cache attribute_cache_open(const struct call *call, cons
 	return cache;
 }
 
-static int attribute_cache_lock(struct attribute_cache *cache, const struct deadline *deadline)
+static int attribute_cache_lock_and_reload(struct attribute_cache *cache,
+					   const struct deadline *deadline)
 {
 	const int r = lockfile_take(cache->path, deadline, &cache->lock_fd);
 
@@ -87,7 +88,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 {
 	const struct deadline deadline = attribute_update_deadline(call);
 	struct fault fault = FAULT_INIT;
-	int r = attribute_cache_lock(cache, &deadline);
+	int r = attribute_cache_lock_and_reload(cache, &deadline);
 	const bool was_set = record_get(&cache->entries, cache->attribute_name_hash);
 
 	if (r == -ETIMEDOUT) {
@@ -129,13 +130,13 @@ void cached_attribute_invalidate(struct call *call, const char *name)
 	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	const struct deadline deadline = attribute_update_deadline(call);
 
-	if (attribute_cache_lock(&cache, &deadline))
+	if (attribute_cache_lock_and_reload(&cache, &deadline))
 		attribute_cache_unlink(call);
 	else
 		attribute_cache_store(&cache, CACHED_VALUE_UNKNOWN);
 }
 
-bool cached_attribute_may_be_set(const struct call *call, const char *name)
+bool cached_attribute_may_exist(const struct call *call, const char *name)
 {
 	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 

@@ -31,7 +31,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 void cached_attribute_invalidate(struct call *call, const char *name);
 
 /* Returns whether Pacemaker may hold a value that this instance has published since it started. */
-bool cached_attribute_may_be_set(const struct call *call, const char *name);
+bool cached_attribute_may_exist(const struct call *call, const char *name);
 
 /* Removes the cache of a stopped instance. The attributes keep their values. */
 void attribute_cache_unlink(const struct call *call);

@@ -148,7 +148,7 @@ static int call_set_paths(struct call *call, const char *instance)
 	instance_to_file_name(instance, name);
 	(void)STR_CONCAT(call->lock_path, directory, "/", agent, "-", name, ".lock");
 	(void)STR_CONCAT(call->attribute_cache_path, directory, "/", agent, "-", name, ".attrs");
-	(void)STR_CONCAT(call->cleaner_marker_path, directory, "/", agent, "-", name, ".recovery");
+	(void)STR_CONCAT(call->failure_marker_path, directory, "/", agent, "-", name, ".recovery");
 	if (STR_CONCAT(call->record_path, directory, "/", agent, "-", name, ".state") <
 	    sizeof(call->record_path))
 		return 0;
@@ -395,16 +395,16 @@ void call_leave_namespace(const struct call *call)
 		(void)setns(call->original_netns_fd, CLONE_NEWNET);
 }
 
-void call_drop_host_check_cache(struct call *call)
+void call_drop_agent_cache(struct call *call)
 {
-	if (call->host_check_cache && call->free_host_check_cache)
-		call->free_host_check_cache(call->host_check_cache);
-	call->host_check_cache = NULL;
+	if (call->agent_cache && call->free_agent_cache)
+		call->free_agent_cache(call->agent_cache);
+	call->agent_cache = NULL;
 }
 
 void call_release(struct call *call)
 {
-	call_drop_host_check_cache(call);
+	call_drop_agent_cache(call);
 	params_release(call->agent, call->config);
 	params_release(call->agent, call->config_at_start);
 	record_release(&call->run_record);

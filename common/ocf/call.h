@@ -41,12 +41,12 @@ struct call {
 	struct record host_defaults; /* by parameter name; they override the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attribute_cache_path[512];	       /* see ocf/attribute_cache.h */
-	char cleaner_marker_path[520];	       /* identifies the failure cleaner (ocf/recovery.h) */
+	char failure_marker_path[520];	       /* identifies the failure cleaner (ocf/recovery.h) */
 	int lock_fd; /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns_fd; /* the namespace before enter_namespace(), or -1; closed likewise */
 
-	void *host_check_cache; /* the agent's data for later steps of the same action */
-	void (*free_host_check_cache)(void *cache); /* may be NULL */
+	void *agent_cache; /* the agent's data for later steps of the same action */
+	void (*free_agent_cache)(void *cache); /* may be NULL */
 };
 
 /*
@@ -118,7 +118,7 @@ int call_save_record(struct call *call);
 int call_store_in_record(struct call *call, const char *key, const char *value);
 
 /* ocf/role.c calls this before a stop or the start of a standby, which makes the cache stale. */
-void call_drop_host_check_cache(struct call *call);
+void call_drop_agent_cache(struct call *call);
 
 void call_release(struct call *call);
 

@@ -33,7 +33,7 @@ enum fence_exit_code {
 	FENCE_EXIT_STATUS_OFF = 2, /* only for status: the plug is off */
 };
 
-enum fence_state {
+enum fence_power_state {
 	FENCE_ON,
 	FENCE_OFF,
 	FENCE_IN_TRANSITION, /* neither on nor off */
@@ -66,12 +66,12 @@ struct fence {
 	struct fault fault;
 	void *agent_session;   /* private to the agent, between open and close */
 	long long min_poll_ms; /* minimum ms between status requests, to respect an API quota */
-	bool other_op_may_be_pending; /* set by set_power() if another power operation may still be pending */
-	unsigned int failure_logs_left;	    /* see fence_trace_request() */
-	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
-	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
+	bool other_power_op_may_be_pending; /* set by set_power() if another power operation may still be pending */
+	unsigned int failure_logs_left;	  /* see fence_trace_request() */
+	const struct fence_map *plug_map; /* the cluster's devices and their nodes, or NULL */
+	const char *target_node;	  /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *error_report_target;
+	const char *error_report_node;
 	struct deadline error_report_not_before; /* a request that fails later is reported, once */
 };
 
@@ -88,7 +88,7 @@ enum fence_progress {
 	FENCE_REQUEST_FAILED, /* the request failed; the fault gives the reason */
 };
 
-typedef void (*fence_list_fn)(const char *plug, const char *alias, enum fence_state state,
+typedef void (*fence_list_fn)(const char *plug, const char *alias, enum fence_power_state state,
 			      void *data);
 
 /*
@@ -107,10 +107,10 @@ struct fence_ops {
 	/* Verifies the address and the credentials with one cheap request, for monitor. */
 	int (*check_access)(struct fence *fence);
 
-	int (*read_power)(struct fence *fence, const char *plug, enum fence_state *ret_state);
+	int (*read_power)(struct fence *fence, const char *plug, enum fence_power_state *ret_state);
 
 	/* Requests FENCE_ON or FENCE_OFF once. Returns a fence_request_result; may set the fault. */
-	int (*set_power)(struct fence *fence, const char *plug, enum fence_state wanted);
+	int (*set_power)(struct fence *fence, const char *plug, enum fence_power_state wanted);
 
 	/* Queries the progress of the last accepted power request for the plug. May be NULL. */
 	enum fence_progress (*query_progress)(struct fence *fence, const char *plug);

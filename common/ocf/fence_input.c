@@ -16,7 +16,7 @@
 
 #define FENCE_PARAM_NAME_MAX 64
 #define INPUT_WHITESPACE " \t\r\f\v"
-#define FENCE_INPUT_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
+#define FENCE_INPUT_BUFFER_SIZE ENCODING_UTF8_SIZE(FENCE_INPUT_MAX)
 
 int fence_input_add(struct fence_input *input, const char *name, const char *value, size_t length)
 {

@@ -26,7 +26,7 @@
 #define DISABLED_TIMEOUT_FALLBACK_MS 3600000
 #define DEADLINE_ALARM_DELAY_MS (FENCE_DEADLINE_GRACE_MS + 2000)
 #define LOGGED_FAILURES_MAX 10
-#define ERROR_REPORT_DELAY_MS 3000 /* earlier failures of single requests are often transient */
+#define ERROR_REPORT_GRACE_MS 3000 /* earlier failures of single requests are often transient */
 
 /* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
@@ -70,7 +70,7 @@ static bool main_supports_action(const struct fence *fence)
 	return false;
 }
 
-static const char *main_param_value(const struct fence_input *input, const char *name)
+static const char *supplied_param_value(const struct fence_input *input, const char *name)
 {
 	return param_supplied_value(name, fence_input_get, input);
 }
@@ -78,7 +78,7 @@ static const char *main_param_value(const struct fence_input *input, const char 
 /* Returns the requested action (the `action` parameter or its alias `option`), or NULL. */
 static const char *main_requested_action(const struct fence_input *input)
 {
-	return main_param_value(input, "action") ?: main_param_value(input, "option");
+	return supplied_param_value(input, "action") ?: supplied_param_value(input, "option");
 }
 
 static void main_set_action(struct fence *fence, const struct fence_input *input, char text[32])
@@ -114,8 +114,8 @@ static bool main_timeout_is_disabled(const struct fence *fence, const struct fen
 	if (fence_config(fence)->disable_timeout ||
 	    (power_action && !fence_config(fence)->power_timeout))
 		return true;
-	return main_under_pacemaker() && !main_param_value(input, "disable_timeout") &&
-	       !(power_action && main_param_value(input, "power_timeout"));
+	return main_under_pacemaker() && !supplied_param_value(input, "disable_timeout") &&
+	       !(power_action && supplied_param_value(input, "power_timeout"));
 }
 
 static long long main_timeout_ms(const struct fence *fence, const struct fence_input *input)
@@ -190,17 +190,17 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 	fence->failure_logs_left = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
 	/* Only a node that the action takes down must be verified. */
 	if (main_is_power_action(fence->action) && strcmp(fence->action, "on") != 0)
-		fence->target_node = main_param_value(input, "nodename");
+		fence->target_node = supplied_param_value(input, "nodename");
 	if (fence->target_node || !strcmp(fence->action, "monitor"))
 		fence_map_load(&map, fence, input, main_under_pacemaker());
-	fence->device_map = &map;
+	fence->plug_map = &map;
 	r = fence_run_action(fence);
-	fence->device_map = NULL;
+	fence->plug_map = NULL;
 	return fflush(stdout) ? FENCE_EXIT_FAILED : r;
 }
 
 /* Reports the fault. Pacemaker recognizes a timeout by the words "timed out". */
-static void main_report_error(struct fence *fence, int code)
+static void log_and_publish_error(struct fence *fence, int code)
 {
 	if (fence->fault.kind == FAULT_NONE)
 		return;
@@ -215,7 +215,7 @@ static void main_report_error(struct fence *fence, int code)
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
-static const char *choose_error_report_target(const char *action, const struct fence_input *input)
+static const char *choose_error_report_node(const char *action, const struct fence_input *input)
 {
 	if (!main_under_pacemaker())
 		return NULL;
@@ -257,11 +257,11 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.error_report_target = choose_error_report_target(fence.action, &input);
-		fence.error_report_not_before = deadline_in(ERROR_REPORT_DELAY_MS);
+		fence.error_report_node = choose_error_report_node(fence.action, &input);
+		fence.error_report_not_before = deadline_in(ERROR_REPORT_GRACE_MS);
 		code = main_run_action(&fence, &input);
 	}
-	main_report_error(&fence, code);
+	log_and_publish_error(&fence, code);
 	params_release(fence.agent, fence.config);
 	return code;
 }

@@ -20,7 +20,7 @@
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define CIBADMIN_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 #define HOST_MAP_SEPARATORS "; \t"
-#define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
+#define HOST_MAP_NO_ESCAPES_SINCE_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
 #define PARAMS_NOT_AFFECTING_PLUGS                                                                 \
 	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
@@ -37,9 +37,9 @@ struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
-	struct buf complex_locations;
-	bool is_opt_in_cluster;	     /* the same applies to all devices */
-	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
+	struct buf unevaluated_locations;
+	bool is_opt_in_cluster;		   /* the same applies to all devices */
+	bool host_map_escapes_unsupported; /* see HOST_MAP_NO_ESCAPES_SINCE_VERSION */
 };
 
 const char *fence_device_param(const struct fence_device *device, const char *name)
@@ -66,7 +66,7 @@ static bool param_is_passed_to_agent(const char *name)
 }
 
 /* Appends a parameter. plug_namespace_hash is a sum, so the parameters' order does not matter. */
-static void map_add_param(struct fence_device *device, const char *name, const char *value)
+static void device_add_param(struct fence_device *device, const char *name, const char *value)
 {
 	const size_t start = device->params.length;
 
@@ -153,7 +153,7 @@ static int map_add_mapping(struct fence_map *map, const struct fence_device *dev
 			return -ENOMEM;
 		mapping = &map->mappings[map->mapping_count++];
 		*mapping = (struct plug_mapping){
-			.device = device, .node = name, .in_host_list = listed};
+			.device = device, .node = name, .is_statically_listed = listed};
 	}
 	if (!mapped)
 		mapped = map_has_node(map, node) ? fence_map_find_node(map, node) : node;
@@ -272,7 +272,7 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 						     mapping->device->id.data);
 
 		if (!*target && !*pattern) {
-			restricted = restricted || (used && !mapping->in_host_list);
+			restricted = restricted || (used && !mapping->is_statically_listed);
 		} else if (*target ? !strcasecmp(target, mapping->node) :
 				     node_matches_pattern(pattern, mapping->node)) {
 			if (used)
@@ -283,10 +283,10 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 	return !restricted;
 }
 
-static bool has_complex_location(const struct fencing_constraints *cluster, const char *device)
+static bool has_unevaluated_location(const struct fencing_constraints *cluster, const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->complex_locations.data,
-			       cluster->complex_locations.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_locations.data,
+			       cluster->unevaluated_locations.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -318,8 +318,8 @@ static bool location_bans_allow_mapping(const struct fence_map *map,
 		users += !banned;
 		others++;
 	}
-	if (others == 1 && !mapping->in_host_list &&
-	    has_complex_location(cluster, mapping->device->id.data))
+	if (others == 1 && !mapping->is_statically_listed &&
+	    has_unevaluated_location(cluster, mapping->device->id.data))
 		return false;
 	return users || !others;
 }
@@ -380,7 +380,7 @@ static bool nvpair_is_false(const char *nvpair)
 }
 
 /* A node does not use a device for which it has any negative score. */
-static bool location_is_ban(const char *location)
+static bool location_has_negative_score(const char *location)
 {
 	AUTO_BUF struct buf score = BUF_INIT;
 
@@ -424,7 +424,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 		read_xml_attribute(at, "name", &pair);
 		read_xml_attribute(at, "value", &pair);
 		if (in_params && !buf_error(&pair))
-			map_add_param(device, pair.data, skip_packed_strings(pair.data, 1));
+			device_add_param(device, pair.data, skip_packed_strings(pair.data, 1));
 		else if (!strcmp(pair.data, "target-role"))
 			enabled = !xml_attribute_equals(at, "value", "Stopped");
 		explicit_bzero(pair.data, pair.length);
@@ -465,9 +465,9 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->complex_locations);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->complex_locations);
-	} else if (location && location_is_ban(tag)) {
+		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_locations);
+		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_locations);
+	} else if (location && location_has_negative_score(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
@@ -476,8 +476,8 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 		AUTO_BUF struct buf version = BUF_INIT;
 
 		read_xml_attribute(tag, "value", &version);
-		cluster->host_map_lacks_escapes =
-			strverscmp(version.data, HOST_MAP_NO_ESCAPES_VERSION) >= 0;
+		cluster->host_map_escapes_unsupported =
+			strverscmp(version.data, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;
 	}
 }
 
@@ -492,16 +492,17 @@ static int fence_map_allocate(struct fence_map *map)
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
-		.levels = BUF_INIT, .bans = BUF_INIT, .complex_locations = BUF_INIT};
+		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
 	int r = fence_map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
 	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.complex_locations))
+	    buf_error(&cluster.unevaluated_locations))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
-		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
+		r = map_add_device_mappings(map, &map->devices[i],
+					    cluster.host_map_escapes_unsupported);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
@@ -511,7 +512,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
-	buf_release(&cluster.complex_locations);
+	buf_release(&cluster.unevaluated_locations);
 	if (r)
 		fence_map_release(map);
 	return r;
@@ -555,7 +556,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 	device->is_own_device = true;
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
-			map_add_param(device, name, skip_packed_strings(name, 1));
+			device_add_param(device, name, skip_packed_strings(name, 1));
 	r = map_add_device_mappings(map, device, false);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];

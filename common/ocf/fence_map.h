@@ -39,8 +39,8 @@ struct fence_device {
 struct plug_mapping {
 	const struct fence_device *device;
 	char *node;
-	char *plug;	   /* "" if the agent receives none */
-	bool in_host_list; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
+	char *plug;		   /* "" if the agent receives none */
+	bool is_statically_listed; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
 	/* The node exists, and neither fencing levels nor bans keep the device from fencing it. */
 	bool can_fence_node;
 };

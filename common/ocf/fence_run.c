@@ -29,13 +29,13 @@
 #define PLUGS_MAX 32
 #define PLUG_NAME_MAX 128
 #define FIRST_POLL_DELAY_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define LAST_POLL_MARGIN_MS 1000	   /* the final poll is this long before the deadline */
-#define UNCONFIRMED_RESEND_FIRST_MS 1000LL /* first retry delay after a lost or failed request */
-#define UNCONFIRMED_RESEND_MAX_MS 16000LL  /* the retry delay doubles up to this limit */
-#define ACCEPTED_RESEND_MIN_MS 10000LL	   /* minimum wait before repeating an accepted request */
-#define ACCEPTED_RESEND_MAX_MS 30000LL
-#define PROGRESS_POLL_INTERVAL_MS 500LL	     /* first interval between progress queries */
-#define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL /* the interval doubles up to this limit */
+#define LAST_POLL_MARGIN_MS 1000	     /* the final poll is this long before the deadline */
+#define UNCONFIRMED_RESEND_FIRST_MS 1000LL   /* first retry delay after a lost or failed request */
+#define UNCONFIRMED_RESEND_MAX_MS 16000LL    /* the retry delay doubles up to this limit */
+#define ACCEPTED_FIRST_RESEND_MIN_MS 10000LL /* minimum wait before repeating an accepted request */
+#define ACCEPTED_FIRST_RESEND_MAX_MS 30000LL
+#define PROGRESS_POLL_INTERVAL_FIRST_MS 500LL /* first interval between progress queries */
+#define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL  /* the interval doubles up to this limit */
 /*
  * Timeout of the power-off request that is sent to a machine that is already off, beyond the
  * device's response time.
@@ -62,7 +62,7 @@ enum power_goal {
 	GOAL_POWER_OFF,	     /* the machine is off, and no power-on is pending */
 	GOAL_OFF_FOR_REBOOT, /* the machine has been seen off at least once */
 	/* The machine no longer reports "off", so a later off action cannot overlook this power-on. */
-	GOAL_ON_AFTER_REBOOT,
+	GOAL_ON_FOR_REBOOT,
 };
 
 struct plug_progress {
@@ -72,7 +72,7 @@ struct plug_progress {
 	bool power_requested;	 /* a request was attempted */
 	bool off_sent_while_off; /* an off request was sent although the machine was off */
 	enum fence_request_result request_result; /* answer to the last request */
-	enum fence_state state_at_request;	  /* state when the last request was sent */
+	enum fence_power_state state_at_request;  /* state when the last request was sent */
 	long long request_sent_at_ns; /* clock_ns(CLOCK_MONOTONIC) of the last request */
 	long long resend_after_ms;    /* earliest repetition, counted from request_sent_at_ns */
 	/* These counts determine the exponential back-off. */
@@ -156,8 +156,7 @@ static bool plug_selects_machine(const struct fence *fence)
 	return ops->selects_machine_by_plug ? ops->selects_machine_by_plug(fence) : ops->needs_plug;
 }
 
-static bool shares_own_plug_namespace(const struct fence_map *map,
-				      const struct fence_device *device)
+static bool is_in_own_plug_namespace(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].is_own_device &&
@@ -196,11 +195,11 @@ static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
 
 static int verify_machine_not_shared(struct fence *fence, const char *node, const char *plug)
 {
-	for (size_t i = 0; i < fence->device_map->mapping_count; i++) {
-		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
+	for (size_t i = 0; i < fence->plug_map->mapping_count; i++) {
+		const struct plug_mapping *mapping = &fence->plug_map->mappings[i];
 
 		if (!mapping->can_fence_node || !strcasecmp(mapping->node, node) ||
-		    !shares_own_plug_namespace(fence->device_map, mapping->device) ||
+		    !is_in_own_plug_namespace(fence->plug_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -223,7 +222,7 @@ static int verify_local_machine(struct fence *fence, const char *node, const cha
 	const struct fence_ops *ops = fence->agent->fence_ops;
 	struct utsname host;
 	const char *local = uname(&host) ? NULL :
-					   fence_map_find_node(fence->device_map, host.nodename);
+					   fence_map_find_node(fence->plug_map, host.nodename);
 	const int is_local = local && ops->is_local_machine ? ops->is_local_machine(fence, plug) :
 							      -ENODATA;
 
@@ -250,7 +249,7 @@ static int verify_local_machine(struct fence *fence, const char *node, const cha
  */
 static int fence_target_verify(struct fence *fence, const char *plug, bool only_plug)
 {
-	const char *node = fence_map_find_node(fence->device_map, fence->target_node) ?:
+	const char *node = fence_map_find_node(fence->plug_map, fence->target_node) ?:
 				   fence->target_node;
 	const int r = verify_machine_not_shared(fence, node, plug);
 
@@ -314,7 +313,7 @@ static int plug_not_found_error(struct fence_run *run, const struct plug_progres
  * missing_as_off is set and the confirm_plug_absent callback, if any, finds it nowhere else.
  */
 static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
-			   enum fence_state *ret_state)
+			   enum fence_power_state *ret_state)
 {
 	struct fence *fence = run->fence;
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
@@ -352,7 +351,8 @@ static long long backoff_ms(long long first, unsigned int times, long long max_m
 static long long accepted_resend_delay_ms(const struct fence_run *run, unsigned int accepted)
 {
 	const long long share = deadline_left_ms(&run->fence->deadline) * 2LL / 3;
-	const long long first = MIN(MAX(share, ACCEPTED_RESEND_MIN_MS), ACCEPTED_RESEND_MAX_MS);
+	const long long first =
+		MIN(MAX(share, ACCEPTED_FIRST_RESEND_MIN_MS), ACCEPTED_FIRST_RESEND_MAX_MS);
 
 	return first << MIN(accepted, 4);
 }
@@ -371,7 +371,7 @@ static void plug_schedule_resend(const struct fence_run *run, struct plug_progre
 {
 	plug->request_result = result;
 	plug->progress_queries = 0;
-	plug->next_progress_query = deadline_in(PROGRESS_POLL_INTERVAL_MS);
+	plug->next_progress_query = deadline_in(PROGRESS_POLL_INTERVAL_FIRST_MS);
 	if (result == FENCE_ACCEPTED)
 		plug->resend_after_ms = accepted_resend_delay_ms(run, plug->accepted_requests++);
 	else if (result == FENCE_UNCONFIRMED)
@@ -383,7 +383,7 @@ static void plug_schedule_resend(const struct fence_run *run, struct plug_progre
 }
 
 static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
-			      enum fence_state wanted, enum fence_state state)
+			      enum fence_power_state wanted, enum fence_power_state state)
 {
 	struct fence *fence = run->fence;
 	const bool was_pending = wanted == FENCE_ON && power_on_is_pending(fence, plug->name);
@@ -414,7 +414,7 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 }
 
 static bool power_request_is_due(struct fence_run *run, struct plug_progress *plug,
-				 enum fence_state state)
+				 enum fence_power_state state)
 {
 	const bool in_transition = state == FENCE_IN_TRANSITION &&
 				   plug->state_at_request != FENCE_IN_TRANSITION;
@@ -430,9 +430,9 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
 			run->ops->query_progress(run->fence, plug->name);
 
 		save_last_error(run);
-		plug->next_progress_query =
-			deadline_in(backoff_ms(PROGRESS_POLL_INTERVAL_MS, ++plug->progress_queries,
-					       PROGRESS_POLL_INTERVAL_MAX_MS));
+		plug->next_progress_query = deadline_in(backoff_ms(PROGRESS_POLL_INTERVAL_FIRST_MS,
+								   ++plug->progress_queries,
+								   PROGRESS_POLL_INTERVAL_MAX_MS));
 		if (progress == FENCE_IN_PROGRESS)
 			plug->request_sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 		if (progress == FENCE_REQUEST_FAILED) {
@@ -476,19 +476,19 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 	fence->deadline =
 		deadline_capped(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->status_latency_ms);
 	plug->off_sent_while_off = true;
-	fence->other_op_may_be_pending = false;
+	fence->other_power_op_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
 	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = outer;
 	plug->must_stay_off_until =
-		deadline_in(fence->other_op_may_be_pending ?
+		deadline_in(fence->other_power_op_may_be_pending ?
 				    MIN(POWER_OFF_CONFIRM_DELAY_MS, deadline_left_ms(&outer) / 2) :
 				    0);
 	return false;
 }
 
-static enum fence_state power_goal_state(enum power_goal goal)
+static enum fence_power_state power_goal_state(enum power_goal goal)
 {
 	return goal == GOAL_POWER_OFF || goal == GOAL_OFF_FOR_REBOOT ? FENCE_OFF : FENCE_ON;
 }
@@ -501,8 +501,8 @@ static int plug_step_toward_goal(struct fence_run *run, struct plug_progress *pl
 				 enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
-	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->power_requested;
-	enum fence_state state = FENCE_OFF;
+	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->power_requested;
+	enum fence_power_state state = FENCE_OFF;
 	int r = known ? 0 : plug_read_state(run, plug, &state);
 
 	if (r)
@@ -513,7 +513,7 @@ static int plug_step_toward_goal(struct fence_run *run, struct plug_progress *pl
 	}
 	if (plug->machine_missing)
 		return plug_not_found_error(run, plug);
-	if (goal == GOAL_ON_AFTER_REBOOT && state == FENCE_IN_TRANSITION &&
+	if (goal == GOAL_ON_FOR_REBOOT && state == FENCE_IN_TRANSITION &&
 	    plug->state_at_request == FENCE_OFF && plug->request_result != FENCE_BUSY) {
 		plug->goal_reached = true;
 		return 0;
@@ -526,7 +526,7 @@ static int plug_step_toward_goal(struct fence_run *run, struct plug_progress *pl
 	return r ? r : 1;
 }
 
-static int power_timeout_error(struct fence_run *run, enum fence_state wanted)
+static int power_timeout_error(struct fence_run *run, enum fence_power_state wanted)
 {
 	const char *name = "the machine";
 
@@ -575,11 +575,11 @@ static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 		if (all_reached)
 			return 0;
 		/* a poll that cannot finish would only delay recovery */
-		if (goal == GOAL_ON_AFTER_REBOOT &&
+		if (goal == GOAL_ON_FOR_REBOOT &&
 		    deadline_left_ms(&run->fence->deadline) < run->status_latency_ms)
 			return power_timeout_error(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
-		if (goal == GOAL_ON_AFTER_REBOOT && !polls)
+		if (goal == GOAL_ON_FOR_REBOOT && !polls)
 			continue;
 		if (!fence_sleep(run->fence, poll_interval_ms(run, polls, sent)))
 			return power_timeout_error(run, power_goal_state(goal));
@@ -601,7 +601,7 @@ static int action_on_or_off(struct fence_run *run)
 static int request_for_each_plug(struct fence_run *run,
 				 int (*request)(struct fence *fence, const char *plug))
 {
-	enum fence_state state;
+	enum fence_power_state state;
 	int r = 0;
 
 	for (size_t i = 0; !r && i < run->plug_count; i++) {
@@ -626,7 +626,7 @@ static void power_back_on(struct fence_run *run)
 								run->status_latency_ms * 3 / 2));
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
-	if (switch_plugs_and_wait(run, GOAL_ON_AFTER_REBOOT)) {
+	if (switch_plugs_and_wait(run, GOAL_ON_FOR_REBOOT)) {
 		fault_prepend(&fence->fault,
 			      "the node is fenced, but power-on was not confirmed: ");
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
@@ -656,7 +656,7 @@ static int action_status(struct fence_run *run)
 	bool any_on = false;
 
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-		enum fence_state state;
+		enum fence_power_state state;
 		const int r = plug_read_state(run, p, &state);
 
 		if (r)
@@ -673,7 +673,7 @@ static int action_status(struct fence_run *run)
 
 static int verify_plugs_exist(struct fence_run *run, const char *text)
 {
-	enum fence_state state;
+	enum fence_power_state state;
 	int r = parse_plug_list(run, text);
 
 	for (size_t i = 0; !r && i < run->plug_count; i++)
@@ -689,7 +689,8 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 {
 	struct fence *fence = run->fence;
 	const bool selects = plug_selects_machine(fence);
-	const bool optional = !mapping->in_host_list && selects && !fence_config(fence)->plug;
+	const bool optional = !mapping->is_statically_listed && selects &&
+			      !fence_config(fence)->plug;
 	int r;
 
 	if (selects && !*mapping->plug)
@@ -712,7 +713,7 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 static int action_monitor(struct fence_run *run)
 {
 	struct fence *fence = run->fence;
-	const struct fence_map *map = fence->device_map;
+	const struct fence_map *map = fence->plug_map;
 	bool queried = false;
 	int r = 0;
 
@@ -725,7 +726,7 @@ static int action_monitor(struct fence_run *run)
 		const struct plug_mapping *mapping = &map->mappings[i];
 
 		if (!mapping->device->is_own_device ||
-		    (!mapping->in_host_list && !mapping->can_fence_node))
+		    (!mapping->is_statically_listed && !mapping->can_fence_node))
 			continue;
 		r = verify_plug_mapping(run, mapping);
 		queried = queried || run->plug_count;
@@ -741,7 +742,7 @@ static int action_diag(struct fence_run *run)
 	return request_for_each_plug(run, run->ops->send_nmi);
 }
 
-static void print_listed_plug(const char *plug, const char *alias, enum fence_state state,
+static void print_listed_plug(const char *plug, const char *alias, enum fence_power_state state,
 			      void *data)
 {
 	const struct fence_run *run = data;

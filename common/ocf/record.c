@@ -74,7 +74,7 @@ static void record_remove_entry(struct record *record, struct record_entry *entr
 }
 
 /* Adds the last entry to the hash index, which is rebuilt when it is full. */
-static void record_index_last_entry(struct record *record)
+static void add_last_entry_to_index(struct record *record)
 {
 	size_t i = record->count - 1;
 
@@ -103,7 +103,7 @@ static int record_insert_no_copy(struct record *record, const char *key, const c
 		return -ENOMEM;
 	}
 	record->entries[record->count - 1] = entry;
-	record_index_last_entry(record);
+	add_last_entry_to_index(record);
 	return 0;
 }
 
@@ -240,7 +240,8 @@ int record_save(const struct record *record, const char *path)
 
 	if (r)
 		return r;
-	r = text.length > ATOMIC_WRITE_SIZE_MAX ? -EEXIST :
-						  file_create(path, text.data, text.length);
+	r = text.length > ATOMIC_WRITE_SIZE_MAX ?
+		    -EEXIST :
+		    file_create_exclusive(path, text.data, text.length);
 	return r == -EEXIST ? file_replace(path, text.data, text.length) : r;
 }

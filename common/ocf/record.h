@@ -46,7 +46,6 @@ const char *record_get(const struct record *record, const char *key);
 int record_get_number(const struct record *record, const char *key, long long min, long long max,
 		      long long *ret_value);
 
-/* Returns whether the record states this version of its format. */
 bool record_has_version(const struct record *record, const char *version);
 
 /*

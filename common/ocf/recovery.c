@@ -28,7 +28,8 @@
 
 #define CLEANER_MARKER_HEADER "version=1\n" /* the first line of each file */
 #define CLEANER_MARKER_PATH_MAX 540
-#define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
+#define NODE_RECOVERED_ATTRIBUTE_SUFFIX                                                            \
+	"-recovered-v1" /* follows the resource; when a fault ended */
 
 #define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
@@ -47,14 +48,15 @@ struct failure_cleaner {
 	int marker_fd;	 /* a successful start adds a line */
 	pid_t attrd_pid; /* fail counts do not outlive this process */
 	struct deadline fail_count_wait_deadline, next_pacemaker_query;
-	struct deadline yield_to_peer_until, yield_to_peer_limit;
+	struct deadline yield_to_peer_until, stop_yielding_at;
 	struct deadline retry_not_before; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	unsigned long long peer_failure_timestamp_sum, peer_ready_timestamp_sum; /* as last read */
+	unsigned long long peer_failure_timestamp_sum,
+		peer_recovery_timestamp_sum; /* as last read */
 	bool may_serve_impaired;
-	bool ready_announced;  /* the other nodes know that this node is ready again */
+	bool recovery_announced; /* the other nodes know that this node is ready again */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
-	bool inactive_at_last_query;
+	bool ran_nowhere_at_last_query;
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
@@ -62,7 +64,7 @@ static void cleaner_create_marker(const char *path)
 {
 	(void)file_ensure_directory(call_run_directory());
 	(void)unlink(path);
-	(void)file_create(path, CLEANER_MARKER_HEADER, strlen(CLEANER_MARKER_HEADER));
+	(void)file_create_exclusive(path, CLEANER_MARKER_HEADER, strlen(CLEANER_MARKER_HEADER));
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
@@ -70,7 +72,7 @@ static const char *action_marker_path(const struct call *call, const char *actio
 				      const char *suffix, char path[CLEANER_MARKER_PATH_MAX])
 {
 	(void)str_concat(path, CLEANER_MARKER_PATH_MAX,
-			 (const char *const[]){call->cleaner_marker_path, ".", action, suffix,
+			 (const char *const[]){call->failure_marker_path, ".", action, suffix,
 					       NULL});
 	return path;
 }
@@ -93,7 +95,7 @@ static int cleaner_run_crm_resource(const struct failure_cleaner *cleaner, bool 
 }
 
 /* Returns whether Pacemaker has a fail count for the failed action, or cannot be queried. */
-static bool cleaner_has_fail_count(const struct call *call)
+static bool action_has_fail_count(const struct call *call)
 {
 	AUTO_BUF struct buf count = BUF_INIT;
 	char name[sizeof(call->instance) + 64];
@@ -109,7 +111,7 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *clean
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64];
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ARGV(name);
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name);
 	AUTO_BUF struct buf output = BUF_INIT;
 	const char *node, *value;
 	unsigned long long sum = 0;
@@ -133,26 +135,26 @@ static unsigned long long sum_peer_failure_timestamps(const struct failure_clean
 }
 
 /* Tells a node that serves as the last resort that this one is ready again. */
-static void cleaner_announce_ready(struct failure_cleaner *cleaner)
+static void announce_node_recovered(struct failure_cleaner *cleaner)
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (cleaner->ready_announced || !call->agent->role_ops->allow_serving_impaired)
+	if (cleaner->recovery_announced || !call->agent->role_ops->allow_serving_impaired)
 		return;
-	(void)STR_CONCAT(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
+	(void)STR_CONCAT(name, call->instance, NODE_RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
-	cleaner->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
+	cleaner->recovery_announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
 static bool cleaner_peer_has_recovered(struct failure_cleaner *cleaner)
 {
-	const unsigned long long previous = cleaner->peer_ready_timestamp_sum;
+	const unsigned long long previous = cleaner->peer_recovery_timestamp_sum;
 
-	cleaner->peer_ready_timestamp_sum =
-		sum_peer_attribute(cleaner, "", RECOVERED_ATTRIBUTE_SUFFIX);
-	return cleaner->peer_ready_timestamp_sum > previous;
+	cleaner->peer_recovery_timestamp_sum =
+		sum_peer_attribute(cleaner, "", NODE_RECOVERED_ATTRIBUTE_SUFFIX);
+	return cleaner->peer_recovery_timestamp_sum > previous;
 }
 
 static void cleaner_allow_serving_impaired(struct failure_cleaner *cleaner, bool allowed)
@@ -173,7 +175,7 @@ static bool cleaner_yields_retry_to_peer(struct failure_cleaner *cleaner)
 		cleaner->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
 	cleaner->peer_failure_timestamp_sum = peer_failures;
 	return !deadline_passed(&cleaner->yield_to_peer_until) &&
-	       !deadline_passed(&cleaner->yield_to_peer_limit);
+	       !deadline_passed(&cleaner->stop_yielding_at);
 }
 
 static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *reason)
@@ -188,7 +190,7 @@ static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *
 		return;
 	}
 	cleaner->node_was_unready = false;
-	cleaner->inactive_at_last_query = false;
+	cleaner->ran_nowhere_at_last_query = false;
 	cleaner->fail_count_wait_deadline = deadline_in(0);
 }
 
@@ -205,11 +207,11 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 {
 	struct call *call = cleaner->call;
 	AUTO_BUF struct buf located = BUF_INIT;
-	const bool ran_nowhere = cleaner->inactive_at_last_query;
+	const bool ran_nowhere = cleaner->ran_nowhere_at_last_query;
 	char path[CLEANER_MARKER_PATH_MAX];
 	int r;
 
-	cleaner->inactive_at_last_query = false;
+	cleaner->ran_nowhere_at_last_query = false;
 	cleaner->next_pacemaker_query = deadline_in(
 		readiness < 0 ? PACEMAKER_POLL_WHILE_UNREADY_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
@@ -217,15 +219,15 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	if (cleaner->may_serve_impaired &&
 	    (readiness ? cleaner_peer_has_recovered(cleaner) : cleaner->node_was_unready))
 		cleaner_allow_serving_impaired(cleaner, false);
-	if (!readiness && !cleaner_has_fail_count(call)) {
+	if (!readiness && !action_has_fail_count(call)) {
 		if (cleaner->node_was_unready)
-			cleaner_announce_ready(cleaner);
+			announce_node_recovered(cleaner);
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return !deadline_passed(&cleaner->fail_count_wait_deadline);
 	}
 	if (!readiness && cleaner->node_was_unready) {
 		cleaner_clear_failures(cleaner, "the fault has ended");
-		cleaner_announce_ready(cleaner);
+		announce_node_recovered(cleaner);
 		return true;
 	}
 	if (!readiness && cleaner_yields_retry_to_peer(cleaner))
@@ -233,11 +235,11 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	r = cleaner_run_crm_resource(cleaner, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&cleaner->retry_not_before) ||
 	    resource_has_active_instance(call, located.data) ||
-	    (readiness && !cleaner_has_fail_count(call)))
+	    (readiness && !action_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!ran_nowhere) {
-		cleaner->inactive_at_last_query = true;
+		cleaner->ran_nowhere_at_last_query = true;
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return true;
 	}
@@ -288,7 +290,7 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 							READINESS_POLL_INTERVAL_MS);
 		previous = readiness;
 		cleaner->node_was_unready = cleaner->node_was_unready || readiness;
-		cleaner->ready_announced = cleaner->ready_announced && !readiness;
+		cleaner->recovery_announced = cleaner->recovery_announced && !readiness;
 		if ((started && !cleaner->node_was_unready) ||
 		    (deadline_passed(&cleaner->next_pacemaker_query) &&
 		     !cleaner_clear_failures_if_due(cleaner, readiness)))
@@ -296,7 +298,7 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
 	}
 	if (!fstat(cleaner->marker_fd, &st) && st.st_nlink)
-		(void)unlink(cleaner->call->cleaner_marker_path);
+		(void)unlink(cleaner->call->failure_marker_path);
 }
 
 static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
@@ -309,14 +311,14 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		.node = call_local_node_name(),
 		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
-		.yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
+		.stop_yielding_at = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
 		.retry_not_before = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
 		.is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
-	cleaner_create_marker(call->cleaner_marker_path);
-	cleaner.marker_fd = open(call->cleaner_marker_path, O_RDONLY | O_CLOEXEC);
+	cleaner_create_marker(call->failure_marker_path);
+	cleaner.marker_fd = open(call->failure_marker_path, O_RDONLY | O_CLOEXEC);
 	child = cleaner.marker_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
@@ -328,7 +330,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		return;
 	}
 	call->action = action;
-	call_drop_host_check_cache(call);
+	call_drop_agent_cache(call);
 	call_unsetenv_secrets(call);
 	detach_this_process("quorate-recover", cleaner.marker_fd, call->original_netns_fd);
 	cleaner.attrd_pid = node_attribute_attrd_pid();
@@ -372,7 +374,7 @@ void failure_cleaner_on_action_exit(struct call *call, int code)
 	if (start)
 		(void)unlink(action_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
-		(void)file_write_existing(call->cleaner_marker_path,
+		(void)file_write_existing(call->failure_marker_path,
 					  CLEANER_MARKER_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
 		(void)unlink(action_marker_path(call, call->action, "-retried", path));
@@ -384,5 +386,5 @@ void failure_cleaner_on_action_exit(struct call *call, int code)
 
 bool failure_cleanup_pending(const struct call *call)
 {
-	return !access(call->cleaner_marker_path, F_OK);
+	return !access(call->failure_marker_path, F_OK);
 }

@@ -25,7 +25,7 @@
 struct role_assessment {
 	const struct role_ops *ops;
 	void *observation;
-	struct role_decision decision;
+	struct state_decision state_decision;
 	/* kept because call->config_at_start points into it */
 	struct record record_before_lock;
 };
@@ -40,7 +40,7 @@ static void role_assessment_release(struct role_assessment *check)
 
 #define AUTO_ROLE_ASSESSMENT CLEANUP(role_assessment_release)
 
-static int role_lock_until(struct call *call, const struct deadline *deadline)
+static int role_acquire_lock(struct call *call, const struct deadline *deadline)
 {
 	int r = lockfile_take(call->lock_path, deadline, &call->lock_fd);
 
@@ -60,7 +60,7 @@ static int role_lock_until(struct call *call, const struct deadline *deadline)
 
 int role_lock_and_load_record(struct call *call)
 {
-	const int r = role_lock_until(call, &call->deadline);
+	const int r = role_acquire_lock(call, &call->deadline);
 
 	if (!r)
 		call_load_record(call);
@@ -79,15 +79,15 @@ static int role_observe_and_decide(struct call *call, const void *config,
 	int r;
 
 	call->fault = FAULT_INIT;
-	if (!ops->decide)
-		return ops->observe(call, config, &check->decision.state);
+	if (!ops->decide_state)
+		return ops->observe(call, config, &check->state_decision.state);
 	if (!check->observation)
 		check->observation = calloc(1, ops->observation_size);
 	if (!check->observation)
 		return fault_no_memory(&call->fault);
 	r = ops->observe(call, config, check->observation);
 	if (!r)
-		check->decision = ops->decide(config, check->observation, &call->fault);
+		check->state_decision = ops->decide_state(config, check->observation, &call->fault);
 	return r;
 }
 
@@ -96,16 +96,16 @@ static int role_get_state(struct call *call, const void *config, enum role_state
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
 	const int r = role_observe_and_decide(call, config, &check);
 
-	*ret_state = check.decision.state;
+	*ret_state = check.state_decision.state;
 	return r;
 }
 
 /* Runs the repair that a monitor has found necessary, unless another operation holds the lock. */
-static int role_reconcile(struct call *call, const void *config, struct role_assessment *check)
+static int role_repair(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct deadline no_wait = deadline_in(0);
 	const struct fault observed = call->fault;
-	int r = role_lock_until(call, &no_wait);
+	int r = role_acquire_lock(call, &no_wait);
 
 	if (r) {
 		if (r != -ETIMEDOUT)
@@ -118,12 +118,12 @@ static int role_reconcile(struct call *call, const void *config, struct role_ass
 	call->run_record = RECORD_INIT;
 	(void)record_load(&call->run_record, call->record_path);
 	r = role_observe_and_decide(call, config, check);
-	if (r || !check->decision.needs_repair)
+	if (r || !check->state_decision.needs_repair)
 		return r;
 	call->fault = FAULT_INIT;
-	if (!check->ops->reconcile(call, config, check->observation))
+	if (!check->ops->repair(call, config, check->observation))
 		return role_observe_and_decide(call, config, check);
-	check->decision = (struct role_decision){.state = ROLE_FAILED};
+	check->state_decision = (struct state_decision){.state = ROLE_FAILED};
 	return 0;
 }
 
@@ -137,7 +137,7 @@ static enum role_state recorded_role(const struct call *call)
 	return strcmp(role, "active") ? ROLE_STANDBY : ROLE_ACTIVE;
 }
 
-static int role_save_in_record(struct call *call, enum role_state role)
+static int record_role_and_params(struct call *call, enum role_state role)
 {
 	int r = call_copy_params_to_record(call);
 
@@ -186,8 +186,9 @@ static void role_publish_score(struct call *call, const void *config, enum role_
 	if (state != ROLE_ABSENT)
 		(void)snprintf(text, sizeof(text), "%d",
 			       ops->promotion_score ? ops->promotion_score(call, config, state) :
-			       state == ROLE_ACTIVE || state == ROLE_DEGRADED ? ROLE_SCORE_ACTIVE :
-										ROLE_SCORE_STANDBY);
+			       state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
+						      ROLE_SCORE_ACTIVE :
+						      ROLE_SCORE_STANDBY);
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
 	last = record_get(&call->run_record, "score");
 	if (last && strcmp(last, text) != 0)
@@ -207,14 +208,14 @@ static int role_stop_and_verify(struct call *call, const void *config)
 	enum role_state state = ROLE_ABSENT;
 	int r = role_enter_namespace(call, config);
 
-	call_drop_host_check_cache(call);
+	call_drop_agent_cache(call);
 	(void)record_set(&call->run_record, "role", NULL);
 	if (r == -ENOENT) { /* its network namespace no longer exists */
 		call->fault = FAULT_INIT;
 		return 0;
 	}
 	if (!r)
-		r = call->agent->role_ops->halt(call, config);
+		r = call->agent->role_ops->stop_instance(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (r)
@@ -234,7 +235,7 @@ static int role_stop_and_verify(struct call *call, const void *config)
  * Like role_stop_and_verify(), but also treats the instance as promotable if the run record says so.
  * Pacemaker does not pass that setting when it stops an orphaned resource.
  */
-static int role_stop_instance(struct call *call, const void *config)
+static int stop_with_recorded_promotable(struct call *call, const void *config)
 {
 	const bool promotable = call->promotable;
 	int r;
@@ -261,7 +262,7 @@ static int role_stop_if_restart_needed(struct call *call)
 	log_line(
 		&call->log, LOG_WARNING,
 		"the instance was started with other parameters and never stopped; stopping it first");
-	r = role_stop_instance(call, call->config_at_start);
+	r = stop_with_recorded_promotable(call, call->config_at_start);
 	if (!r)
 		call_delete_record(call);
 	return r;
@@ -272,10 +273,10 @@ static void role_roll_back(struct call *call, enum role_state before)
 {
 	const struct fault fault = call->fault;
 
-	if (before == ROLE_ABSENT && !role_stop_instance(call, call->config))
+	if (before == ROLE_ABSENT && !stop_with_recorded_promotable(call, call->config))
 		call_delete_record(call);
-	if (before == ROLE_STANDBY && !call->agent->role_ops->make_standby(call, call->config))
-		(void)role_save_in_record(call, ROLE_STANDBY);
+	if (before == ROLE_STANDBY && !call->agent->role_ops->ensure_standby(call, call->config))
+		(void)record_role_and_params(call, ROLE_STANDBY);
 	call->fault = fault;
 }
 
@@ -287,10 +288,10 @@ static int role_activate(struct call *call, enum role_state before)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	r = role_save_in_record(call, ROLE_ACTIVE);
-	if (r || state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+	r = record_role_and_params(call, ROLE_ACTIVE);
+	if (r || state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
 		return r;
-	r = call->agent->role_ops->activate(call, call->config);
+	r = call->agent->role_ops->ensure_active(call, call->config);
 	if (r)
 		role_roll_back(call, before);
 	return r;
@@ -312,11 +313,11 @@ int role_start(struct call *call)
 		return r;
 	if (!call->promotable)
 		return role_activate(call, ROLE_ABSENT);
-	r = role_save_in_record(call, ROLE_STANDBY);
+	r = record_role_and_params(call, ROLE_STANDBY);
 	if (r)
 		return r;
-	call_drop_host_check_cache(call);
-	r = call->agent->role_ops->make_standby(call, call->config);
+	call_drop_agent_cache(call);
+	r = call->agent->role_ops->ensure_standby(call, call->config);
 	if (r)
 		role_roll_back(call, ROLE_ABSENT);
 	else
@@ -344,12 +345,12 @@ int role_promote(struct call *call)
  * ones. Pacemaker demotes with the new parameters and considers them applied: if the transition is
  * then aborted, it promotes again without a stop and start.
  */
-static int role_switch_to_new_params(struct call *call)
+static int stop_and_record_new_params(struct call *call)
 {
-	int r = role_stop_instance(call, call->config_at_start);
+	int r = stop_with_recorded_promotable(call, call->config_at_start);
 
 	if (!r)
-		r = role_save_in_record(call, ROLE_STANDBY);
+		r = record_role_and_params(call, ROLE_STANDBY);
 	return r ? r : role_enter_namespace(call, call->config);
 }
 
@@ -373,10 +374,10 @@ int role_demote(struct call *call)
 	call->fault = FAULT_INIT;
 	if (call->config && config != call->config) {
 		config = call->config;
-		r = role_switch_to_new_params(call);
+		r = stop_and_record_new_params(call);
 	}
 	if (!r)
-		r = call->agent->role_ops->make_standby(call, config);
+		r = call->agent->role_ops->ensure_standby(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (!r && state != ROLE_ABSENT && state != ROLE_STANDBY && state != ROLE_STANDBY_DEGRADED) {
@@ -392,7 +393,7 @@ int role_demote(struct call *call)
 	(void)record_set(&call->run_record, RECORD_KEY_DEMOTED, "yes");
 	/* An instance that a probe discovered has no recorded parameters yet. */
 	if (recorded_role(call) == ROLE_ABSENT) {
-		r = role_save_in_record(call, ROLE_STANDBY);
+		r = record_role_and_params(call, ROLE_STANDBY);
 	} else {
 		(void)record_set(&call->run_record, "role", "standby");
 		r = call_save_record(call);
@@ -441,11 +442,11 @@ int role_stop(struct call *call)
 		return r;
 	call->fault = FAULT_INIT;
 	if (role_params_need_restart(call))
-		other = role_stop_instance(call, call->config_at_start);
+		other = stop_with_recorded_promotable(call, call->config_at_start);
 	if (call->config) {
 		struct fault fault = call->fault;
 
-		r = role_stop_instance(call, call->config);
+		r = stop_with_recorded_promotable(call, call->config);
 		if (!r)
 			call->fault = fault;
 	}
@@ -476,7 +477,7 @@ static int role_exit_code(struct call *call, enum role_state state)
 	case ROLE_ACTIVE:
 		call->fault = FAULT_INIT;
 		return call->promotable ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-	case ROLE_DEGRADED:
+	case ROLE_ACTIVE_DEGRADED:
 		return call->promotable ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED;
 	case ROLE_FAILED:
 		break;
@@ -508,11 +509,11 @@ static const void *role_config_for_monitor(struct call *call)
 static int role_report_monitor_result(struct call *call, const void *config,
 				      const struct role_assessment *check)
 {
-	const enum role_state state = check->decision.state;
-	const bool problem = state == ROLE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
-	const bool warning_only =
-		problem && (check->decision.warning_only || (state == ROLE_STANDBY_DEGRADED &&
-							     call->promotable && !call->is_probe));
+	const enum role_state state = check->state_decision.state;
+	const bool problem = state == ROLE_ACTIVE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
+	const bool warning_only = problem && (check->state_decision.warning_only ||
+					      (state == ROLE_STANDBY_DEGRADED && call->promotable &&
+					       !call->is_probe));
 	const bool published = warning_only || (problem && call->promotable);
 	const int r = check->ops->publish_state ?
 			      check->ops->publish_state(call, config, check->observation, state) :
@@ -525,7 +526,8 @@ static int role_report_monitor_result(struct call *call, const void *config,
 	if (role_publish_degraded(call, published ? call->fault.reason : NULL) && warning_only)
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 	if (warning_only)
-		return role_exit_code(call, state == ROLE_DEGRADED ? ROLE_ACTIVE : ROLE_STANDBY);
+		return role_exit_code(call,
+				      state == ROLE_ACTIVE_DEGRADED ? ROLE_ACTIVE : ROLE_STANDBY);
 	return role_exit_code(call, state);
 }
 
@@ -567,13 +569,13 @@ int role_monitor(struct call *call)
 	}
 	if (!r)
 		r = role_observe_and_decide(call, config, &check);
-	if (!r && check.decision.needs_repair && check.ops->reconcile)
-		r = role_reconcile(call, config, &check);
+	if (!r && check.state_decision.needs_repair && check.ops->repair)
+		r = role_repair(call, config, &check);
 	if (r)
 		return r;
-	if (check.decision.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
+	if (check.state_decision.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
 	    !check.ops->standby_is_observable)
-		check.decision.state = ROLE_STANDBY;
+		check.state_decision.state = ROLE_STANDBY;
 	return role_report_monitor_result(call, config, &check);
 }
 
@@ -595,7 +597,7 @@ int role_reload(struct call *call)
 		return r;
 	call->fault = FAULT_INIT;
 	if (recorded_role(call) != ROLE_ABSENT)
-		r = role_save_in_record(call, recorded_role(call));
+		r = record_role_and_params(call, recorded_role(call));
 	if (!r && call->agent->role_ops->reload && state != ROLE_ABSENT && state != ROLE_FAILED)
 		r = call->agent->role_ops->reload(call, call->config, state);
 	return r;

@@ -30,12 +30,12 @@ enum role_state {
 	ROLE_ABSENT,	       /* not running */
 	ROLE_STANDBY,	       /* ready to be promoted */
 	ROLE_ACTIVE,	       /* serving */
-	ROLE_DEGRADED,	       /* serving, but the fault names a problem */
+	ROLE_ACTIVE_DEGRADED,  /* serving, but the fault names a problem */
 	ROLE_FAILED,	       /* present but not serving; the fault gives the reason */
 	ROLE_STANDBY_DEGRADED, /* standby, but the fault names a problem */
 };
 
-struct role_decision {
+struct state_decision {
 	enum role_state state; /* also what the monitor reports if the repair is skipped */
 	bool needs_repair;     /* call `reconcile`; this is possible in any state */
 
@@ -71,18 +71,18 @@ struct role_ops {
 	 * set for ABSENT. Return ABSENT for a standby that leaves no trace on the host; ocf/role.c
 	 * recognizes it by the run record.
 	 *
-	 * An agent that repairs nothing may omit `decide` and observation_size. Its observation is
+	 * An agent that repairs nothing may omit `decide_state` and observation_size. Its observation is
 	 * then an enum role_state.
 	 */
-	struct role_decision (*decide)(const void *config, const void *observation,
-				       struct fault *fault);
+	struct state_decision (*decide_state)(const void *config, const void *observation,
+					      struct fault *fault);
 
 	/*
 	 * Repairs what was observed, at most once per monitor and under the instance lock. Returns 0, or
 	 * -errno with the call's fault set, which fails the monitor as ROLE_FAILED does. To tolerate a
 	 * failed repair, note it in the observation and return 0. May be NULL.
 	 */
-	int (*reconcile)(struct call *call, const void *config, void *observation);
+	int (*repair)(struct call *call, const void *config, void *observation);
 
 	/*
 	 * Announces the final state of a monitor or probe, for example in node attributes
@@ -92,13 +92,13 @@ struct role_ops {
 			     enum role_state state);
 
 	/* Makes the instance ACTIVE from any state, completely or not at all. */
-	int (*activate)(struct call *call, const void *config);
+	int (*ensure_active)(struct call *call, const void *config);
 
 	/* Makes the instance a STANDBY from any state. */
-	int (*make_standby)(struct call *call, const void *config);
+	int (*ensure_standby)(struct call *call, const void *config);
 
 	/* Stops the instance in any state; ocf/role.c then verifies that it is ABSENT. */
-	int (*halt)(struct call *call, const void *config);
+	int (*stop_instance)(struct call *call, const void *config);
 
 	/* Applies reloadable parameters. `state` is never ABSENT or FAILED. May be NULL. */
 	int (*reload)(struct call *call, const void *config, enum role_state state);

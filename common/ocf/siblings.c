@@ -11,8 +11,8 @@
 #include "base/buf.h"
 #include "base/fault.h"
 
-int for_each_instance_file(const char *directory, const char *prefix,
-			   int (*visit)(const char *rest, void *data), void *data)
+int for_each_file_with_prefix(const char *directory, const char *prefix,
+			      int (*visit)(const char *rest, void *data), void *data)
 {
 	struct dirent **entries = NULL;
 	const int count = scandir(directory, &entries, NULL, alphasort);
@@ -28,23 +28,24 @@ int for_each_instance_file(const char *directory, const char *prefix,
 }
 
 struct siblings_scan {
-	const char *own_path, *own_name; /* the caller's path, and RESOURCE.SUFFIX in it */
+	const char *own_path,
+		*own_name_and_suffix; /* the caller's path, and RESOURCE.SUFFIX in it */
 	struct sibling_resources *siblings;
 };
 
 static int siblings_add_if_match(const char *rest, void *data)
 {
 	struct siblings_scan *scan = data;
-	const char *suffix = strrchr(scan->own_name, '.'), *end = strrchr(rest, '.');
+	const char *suffix = strrchr(scan->own_name_and_suffix, '.'), *end = strrchr(rest, '.');
 	struct sibling_resource *item;
 
-	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_name))
+	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_name_and_suffix))
 		return 0;
 	item = ARRAY_APPEND(scan->siblings->items, scan->siblings->count);
 	if (!item)
 		return -ENOMEM;
 	(void)snprintf(item->file_path, sizeof(item->file_path), "%.*s%s",
-		       (int)(scan->own_name - scan->own_path), scan->own_path, rest);
+		       (int)(scan->own_name_and_suffix - scan->own_path), scan->own_path, rest);
 	(void)snprintf(item->name, sizeof(item->name), "%.*s", (int)(end - rest), rest);
 	return 0;
 }
@@ -58,9 +59,10 @@ int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, 
 
 	*ret_siblings = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
-	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name - file), file);
+	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name_and_suffix - file),
+		       file);
 	return fault_set_errno(
-		fault, for_each_instance_file(directory, prefix, siblings_add_if_match, &scan),
+		fault, for_each_file_with_prefix(directory, prefix, siblings_add_if_match, &scan),
 		"cannot list %s", directory);
 }
 

@@ -12,8 +12,8 @@ struct fault;
  * Visits the files whose names start with `prefix`, in alphabetical order; `rest` follows the prefix.
  * Returns the first result other than 0, else 0 (also without the directory) or -errno.
  */
-int for_each_instance_file(const char *directory, const char *prefix,
-			   int (*visit)(const char *rest, void *data), void *data);
+int for_each_file_with_prefix(const char *directory, const char *prefix,
+			      int (*visit)(const char *rest, void *data), void *data);
 
 struct sibling_resource {
 	char file_path[512];

@@ -23,10 +23,10 @@
 
 #define SESSION_PLUGS_MAX 32
 #define LOCAL_POWER_STATE_TIMEOUT_MS 5000 /* beyond the API's latency */
-#define PLUG_LOOKUP_TIMEOUT_MS 5000	  /* the same for resolving the names of the other nodes */
+#define PEER_PLUG_LOOKUP_TIMEOUT_MS 5000  /* the same for resolving the names of the other nodes */
 #define REGION_SEARCH_TIMEOUT_MS 5000	  /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
-#define FENCING_DELAY_IF_SELF_BUSY_MS 10000
+#define LOCAL_OPERATION_WAIT_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
@@ -44,7 +44,7 @@ struct local_instance {
 struct session_plug {
 	char name[TEMPLATE_VAR_SIZE], server_id[TEMPLATE_VAR_SIZE];
 	struct power_operation last_operation;
-	enum fence_state requested_state; /* the power state that was last requested */
+	enum fence_power_state requested_state; /* the power state that was last requested */
 	bool operation_done;
 	bool is_paused;	       /* as of the last read */
 	bool request_accepted; /* an earlier request for the same state was accepted */
@@ -61,10 +61,10 @@ struct session {
 	char login_cache_path[512];
 	bool local_instance_queried;
 	struct local_instance local_instance;
-	/* end of the PLUG_LOOKUP_TIMEOUT_MS; 0 if they have not started */
-	struct deadline plug_lookup_deadline;
+	/* end of the PEER_PLUG_LOOKUP_TIMEOUT_MS; 0 if they have not started */
+	struct deadline peer_plug_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
-	/* end of the FENCING_DELAY_IF_SELF_BUSY_MS delay; 0 if it has not started */
+	/* end of the LOCAL_OPERATION_WAIT_MS delay; 0 if it has not started */
 	struct deadline fence_delayed_until;
 };
 
@@ -93,7 +93,7 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 }
 
 /* Returns whether a metadata value is known, and differs from the parameter. */
-static bool metadata_differs_from_param(const char *own, const char *configured)
+static bool cloud_metadata_differs(const char *own, const char *configured)
 {
 	return *own && configured && strcasecmp(own, configured) != 0;
 }
@@ -111,9 +111,9 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 
 	if ((!r || r == -ENOENT) && !is_number)
 		r = metadata_get(cloud, &api->own_project_query, fault, self->project);
-	self->outside_configured_project = metadata_differs_from_param(self->project, c->project);
+	self->outside_configured_project = cloud_metadata_differs(self->project, c->project);
 	self->outside_configured_location = self->outside_configured_project ||
-					    metadata_differs_from_param(self->location, location);
+					    cloud_metadata_differs(self->location, location);
 	return r == -ENOENT ? 0 : r;
 }
 
@@ -124,7 +124,7 @@ static int local_instance_read(struct cloud *cloud, struct fault *fault,
 	struct local_instance self = {.outside_configured_location = false};
 	int r;
 
-	cloud->metadata_retry_limit_ms = METADATA_SHORT_TIMEOUT_MS;
+	cloud->metadata_retry_limit_ms = METADATA_RETRY_BRIEFLY_MS;
 	r = metadata_get(cloud, &cloud->provider->metadata_api.server_id, fault, self.id);
 	if (!r && (!*self.id || !plug_is_server_id(cloud, self.id)))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -143,8 +143,8 @@ static bool local_instance_matches(const struct local_instance *self, const char
 }
 
 /* Reads the state of this instance, even outside the configured location. Returns 0 or -errno. */
-static int local_instance_power_state(struct cloud *cloud, const struct local_instance *self,
-				      struct fault *fault, enum power_state *ret_state)
+static int local_instance_read_power(struct cloud *cloud, const struct local_instance *self,
+				     struct fault *fault, enum power_state *ret_state)
 {
 	char target[TEMPLATE_VAR_SIZE], own_location[TEMPLATE_VAR_SIZE];
 	AUTO_CLOUD struct cloud other = {.provider = NULL};
@@ -190,8 +190,8 @@ static void match_listed_instance(const char *id, const char *name, enum power_s
  * Searches one location for a server that matches the plug and is not off, and sets {found_value} if
  * there is one. It reads the whole list, because a provider's name filter may miss a server.
  */
-static int instance_search_location(struct cloud *cloud, struct instance_search match,
-				    const char *location, struct fault *fault)
+static int find_instance_in_location(struct cloud *cloud, struct instance_search match,
+				     const char *location, struct fault *fault)
 {
 	AUTO_CLOUD struct cloud other = {.provider = NULL};
 	struct cloud_config config;
@@ -209,7 +209,7 @@ static int instance_search_location(struct cloud *cloud, struct instance_search 
 	return r;
 }
 
-static int instance_search_all_locations(struct cloud *cloud, struct instance_search match,
+static int find_instance_in_any_location(struct cloud *cloud, struct instance_search match,
 					 struct fault *fault)
 {
 	AUTO_CLOUD struct cloud fresh = {.provider = NULL};
@@ -223,10 +223,10 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 	if (r || buf_error(&names))
 		return r ? r : -ENOMEM;
 	if (!names.length)
-		return instance_search_location(cloud, match, NULL, fault);
+		return find_instance_in_location(cloud, match, NULL, fault);
 	for (const char *name = strtok_r(names.data, "\n", &rest);
 	     name && !r && !*cloud->variables.found_value; name = strtok_r(NULL, "\n", &rest))
-		r = instance_search_location(cloud, match, name, fault);
+		r = find_instance_in_location(cloud, match, name, fault);
 	return r;
 }
 
@@ -235,7 +235,7 @@ static int verify_local_instance_in_account(struct cloud *cloud, const struct lo
 {
 	enum power_state state = self->outside_configured_project ? POWER_NOT_FOUND : POWER_ON;
 	int r = *self->id && !self->outside_configured_project ?
-			local_instance_power_state(cloud, self, fault, &state) :
+			local_instance_read_power(cloud, self, fault, &state) :
 			0;
 
 	if (!r && state == POWER_NOT_FOUND)
@@ -268,7 +268,7 @@ static int verify_server_name_unique(struct fence *fence, const char *plug)
 		return 0;
 	*cloud->variables.found_value = '\0';
 	cloud->deadline = &session->region_search_deadline;
-	(void)instance_search_all_locations(cloud, match, &ignored);
+	(void)find_instance_in_any_location(cloud, match, &ignored);
 	cloud->deadline = &fence->deadline;
 	if (!*cloud->variables.found_value)
 		return 0;
@@ -325,7 +325,7 @@ static void session_close(struct fence *fence)
 	fence->agent_session = NULL;
 }
 
-static const enum fence_state fence_state_by_power_state[] = {
+static const enum fence_power_state fence_state_by_power_state[] = {
 	[POWER_ON] = FENCE_ON,
 	[POWER_ON_BUT_BUSY] = FENCE_ON,
 	[POWER_OFF] = FENCE_OFF,
@@ -354,7 +354,8 @@ static void session_add_plug(struct session *session, const char *name)
 	session->plug_count++;
 }
 
-static int session_read_power(struct fence *fence, const char *name, enum fence_state *ret_state)
+static int session_read_power(struct fence *fence, const char *name,
+			      enum fence_power_state *ret_state)
 {
 	struct session *session = fence->agent_session;
 	struct session_plug *plug = session_find_plug(session, name);
@@ -411,8 +412,9 @@ static bool local_node_may_fence(struct fence *fence)
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	const struct local_instance *self = session_local_instance(fence);
-	const struct deadline limit = deadline_capped(
-		&fence->deadline, LOCAL_POWER_STATE_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	const struct deadline limit =
+		deadline_capped(&fence->deadline,
+				LOCAL_POWER_STATE_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_NOT_FOUND;
 	int r;
@@ -420,7 +422,7 @@ static bool local_node_may_fence(struct fence *fence)
 	if (!*self->id || local_instance_matches(self, cloud->variables.server))
 		return true;
 	cloud->deadline = &limit;
-	r = local_instance_power_state(cloud, self, &fault, &state);
+	r = local_instance_read_power(cloud, self, &fault, &state);
 	cloud->deadline = &fence->deadline;
 	if (r)
 		fence_trace(fence, "cannot read the state of this node's own server: %s",
@@ -429,7 +431,7 @@ static bool local_node_may_fence(struct fence *fence)
 		return true;
 	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
 		if (!session->fence_delayed_until.at_ns)
-			session->fence_delayed_until = deadline_in(FENCING_DELAY_IF_SELF_BUSY_MS);
+			session->fence_delayed_until = deadline_in(LOCAL_OPERATION_WAIT_MS);
 		if (deadline_passed(&session->fence_delayed_until))
 			return true;
 	}
@@ -440,7 +442,7 @@ static bool local_node_may_fence(struct fence *fence)
 	return false;
 }
 
-static int session_set_power(struct fence *fence, const char *name, enum fence_state wanted)
+static int session_set_power(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
@@ -461,7 +463,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	(void)template_var_set(cloud->variables.server, plug->server_id);
 	if (wanted == FENCE_ON || local_node_may_fence(fence))
 		r = wanted == FENCE_OFF && plug->is_paused ?
-			    power_leave_paused_state(cloud, &fence->fault) :
+			    power_prepare_paused_for_off(cloud, &fence->fault) :
 			    0;
 	if (!r)
 		r = power_request_state(cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
@@ -472,9 +474,10 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	 * only if the provider's status does not show pending operations. If it does show them, a
 	 * refusal without a pending operation means that the server is already off.
 	 */
-	fence->other_op_may_be_pending = r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
-					 (!r && plug->last_operation.response_shows_not_off) ||
-					 (r == API_BUSY && !cloud->provider->power_api->busy_field);
+	fence->other_power_op_may_be_pending =
+		r == API_OUTCOME_UNKNOWN || r == -ETIMEDOUT ||
+		(!r && plug->last_operation.response_shows_not_off) ||
+		(r == API_BUSY && !cloud->provider->power_api->busy_field);
 	if (r == API_BUSY) {
 		const long long gap = cloud->provider->power_api->min_change_interval_ms;
 		const long long wait = cloud_busy_backoff_ms(cloud, plug->busy_refusals++);
@@ -535,10 +538,11 @@ static bool session_is_same_machine(struct fence *fence, const char *name, const
 		return !strcasecmp(plug->server_id, known ? known->server_id : other);
 	if (!plug_is_server_id(cloud, name) && strcasecmp(name, other) != 0)
 		return false;
-	if (!session->plug_lookup_deadline.at_ns)
-		session->plug_lookup_deadline = deadline_capped(
-			&fence->deadline, PLUG_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
-	cloud->deadline = &session->plug_lookup_deadline;
+	if (!session->peer_plug_lookup_deadline.at_ns)
+		session->peer_plug_lookup_deadline = deadline_capped(
+			&fence->deadline,
+			PEER_PLUG_LOOKUP_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
+	cloud->deadline = &session->peer_plug_lookup_deadline;
 	same_machine = !power_resolve_plug(cloud, other, &ignored, &state) &&
 		       state != POWER_NOT_FOUND &&
 		       !strcasecmp(plug->server_id, cloud->variables.server);
@@ -573,8 +577,8 @@ static int session_confirm_plug_absent(struct fence *fence, const char *plug)
 	(void)template_var_set(v->server_name, plug);
 	if (!r)
 		r = api->search_all_locations ? api->search_all_locations(cloud, fault) :
-		    api->list_locations	      ? instance_search_all_locations(cloud, match, fault) :
-						instance_search_location(cloud, match, NULL, fault);
+		    api->list_locations	      ? find_instance_in_any_location(cloud, match, fault) :
+						find_instance_in_location(cloud, match, NULL, fault);
 	if (*v->found_value)
 		return fault_set(
 			fault, FAULT_ARGS, -EEXIST,
@@ -590,7 +594,7 @@ static int session_confirm_plug_absent(struct fence *fence, const char *plug)
 static int session_power_cycle(struct fence *fence, const char *name)
 {
 	struct session *session = fence->agent_session;
-	enum fence_state state;
+	enum fence_power_state state;
 	int r = session_read_power(fence, name, &state);
 
 	if (r)

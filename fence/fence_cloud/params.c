@@ -13,7 +13,7 @@
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct fence_cloud_config, member)
 #define CLOUD_PARAM(kind, member) .name = #member, CONFIG_FIELD(kind, cloud.member)
-#define TOKEN_FILE_DEFAULT_HELP                                                                    \
+#define GENERIC_TOKEN_FILE_HELP                                                                    \
 	"A regular file owned by root, mode 0600, with the API token on its first line."
 
 const struct param fence_cloud_params[] = {
@@ -111,7 +111,7 @@ const struct param fence_cloud_params[] = {
 };
 
 /* Plain HTTP would expose the credentials, so it is allowed only for the local host. */
-static bool api_url_is_safe(const char *url)
+static bool is_https_or_loopback_url(const char *url)
 {
 	static const char local[] =
 		"^http://(localhost|127(\\.[0-9]+){1,3}|\\[::1])(:[0-9]+)?(/|$)";
@@ -132,7 +132,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 	const struct fence_cloud_config *c = config;
 	const struct cloud_provider *provider = fence_cloud_provider(table, c);
 
-	if (c->cloud.api_url && !api_url_is_safe(c->cloud.api_url))
+	if (c->cloud.api_url && !is_https_or_loopback_url(c->cloud.api_url))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "api_url must begin with https://");
 	return cloud_check_config(provider, &c->cloud, provider->power_api->required_params, fault);
@@ -163,7 +163,7 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 	for (const struct param *p = fence_cloud_params; strcmp(p->name, "provider") != 0; p++)
 		*rows++ = *p;
 	rows = variant_add_params(rows, "token_file", false);
-	rows[-1].help = description->token_file_help ?: TOKEN_FILE_DEFAULT_HELP;
+	rows[-1].help = description->token_file_help ?: GENERIC_TOKEN_FILE_HELP;
 	rows = variant_add_params(rows, "token", false);
 	rows = variant_add_params(rows, provider->power_api->required_params, true);
 	rows = variant_add_params(rows, description->optional_params, false);

@@ -132,7 +132,7 @@ static int bmc_save_session(struct bmc *bmc, const struct http_response *respons
 }
 
 /* Posts the credentials until the BMC responds. Returns 0 with any HTTP response, or -errno. */
-static int bmc_post_login(struct bmc *bmc, const char *sessions, struct fault *fault,
+static int bmc_send_login(struct bmc *bmc, const char *sessions, struct fault *fault,
 			  struct http_response *ret_response)
 {
 	AUTO_JSON json_t *body = json_pack("{s:s,s:s}", "UserName", bmc->connection.user,
@@ -163,7 +163,7 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 	int r;
 
 	logout_abandoned_sessions(&bmc->connection);
-	r = bmc_post_login(bmc, sessions, fault, &response);
+	r = bmc_send_login(bmc, sessions, fault, &response);
 	if (r)
 		return r;
 	if (response.status == 401 && !response_says_not_ready(&response))
@@ -227,7 +227,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 	return r;
 }
 
-static void bmc_save_reset_types(struct bmc *bmc, const json_t *types)
+static void bmc_set_allowed_reset_types(struct bmc *bmc, const json_t *types)
 {
 	size_t used = 0;
 
@@ -260,14 +260,14 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 		bmc->system_uuid[0] = '\0';
 	if (!target || connection_parse_uri(&bmc->connection, target, bmc->reset_uri))
 		return 0;
-	bmc_save_reset_types(bmc, types);
+	bmc_set_allowed_reset_types(bmc, types);
 	if (types || !info || connection_parse_uri(&bmc->connection, info, uri))
 		return 0;
 	/* A separate ActionInfo resource lists the types. */
 	r = connection_get_json(&bmc->connection, uri, fault, &json);
 	if (!r)
-		bmc_save_reset_types(bmc,
-				     json_at(json, "Parameters[Name=ResetType].AllowableValues"));
+		bmc_set_allowed_reset_types(
+			bmc, json_at(json, "Parameters[Name=ResetType].AllowableValues"));
 	return r;
 }
 

@@ -126,8 +126,7 @@ static int connection_send_once(struct connection *connection, const char *metho
 		request.user = connection->user;
 		request.password = connection->password;
 	}
-	r = http_send_request(connection->http, &request, connection->deadline, fault,
-			      ret_response);
+	r = http_perform(connection->http, &request, connection->deadline, fault, ret_response);
 	explicit_bzero(header, sizeof(header));
 	return r;
 }

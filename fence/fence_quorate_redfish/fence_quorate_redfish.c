@@ -78,7 +78,8 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 	return bmc_open(*ret_bmc, fence, host, session->password.text);
 }
 
-static int session_read_power(struct fence *fence, const char *plug, enum fence_state *ret_state)
+static int session_read_power(struct fence *fence, const char *plug,
+			      enum fence_power_state *ret_state)
 {
 	char power[REDFISH_ENUM_TEXT_MAX] = "", type[REDFISH_ENUM_TEXT_MAX];
 	struct bmc *bmc = NULL;
@@ -112,18 +113,18 @@ static int session_send_reset(struct fence *fence, const char *plug, const char 
 	if (r)
 		return r;
 	r = bmc_send_reset(bmc, types, &fence->fault);
-	fence->other_op_may_be_pending = r > 0 || bmc->reset_is_queued;
+	fence->other_power_op_may_be_pending = r > 0 || bmc->reset_is_queued;
 	return r;
 }
 
-static int session_set_power(struct fence *fence, const char *plug, enum fence_state wanted)
+static int session_set_power(struct fence *fence, const char *plug, enum fence_power_state wanted)
 {
 	return session_send_reset(fence, plug, wanted == FENCE_OFF ? "ForceOff" : "On ForceOn");
 }
 
 static int session_send_nmi(struct fence *fence, const char *plug)
 {
-	enum fence_state state;
+	enum fence_power_state state;
 	int r = session_read_power(fence, plug, &state);
 
 	if (!r)
@@ -134,7 +135,7 @@ static int session_send_nmi(struct fence *fence, const char *plug)
 static int session_check_access(struct fence *fence)
 {
 	const struct redfish_config *c = fence->config;
-	enum fence_state state;
+	enum fence_power_state state;
 
 	return c->port_as_ip ? 0 : session_read_power(fence, "", &state);
 }

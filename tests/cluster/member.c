@@ -34,7 +34,7 @@ struct member {
 	struct peers *peers;
 	struct quorum *quorum;
 	struct control_server *server;
-	struct attribute attribute;
+	struct async_attribute attribute;
 	unsigned long long digest; /* of all burst messages, in delivery order */
 	long long count, left, size;
 	struct loop_timer again;
@@ -134,10 +134,10 @@ static void handle(struct control_request *request, const char *line, void *data
 	else if (!strcmp(line, "digest"))
 		(void)snprintf(text, sizeof(text), "%lld %016llx\n", member->count, member->digest);
 	else if (!strncmp(line, "attribute ", 10))
-		attribute_set(&member->attribute, line + 10);
+		async_attribute_set(&member->attribute, line + 10);
 	else
 		r = -EINVAL;
-	control_answer(request, r, r ? strerror(-r) : text);
+	control_send_answer(request, r, r ? strerror(-r) : text);
 }
 
 static void on_term(int number, void *data)
@@ -164,10 +164,10 @@ static int serve(const char *group, const char *path)
 		(void)fprintf(stderr, "%s\n", fault.reason);
 		return 1;
 	}
-	attribute_init(&member.attribute, member.loop, "member-test");
+	async_attribute_init(&member.attribute, member.loop, "member-test");
 	loop_timer_init(&member.again, member.loop, burst, &member);
 	loop_run(member.loop);
-	attribute_release(&member.attribute);
+	async_attribute_release(&member.attribute);
 	control_server_close(&member.server);
 	quorum_close(&member.quorum);
 	peers_close(&member.peers);

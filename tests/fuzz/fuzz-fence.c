@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 #define WORDS_MAX 16
 
-static int fuzz_status(struct fence *fence, const char *plug, enum fence_state *ret_state)
+static int fuzz_status(struct fence *fence, const char *plug, enum fence_power_state *ret_state)
 {
 	if (!*plug || strpbrk(plug, ",") || strspn(plug, " \t"))
 		abort();

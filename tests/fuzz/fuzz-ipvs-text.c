@@ -22,9 +22,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	r = ipvs_table_parse(in.data, &table);
 	if (r)
 		return 0;
-	ipvs_table_print(&table, &out);
+	ipvs_table_serialize(&table, &out);
 	r = ipvs_table_parse(out.data, &again);
-	ipvs_table_print(&again, &same);
+	ipvs_table_serialize(&again, &same);
 	if (r || strcmp(out.data, same.data))
 		abort();
 	(void)ipvs_table_diff(&table, &again, &table, &changes);

@@ -64,8 +64,7 @@ static void read_as_relay_log(int fd)
 		return;
 	(void)log_scan_file(&relay, "relay.000002", &second);
 	demand(gtid_count_transactions(&relay.received_gtids) >= 3);
-	demand(!relay.missing_gtid_count ||
-	       (*relay.first_missing_file && relay.first_missing_offset >= 4));
+	demand(!relay.tail_trx_count || (*relay.tail_start_file && relay.tail_start_offset >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)
@@ -75,7 +74,7 @@ static void read_sequence(int fd, size_t offset)
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 
 	demand(!gtid_parse(&position, "0-1-3"));
-	(void)binlog_check_file_gaps(&sequence, &reader, offset);
+	(void)binlog_check_gaps_in_file(&sequence, &reader, offset);
 	demand(sequence.gtids_advanced == (position.ranges[0].to > 3));
 	demand(sequence.gtids_advanced || !sequence.found_gap);
 }
@@ -102,7 +101,7 @@ static void compare_with_itself(int fd)
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "/proc/self/fd/%d", index);
-	demand(!row_conflict_find(&search, &logs, &logs, &deadline));
+	demand(!row_conflict_find_sequence(&search, &logs, &logs, &deadline));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

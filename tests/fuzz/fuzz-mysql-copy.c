@@ -32,7 +32,7 @@ static void try_line(const char *text)
 	if (copy_process_parse_status(text, &line))
 		return;
 	demand(strlen(line.peer) < sizeof(line.peer) && strlen(line.phase) < sizeof(line.phase));
-	progress = (struct copy_progress){.started_at = clock_ns(CLOCK_MONOTONIC),
+	progress = (struct copy_progress){.started_at_ns = clock_ns(CLOCK_MONOTONIC),
 					  .bytes_total = line.bytes_total};
 	progress.bytes_done = line.bytes_done;
 	progress_print(&progress, clock_ns(CLOCK_MONOTONIC), &said);
@@ -43,7 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = strndup((const char *)data, size);
 	enum copy_message_type kind;
-	struct copy_request request;
+	struct backup_request request;
 	size_t length;
 
 	if (size >= TLS_PSK_HEADER_SIZE && !tls_psk_parse_header(data, &kind, &length))
@@ -51,7 +51,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!text)
 		return 0;
 	try_line(text);
-	if (!copy_process_parse_request(text, &request))
+	if (!copy_parse_backup_request(text, &request))
 		demand(*request.resource && *request.node && !strpbrk(request.node, " \n"));
 	return 0;
 }

@@ -38,7 +38,7 @@ static void demand_order(struct gtid_set *a, const struct gtid_set *b)
 
 	demand(gtid_compare(b, a) == mirrored[gtid_compare(a, b)]);
 	demand(!gtid_subtract(a, b, &errant));
-	demand(!errant.count == gtid_contains(b, a));
+	demand(!errant.range_count == gtid_contains(b, a));
 	demand(gtid_count_transactions(&errant) <= gtid_count_transactions(a));
 	if (gtid_merge(a, b))
 		return;
@@ -77,9 +77,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		*second++ = '\0';
 	demand_binlog_states(text, second ? second : "");
 	if (gtid_parse(&a, text))
-		demand(!a.count);
+		demand(!a.range_count);
 	if (gtid_parse(&b, second ? second : ""))
-		demand(!b.count);
+		demand(!b.range_count);
 	demand_same_again(&a);
 	demand_order(&a, &b);
 	return 0;

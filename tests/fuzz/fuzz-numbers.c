@@ -59,7 +59,7 @@ static void fuzz_address(const struct inet *inet)
 	demand(!inet_parse(inet_text_no_prefix(inet, text), &again) &&
 	       again.prefix == INET_NO_PREFIX);
 	demand(inet_in_net(inet, &again, inet_address_bits(inet->family)));
-	(void)inet_is_link_local(inet);
+	(void)inet_is_ipv6_link_local(inet);
 	if (inet->family != AF_INET || inet->prefix == INET_NO_PREFIX)
 		return;
 	again = inet_broadcast(inet);

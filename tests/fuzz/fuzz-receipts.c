@@ -110,7 +110,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(mkdtemp(directory.data) && !untrusted_dir_open(directory.data, &top));
 	demand(!mkdirat(top, CONFIG_PRIVATE_DIR, 0700));
 	fresh = receipts_open(directory.data, true);
-	demand(fresh >= 0 && receipts_verified_generation(fresh) == RECEIPTS_NEW_FILE_GENERATION);
+	demand(fresh >= 0 &&
+	       receipts_verified_generation(fresh) == RECEIPTS_GENERATION_JUST_CREATED);
 	exercise(fresh, data, size, RECEIPT_ABSENT);
 	damage(directory.data, data, size, IDENTITY);
 	damage(directory.data, data, size, 0);

@@ -63,7 +63,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(rule.family == AF_INET || rule.family == AF_INET6);
 	demand(!rule.table != !rule.action);
 	buf_clear(&text);
-	rule_print(&rule, &text);
+	rule_format(&rule, &text);
 	demand(!routing_parse_rule(text.data, text.length, &ipv4, &again));
 	demand(rule_count_matches(&(struct rule_list){.items = &rule, .count = 1}, &again));
 	demand(!rule.from.family || rule.from.family == rule.family);

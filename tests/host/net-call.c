@@ -109,7 +109,7 @@ static int call_set_up(struct scene *scene)
 	struct link link;
 	int r = scene_link(scene, 0, &link);
 
-	return r ? r : link_set_up(&scene->netlink, &link, &scene->fault);
+	return r ? r : link_bring_up(&scene->netlink, &link, &scene->fault);
 }
 
 /* addresses */
@@ -233,7 +233,7 @@ static int call_route(struct scene *scene)
 	route.ifindex = link.index;
 	route.to = scene_inet(scene, 2);
 	route.gateway = scene_inet(scene, 3);
-	route.source = scene_inet(scene, 4);
+	route.preferred_source = scene_inet(scene, 4);
 	route.metric = (uint32_t)scene_number(scene, 5, 0);
 	route.table = (uint32_t)scene_number(scene, 6, 0);
 	if (route.to.family == AF_INET && !route.gateway.family)

@@ -142,7 +142,7 @@ static int watch(struct here *here, struct fault *fault)
 					      .on_scan_found_changes = ignore,
 					      .on_serving = say_ready,
 					      .on_failure = say_fault,
-					      .on_refill_state_change = tell_refilling,
+					      .on_dir_refill_change = tell_refilling,
 					      .on_directory_lost = tell_lost};
 	static const struct lineage lineage = {.position = {.generation = 7, .generation_id = 1}};
 	int r = guard_init_dir_for_generation(here->config->directory, 7, fault);
@@ -183,7 +183,7 @@ static void say_result(const struct pass_result *result, void *data)
 		result->checksum_mismatches,
 		*result->failure_reason ? result->failure_reason : result->deletion_hold_reason);
 	here->status = result->outcome != OUTCOME_DONE;
-	hooks_run(&here->ctx);
+	hooks_run_due(&here->ctx);
 	loop_timer_set(&here->poll, 0);
 }
 
@@ -231,7 +231,7 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.local_generation = (uint64_t)here->known,
 		.last_source_path_count = (uint64_t)here->files,
 		.changes_missed_since = here->since,
-		.recent_loss_deletions = (size_t)here->gone,
+		.recent_data_loss_count = (size_t)here->gone,
 		.source_address = here->address,
 		.port = here->config->port,
 		.announced_paths = &here->paths,

@@ -35,7 +35,7 @@
 #include "lvs/ipvs_text.h"
 
 struct call {
-	struct ipvs ipvs;
+	struct ipvs_socket ipvs;
 	struct fault fault;
 	int argc;
 	char **argv;
@@ -73,7 +73,7 @@ static int call_show(struct call *call)
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = ipvs_dump(&call->ipvs, &call->fault, &table);
 
-	ipvs_table_print(&table, &text);
+	ipvs_table_serialize(&table, &text);
 	fputs(text.data, stdout);
 	return r;
 }
@@ -82,7 +82,7 @@ static int call_apply(struct call *call)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, want, owned = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	char text[IPVS_CHANGE_TEXT_MAX];
+	char text[IPVS_MISMATCH_TEXT_MAX];
 	int r;
 
 	r = call_read(call, 2, &want);
@@ -93,7 +93,7 @@ static int call_apply(struct call *call)
 	if (!r)
 		r = ipvs_table_diff(&have, &want, &owned, &changes);
 	for (size_t i = 0; !r && i < changes.count; i++)
-		puts(ipvs_change_text(&changes.items[i], text));
+		puts(ipvs_mismatch_text(&changes.items[i], text));
 	if (!r)
 		r = ipvs_apply_changes(&call->ipvs, &changes, &call->fault);
 	printf("%zu changes\n", changes.count);
@@ -292,7 +292,8 @@ static const struct {
 
 int main(int argc, char **argv)
 {
-	struct call call = {.ipvs = IPVS_INIT, .fault = FAULT_INIT, .argc = argc, .argv = argv};
+	struct call call = {
+		.ipvs = IPVS_SOCKET_INIT, .fault = FAULT_INIT, .argc = argc, .argv = argv};
 	const struct deadline deadline = deadline_in(20000);
 	int r = ipvs_open(&call.ipvs, &deadline, &call.fault);
 

@@ -37,7 +37,7 @@ static void fake_note(struct call *call, const char *doing, const void *config)
 	size_t used = strlen(fake->doings);
 
 	(void)snprintf(fake->doings + used, sizeof(fake->doings) - used, "%s(%s)%s ", doing,
-		       fake_name(config), call->host_check_cache ? "+" : "");
+		       fake_name(config), call->agent_cache ? "+" : "");
 }
 
 static int fake_fail(struct call *call, const char *doing, const void *config,
@@ -62,15 +62,15 @@ static int fake_check_host(struct call *call, const void *config)
 	int r = fake_fail(call, "check", config, &fake_of(call)->check_host);
 
 	if (!r && fake_of(call)->viewing) {
-		call->host_check_cache = strdup("what was seen");
-		call->free_host_check_cache = free;
+		call->agent_cache = strdup("what was seen");
+		call->free_agent_cache = free;
 	}
 	return r;
 }
 
 static int fake_observe(struct call *call, const void *config, void *observation)
 {
-	struct role_decision *seen = observation;
+	struct state_decision *seen = observation;
 	static const char *const words[] = {"is not here", "", "", "is worn", "is broken", "lags"};
 	const char *name = fake_name(config);
 	int r = fake_fail(call, "look", config, &fake_of(call)->look);
@@ -85,13 +85,13 @@ static int fake_observe(struct call *call, const void *config, void *observation
 	return 0;
 }
 
-static struct role_decision fake_decide(const void *config, const void *observation,
-					struct fault *fault)
+static struct state_decision fake_decide_state(const void *config, const void *observation,
+					       struct fault *fault)
 {
-	return *(const struct role_decision *)observation;
+	return *(const struct state_decision *)observation;
 }
 
-static int fake_reconcile(struct call *call, const void *config, void *observation)
+static int fake_repair(struct call *call, const void *config, void *observation)
 {
 	struct fake *fake = fake_of(call);
 
@@ -101,7 +101,7 @@ static int fake_reconcile(struct call *call, const void *config, void *observati
 	return fake_fail(call, "reconcile", config, &fake->reconcile);
 }
 
-static int fake_activate(struct call *call, const void *config)
+static int fake_ensure_active(struct call *call, const void *config)
 {
 	struct fake *fake = fake_of(call);
 	int r = fake_fail(call, "activate", config, &fake->activate);
@@ -110,7 +110,7 @@ static int fake_activate(struct call *call, const void *config)
 	return r;
 }
 
-static int fake_stand_by(struct call *call, const void *config)
+static int fake_ensure_standby(struct call *call, const void *config)
 {
 	struct fake *fake = fake_of(call);
 	int r = fake_fail(call, "stand_by", config, &fake->stand_by);
@@ -120,7 +120,7 @@ static int fake_stand_by(struct call *call, const void *config)
 	return r;
 }
 
-static int fake_halt(struct call *call, const void *config)
+static int fake_stop_instance(struct call *call, const void *config)
 {
 	static const struct fake_failure none = {FAULT_NONE, 0};
 	struct fake *fake = fake_of(call);
@@ -180,13 +180,13 @@ int fake_setup(void **state)
 	assert_int_equal(scratch_setup(&scratch), 0);
 	fake->scratch = scratch;
 	fake->role = (struct role_ops){
-		.observation_size = sizeof(struct role_decision),
+		.observation_size = sizeof(struct state_decision),
 		.observe = fake_observe,
-		.decide = fake_decide,
-		.reconcile = fake_reconcile,
-		.activate = fake_activate,
-		.make_standby = fake_stand_by,
-		.halt = fake_halt,
+		.decide_state = fake_decide_state,
+		.repair = fake_repair,
+		.ensure_active = fake_ensure_active,
+		.ensure_standby = fake_ensure_standby,
+		.stop_instance = fake_stop_instance,
 		.reload = fake_reload,
 	};
 	fake->agent = (struct agent){

@@ -35,11 +35,11 @@ static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 		if (node_reaches(n, o) && o->announced.epoch)
 			repl_state_copies_add_attrd(&copies, o->name, &o->announced);
 		if (agent_answers(n, o))
-			repl_state_copies_add_disk(&copies, o->name, &o->stored);
+			repl_state_copies_add_statedir(&copies, o->name, &o->stored);
 	}
 	repl = repl_state_select_latest(&copies);
 	w->counts.stale_reads += !repl_state_same_topology(&w->option, &w->latest);
-	if (repl_state_is_storable(&repl))
+	if (repl_state_is_safe_to_save(&repl))
 		n->stored = repl;
 	return repl;
 }
@@ -91,7 +91,7 @@ static struct datadir_facts agent_facts(const struct world *w, const struct node
 		.has_watermark = n->mark.set,
 		.watermark_epoch = n->mark.epoch,
 		.watermark_datadir_matches = !n->mark.files || n->mark.files == n->data.files,
-		.reaches_watermark = status_has_received_gtid_text(&status, n->mark.position),
+		.reaches_watermark = status_has_received_position_str(&status, n->mark.position),
 		.has_errant_gtids = status.errant_count > 0};
 }
 
@@ -145,7 +145,7 @@ void event_start(struct world *w, struct node *n)
 		return;
 	}
 	if (d->unacked_from >= 0 && !strcmp(d->known.primary, n->name) &&
-	    repl_state_is_storable(&repl) && d->known.epoch < repl.epoch &&
+	    repl_state_is_safe_to_save(&repl) && d->known.epoch < repl.epoch &&
 	    strcmp(repl.primary, n->name)) {
 		const int kept = d->unacked_from - (int)world_random(w, 3);
 
@@ -371,14 +371,14 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 	if (!node_reaches(primary, o) && !o->off)
 		(void)node_names_add(&facts->unclean_nodes, o->name);
 	else if (o->state == STATE_DOWN && world_random(w, 2))
-		(void)node_names_add(world_random(w, 4) ? &facts->stopped_nodes :
+		(void)node_names_add(world_random(w, 4) ? &facts->nodes_unable_to_ack :
 							  &facts->starting_nodes,
 				     o->name);
 	if (facts->commits_stalled || !agent_answers(primary, o))
 		return;
 	(void)node_names_add(&facts->running_nodes, o->name);
 	if (agent_has_errant(w, o, primary))
-		(void)node_names_add(&facts->broken_replicas, o->name);
+		(void)node_names_add(&facts->unfit_replicas, o->name);
 	if (!node_receives(w, o) || &w->nodes[o->data.source] != primary || !o->acknowledges)
 		return;
 	(void)node_names_add(&facts->connected_nodes, o->name);

@@ -103,7 +103,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 	assert_int_equal(gtid_merge(&status->received_gtids, &status->executed_gtids), 0);
 	status->gtids_inconsistent =
 		gtid_merge(&status->received_gtids, &status->gtids_from_source) != 0;
-	assert_int_equal(status_exclude_errant(status), 0);
+	assert_int_equal(status_exclude_errant_mariadb(status), 0);
 }
 
 void node_acknowledge(struct world *w, struct node *primary, int up_to)

@@ -4,7 +4,7 @@
 
 static const struct cloud_address_api private_address = {
 	.read_address = {"GET", .path = "/private_ips/{ip}", .ok_statuses = {200}},
-	.default_interface = "net0",
+	.default_host_interface = "net0",
 };
 
 static const struct cloud_address_api address = {

@@ -23,7 +23,7 @@ long long world_now;
 
 static struct world *the_world;
 
-void control_answer(struct control_request *request, int code, const char *text)
+void control_send_answer(struct control_request *request, int code, const char *text)
 {
 	assert_false(request->answered);
 	*request = (struct control_request){.answered = true, .result = code};
@@ -115,7 +115,7 @@ void follower_stop(struct daemon *d)
 	d->local_target = NULL;
 }
 
-void local_copy_save_state(struct local_copy *copy)
+void local_copy_write_state_or_log(struct local_copy *copy)
 {
 	(void)state_file_save(copy->state_path, &copy->state);
 }
@@ -130,7 +130,7 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
 {
 	if (urgent)
-		local_copy_save_state(copy);
+		local_copy_write_state_or_log(copy);
 }
 
 void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lineage)

@@ -23,9 +23,9 @@ static struct cloud accepted(void)
 
 	return (struct cloud){.deadline = &passed,
 			      .last_api_success_at = then,
-			      .ip_release_progress = {.request_sent = true,
+			      .ip_release_progress = {.request_maybe_accepted = true,
 						      .request_accepted = true,
-						      .last_success_as_of_unassign = then}};
+						      .saved_last_api_success_at = then}};
 }
 
 static void test_accepted_ip_release_counts_as_done_unless_still_assigned(void **state)
@@ -34,7 +34,7 @@ static void test_accepted_ip_release_counts_as_done_unless_still_assigned(void *
 
 	assert_true(address_appears_released(&cloud, METADATA_INCONCLUSIVE, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
-	cloud.ip_release_progress.request_had_no_effect = true;
+	cloud.ip_release_progress.request_failed_or_resent = true;
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
 
@@ -43,7 +43,7 @@ static void test_slow_api_is_not_evidence_of_address_release(void **state)
 {
 	struct cloud cloud = accepted();
 
-	cloud.latency_ms = 600000;
+	cloud.last_api_latency_ms = 600000;
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, false));
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 	cloud.ip_release_progress.was_in_metadata = true;
@@ -60,7 +60,7 @@ static void test_api_error_after_accepted_ip_release_counts_as_released(void **s
 	struct cloud cloud = accepted();
 
 	cloud.deadline = &later;
-	cloud.last_api_success_at = cloud.ip_release_progress.last_success_as_of_unassign =
+	cloud.last_api_success_at = cloud.ip_release_progress.saved_last_api_success_at =
 		clock_ns(CLOCK_MONOTONIC);
 	assert_true(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
@@ -68,13 +68,13 @@ static void test_api_error_after_accepted_ip_release_counts_as_released(void **s
 static void test_address_release_with_lost_response_needs_metadata_proof(void **state)
 {
 	struct cloud cloud = {.deadline = &passed,
-			      .ip_release_progress = {.request_sent = true,
+			      .ip_release_progress = {.request_maybe_accepted = true,
 						      .was_in_metadata = true}};
 
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
-	cloud.ip_release_progress = (struct ip_release_progress){.request_sent = true};
+	cloud.ip_release_progress = (struct ip_release_progress){.request_maybe_accepted = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 	cloud.ip_release_progress = (struct ip_release_progress){.was_in_metadata = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));

@@ -67,7 +67,7 @@ static void check(const struct planted *mistake, struct findings *findings)
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync_settings), 0);
 	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
 	read_metadata(&input.agent_catalog);
-	check_input_run_crm_tools(&input);
+	check_input_load_derived(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);

@@ -39,7 +39,7 @@ static void test_healthy_cluster_has_no_findings(void **state)
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 
 	assert_int_equal(run(NULL, NULL, NULL, &explanation), 0);
-	assert_int_equal(explanation.findings.count + explanation.stopping_findings.count, 0);
+	assert_int_equal(explanation.findings.count + explanation.pending_stop_findings.count, 0);
 	assert_int_equal(explanation.instance_findings.count, 0);
 	assert_string_equal(
 		explanation.informational_text.data,
@@ -76,8 +76,8 @@ static void expect(const struct planted *planted)
 
 	(void)run(planted, planted->subject, &fault, &explanation);
 	assert_string_equal(fault.reason, "");
-	findings = explanation.stopping_findings.count ? &explanation.stopping_findings :
-							 &explanation.findings;
+	findings = explanation.pending_stop_findings.count ? &explanation.pending_stop_findings :
+							     &explanation.findings;
 	if (!findings->count)
 		findings = &explanation.instance_findings;
 	if (!findings->count)

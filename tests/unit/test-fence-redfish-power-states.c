@@ -50,11 +50,11 @@ int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 	return 0;
 }
 
-static enum fence_state read_state(const char *action, const char *reported)
+static enum fence_power_state read_state(const char *action, const char *reported)
 {
 	struct redfish_config config = {.ip = "bmc.invalid", .password = "secret"};
 	struct fence fence = {.agent = &agent, .config = &config, .action = action};
-	enum fence_state state = FENCE_NOT_FOUND;
+	enum fence_power_state state = FENCE_NOT_FOUND;
 
 	power_state = reported;
 	assert_int_equal(agent.fence_ops->open(&fence), 0);

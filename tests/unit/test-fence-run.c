@@ -24,9 +24,9 @@
 #define DEVICE_PLUGS 2
 
 struct plug {
-	enum fence_state state;
+	enum fence_power_state state;
 	int switches_after; /* status polls from a request until the state changes; -1: never */
-	enum fence_state wanted;
+	enum fence_power_state wanted;
 	int left; /* polls remaining until then; -1: no change in progress */
 	int asked;
 };
@@ -60,7 +60,7 @@ static struct plug *find(const char *name)
 	return !strcmp(name, "a") ? &device.plugs[0] : !strcmp(name, "b") ? &device.plugs[1] : NULL;
 }
 
-static int device_status(struct fence *fence, const char *name, enum fence_state *ret_state)
+static int device_status(struct fence *fence, const char *name, enum fence_power_state *ret_state)
 {
 	struct plug *plug = find(name);
 
@@ -78,7 +78,7 @@ static int device_status(struct fence *fence, const char *name, enum fence_state
 	return 0;
 }
 
-static int device_set_power(struct fence *fence, const char *name, enum fence_state wanted)
+static int device_set_power(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
 	struct plug *plug = find(name);
 
@@ -224,7 +224,7 @@ static void test_busy_device_is_retried_until_timeout(void **state)
 	assert_string_equal(device.fence.fault.reason, "too busy");
 }
 
-static int refuse_then_hang(struct fence *fence, const char *name, enum fence_state wanted)
+static int refuse_then_hang(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
 	if (!find(name)->asked++)
 		return fault_set(&fence->fault, FAULT_GENERIC, FENCE_BUSY, "server is locked");
@@ -251,7 +251,7 @@ static void test_reboot_powers_off_then_on(void **state)
 }
 
 /* A node that cannot be powered on again still counts as fenced. */
-static int refuse_on(struct fence *fence, const char *name, enum fence_state wanted)
+static int refuse_on(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
 	if (wanted == FENCE_ON)
 		return fault_set(&fence->fault, FAULT_GENERIC, -EIO, "no current");
@@ -267,10 +267,11 @@ static void test_reboot_succeeds_even_if_power_on_fails(void **state)
 			    "the node is fenced, but power-on was not confirmed: no current");
 }
 
-static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_state wanted)
+static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
-	fence->other_op_may_be_pending = find(name)->state == FENCE_OFF;
-	return fence->other_op_may_be_pending ? FENCE_BUSY : device_set_power(fence, name, wanted);
+	fence->other_power_op_may_be_pending = find(name)->state == FENCE_OFF;
+	return fence->other_power_op_may_be_pending ? FENCE_BUSY :
+						      device_set_power(fence, name, wanted);
 }
 
 /* The device shows nothing of a power-on from elsewhere, but is too busy for the off request. */
@@ -353,10 +354,10 @@ static int act_mapped(const char *action, const char *node, const char *plug, co
 
 	assert_int_equal(fence_input_add(&input, "pcmk_host_map", host_map, strlen(host_map)), 0);
 	fence_map_load(&map, &device.fence, &input, false);
-	device.fence.device_map = &map;
+	device.fence.plug_map = &map;
 	device.fence.target_node = node;
 	code = act(action, plug, 60000);
-	device.fence.device_map = NULL;
+	device.fence.plug_map = NULL;
 	return code;
 }
 

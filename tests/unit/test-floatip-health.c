@@ -48,9 +48,9 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
 		/* The API fails, and its last result remains valid during the grace period. */
-		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
-		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
-		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, 10, 0, ROLE_DEGRADED},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, 0, 0, ROLE_ACTIVE_DEGRADED},
+		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, GRACE, 0, ROLE_ACTIVE_DEGRADED},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, 10, 0, ROLE_ACTIVE_DEGRADED},
 		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		/* There is no valid result. */
@@ -68,7 +68,7 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		const struct health_observation view = {
 			.metadata_result = rows[i].metadata,
 			.api_result = rows[i].api,
-			.was_assigned_here = rows[i].was_assigned_here,
+			.assigned_or_requested = rows[i].was_assigned_here,
 			.api_response_age_ms = rows[i].last_response_age_ms,
 			.api_grace_ms = GRACE,
 		};
@@ -84,7 +84,7 @@ static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 {
 	const struct health_observation view = {.api_result = HEALTH_API_FAILED,
 						.metadata_result = METADATA_INCONCLUSIVE,
-						.was_assigned_here = true,
+						.assigned_or_requested = true,
 						.api_response_age_ms = 0};
 	enum role_state reached = ROLE_FAILED;
 
@@ -118,7 +118,7 @@ static void test_monitor_queries_api_only_when_needed(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct health_observation view = {
 			.metadata_result = rows[i].metadata,
-			.was_assigned_here = rows[i].was_assigned_here,
+			.assigned_or_requested = rows[i].was_assigned_here,
 			.api_response_age_ms = rows[i].last_response_age_ms};
 
 		assert_int_equal(health_needs_api_query(&view, INTERVAL), rows[i].needs);

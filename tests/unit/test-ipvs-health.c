@@ -18,7 +18,7 @@
 #define NEVER .seconds_since_restart = DAEMON_NEVER_RESTARTED
 
 static const struct {
-	struct health_facts facts;
+	struct health_inputs facts;
 	enum role_state reached;
 	const char *reason;
 } health_rows[] = {
@@ -40,7 +40,7 @@ static const struct {
 	 "it is stopped; no virtual service is in the kernel"},
 	{{ANSWERS, .daemon_down_reason = "it died", .daemon_restarted = true,
 	  .role_is_active = true},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
 	{{ANSWERS, .daemon_down_reason = "it died", .daemon_restarted = true},
 	 ROLE_STANDBY_DEGRADED,
@@ -48,43 +48,43 @@ static const struct {
 	{{ANSWERS, .role_is_active = true}, ROLE_ACTIVE, ""},
 	{{ANSWERS}, ROLE_STANDBY, ""},
 	{{ANSWERS, .role_is_active = true, .table_diff_count = 1, .first_table_diff = "x"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "x"},
 	{{ANSWERS, .table_diff_count = 1, .first_table_diff = "x", .table_repair_failed = true},
 	 ROLE_FAILED,
 	 "x"},
 	{{ANSWERS, .role_is_active = true, .table_diff_count = 1, .first_table_diff = "x",
 	  .table_repaired = true},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "repaired: x"},
 	{{ANSWERS, .role_is_active = true, .table_diff_count = 2, .first_table_diff = "x",
 	  .table_repaired = true},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "repaired: x, and more"},
 	{{ANSWERS, .role_is_active = true, .conn_sync_problem = "no sync"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "no sync"},
 	{{ANSWERS, .role_is_active = true, .conn_sync_problem = "no sync",
 	  .conn_sync_restarted = true},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "no sync; repaired"},
 	{{ANSWERS, .conn_sync_problem = "no sync", .conn_sync_restart_error = "no eth1"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no sync: no eth1"},
 	{{ANSWERS, .role_is_active = true, .down_service = "tcp x"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "tcp x: too few real servers are up"},
 	{{ANSWERS, .down_service = "tcp x"}, ROLE_STANDBY, ""},
 	{{ANSWERS, .role_is_active = true, .service_on_fallback = "tcp x", .down_server_count = 2,
 	  .server_count = 2},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "tcp x: only the fallback is serving"},
 	{{ANSWERS, .role_is_active = true, .service_below_quorum = "tcp x", .down_server_count = 1,
 	  .server_count = 2},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "tcp x: the total weight of healthy real servers is below quorum"},
 	{{ANSWERS, .role_is_active = true, .service_on_fallback = "tcp x", .down_service = "tcp y"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "tcp y: too few real servers are up"},
 	{{ANSWERS, .service_on_fallback = "tcp x", .down_server_count = 2, .server_count = 2},
 	 ROLE_STANDBY,
@@ -95,22 +95,24 @@ static const struct {
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 2,
 	  .unresponsive_service = "tcp x: L4TOUT"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "test request failed for tcp x: L4TOUT"},
 	{{ANSWERS, .quorum_loss_reason = "quorate=0"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .certificate_error = "no key", .down_service = "tcp x"},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "no key"},
 	{{ANSWERS, .certificate_error = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
 	{{ANSWERS, .role_is_active = true, .unresolved_name = "www", .down_server_count = 1,
 	  .server_count = 2},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "cannot resolve real server name www"},
-	{{ANSWERS, .role_is_active = true, .kernel_setting_diff = "set"}, ROLE_DEGRADED, "set"},
+	{{ANSWERS, .role_is_active = true, .kernel_setting_diff = "set"},
+	 ROLE_ACTIVE_DEGRADED,
+	 "set"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 3},
-	 ROLE_DEGRADED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "1 of 3 real servers are down"},
 };
 
@@ -128,7 +130,7 @@ static void test_ipvs_monitor_maps_director_state_to_resource_state(void **state
 static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 {
 	static const struct {
-		struct health_facts facts;
+		struct health_inputs facts;
 		bool revives;
 	} rows[] = {
 		{{.daemon_state = DAEMON_NOT_RUNNING, .services_in_kernel = 1, NEVER}, true},
@@ -147,24 +149,24 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 	struct fault fault = FAULT_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct health_facts facts = rows[i].facts;
+		struct health_inputs facts = rows[i].facts;
 
 		assert_false(health_needs_repair(&facts));
-		facts.was_started = true;
+		facts.resource_started = true;
 		assert_int_equal(health_needs_repair(&facts), rows[i].revives);
 		facts.is_probe_action = true;
 		assert_false(health_needs_repair(&facts));
 	}
 
 	/* The monitor has tried to start the daemon, without success. */
-	assert_int_equal(
-		health_decide_role_state(&(struct health_facts){.daemon_state = DAEMON_NOT_RUNNING,
-								.daemon_down_reason = "it died",
-								.daemon_restart_error = "no memory",
-								.services_in_kernel = 1,
-								NEVER},
-					 &fault),
-		ROLE_FAILED);
+	assert_int_equal(health_decide_role_state(
+				 &(struct health_inputs){.daemon_state = DAEMON_NOT_RUNNING,
+							 .daemon_down_reason = "it died",
+							 .daemon_restart_error = "no memory",
+							 .services_in_kernel = 1,
+							 NEVER},
+				 &fault),
+			 ROLE_FAILED);
 	assert_string_equal(fault.reason, "it died, and restarting it failed: no memory");
 }
 
@@ -228,7 +230,7 @@ static void test_ipvs_table_follows_server_states(void **state)
 	service.quorum_weight = 3;
 	assert_string_equal(want(&service, one, &quorum, &text), "service 2:0 3:1");
 	service.fallback_count = 0;
-	service.withdraw_below_quorum = true;
+	service.remove_below_quorum = true;
 	assert_string_equal(want(&service, one, &quorum, &text), "");
 }
 
@@ -250,7 +252,7 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	assert_int_equal(service_health(&service, one, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_health(&service, none, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_health(&service, out, false), SERVICE_BELOW_QUORUM);
-	service.withdraw_below_quorum = true;
+	service.remove_below_quorum = true;
 	assert_int_equal(service_health(&service, out, false), SERVICE_DOWN);
 }
 
@@ -262,7 +264,7 @@ static void test_server_quorum_applies_hysteresis(void **state)
 				     .server_count = 3,
 				     .quorum_weight = 2,
 				     .hysteresis = 1,
-				     .withdraw_below_quorum = true};
+				     .remove_below_quorum = true};
 	struct server_availability three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
 				   one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
 	AUTO_BUF struct buf text = BUF_INIT;

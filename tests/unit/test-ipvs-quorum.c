@@ -11,7 +11,7 @@
 #include "ipvs/director/membership.h"
 
 static const struct step {
-	struct quorum_facts view; /* connected, quorate, holds, expired */
+	struct quorum_inputs view; /* connected, quorate, holds, expired */
 	enum quorum_state want;
 } steps[] = {
 	/* Corosync is not running, for any length of time */
@@ -52,7 +52,7 @@ static void test_quorum_state_follows_corosync_events(void **state)
 /* Corosync is running but has never had quorum: the majority of the cluster is elsewhere. */
 static void test_start_without_quorum_counts_as_quorum_loss(void **state)
 {
-	const struct quorum_facts view = {.corosync_connected = true};
+	const struct quorum_inputs view = {.corosync_connected = true};
 
 	assert_int_equal(quorum_state_next(QUORUM_STATE_STANDALONE, &view), QUORUM_STATE_LOST);
 }

@@ -54,7 +54,7 @@ static void test_selects_source_address_for_health_checks(void **state)
 			items[n].flags = row->addresses[n].flags;
 			list.count++;
 		}
-		source = source_address_choose(&list, &items[0].inet, &virtual);
+		source = source_address_choose_override(&list, &items[0].inet, &virtual);
 		assert_string_equal(source ? inet_text_no_prefix(source, text) : "unchanged",
 				    row->wanted);
 	}

@@ -113,9 +113,10 @@ static void test_parses_keepalived_file(void **state)
 	assert_int_equal(lb_config.services[0].line, 2);
 	assert_string_equal(lb_config.services[0].quorum_down_command[0], "/bin/echo");
 	/* the directory is tracked too, because a file may be added */
-	assert_string_equal(lb_config.files_read[1], "tests/kernel/configs/keepalived.d");
-	assert_string_equal(lb_config.files_read[2], "tests/kernel/configs/keepalived.d/mail.conf");
-	assert_null(lb_config.files_read[3]);
+	assert_string_equal(lb_config.autoreload_paths[1], "tests/kernel/configs/keepalived.d");
+	assert_string_equal(lb_config.autoreload_paths[2],
+			    "tests/kernel/configs/keepalived.d/mail.conf");
+	assert_null(lb_config.autoreload_paths[3]);
 	assert_int_equal(lb_config.warning_count, 2);
 	assert_string_equal(
 		lb_config.warnings[1],

@@ -41,13 +41,13 @@ static struct {
 	struct log log;
 } kernel;
 
-int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
+int ipvs_open(struct ipvs_socket *ipvs, const struct deadline *deadline, struct fault *fault)
 {
 	ipvs->netlink.fd = 1000;
 	return 0;
 }
 
-void ipvs_close(struct ipvs *ipvs)
+void ipvs_close(struct ipvs_socket *ipvs)
 {
 	ipvs->netlink.fd = -1;
 }
@@ -56,11 +56,11 @@ static void copy(const struct ipvs_table *from, struct ipvs_table *to)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	ipvs_table_print(from, &text);
+	ipvs_table_serialize(from, &text);
 	assert_int_equal(ipvs_table_parse(text.length ? text.data : "", to), 0);
 }
 
-int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
+int ipvs_dump(struct ipvs_socket *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
 	kernel.dumps++;
 	copy(&kernel.has, ret_table);
@@ -107,7 +107,7 @@ static void kernel_change(const struct ipvs_change *change)
 	}
 }
 
-int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
+int ipvs_apply_changes(struct ipvs_socket *ipvs, struct ipvs_changes *changes, struct fault *fault)
 {
 	if (kernel.error)
 		return fault_set(fault, FAULT_GENERIC, kernel.error, "the kernel refuses");
@@ -121,7 +121,7 @@ static void expect(const char *has, const char *owned)
 {
 	AUTO_BUF struct buf text = BUF_INIT, file = BUF_INIT;
 
-	ipvs_table_print(&kernel.has, &text);
+	ipvs_table_serialize(&kernel.has, &text);
 	assert_string_equal(text.length ? text.data : "", has);
 	assert_int_equal(file_read(kernel.path, 65536, &file), 0);
 	assert_string_equal(file.length ? file.data : "", owned);

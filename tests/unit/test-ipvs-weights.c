@@ -306,7 +306,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 			servers[i] =
 				(struct bytraffic_server){.state = &balances[i],
 							  .configured_weight = configured[i],
-							  .in_service = true,
+							  .up_without_override = true,
 							  .byte_counter = (uint64_t)counters[i]};
 		}
 		if (step == 20)
@@ -336,7 +336,7 @@ static void test_traffic_based_weights_are_stable(void **state)
 		for (int i = 0; i < 3; i++)
 			servers[i] = (struct bytraffic_server){.state = &balances[i],
 							       .configured_weight = i == 2 ? 0 : 10,
-							       .in_service = i != 1,
+							       .up_without_override = i != 1,
 							       .byte_counter = i ? 0 : counter};
 		bytraffic_update_weights(servers, 3);
 		assert_int_equal(servers[0].adjusted_weight, 20);

@@ -121,7 +121,7 @@ static void test_async_child_accepts_input_after_start(void **state)
 	second = (struct scene){.loop = scene.loop, .said = {BUF_INIT, BUF_INIT}};
 	assert_int_equal(child_start(scene.loop, &plan, &scene.child, &fault), 0);
 	child_set_callbacks(scene.child, &ops, &second);
-	assert_int_equal(child_write_input(scene.child, input, sizeof(input) - 1), 0);
+	assert_int_equal(child_write_and_close_stdin(scene.child, input, sizeof(input) - 1), 0);
 	scene.child = NULL;
 	loop_run(scene.loop);
 	assert_int_equal(scene.done, 0);
@@ -131,11 +131,11 @@ static void test_async_child_accepts_input_after_start(void **state)
 	scene.child = NULL;
 	assert_int_equal(child_start(scene.loop, &plan, &scene.child, &fault), 0);
 	assert_int_equal(kill(child_pid(scene.child), SIGKILL), 0);
-	assert_int_equal(child_write_input(scene.child, "x", 1), 0);
+	assert_int_equal(child_write_and_close_stdin(scene.child, "x", 1), 0);
 	loop_run(scene.loop);
 	assert_true(WIFSIGNALED(scene.status));
 	assert_int_equal(child_start(scene.loop, &plan, &scene.child, &fault), 0);
-	assert_int_equal(child_write_input(scene.child, "", 0), 0);
+	assert_int_equal(child_write_and_close_stdin(scene.child, "", 0), 0);
 	loop_run(scene.loop);
 	assert_int_equal(scene.done, 2);
 	assert_true(WIFEXITED(scene.status));
@@ -172,7 +172,7 @@ static void test_timeout_terminates_child(void **state)
 	assert_true(WIFSIGNALED(scene.status) && WTERMSIG(scene.status) == SIGTERM);
 	begin(&scene, "trap '' TERM; echo deaf; while :; do sleep 60; done", 0, NULL);
 	loop_run(scene.loop);
-	child_terminate(scene.child);
+	child_terminate_async(scene.child);
 	loop_run(scene.loop);
 	assert_true(WIFSIGNALED(scene.status));
 	assert_true(scene.late);

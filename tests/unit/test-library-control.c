@@ -42,7 +42,7 @@ static void answer_kept(void *data)
 {
 	struct serving *serving = data;
 
-	control_answer(TAKE_PTR(serving->kept), 0, "at last\n");
+	control_send_answer(TAKE_PTR(serving->kept), 0, "at last\n");
 }
 
 /* "keep" is answered when the next request arrives, or at the latest by the timer of "soon". */
@@ -56,7 +56,7 @@ static void handle(struct control_request *request, const char *line, void *data
 
 		memset(text, 'x', length);
 		text[length] = '\0';
-		control_answer(request, 0, text);
+		control_send_answer(request, 0, text);
 	} else if (!strcmp(line, "keep")) {
 		serving->kept = request;
 	} else if (!strcmp(line, "soon")) {
@@ -64,10 +64,10 @@ static void handle(struct control_request *request, const char *line, void *data
 		loop_timer_set(&serving->timer, 20);
 	} else if (!strcmp(line, "release")) {
 		if (serving->kept)
-			control_answer(TAKE_PTR(serving->kept), 0, "late\n");
-		control_answer(request, 0, "released\n");
+			control_send_answer(TAKE_PTR(serving->kept), 0, "late\n");
+		control_send_answer(request, 0, "released\n");
 	} else {
-		control_answer(request, -EINVAL, "there is no such request");
+		control_send_answer(request, -EINVAL, "there is no such request");
 	}
 }
 

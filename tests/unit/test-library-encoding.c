@@ -54,7 +54,7 @@ static const struct {
 static void test_decodes_text_to_utf8(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(decode_cases); i++) {
-		size_t room = ENCODING_DECODED_SIZE(decode_cases[i].length);
+		size_t room = ENCODING_UTF8_SIZE(decode_cases[i].length);
 		AUTO_FREE char *text = malloc(room + 1);
 
 		assert_non_null(text);

@@ -53,13 +53,14 @@ static void test_file_create_is_exclusive_and_private(void **state)
 	AUTO_BUF struct buf buf = BUF_INIT;
 	struct stat st;
 
-	assert_int_equal(file_create(path, "first", 5), 0);
+	assert_int_equal(file_create_exclusive(path, "first", 5), 0);
 	assert_int_equal(stat(path, &st), 0);
 	assert_int_equal(st.st_mode & 07777, 0600);
-	assert_int_equal(file_create(path, "second", 6), -EEXIST);
+	assert_int_equal(file_create_exclusive(path, "second", 6), -EEXIST);
 	assert_int_equal(file_read(path, 100, &buf), 0);
 	assert_string_equal(buf.data, "first");
-	assert_int_equal(file_create(scratch_path(*state, "none/file"), "new", 3), -ENOENT);
+	assert_int_equal(file_create_exclusive(scratch_path(*state, "none/file"), "new", 3),
+			 -ENOENT);
 }
 
 static void test_file_replace_overwrites_contents(void **state)

@@ -29,7 +29,7 @@ static void test_small_hash_index_scans_without_allocating(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
-	hash_index_allocate(&lookup, HASH_INDEX_MIN_ITEMS - 1);
+	hash_index_allocate(&lookup, HASH_INDEX_THRESHOLD - 1);
 	hash_index_add(&lookup, 7, 3);
 	hash_index_remove(&lookup, 7, 3);
 	assert_int_equal(named(&lookup, 7, 3, 5), 5);

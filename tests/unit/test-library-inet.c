@@ -223,7 +223,7 @@ static void test_detects_ipv6_link_local(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct inet inet = inet_of(cases[i].text);
 
-		assert_int_equal(inet_is_link_local(&inet), cases[i].is);
+		assert_int_equal(inet_is_ipv6_link_local(&inet), cases[i].is);
 	}
 }
 

@@ -110,7 +110,7 @@ static int run(const char *host, int *ret_status, struct buf *body, struct fault
 	const struct plain_http_request request = {.method = "GET", .host = host, .path = "/a"};
 	const struct deadline deadline = deadline_in(5000);
 
-	return plain_http_send_request(&request, &deadline, fault, ret_status, body);
+	return plain_http_perform(&request, &deadline, fault, ret_status, body);
 }
 
 static void expect(const char *response, size_t times, int result, int status, size_t length)

@@ -152,7 +152,7 @@ static void say(const struct fault *fault, char word[400])
 	pid = fork();
 	assert_true(pid >= 0);
 	if (!pid) {
-		(void)setenv(STARTUP_STATUS_ENV_VAR, "1", 1);
+		(void)setenv(STARTUP_STATUS_WANTED_ENV_VAR, "1", 1);
 		if (dup2(ends[1], STARTUP_STATUS_FD) < 0)
 			_exit(1);
 		if (!report_startup_status(fault) || report_startup_status(fault) ||

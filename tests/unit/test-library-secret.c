@@ -172,7 +172,7 @@ static void test_password_file_is_decoded_and_validated(void **state)
 		int r;
 
 		(void)unlink(path);
-		assert_int_equal(file_create(path, saved[i].bytes, saved[i].length), 0);
+		assert_int_equal(file_create_exclusive(path, saved[i].bytes, saved[i].length), 0);
 		r = secret_read_password(path, &fault, &secret);
 		assert_int_equal(!r, saved[i].password != NULL);
 		if (saved[i].password)
@@ -198,7 +198,7 @@ static void test_key_file_with_byte_order_mark_is_rejected(void **state)
 		struct fault fault = FAULT_INIT;
 
 		(void)unlink(path);
-		assert_int_equal(file_create(path, cases[i].bytes, cases[i].length), 0);
+		assert_int_equal(file_create_exclusive(path, cases[i].bytes, cases[i].length), 0);
 		assert_int_equal(!secret_check_no_bom(path, &fault), cases[i].password != NULL);
 		assert_non_null(strstr(fault.reason, cases[i].word ? cases[i].word : ""));
 	}
@@ -213,7 +213,7 @@ static void test_rejects_oversized_secret_file(void **state)
 
 	assert_non_null(text);
 	memset(text, 'x', SECRET_FILE_SIZE_MAX + 1);
-	assert_int_equal(file_create(path, text, SECRET_FILE_SIZE_MAX + 1), 0);
+	assert_int_equal(file_create_exclusive(path, text, SECRET_FILE_SIZE_MAX + 1), 0);
 	assert_int_equal(secret_read(path, &fault, &secret), -EFBIG);
 	assert_int_equal(truncate(path, SECRET_FILE_SIZE_MAX), 0);
 	assert_int_equal(secret_read(path, &fault, &secret), 0);

@@ -77,8 +77,8 @@ static void print(const struct plan *plan, const struct agent_catalog *catalog, 
 {
 	for (size_t i = 0; i < plan->warning_count; i++)
 		buf_addf(output, "%s\n", plan->warnings[i]);
-	for (size_t i = 0; i < plan->problem_count; i++)
-		buf_addf(output, "%s\n", plan->problems[i]);
+	for (size_t i = 0; i < plan->error_count; i++)
+		buf_addf(output, "%s\n", plan->errors[i]);
 	assert_int_equal(print_plan_as_commands(plan, catalog, crm, output), 0);
 }
 

@@ -33,10 +33,10 @@ enum {
 
 struct row {
 	const char *name;
-	enum observe_trigger trigger;
+	enum observation_trigger trigger;
 	unsigned facts;
 	enum role_state state;
-	enum decide_action actions[5];
+	enum reconcile_action actions[5];
 	enum follow_result follow; /* the result of ACTION_FOLLOW_PRIMARY */
 	const char *flag;	   /* set in the run record, to the current epoch or position */
 };
@@ -156,7 +156,7 @@ static const struct row monitors[] = {
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, .follow = FOLLOW_DIVERGED},
 	{"diverged, and the watcher does not take over", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_REPAIR, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
-	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATUS},
+	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATE},
 	{"purged logs, resync=none", TRIGGER_MONITOR, PURGED | OUT_OF_SYNC | NO_RESYNC, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"data error in sync", TRIGGER_MONITOR, DATA_ERROR, ROLE_STANDBY_DEGRADED,
@@ -175,12 +175,12 @@ static const struct row probes[] = {
 	 {ACTION_READ_REPL_STATE, ACTION_LIFT_WRITE_FENCE}, .flag = RECORD_WRITE_FENCED},
 	{"stopped receiver", TRIGGER_PROBE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"stopped receiver", TRIGGER_WATCHER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
+	{"stopped receiver", TRIGGER_MONITOR_BY_WATCHER, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"writable replica", TRIGGER_WATCHER_MONITOR, WRITABLE, ROLE_FAILED,
+	{"writable replica", TRIGGER_MONITOR_BY_WATCHER, WRITABLE, ROLE_FAILED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"primary", TRIGGER_WATCHER_MONITOR, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
-	{"reinit", TRIGGER_WATCHER_MONITOR, 0, ROLE_STANDBY_DEGRADED, {ACTION_READ_REPL_STATE, ACTION_REQUEST_COPY},
+	{"primary", TRIGGER_MONITOR_BY_WATCHER, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
+	{"reinit", TRIGGER_MONITOR_BY_WATCHER, 0, ROLE_STANDBY_DEGRADED, {ACTION_READ_REPL_STATE, ACTION_REQUEST_COPY},
 	 .flag = RECORD_REINIT_REQUESTED},
 };
 
@@ -221,22 +221,22 @@ static const struct row notifications[] = {
 };
 
 static const struct row catch_ups[] = {
-	{"applier working", TRIGGER_WATCHER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
+	{"applier working", TRIGGER_MONITOR_BY_WATCHER, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE}, .flag = RECORD_CATCH_UP_POSITION},
 	{"applier working", TRIGGER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_CHECK_PROMOTABLE}, FOLLOW_NOT_READY,
 	 RECORD_CATCH_UP_POSITION},
-	{"applier finished", TRIGGER_WATCHER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
+	{"applier finished", TRIGGER_MONITOR_BY_WATCHER, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 .flag = RECORD_CATCH_UP_POSITION},
-	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PENDING_PROMOTION},
-	{"pending promotion", TRIGGER_WATCHER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_READ_REPL_STATE}, .flag = RECORD_PENDING_PROMOTION},
-	{"pending promotion", TRIGGER_POST_PROMOTE, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_NONE}, .flag = RECORD_PENDING_PROMOTION},
+	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_ACTIVE_DEGRADED,
+	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PENDING_PROMOTION_EPOCH},
+	{"pending promotion", TRIGGER_MONITOR_BY_WATCHER, PROMOTED | DISCONNECTED, ROLE_ACTIVE_DEGRADED,
+	 {ACTION_READ_REPL_STATE}, .flag = RECORD_PENDING_PROMOTION_EPOCH},
+	{"pending promotion", TRIGGER_POST_PROMOTE, PROMOTED | DISCONNECTED, ROLE_ACTIVE_DEGRADED,
+	 {ACTION_NONE}, .flag = RECORD_PENDING_PROMOTION_EPOCH},
 	{"pending promotion", TRIGGER_PROBE, PROMOTED | DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PENDING_PROMOTION},
+	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PENDING_PROMOTION_EPOCH},
 	{"recovery finished", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FINISH_START, ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, FOLLOW_OK,
 	 RECORD_IN_CRASH_RECOVERY},
@@ -244,18 +244,18 @@ static const struct row catch_ups[] = {
 
 static const struct row storage_faults[] = {
 	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_AND_DEFER_START}},
-	{"crashed replica", TRIGGER_WATCHER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_NONE}},
+	{"crashed replica", TRIGGER_MONITOR_BY_WATCHER, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_NONE}},
 	{"crashed before the space returned", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_KILL_AND_DEFER_START}},
-	{"crashed primary", TRIGGER_MONITOR, PRIMARY | NO_ANSWER | STORAGE_BAD, ROLE_DEGRADED,
+	{"crashed primary", TRIGGER_MONITOR, PRIMARY | NO_ANSWER | STORAGE_BAD, ROLE_ACTIVE_DEGRADED,
 	 .actions = {ACTION_NONE}},
 	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_AND_DEFER_START}},
 	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
 	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_FAILED,
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
-	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR_STATUS},
+	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR_STATE},
 	{"suspended, and the space is back", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
-	 {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATUS},
+	 {ACTION_REQUEST_REPAIR}, .flag = RECORD_REPAIR_STATE},
 };
 /* clang-format on */
 
@@ -302,12 +302,12 @@ static void test_unresponsive_primary_keeps_its_role_until_the_timeout(void **st
 	o.query_timeout_tolerated = true;
 	for (o.storage_state = STORAGE_OK; o.storage_state <= STORAGE_RECOVERED;
 	     o.storage_state++) {
-		assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_DEGRADED);
-		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
+		assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_ACTIVE_DEGRADED);
+		assert_int_equal(decide_score(&o, ROLE_ACTIVE_DEGRADED), SCORE_PRIMARY);
 	}
 	o.query_timeout_tolerated = false;
-	assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_DEGRADED);
-	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNPROMOTABLE);
+	assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_ACTIVE_DEGRADED);
+	assert_int_equal(decide_score(&o, ROLE_ACTIVE_DEGRADED), SCORE_UNPROMOTABLE);
 	o.storage_state = STORAGE_OK;
 	assert_int_equal(decide_state_and_action(&o, &problem).state, ROLE_FAILED);
 	record_release(&call.run_record);
@@ -324,9 +324,9 @@ static void test_lag_on_one_of_two_primaries_is_only_a_warning(void **state)
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	v->has_source = true;
 	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_YES);
-	v->applier_blocked = true;
+	v->applier_stalled = true;
 	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
-	v->applier_blocked = false;
+	v->applier_stalled = false;
 	v->lag_s = config.max_slave_lag + 1;
 	assert_int_equal(decide_read_eligibility(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
 	assert_true(decide_state_and_action(&o, &problem).warning_only);

@@ -44,34 +44,34 @@ static const struct {
 	{pair, "b", {"b 0-1-5", "a 0-1-7"}, ELECTION_BEHIND, "a"},
 	{pair, "b", {"b 0-1-5", "a 0-1-5"}, ELECTION_WON, "b"},
 	{pair, "a", {"a 0-1-5"}, ELECTION_WON, "a"},
-	{pair, "b", {"b 0-1-5 !"}, ELECTION_INCOMPLETE, NULL},
-	{pair, "b", {"b 0-1-5 ^"}, ELECTION_INCOMPLETE, NULL},
-	{pair, "b", {NULL}, ELECTION_INCOMPLETE, NULL},
+	{pair, "b", {"b 0-1-5 !"}, ELECTION_TOO_FEW_VOTES, NULL},
+	{pair, "b", {"b 0-1-5 ^"}, ELECTION_TOO_FEW_VOTES, NULL},
+	{pair, "b", {NULL}, ELECTION_TOO_FEW_VOTES, NULL},
 	/* The last primary cannot decide alone if its crash recovery has truncated its log. */
-	{pair, "a", {"a 0-1-5 ?"}, ELECTION_INCOMPLETE, NULL},
+	{pair, "a", {"a 0-1-5 ?"}, ELECTION_TOO_FEW_VOTES, NULL},
 	{pair, "a", {"a 0-1-5 ?", "b 0-1-6"}, ELECTION_BEHIND, "b"},
 	/* The primary was the only in-sync node, so no other may be elected. */
 	{alone, "b", {"b 0-1-5"}, ELECTION_NOT_IN_SYNC, NULL},
 	{alone, "a", {"a 0-1-5"}, ELECTION_WON, "a"},
 	{alone, "a", {"a 0-1-5", "b 0-1-9"}, ELECTION_BEHIND, "b"},
 	/* Three nodes: two must vote, regardless of which has applied more. */
-	{full, "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
-	{full, "b", {"b 0-1-5", "b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
-	{full, "b", {"b 0-1-5", "c 0-1-5 !"}, ELECTION_INCOMPLETE, NULL},
+	{full, "b", {"b 0-1-5"}, ELECTION_TOO_FEW_VOTES, NULL},
+	{full, "b", {"b 0-1-5", "b 0-1-5"}, ELECTION_TOO_FEW_VOTES, NULL},
+	{full, "b", {"b 0-1-5", "c 0-1-5 !"}, ELECTION_TOO_FEW_VOTES, NULL},
 	{full, "b", {"b 0-1-5", "c 0-1-6"}, ELECTION_BEHIND, "c"},
 	{full, "c", {"b 0-1-5", "c 0-1-6"}, ELECTION_WON, "c"},
 	{full, "b", {"b 0-1-5,9-1-3", "c 0-1-5,9-1-4"}, ELECTION_BEHIND, "c"},
 	{full, "b", {"b 0-1-5,9-1-4", "c 0-1-6,9-1-3"}, ELECTION_DIVERGED, NULL},
 	{full, "b", {"b 0-1-5", "c 0-2-5"}, ELECTION_DIVERGED, NULL},
-	{full, "b", {"b 0-1-5", "x 0-1-9"}, ELECTION_INCOMPLETE, NULL},
+	{full, "b", {"b 0-1-5", "x 0-1-9"}, ELECTION_TOO_FEW_VOTES, NULL},
 	{full, "b", {"b -", "c 0-1-6", "a 0-1-7"}, ELECTION_BEHIND, "a"},
 	/* A client outside the cluster acknowledges, so only the last primary knows every commit. */
-	{outside, "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
+	{outside, "b", {"b 0-1-5"}, ELECTION_TOO_FEW_VOTES, NULL},
 	{outside, "b", {"b 0-1-5", "a 0-1-7"}, ELECTION_BEHIND, "a"},
 	/*
 	 * c is rejoining. It is not in sync yet but may have acknowledged, so its vote is needed.
 	 */
-	{"epoch=7 writer=a sync=a,b acks=a,b,c", "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
+	{"epoch=7 writer=a sync=a,b acks=a,b,c", "b", {"b 0-1-5"}, ELECTION_TOO_FEW_VOTES, NULL},
 	{"epoch=7 writer=a sync=a,b acks=a,b,c", "b", {"b 0-1-5", "c 0-1-6"}, ELECTION_BEHIND, "c"},
 	{"epoch=7 writer=a sync=a,b acks=a,b,c",
 	 "c",
@@ -118,7 +118,8 @@ static void test_first_election_tolerates_one_missing_node(void **state)
 	vote(&votes[0], "a -");
 	vote(&votes[1], "b 0-1-1");
 	votes[0].epoch = votes[1].epoch = 0;
-	assert_int_equal(election_decide(&repl, "a", votes, 1, &best, &fault), ELECTION_INCOMPLETE);
+	assert_int_equal(election_decide(&repl, "a", votes, 1, &best, &fault),
+			 ELECTION_TOO_FEW_VOTES);
 	assert_int_equal(election_decide(&repl, "a", votes, 2, &best, &fault), ELECTION_BEHIND);
 	assert_string_equal(best->node, "b");
 	gtid_release(&votes[1].received_gtids);
@@ -207,12 +208,13 @@ static void test_election_after_cold_start_needs_every_member(void **state)
 	assert_int_equal(repl_state_parse(&copies.cib_option, full), 0);
 	repl = copies.cib_option;
 	repl.revision = 3;
-	repl_state_copies_add_disk(&copies, "b", &repl);
-	repl_state_copies_add_disk(&copies, "c", &repl);
+	repl_state_copies_add_statedir(&copies, "b", &repl);
+	repl_state_copies_add_statedir(&copies, "c", &repl);
 	repl = repl_state_select_latest(&copies);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		vote(&votes[i], texts[i]);
-	assert_int_equal(election_decide(&repl, "b", votes, 2, &best, &fault), ELECTION_INCOMPLETE);
+	assert_int_equal(election_decide(&repl, "b", votes, 2, &best, &fault),
+			 ELECTION_TOO_FEW_VOTES);
 	assert_non_null(strstr(fault.reason, "a has not voted"));
 	assert_int_equal(election_decide(&repl, "b", votes, 3, &best, &fault), ELECTION_BEHIND);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
@@ -230,7 +232,7 @@ static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 			 0);
 	own.revision = 3;
 	copies.configured_nodes = own.ack_nodes;
-	repl_state_copies_add_disk(&copies, "a", &own);
+	repl_state_copies_add_statedir(&copies, "a", &own);
 	assert_int_equal(repl_state_select_latest(&copies).epoch, 8);
 	repl_state_copies_add_attrd(&copies, "a", &own);
 	assert_int_equal(repl_state_select_latest(&copies).epoch, 7);
@@ -256,9 +258,9 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
-	repl_state_copies_add_disk(&copies, "c", &previous);
+	repl_state_copies_add_statedir(&copies, "c", &previous);
 	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CIB_ONLY);
-	repl_state_copies_add_disk(&copies, "c", &copies.cib_option);
+	repl_state_copies_add_statedir(&copies, "c", &copies.cib_option);
 	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CURRENT);
 	assert_int_equal(repl_state_select_latest(&copies).epoch, 8);
 }
@@ -292,7 +294,7 @@ static void test_election_enforces_minimum_position_with_long_gtid_set(void **st
 	for (int last = 8; last <= 10; last++) {
 		long_position(&own.received_gtids, last);
 		assert_int_equal(election_decide(&repl, "a", &own, 1, &best, &fault),
-				 last < 9 ? ELECTION_INCOMPLETE : ELECTION_WON);
+				 last < 9 ? ELECTION_TOO_FEW_VOTES : ELECTION_WON);
 		gtid_release(&own.received_gtids);
 	}
 }

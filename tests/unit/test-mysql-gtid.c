@@ -72,7 +72,7 @@ static void test_parses_gtid_sets(void **state)
 		if (rows[i].wanted)
 			assert_text(&set, rows[i].wanted);
 		else
-			assert_int_equal(set.count, 0);
+			assert_int_equal(set.range_count, 0);
 	}
 }
 
@@ -165,10 +165,10 @@ static void test_rejects_gtid_set_with_too_many_ranges(void **state)
 	for (unsigned i = 0; i < GTID_RANGES_MAX; i++)
 		buf_addf(&text, ":%u", 2 * i + 1);
 	assert_int_equal(gtid_parse(&set, text.data), 0);
-	assert_int_equal(set.count, GTID_RANGES_MAX);
+	assert_int_equal(set.range_count, GTID_RANGES_MAX);
 	buf_adds(&text, ":999999");
 	assert_int_equal(gtid_parse(&set, text.data), -E2BIG);
-	assert_int_equal(set.count, 0);
+	assert_int_equal(set.range_count, 0);
 }
 
 int main(void)

@@ -64,9 +64,9 @@ static void gtid_default_depends_on_version(void **state)
 {
 	struct settings_check_scope later = mysql;
 
-	later.major_version = 8;
+	later.option_defaults_version = 8;
 	expect(&later, "", "gtid_mode is OFF|enforce_gtid_consistency is OFF");
-	later.major_version = 9;
+	later.option_defaults_version = 9;
 	expect(&later, "", "");
 	expect(&later, "--gtid-mode=OFF", "gtid_mode is OFF");
 	later.server_running = true;

@@ -47,7 +47,8 @@ static void test_primary_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 
 static void test_primary_commits_without_acks_after_peer_has_stopped(void **state)
 {
-	const struct sync_set_facts facts = {.requires_ack = true, .stopped_nodes = nodes("b")};
+	const struct sync_set_facts facts = {.requires_ack = true,
+					     .nodes_unable_to_ack = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a", false);
 }
@@ -55,8 +56,9 @@ static void test_primary_commits_without_acks_after_peer_has_stopped(void **stat
 /* The stopped replica may have been the only one to acknowledge a commit. */
 static void test_replica_stays_in_sync_set_after_peer_stop_if_caught_up(void **state)
 {
-	struct sync_set_facts facts = {
-		.requires_ack = true, .stopped_nodes = nodes("c"), .connected_nodes = nodes("b")};
+	struct sync_set_facts facts = {.requires_ack = true,
+				       .nodes_unable_to_ack = nodes("c"),
+				       .connected_nodes = nodes("b")};
 
 	assert_plan(THREE, &facts, "a", true);
 	facts.caught_up_nodes = facts.connected_nodes;

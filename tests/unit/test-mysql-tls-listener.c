@@ -52,7 +52,7 @@ static int be_a_node(const char *secret)
 {
 	const struct tls_psk_options options = {.secret = secret, .timeout_ms = 60000};
 	char piece[TLS_PSK_MESSAGE_MAX + 1] = "";
-	AUTO_TLS_PSK struct tls_psk *tls = NULL;
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
 	struct fault fault = FAULT_INIT;
 	enum copy_message_type kind;
 	size_t length;
@@ -81,7 +81,7 @@ static int be_slow(void)
 
 static void welcome(struct tls_listener *listener)
 {
-	AUTO_TLS_PSK struct tls_psk *tls = NULL;
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(tls_listener_accept(listener, &fault, &tls), 0);

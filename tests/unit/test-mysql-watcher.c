@@ -18,7 +18,7 @@
 
 static const struct write_fence_facts healthy = {
 	.writable = true,
-	.enabled = true,
+	.in_effect = true,
 	.stopping_writes_for_ms = -1,
 	.kill_timeout_ms = 10000,
 };
@@ -37,7 +37,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	v.writable = false;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.writable = true;
-	v.enabled = false; /* no other node could take its place */
+	v.in_effect = false; /* no other node could take its place */
 	expect(&v, WRITE_FENCE_NO_ACTION);
 }
 
@@ -278,7 +278,7 @@ static void test_mysql_server_status_round_trip(void **state)
 }
 
 /* Returns max_connections after one step with that many connections. */
-static long long headroom_step(struct connection_headroom *headroom, long long limit,
+static long long headroom_step(struct max_connections_override *headroom, long long limit,
 			       long long connections)
 {
 	const struct server_status status = {.max_connections = limit,
@@ -291,7 +291,7 @@ static long long headroom_step(struct connection_headroom *headroom, long long l
 
 static void test_max_connections_is_raised_and_restored(void **state)
 {
-	struct connection_headroom headroom = {.needed_by_cluster = false};
+	struct max_connections_override headroom = {.needed_by_cluster = false};
 	long long limit = 20;
 
 	assert_int_equal(headroom_step(&headroom, 20, 20), 20);

@@ -63,20 +63,20 @@ bool quorum_is_confirmed(const struct quorum *quorum)
 	return quorum->status.quorate && !quorum->expired;
 }
 
-void attribute_init(struct attribute *attribute, struct loop *loop, const char *name)
+void async_attribute_init(struct async_attribute *attribute, struct loop *loop, const char *name)
 {
 }
 
-void attribute_set(struct attribute *attribute, const char *value)
+void async_attribute_set(struct async_attribute *attribute, const char *value)
 {
 	world.score = strtol(value, NULL, 10);
 }
 
-void attribute_resend(struct attribute *attribute)
+void async_attribute_resend(struct async_attribute *attribute)
 {
 }
 
-void attribute_release(struct attribute *attribute)
+void async_attribute_release(struct async_attribute *attribute)
 {
 }
 

@@ -26,7 +26,7 @@ static const char *changes_of(const char *have, const char *want, const char *ow
 	AUTO_IPVS_TABLE struct ipvs_table from = IPVS_TABLE_INIT, to = IPVS_TABLE_INIT,
 					  ours = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	char line[IPVS_CHANGE_TEXT_MAX];
+	char line[IPVS_MISMATCH_TEXT_MAX];
 
 	assert_int_equal(ipvs_table_parse(have, &from), 0);
 	assert_int_equal(ipvs_table_parse(want, &to), 0);
@@ -34,7 +34,7 @@ static const char *changes_of(const char *have, const char *want, const char *ow
 	assert_int_equal(ipvs_table_diff(&from, &to, &ours, &changes), 0);
 	buf_clear(text);
 	for (size_t i = 0; i < changes.count; i++)
-		buf_addf(text, "%s\n", ipvs_change_text(&changes.items[i], line));
+		buf_addf(text, "%s\n", ipvs_mismatch_text(&changes.items[i], line));
 	return text->data;
 }
 

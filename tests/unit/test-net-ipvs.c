@@ -87,7 +87,7 @@ static void test_parses_captured_ipvs_table(void **state)
 
 	assert_int_equal(recorded("ipvs-services", read_service, take_service, &table), 3);
 	assert_int_equal(recorded("ipvs-servers", read_server, take_server, &table), 3);
-	ipvs_table_print(&table, &text);
+	ipvs_table_serialize(&table, &text);
 	assert_non_null(strstr(text.data, "service 4 0 6 192.0.2.1 80 wrr - 1 300 24\n"));
 	assert_non_null(strstr(text.data, "service 6 0 6 2001:db8::1 80 sh sip 11 600 64\n"));
 	assert_non_null(strstr(text.data, "service 4 7 0 - 0 nq - 0 0 32\n"));
@@ -171,12 +171,12 @@ static void test_rejects_malformed_ipvs_replies(void **state)
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	service.key.family = AF_INET6;
-	service.persistence_host_mask = 128U - 129;
+	service.persistence_wildcard_mask = 128U - 129;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	/* An unknown attribute among the known ones. */
-	service.persistence_host_mask = 64;
+	service.persistence_wildcard_mask = 64;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	mnl_attr_put_u32(message, 99, 1);
 	ipvs_put_service(message, &service);

@@ -309,7 +309,7 @@ static void test_queued_netlink_reply_is_read_after_deadline(void **state)
 	assert_int_equal(netlink_request_idempotent(&netlink, done, 7, &fault), 7);
 	assert_int_equal(fault.kind, FAULT_NONE);
 	(void)netlink_begin(&netlink, RTM_MAX + 100, 0, sizeof(*header));
-	assert_int_equal(netlink_request(&netlink, &fault), -EOPNOTSUPP);
+	assert_int_equal(netlink_request_with_ack(&netlink, &fault), -EOPNOTSUPP);
 	assert_int_equal(fault.kind, FAULT_GENERIC);
 }
 

@@ -64,9 +64,9 @@ static void test_nexthop_group_resolves_to_first_member(void **state)
 	assert_int_equal(nexthop_decode(message, &items[2]), 0);
 	assert_int_equal(items[2].first_member_id, 8);
 	bytes_shorten(message, read_nexthop);
-	assert_ptr_equal(nexthop_find(items, 3, 7), &items[0]);
-	assert_ptr_equal(nexthop_find(items, 3, 9), &items[1]);
-	assert_null(nexthop_find(items, 3, 10));
+	assert_ptr_equal(nexthop_find_or_first_member(items, 3, 7), &items[0]);
+	assert_ptr_equal(nexthop_find_or_first_member(items, 3, 9), &items[1]);
+	assert_null(nexthop_find_or_first_member(items, 3, 10));
 }
 
 int main(void)

@@ -271,7 +271,7 @@ static void test_parses_captured_ipv4_routes(void **state)
 	assert_int_equal(route->protocol, RTPROT_KERNEL);
 	assert_int_equal(route->scope, RT_SCOPE_LINK);
 	assert_int_equal(route->table, RT_TABLE_MAIN);
-	assert_int_equal(route->source.family, AF_INET);
+	assert_int_equal(route->preferred_source.family, AF_INET);
 	route = find(routes, count, "0.0.0.0/0");
 	assert_true(inet_same_address(&route->gateway, &gateway));
 	route = find(routes, count, "203.0.113.0/24");

@@ -128,17 +128,17 @@ static void test_monitor_maps_role_and_state_to_exit_code(void **state)
 		{NULL, ROLE_ABSENT, OCF_NOT_RUNNING},
 		{NULL, ROLE_STANDBY, OCF_SUCCESS},
 		{NULL, ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
-		{NULL, ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
+		{NULL, ROLE_ACTIVE_DEGRADED, OCF_DEGRADED_PROMOTED},
 		{NULL, ROLE_FAILED, OCF_ERR_GENERIC},
 		{"standby", ROLE_ABSENT, OCF_SUCCESS},
 		{"standby", ROLE_STANDBY, OCF_SUCCESS},
 		{"standby", ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
-		{"standby", ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
+		{"standby", ROLE_ACTIVE_DEGRADED, OCF_DEGRADED_PROMOTED},
 		{"standby", ROLE_FAILED, OCF_ERR_GENERIC},
 		{"active", ROLE_ABSENT, OCF_NOT_RUNNING},
 		{"active", ROLE_STANDBY, OCF_SUCCESS},
 		{"active", ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
-		{"active", ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
+		{"active", ROLE_ACTIVE_DEGRADED, OCF_DEGRADED_PROMOTED},
 		{"active", ROLE_FAILED, OCF_FAILED_PROMOTED},
 	};
 	struct fake *fake = *state;
@@ -188,7 +188,7 @@ static void test_promoted_warning_sets_degraded_attribute(void **state)
 	struct fake *fake = *state;
 
 	bring(fake, true);
-	fake_put(fake, "a", ROLE_DEGRADED);
+	fake_put(fake, "a", ROLE_ACTIVE_DEGRADED);
 	expect(fake, "monitor", OCF_DEGRADED_PROMOTED, "a is worn");
 	expect_told(fake, "web-degraded=a is worn ");
 	fake->warning_only = true;
@@ -251,7 +251,7 @@ static void test_monitor_skips_repair_while_locked(void **state)
 	int lock = -1;
 
 	bring(fake, true);
-	fake_put(fake, "a", ROLE_DEGRADED);
+	fake_put(fake, "a", ROLE_ACTIVE_DEGRADED);
 	fake->damaged = 9;
 	assert_int_equal(lockfile_take(scratch_path(fake->scratch, "fake-web.lock"), &soon, &lock),
 			 0);
@@ -275,7 +275,7 @@ static void test_clone_actions_succeed_from_every_state(void **state)
 		fake_put(fake, "a", (enum role_state)is);
 		expect(fake, "promote", OCF_SUCCESS, NULL);
 		assert_int_equal(fake_state(fake, "a"),
-				 is == ROLE_DEGRADED ? ROLE_DEGRADED : ROLE_ACTIVE);
+				 is == ROLE_ACTIVE_DEGRADED ? ROLE_ACTIVE_DEGRADED : ROLE_ACTIVE);
 		fake_put(fake, "a", (enum role_state)is);
 		expect(fake, "demote", OCF_SUCCESS, NULL);
 		assert_int_equal(fake_state(fake, "a"), ROLE_STANDBY);

@@ -113,7 +113,7 @@ static void test_stop_fails_if_resource_still_runs(void **state)
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:the resource is still running after stop\n");
 	fake_put(fake, "a", ROLE_FAILED);
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:still running after stop: a is broken\n");
-	fake_put(fake, "a", ROLE_DEGRADED);
+	fake_put(fake, "a", ROLE_ACTIVE_DEGRADED);
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:still running after stop: a is worn\n");
 	fake_put(fake, "a", ROLE_STANDBY);
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:the resource is still running after stop\n");

@@ -18,8 +18,8 @@
 
 FAKE_CLUSTER
 
-static const enum role_state every_state[] = {ROLE_ABSENT, ROLE_STANDBY, ROLE_ACTIVE, ROLE_DEGRADED,
-					      ROLE_FAILED};
+static const enum role_state every_state[] = {ROLE_ABSENT, ROLE_STANDBY, ROLE_ACTIVE,
+					      ROLE_ACTIVE_DEGRADED, ROLE_FAILED};
 
 static void recurring(bool is)
 {
@@ -82,7 +82,7 @@ static void test_monitor_maps_state_to_exit_code(void **state)
 		[ROLE_ABSENT] = {OCF_NOT_RUNNING, "a is not here"},
 		[ROLE_STANDBY] = {OCF_SUCCESS, NULL},
 		[ROLE_ACTIVE] = {OCF_SUCCESS, NULL},
-		[ROLE_DEGRADED] = {OCF_DEGRADED, "a is worn"},
+		[ROLE_ACTIVE_DEGRADED] = {OCF_DEGRADED, "a is worn"},
 		[ROLE_FAILED] = {OCF_ERR_GENERIC, "a is broken"},
 	};
 	struct fake *fake = *state;
@@ -111,7 +111,8 @@ static void test_start_succeeds_from_every_state(void **state)
 	char text[64];
 
 	for (size_t i = 0; i < ARRAY_SIZE(every_state); i++) {
-		bool served = every_state[i] == ROLE_ACTIVE || every_state[i] == ROLE_DEGRADED;
+		bool served = every_state[i] == ROLE_ACTIVE ||
+			      every_state[i] == ROLE_ACTIVE_DEGRADED;
 
 		fake_put(fake, "a", every_state[i]);
 		assert_int_equal(fake_act(fake, "start"), OCF_SUCCESS);

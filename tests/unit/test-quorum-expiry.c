@@ -19,7 +19,7 @@
 #define TICK_MS 100
 
 static struct {
-	struct quorum_expiry expiry;
+	struct quorum_grace_timer expiry;
 	long long proof; /* when quorum was last confirmed */
 	enum {
 		COROSYNC_RESPONDS,
@@ -71,15 +71,15 @@ static int setup(void **state)
 	simulated_reset();
 	memset(&world, 0, sizeof(world));
 	world.proof = simulated_now();
-	quorum_expiry_init(&world.expiry, NULL, expired, NULL);
-	quorum_expiry_start_timer(&world.expiry, world.proof);
+	quorum_grace_timer_init(&world.expiry, NULL, expired, NULL);
+	quorum_grace_timer_start(&world.expiry, world.proof);
 	run_until(1000);
 	return 0;
 }
 
 static int teardown(void **state)
 {
-	quorum_expiry_release(&world.expiry);
+	quorum_grace_timer_release(&world.expiry);
 	return 0;
 }
 
@@ -118,31 +118,31 @@ static void test_late_corosync_response_does_not_delay_quorum_expiry(void **stat
 static void test_restarting_running_timer_does_not_delay_quorum_expiry(void **state)
 {
 	run_until(RING_MS);
-	quorum_expiry_start_timer(&world.expiry, simulated_now());
+	quorum_grace_timer_start(&world.expiry, simulated_now());
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
 static void test_quorum_expires_one_grace_period_after_long_stall(void **state)
 {
 	simulated_stall(RING_MS);
-	quorum_expiry_record_stall(&world.expiry, RING_MS);
+	quorum_grace_timer_record_stall(&world.expiry, RING_MS);
 	assert_expires_at(1000 + RING_MS + POST_STALL_GRACE_MS);
 }
 
 static void test_short_process_stall_does_not_change_quorum_expiry(void **state)
 {
 	simulated_stall(1000);
-	quorum_expiry_record_stall(&world.expiry, 1000);
+	quorum_grace_timer_record_stall(&world.expiry, 1000);
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
 static void test_quorum_confirmation_resets_expiry_timer(void **state)
 {
-	quorum_expiry_record_stall(&world.expiry, RING_MS);
-	quorum_expiry_stop_timer(&world.expiry);
+	quorum_grace_timer_record_stall(&world.expiry, RING_MS);
+	quorum_grace_timer_stop(&world.expiry);
 	run_until(2LL * HEALTHY_LIMIT_MS);
 	world.proof = simulated_now();
-	quorum_expiry_start_timer(&world.expiry, world.proof);
+	quorum_grace_timer_start(&world.expiry, world.proof);
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 

@@ -49,7 +49,7 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return 0;
 }
 
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 {
 	return 0;
 }

@@ -442,7 +442,7 @@ static void test_too_many_top_level_entries_disable_replacement_detection(void *
 		facts = dir_watcher_get_status(&tree);
 		assert_false(facts.content_replaced);
 	}
-	path_times_release(&tree.top_level_entries.names);
+	path_times_release(&tree.top_level_entries.first_baseline_by_name);
 }
 
 /* A directory is renamed before its events are read: the changes in it have the new path. */

@@ -47,7 +47,7 @@ static void test_sync_position_is_saved_after_files_are_flushed(void **state)
 	copy.state.lineage.position.sequence = 11;
 	sync_log_fail(1);
 	assert_int_equal(local_copy_checkpoint(&copy, NULL), -EIO);
-	local_copy_save_state(&copy);
+	local_copy_write_state_or_log(&copy);
 	assert_int_equal(stored_sequence(&copy), 10);
 	assert_int_equal(local_copy_checkpoint(&copy, NULL), 0);
 	assert_int_equal(stored_sequence(&copy), 11);

@@ -231,15 +231,15 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 						    .last_change_position = {6, 66, 3},
 						    .parents = {{6, 66, 4}},
 						    .parent_count = 1},
-					.last_confirmed_position = {7, 77, 5},
+					.lost_source_trusted_up_to = {7, 77, 5},
 					.unclean_shutdown = true,
 					.missed_change_position = {9, 99, 1},
-					.node_with_missed_change = 3,
+					.missed_change_holder = 3,
 					.highest_generation = 9,
 					.was_source = true,
 					.may_have_conflicts = true,
 					.last_in_sync_at = 1700000000,
-					.legacy_source_until_ns = 1700000001};
+					.legacy_demoted_at_ns = 1700000001};
 	struct state_file read = {.lineage.position.generation = 1};
 	struct fault fault = FAULT_INIT;
 	const char *path = scratch_path(scratch, "ledger");
@@ -253,20 +253,20 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_int_equal(read.highest_generation, 9);
 	assert_true(read.was_source && read.may_have_conflicts);
 	assert_int_equal(read.last_in_sync_at, 1700000000);
-	assert_int_equal(read.legacy_source_until_ns, 1700000001);
+	assert_int_equal(read.legacy_demoted_at_ns, 1700000001);
 	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
 		    !read.lineage.ancestry_assumed);
 	assert_true(read.lineage.last_change_position.sequence == 3 &&
 		    read.lineage.parents[0].sequence == 4);
-	assert_true(read.last_confirmed_position.sequence == 5 && read.unclean_shutdown);
+	assert_true(read.lost_source_trusted_up_to.sequence == 5 && read.unclean_shutdown);
 	assert_true(read.missed_change_position.generation_id == 99 &&
-		    read.node_with_missed_change == 3);
+		    read.missed_change_holder == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
 	assert_int_equal(state_file_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	assert_true(read.lineage.position.generation == 7 && !read.legacy_source_until_ns);
+	assert_true(read.lineage.position.generation == 7 && !read.legacy_demoted_at_ns);
 	assert_true(read.lineage.position.sequence == 8 && read.lineage.ancestry_assumed &&
 		    !read.unclean_shutdown);
 	scratch_write(scratch, "ledger",

@@ -56,7 +56,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		{{.is_source = true, .serving = true, .message = "a deployment"},
 		 ROLE_ACTIVE,
 		 false},
-		{{.is_source = true, .quorate = true}, ROLE_DEGRADED, true},
+		{{.is_source = true, .quorate = true}, ROLE_ACTIVE_DEGRADED, true},
 		{{.is_source = true, .serving = true},
 		 ROLE_ACTIVE,
 		 false}, /* the source keeps serving while quorum is uncertain */
@@ -72,7 +72,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		  .serving = true,
 		  .failing = true,
 		  .message = "x"},
-		 ROLE_DEGRADED,
+		 ROLE_ACTIVE_DEGRADED,
 		 true},
 		{{.quorate = true}, ROLE_STANDBY, false},
 		{{.quorate = true, .lag_s = 300}, ROLE_STANDBY, false},

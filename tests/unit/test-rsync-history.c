@@ -44,7 +44,7 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 
 static void test_tracks_recently_received_files(void **state)
 {
-	struct pass_history history = {.legacy_source_until_ns = 0};
+	struct pass_history history = {.legacy_demoted_at_ns = 0};
 
 	assert_false(history_path_arrived_recently(&history, "a"));
 	history_record_path_arrival(&history, "a");
@@ -60,16 +60,16 @@ static void test_tracks_recently_received_files(void **state)
 /* The limit uses the directory's size before the deletions were held, not later additions. */
 static void test_net_shrinkage_uses_path_count_before_held_deletions(void **state)
 {
-	struct pass_history history = {.legacy_source_until_ns = 0};
+	struct pass_history history = {.legacy_demoted_at_ns = 0};
 
-	assert_int_equal(history_track_path_count_drop(&history, 100, 3), 97);
-	assert_int_equal(history_track_path_count_drop(&history, 190, 95), 5);
-	assert_int_equal(history_track_path_count_drop(&history, 190, 120), 0);
-	assert_int_equal(history_track_path_count_drop(&history, 190, 2000), SIZE_MAX);
+	assert_int_equal(history_track_net_deletions(&history, 100, 3), 97);
+	assert_int_equal(history_track_net_deletions(&history, 190, 95), 5);
+	assert_int_equal(history_track_net_deletions(&history, 190, 120), 0);
+	assert_int_equal(history_track_net_deletions(&history, 190, 2000), SIZE_MAX);
 	history.deletions_held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
-	assert_int_equal(history_track_path_count_drop(&history, 190, 120), SIZE_MAX);
+	assert_int_equal(history_track_net_deletions(&history, 190, 120), SIZE_MAX);
 	history.path_count_before_hold = 0;
-	assert_int_equal(history_track_path_count_drop(&history, 190, 120), 70);
+	assert_int_equal(history_track_net_deletions(&history, 190, 120), 70);
 }
 
 int main(void)

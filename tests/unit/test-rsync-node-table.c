@@ -96,7 +96,7 @@ static void test_target_scores_stay_constant_while_source_runs(void **state)
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 3));
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 7, 49,
-		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_SYNC_STALLED);
+		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_SYNC_FAILING);
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 3));
 	node_table_remove(&node_table, 1, 100);

@@ -184,7 +184,7 @@ static void test_classifies_rsync_exit_status(void **state)
 		{30, false, false, false, OUTCOME_NETWORK_ERROR},
 		{35, false, false, false, OUTCOME_NETWORK_ERROR},
 		{5, false, false, false, OUTCOME_AUTH_FAILED},
-		{25, false, false, false, OUTCOME_DELETE_LIMIT},
+		{25, false, false, false, OUTCOME_DELETE_REFUSED},
 		{20, true, false, false, OUTCOME_STOPPED},
 		{20, false, false, false, OUTCOME_FAILED},
 		{1, false, false, false, OUTCOME_FAILED},

@@ -169,7 +169,7 @@ static void test_unmounted_empty_or_older_copy_is_not_promoted(void **state)
 
 	world_own(w, 5, 40);
 	w->daemon.local_copy.dir_rejected = true;
-	(void)snprintf(w->daemon.local_copy.error_text, sizeof(w->daemon.local_copy.error_text),
+	(void)snprintf(w->daemon.local_copy.source_error, sizeof(w->daemon.local_copy.source_error),
 		       "nothing is mounted");
 	promote(w);
 	assert_refused(w, -ESTALE, "nothing is mounted");
@@ -222,7 +222,7 @@ static void test_copy_that_missed_a_change_is_not_promoted(void **state)
 
 	world_own(w, 5, 40);
 	w->daemon.local_copy.state.missed_change_position = (struct sync_position){5, 0, 41};
-	w->daemon.local_copy.state.node_with_missed_change = WORLD_OTHER;
+	w->daemon.local_copy.state.missed_change_holder = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
 	assert_int_equal(token(w), 0);
@@ -453,7 +453,7 @@ static void test_source_stops_when_its_directory_is_unmounted(void **state)
 	w->source.ops->on_directory_lost(&fault, w->source.data);
 	assert_true(w->daemon.local_copy.dir_rejected && w->daemon.source_failing &&
 		    w->daemon.role_change_timer.is_armed);
-	assert_string_equal(w->daemon.local_copy.error_text, "the tree was unmounted");
+	assert_string_equal(w->daemon.local_copy.source_error, "the tree was unmounted");
 	role_change_advance(&w->daemon);
 	assert_null(w->daemon.local_source);
 	role_change_resume_serving(&w->daemon); /* a lost directory is not served again */

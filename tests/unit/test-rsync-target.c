@@ -524,7 +524,7 @@ static void ends_blocked(enum sync_outcome outcome, const char *path)
 {
 	AUTO_CHANGES struct changes blocked = CHANGES_INIT(1);
 	const struct pass_result result = {.outcome = outcome,
-					   .blocked_paths = &blocked,
+					   .failed_paths = &blocked,
 					   .comparison_incomplete = !path,
 					   .was_full_pass = the_pass.options.full_pass,
 					   .failure_reason = "blocked"};
@@ -637,8 +637,8 @@ static void deletes(size_t losses, size_t pruned)
 static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
-	assert_int_equal(the_pass.options.recent_loss_deletions, losses);
-	assert_int_equal(the_pass.options.recent_release_deletions, pruned);
+	assert_int_equal(the_pass.options.recent_data_loss_count, losses);
+	assert_int_equal(the_pass.options.recent_old_release_count, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

@@ -221,9 +221,9 @@ static void test_unexpectedly_deprecated_address_is_degraded(void **state)
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(2, "2001:db8::10/64", ""))->flags = IFA_F_DEPRECATED;
 	expect(&scene, asked, ROLE_ACTIVE, "");
-	expect(&scene, not, ROLE_DEGRADED, reason);
+	expect(&scene, not, ROLE_ACTIVE_DEGRADED, reason);
 	scene.addr_items[0].valid_lft = 60;
-	expect(&scene, asked, ROLE_DEGRADED,
+	expect(&scene, asked, ROLE_ACTIVE_DEGRADED,
 	       "2001:db8::10 expires in 60 s: its lifetime was changed outside the cluster");
 	scene.addr_items[0].valid_lft = ADDR_FOREVER;
 	/* A more serious finding replaces the message. */

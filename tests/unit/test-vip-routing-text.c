@@ -40,7 +40,7 @@ static void test_parses_route_with_options(void **state)
 			 0);
 	assert_string_equal(inet_text(&r.route.to, text), "198.51.100.0/24");
 	assert_string_equal(inet_text(&r.route.gateway, text), "192.0.2.1");
-	assert_string_equal(inet_text(&r.route.source, text), "192.0.2.10");
+	assert_string_equal(inet_text(&r.route.preferred_source, text), "192.0.2.10");
 	assert_string_equal(r.device, "eth0");
 	assert_int_equal(r.route.table, 100);
 	assert_int_equal(r.route.metric, 7);
@@ -230,7 +230,7 @@ static void test_parses_and_prints_rule_selectors(void **state)
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		assert_int_equal(read_rule(cases[i][0], &rules[i]), 0);
-		rule_print(&rules[i], &text);
+		rule_format(&rules[i], &text);
 		assert_string_equal(text.data, cases[i][1]);
 		assert_false(rule_count_matches(&(struct rule_list){rules, i}, &rules[i]));
 		assert_true(rule_count_matches(&(struct rule_list){rules, i + 1}, &rules[i]));

@@ -66,7 +66,7 @@ static enum exchange_progress agent_check_parse_line(struct exchange *exchange, 
 					       "unknown word \"%s\" in the agent's response", word);
 		}
 	if (!words)
-		return exchange_malformed(exchange, "the agent's response is empty");
+		return exchange_fail_malformed(exchange, "the agent's response is empty");
 	return exchange_finish(exchange, exchange->outcome.code, "%s", reason ? reason : "");
 }
 
@@ -78,8 +78,8 @@ static enum exchange_progress agent_check_receive(struct exchange *exchange, boo
 	    length < AGENT_CHECK_LINE_MAX)
 		return EXCHANGE_IN_PROGRESS;
 	if (length >= AGENT_CHECK_LINE_MAX || memchr(exchange->in.data, '\0', length))
-		return exchange_malformed(exchange,
-					  "the agent's response is too long or contains a NUL");
+		return exchange_fail_malformed(
+			exchange, "the agent's response is too long or contains a NUL");
 	if (length < exchange->in.length)
 		exchange->in.data[length] = '\0';
 	return agent_check_parse_line(exchange, exchange->in.data);

@@ -128,12 +128,12 @@ static enum exchange_progress dns_match_records(struct exchange *exchange, const
 	ns_rr record;
 
 	if (ns_initparse(bytes, (int)length, &message))
-		return exchange_malformed(exchange, "malformed DNS response");
+		return exchange_fail_malformed(exchange, "malformed DNS response");
 	for (int i = 0; i < ns_msg_count(message, ns_s_an); i++) {
 		const size_t from = text.length;
 
 		if (ns_parserr(&message, ns_s_an, i, &record))
-			return exchange_malformed(exchange, "malformed DNS response");
+			return exchange_fail_malformed(exchange, "malformed DNS response");
 		dns_add_record_text(&text, &message, &record);
 		/* Try each record alone, so that an anchored pattern finds one among several. */
 		if (pattern && text.length > from &&

@@ -29,7 +29,7 @@ enum exchange_progress exchange_succeed(struct exchange *exchange)
 	return EXCHANGE_DONE;
 }
 
-enum exchange_progress exchange_malformed(struct exchange *exchange, const char *reason)
+enum exchange_progress exchange_fail_malformed(struct exchange *exchange, const char *reason)
 {
 	return exchange_finish(exchange, OUTCOME_MALFORMED, "%s", reason);
 }

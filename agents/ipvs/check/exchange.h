@@ -105,7 +105,7 @@ enum exchange_progress exchange_finish(struct exchange *exchange, enum outcome_c
 enum exchange_progress exchange_succeed(struct exchange *exchange);
 
 /* Sets OUTCOME_MALFORMED. Returns EXCHANGE_DONE. */
-enum exchange_progress exchange_malformed(struct exchange *exchange, const char *reason);
+enum exchange_progress exchange_fail_malformed(struct exchange *exchange, const char *reason);
 
 /* Removes length bytes from the front of exchange->in. This moves the rest, so batch the calls. */
 void exchange_consume(struct exchange *exchange, size_t length);

@@ -407,7 +407,7 @@ static enum exchange_progress http_receive_headers(struct exchange *exchange)
 		const int status = state->framing.status;
 
 		if (r < 0)
-			return exchange_malformed(exchange, "the response is not HTTP");
+			return exchange_fail_malformed(exchange, "the response is not HTTP");
 		if (status >= 200 && http_check_status(exchange, status, head) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		if (r == PARSE_PARTIAL && exchange->in.length > HTTP_HEADER_BYTES_MAX)
@@ -419,7 +419,7 @@ static enum exchange_progress http_receive_headers(struct exchange *exchange)
 		/* An interim response (100 Continue) precedes the final one. */
 		exchange_consume(exchange, head);
 	}
-	return exchange_malformed(exchange, "too many interim (1xx) responses");
+	return exchange_fail_malformed(exchange, "too many interim (1xx) responses");
 }
 
 static enum exchange_progress http_receive_body(struct exchange *exchange, bool end)
@@ -431,7 +431,7 @@ static enum exchange_progress http_receive_body(struct exchange *exchange, bool 
 	char digest[MD5_DIGEST_STRING_LENGTH];
 
 	if (r < 0)
-		return exchange_malformed(exchange, "malformed chunked encoding");
+		return exchange_fail_malformed(exchange, "malformed chunked encoding");
 	if (state->body_bytes > HTTP_BODY_MAX)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the body is longer than %u bytes", HTTP_BODY_MAX);

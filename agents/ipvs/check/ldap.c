@@ -140,10 +140,10 @@ static enum exchange_progress ldap_on_response(struct exchange *exchange,
 	if (searching && (answer->tag == LDAP_SEARCH_ENTRY || answer->tag == LDAP_SEARCH_REFERENCE))
 		return EXCHANGE_IN_PROGRESS;
 	if (answer->tag != (searching ? LDAP_SEARCH_DONE : LDAP_BIND_RESPONSE))
-		return exchange_malformed(exchange, "unexpected LDAP response type");
+		return exchange_fail_malformed(exchange, "unexpected LDAP response type");
 	if (ldap_parse_element(answer->value, answer->length, &code) != PARSE_COMPLETE ||
 	    code.tag != LDAP_ENUMERATED || code.length != 1)
-		return exchange_malformed(exchange, "the LDAP response has no result code");
+		return exchange_fail_malformed(exchange, "the LDAP response has no result code");
 	if (code.value[0])
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the LDAP %s failed with result %d",
@@ -172,12 +172,12 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 		    id.tag != LDAP_INTEGER ||
 		    ldap_parse_element(message.value + id.total_length,
 				       message.length - id.total_length, &answer) != PARSE_COMPLETE)
-			return exchange_malformed(exchange, "the response is not LDAP");
+			return exchange_fail_malformed(exchange, "the response is not LDAP");
 		if (ldap_on_response(exchange, &answer) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		if (exchange->content_to_match.length > EXCHANGE_INPUT_BYTES_MAX)
-			return exchange_malformed(exchange,
-						  "the LDAP entry in the response is too large");
+			return exchange_fail_malformed(
+				exchange, "the LDAP entry in the response is too large");
 	}
 }
 

@@ -165,7 +165,7 @@ struct mysql_result {
 	size_t lag_column; /* index of the lag column; column_count + 1 if none */
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
-	long long lag_s;
+	long long highest_lag_s;
 	bool lag_is_null;
 	bool read_only; /* the first column of the first row is neither 0 nor OFF */
 };
@@ -223,7 +223,7 @@ static void mysql_parse_lag_column(struct mysql_result *result, const char *text
 	(void)snprintf(digits, sizeof(digits), "%.*s", (int)length, text ? text : "");
 	if (!text || num_parse(digits, 0, 1LL << 40, &lag))
 		result->lag_is_null = true;
-	result->lag_s = result->lag_is_null ? -1 : MAX(lag, result->lag_s);
+	result->highest_lag_s = result->lag_is_null ? -1 : MAX(lag, result->highest_lag_s);
 }
 
 /* Parses a row, and appends it to `rows` as a line of tab-separated columns. */
@@ -272,7 +272,7 @@ struct mysql_state {
 };
 
 /* Appends the fields that start both the TLS request and the login packet. */
-static void mysql_add_capabilities(const struct exchange *exchange, struct buf *payload)
+static void mysql_add_login_header(const struct exchange *exchange, struct buf *payload)
 {
 	const struct lb_check *check = exchange->check_target->check;
 	const uint32_t capabilities = CLIENT_LONG_PASSWORD | CLIENT_PROTOCOL_41 |
@@ -299,7 +299,7 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 		(void)mysql_add_auth_response(&auth, plugin, check->password,
 					      state->greeting.scramble);
 	}
-	mysql_add_capabilities(exchange, &payload);
+	mysql_add_login_header(exchange, &payload);
 	buf_add(&payload, check->login, strlen(check->login) + 1);
 	auth_length = (uint8_t)auth.length;
 	buf_add(&payload, &auth_length, 1);
@@ -318,7 +318,7 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (!mysql_parse_greeting(packet, &state->greeting))
-		return exchange_malformed(exchange, "the greeting is not from a MySQL server");
+		return exchange_fail_malformed(exchange, "the greeting is not from a MySQL server");
 	if (!exchange->check_target->check->login)
 		return exchange_succeed(exchange);
 	state->lag_s = -1;
@@ -329,7 +329,7 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 	if (!(state->greeting.capabilities & CLIENT_SSL))
 		return exchange_finish(exchange, OUTCOME_TLS_FAILED,
 				       "the server does not offer TLS");
-	mysql_add_capabilities(exchange, &payload);
+	mysql_add_login_header(exchange, &payload);
 	mysql_add_packet(&exchange->out, 1, &payload);
 	exchange->wants_tls = true;
 	exchange->stage = MYSQL_STAGE_TLS;
@@ -341,14 +341,14 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
-	state->result = (struct mysql_result){.lag_s = -1};
+	state->result = (struct mysql_result){.highest_lag_s = -1};
 	buf_clear(&exchange->content_to_match);
 	buf_addf(&payload, "%c%s", COM_QUERY, query);
 	mysql_add_packet(&exchange->out, 0, &payload);
 	exchange->stage = (int)stage;
 }
 
-static enum exchange_progress mysql_finish_check(struct exchange *exchange)
+static enum exchange_progress mysql_succeed_with_lag(struct exchange *exchange)
 {
 	const struct lb_check *check = exchange->check_target->check;
 	const struct mysql_state *state = exchange->private_state;
@@ -378,7 +378,7 @@ static enum exchange_progress mysql_next_query(struct exchange *exchange, enum m
 	else if (done < MYSQL_STAGE_CUSTOM_QUERY && check->request && *check->request)
 		mysql_send_query(exchange, MYSQL_STAGE_CUSTOM_QUERY, check->request);
 	else
-		return mysql_finish_check(exchange);
+		return mysql_succeed_with_lag(exchange);
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -402,7 +402,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	const char *plugin = mysql_read_nul_string(&reader);
 
 	if (!plugin || reader.bytes_left < MYSQL_SCRAMBLE_SIZE)
-		return exchange_malformed(exchange, "malformed authentication response");
+		return exchange_fail_malformed(exchange, "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
 	if (!mysql_add_auth_response(&auth, plugin, exchange->check_target->check->password,
 				     state->greeting.scramble))
@@ -427,7 +427,7 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (packet->length == 2 && !memcmp(packet->bytes, "\1\3", 2))
 		return EXCHANGE_IN_PROGRESS;
 	if (packet->length != 2 || memcmp(packet->bytes, "\1\4", 2) != 0)
-		return exchange_malformed(exchange, "malformed authentication response");
+		return exchange_fail_malformed(exchange, "malformed authentication response");
 	if (!check->tls)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the account's authentication method requires TLS");
@@ -450,10 +450,10 @@ static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 					       result->read_only ? "" : "not ");
 		break;
 	case MYSQL_STAGE_LAG:
-		if (result->row_count && result->lag_s < 0)
+		if (result->row_count && result->highest_lag_s < 0)
 			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE,
 					       "replication is not running");
-		state->lag_s = result->lag_s < 0 ? 0 : result->lag_s;
+		state->lag_s = result->highest_lag_s < 0 ? 0 : result->highest_lag_s;
 		if (check->max_lag_ms >= 0 && state->lag_s * 1000 > check->max_lag_ms)
 			return exchange_finish(exchange, OUTCOME_WRONG_RESPONSE, "lag %lld s",
 					       state->lag_s);
@@ -477,7 +477,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	int r;
 
 	if (!packet->length)
-		return exchange_malformed(exchange, "the response is not from a MySQL server");
+		return exchange_fail_malformed(exchange, "the response is not from a MySQL server");
 	if (packet->bytes[0] == 0xff)
 		return mysql_on_error(exchange, packet);
 	if (exchange->stage == MYSQL_STAGE_GREETING)
@@ -491,7 +491,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	else
 		r = mysql_parse_row(&state->result, packet, &exchange->content_to_match);
 	if (r < 0)
-		return exchange_malformed(exchange, "malformed query result");
+		return exchange_fail_malformed(exchange, "malformed query result");
 	return r == PARSE_COMPLETE ? mysql_evaluate_result(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
@@ -512,8 +512,8 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 		const struct mysql_packet packet = {header[3], header + MYSQL_HEADER_SIZE, length};
 
 		if (length > EXCHANGE_INPUT_BYTES_MAX)
-			return exchange_malformed(exchange,
-						  "the response is not from a MySQL server");
+			return exchange_fail_malformed(exchange,
+						       "the response is not from a MySQL server");
 		if (exchange->in.length - at - MYSQL_HEADER_SIZE < length)
 			break;
 		at += MYSQL_HEADER_SIZE + length;

@@ -115,7 +115,8 @@ static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 		return EXCHANGE_IN_PROGRESS;
 	}
 	if (answer != 'N')
-		return exchange_malformed(exchange, "the response is not from a PostgreSQL server");
+		return exchange_fail_malformed(exchange,
+					       "the response is not from a PostgreSQL server");
 	if (exchange->check_target->check->verify_tls)
 		return exchange_finish(exchange, OUTCOME_TLS_FAILED,
 				       "the server does not offer TLS");
@@ -190,7 +191,8 @@ static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, u
 	if (method == PGSQL_AUTH_SASL_CONTINUE) {
 		if (!state->nonce[0] ||
 		    pgsql_scram_response(&payload, state->nonce, password, bytes, length))
-			return exchange_malformed(exchange, "malformed authentication response");
+			return exchange_fail_malformed(exchange,
+						       "malformed authentication response");
 	} else if (method == PGSQL_AUTH_MD5 && length == PGSQL_SALT_SIZE) {
 		pgsql_add_md5_response(&payload, check->login, password, (const uint8_t *)bytes);
 		buf_add(&payload, "", 1);
@@ -257,7 +259,8 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 	switch (message->type) {
 	case 'R':
 		if (message->length < 4)
-			return exchange_malformed(exchange, "malformed authentication response");
+			return exchange_fail_malformed(exchange,
+						       "malformed authentication response");
 		return pgsql_on_auth_request(exchange, pgsql_read_u32(message->bytes),
 					     message->bytes + 4, message->length - 4);
 	case 'E':
@@ -317,8 +320,8 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 
 	while (!state->bytes_to_skip && (r = pgsql_parse_message(exchange, at, &message))) {
 		if (r < 0)
-			return exchange_malformed(exchange,
-						  "the response is not from a PostgreSQL server");
+			return exchange_fail_malformed(
+				exchange, "the response is not from a PostgreSQL server");
 		if (pgsql_on_message(exchange, &message) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		at += PGSQL_HEADER_SIZE + message.length;

@@ -53,7 +53,7 @@ static enum exchange_progress sip_on_status_line(struct exchange *exchange, cons
 	const bool ok = length >= prefix + 3 && !memcmp(line + prefix, "200", 3);
 
 	if (length < prefix || memcmp(line, version, prefix) != 0)
-		return exchange_malformed(exchange, "the response is not SIP");
+		return exchange_fail_malformed(exchange, "the response is not SIP");
 	if (length > prefix && line[prefix] == '1')
 		return EXCHANGE_IN_PROGRESS;
 	return exchange_finish(exchange, ok ? OUTCOME_OK : OUTCOME_BAD_STATUS, "%.*s",

@@ -32,7 +32,7 @@
 
 /* Server states and the desired table --------------------------------------------------------- */
 
-bool director_lacks_quorum(const struct director *d)
+bool director_lacks_required_quorum(const struct director *d)
 {
 	return d->membership.quorum_state == QUORUM_STATE_LOST &&
 	       !(d->active_generation && d->active_generation->lb_config.ignores_cluster_quorum);
@@ -52,8 +52,8 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 
 	state->departed_node = NULL;
 	if (!g->lb_config.ignores_node_loss && !server->is_fallback)
-		state->departed_node =
-			membership_departed_node(&d->membership, &g->lb_config, &real->address);
+		state->departed_node = membership_node_name_if_departed(
+			&d->membership, &g->lb_config, &real->address);
 	changes = server_state_update(server, g->check_results, override, now, state);
 	if ((changes & SERVER_STATE_CHANGED) && (!first || !state->alive))
 		events_report_server_state(&d->notifier, g, server, state);
@@ -80,17 +80,17 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 
 	if (!before)
 		return fault_set_errno(fault, -ENOMEM, "cannot compute the IPVS table");
-	(void)generation_read_check_results(g);
+	(void)generation_read_all_results(g);
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		director_update_server_state(d, i, now);
 	memcpy(before, g->service_has_quorum, services * sizeof(*before));
 	r = wanted_table_build(&g->lb_config, g->server_availability, g->service_has_quorum, &want);
 	if (!r)
-		r = standby_route_only_to_local(&d->local_host, &g->lb_config, &want);
+		r = standby_use_only_local_servers(&d->local_host, &g->lb_config, &want);
 	if (r)
 		return fault_set_errno(fault, r, "cannot compute the IPVS table");
 	events_report_service_quorum(&d->notifier, g, before);
-	if (director_lacks_quorum(d))
+	if (director_lacks_required_quorum(d))
 		ipvs_table_release(&want);
 	return table_apply(&d->table, &want, ret_changes ? ret_changes : &changes, fault);
 }
@@ -100,7 +100,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
  * that server's entry is affected, or if the kernel's table may differ from the last applied one;
  * the caller must then call director_apply_table().
  */
-static bool director_apply_server_change(struct director *d, size_t id)
+static bool try_apply_one_server_change(struct director *d, size_t id)
 {
 	const struct config_generation *g = d->active_generation;
 	const struct planned_server *server = &g->plan.servers[id];
@@ -110,7 +110,7 @@ static bool director_apply_server_change(struct director *d, size_t id)
 
 	if (!d->table.kernel_matches_desired || server->is_fallback ||
 	    !g->service_has_quorum[service - g->lb_config.services] ||
-	    standby_is_real_server(&d->local_host, service))
+	    standby_is_non_nat_server(&d->local_host, service))
 		return false;
 	director_update_server_state(d, id, clock_ns(CLOCK_MONOTONIC));
 	if (!service_has_quorum(service, g->server_availability, true))
@@ -142,7 +142,7 @@ int director_repair_table(struct director *d, struct fault *fault, size_t *ret_c
 static void director_drain_and_rebalance(struct director *d)
 {
 	const bool rebalance = d->tick_count % (BYTRAFFIC_STEP_INTERVAL_MS / 1000) == 0 &&
-			       traffic_balancing_enabled(d->active_generation);
+			       any_service_balances_by_traffic(d->active_generation);
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
 
@@ -159,7 +159,7 @@ static void director_drain_and_rebalance(struct director *d)
 }
 
 /* Resolves a file name in maintenancedir. "web1" also matches the server "web1.example.org". */
-static bool resolve_maintenance_file_name(const char *name, struct inet *ret_address, void *data)
+static bool resolve_server_name(const char *name, struct inet *ret_address, void *data)
 {
 	struct director *d = data;
 
@@ -176,7 +176,7 @@ static bool director_read_maintenancedir(struct director *d)
 
 	d->maintenancedir_overrides = OVERRIDES_INIT;
 	if (directory)
-		(void)maintenancedir_read(directory, resolve_maintenance_file_name, d,
+		(void)maintenancedir_read(directory, resolve_server_name, d,
 					  &d->maintenancedir_overrides);
 	return !overrides_same(&before, &d->maintenancedir_overrides);
 }
@@ -184,11 +184,11 @@ static bool director_read_maintenancedir(struct director *d)
 /* Generations: start, reload, names, the cluster ----------------------------------------------- */
 
 /* Reports the end of a start or reload. `fault` is NULL if it succeeded. A failed start is fatal. */
-static void director_report_config_load(struct director *d, const struct fault *fault)
+static void report_start_or_reload_result(struct director *d, const struct fault *fault)
 {
 	if (d->reload_request)
-		control_answer(TAKE_PTR(d->reload_request), fault ? -EINVAL : 0,
-			       fault ? fault->reason : "");
+		control_send_answer(TAKE_PTR(d->reload_request), fault ? -EINVAL : 0,
+				    fault ? fault->reason : "");
 	if (d->start_succeeded)
 		return;
 	if (!report_startup_status(fault) && fault)
@@ -204,27 +204,27 @@ static void director_on_config_error(struct director *d, const struct fault *fau
 	if (d->start_succeeded)
 		log_line(&d->log, LOG_ERR, "reload failed, keeping the previous configuration: %s",
 			 fault->reason);
-	director_report_config_load(d, fault);
+	report_start_or_reload_result(d, fault);
 }
 
 /*
  * Stops sending connection sync messages when cluster quorum is lost, because another node is then
  * active, and resumes when quorum returns.
  */
-static void director_pause_or_resume_sync(struct director *d)
+static void pause_or_resume_conn_sync(struct director *d)
 {
 	struct call *call = &d->agent_call;
 	const struct ipvs_config *config = call->config_at_start ? call->config_at_start :
 								   call->config;
-	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
+	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (d->conn_sync_paused == director_lacks_quorum(d))
+	if (d->conn_sync_paused == director_lacks_required_quorum(d))
 		return;
 	d->conn_sync_paused = !d->conn_sync_paused;
 	call->deadline = deadline_in(DIRECTOR_KERNEL_TIMEOUT_MS);
 	if (ipvs_open(&ipvs, &call->deadline, &fault) ||
-	    sync_daemon_start_or_pause(call, &ipvs, config, d->conn_sync_paused, &fault))
+	    sync_daemon_start_or_stop(call, &ipvs, config, d->conn_sync_paused, &fault))
 		log_line(&d->log, LOG_ERR, "%s", fault.reason);
 }
 
@@ -258,7 +258,7 @@ static void director_activate_next_config(struct director *d)
 	size_t changes = 0;
 	int r = 0;
 
-	loop_timer_clear(&d->initial_checks_timer);
+	loop_timer_clear(&d->next_config_timer);
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
@@ -278,66 +278,66 @@ static void director_activate_next_config(struct director *d)
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
 	d->notifier.skip_notifications = false;
-	director_pause_or_resume_sync(d);
+	pause_or_resume_conn_sync(d);
 	if (!r)
 		log_line(
 			&d->log, LOG_INFO,
 			"loaded %zu virtual services with %zu real servers; made %zu changes to the IPVS table",
 			g->lb_config.service_count, g->plan.server_count, changes);
-	director_report_config_load(d, r ? &fault : NULL);
+	report_start_or_reload_result(d, r ? &fault : NULL);
 	if (!r && g->lb_config.after_reload_command && reloaded)
 		notify_program_start(&d->notifier, g->lb_config.after_reload_command, NULL);
 }
 
-static void director_on_result_change(void *data)
+static void on_check_result_change(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 	size_t server;
 
-	if (d->next_generation && generation_read_check_results(d->next_generation))
+	if (d->next_generation && generation_read_all_results(d->next_generation))
 		director_activate_next_config(d);
 	else if (d->active_generation &&
-		 !(generation_read_changed_results(d->active_generation, &server) &&
-		   director_apply_server_change(d, server)))
+		 !(generation_poll_single_server_change(d->active_generation, &server) &&
+		   try_apply_one_server_change(d, server)))
 		(void)director_apply_table(d, &fault, NULL);
 }
 
 /*
- * Builds d->next_generation from d->pending_config. If `wait` is set and some server names are still
+ * Builds d->next_generation from d->config_awaiting_dns. If `wait` is set and some server names are still
  * being resolved, only sets a timer to try again.
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {
-	const struct generation_context context = {d->loop, &d->log, director_on_result_change, d};
+	const struct generation_context context = {d->loop, &d->log, on_check_result_change, d};
 	struct config_generation *next = NULL;
 	long long timeout;
 	int r;
 
-	if (!resolver_fill_addresses(&d->resolver, &d->pending_config) && wait) {
-		loop_timer_set(&d->initial_checks_timer, RESOLVER_START_TIMEOUT_MS);
+	if (!resolver_fill_addresses(&d->resolver, &d->config_awaiting_dns) && wait) {
+		loop_timer_set(&d->next_config_timer, RESOLVER_START_TIMEOUT_MS);
 		return 0;
 	}
-	d->has_pending_config = false;
-	r = generation_new(&context, &d->pending_config, d->active_generation, &next, fault);
-	lb_config_release(&d->pending_config);
+	d->has_config_awaiting_dns = false;
+	r = generation_new(&context, &d->config_awaiting_dns, d->active_generation, &next, fault);
+	lb_config_release(&d->config_awaiting_dns);
 	if (r)
 		return r;
 	generation_free(&d->next_generation);
 	d->next_generation = next;
 	timeout = generation_initial_checks_timeout_ms(next) + INITIAL_CHECKS_MARGIN_MS;
-	loop_timer_set(&d->initial_checks_timer, generation_read_check_results(next) ? 0 : timeout);
+	loop_timer_set(&d->next_config_timer, generation_read_all_results(next) ? 0 : timeout);
 	return 0;
 }
 
-static void director_on_initial_checks_timeout(void *data)
+static void on_next_config_timeout(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 
 	if (d->next_generation)
 		director_activate_next_config(d);
-	else if (d->has_pending_config && director_prepare_next_config(d, false, &fault))
+	else if (d->has_config_awaiting_dns && director_prepare_next_config(d, false, &fault))
 		director_on_config_error(d, &fault);
 }
 
@@ -366,22 +366,22 @@ int director_reload(struct director *d, struct fault *fault)
 	const struct ipvs_config *config = d->agent_call.config;
 	int r;
 
-	if (d->params_from_run_record) {
+	if (d->must_reread_params) {
 		call_load_record(&d->agent_call);
 		if (d->agent_call.config_at_start)
 			config = d->agent_call.config_at_start;
 	}
-	d->params_from_run_record = true;
+	d->must_reread_params = true;
 	r = lb_config_from_params(config, &pending_config, fault);
 	if (r) {
 		lb_config_release(&pending_config);
 		return r;
 	}
 	if (!d->config_stat_hash) /* record the files' initial state, for autoreload */
-		d->config_stat_hash = director_hash_file_stats(pending_config.files_read);
-	lb_config_release(&d->pending_config);
-	d->pending_config = pending_config;
-	d->has_pending_config = true;
+		d->config_stat_hash = director_hash_file_stats(pending_config.autoreload_paths);
+	lb_config_release(&d->config_awaiting_dns);
+	d->config_awaiting_dns = pending_config;
+	d->has_config_awaiting_dns = true;
 	return director_prepare_next_config(d, true, fault);
 }
 
@@ -392,9 +392,9 @@ static void director_autoreload(struct director *d)
 	const uint64_t before = d->config_stat_hash;
 	struct fault fault = FAULT_INIT;
 
-	if (!lb_config->autoreload || d->next_generation || d->has_pending_config)
+	if (!lb_config->autoreload || d->next_generation || d->has_config_awaiting_dns)
 		return;
-	d->config_stat_hash = director_hash_file_stats(lb_config->files_read);
+	d->config_stat_hash = director_hash_file_stats(lb_config->autoreload_paths);
 	if (d->config_stat_hash == before)
 		return;
 	log_line(&d->log, LOG_INFO, "the configuration file has changed; reloading");
@@ -411,14 +411,15 @@ static bool any_server_in_slow_start(const struct config_generation *generation)
 	return false;
 }
 
-void director_send_health_report(struct director *d, struct buf *report)
+void director_broadcast_health_report(struct director *d, struct buf *report)
 {
 	size_t others;
 
 	(void)membership_get_health_reports(&d->membership, &others);
 	if (others)
 		health_report_build(d->active_generation, !d->local_host.is_standby,
-				    &d->vip_interface_report, clock_ns(CLOCK_MONOTONIC), report);
+				    &d->vip_to_interface_entries, clock_ns(CLOCK_MONOTONIC),
+				    report);
 	membership_send_health_report(&d->membership, report);
 }
 
@@ -440,7 +441,7 @@ static void director_on_tick(void *data)
 	if (director_read_maintenancedir(d) || !d->table.kernel_matches_desired ||
 	    any_server_in_slow_start(d->active_generation))
 		(void)director_apply_table(d, &fault, NULL);
-	director_send_health_report(d, &report);
+	director_broadcast_health_report(d, &report);
 }
 
 /*
@@ -452,7 +453,7 @@ static void director_on_name_resolved(void *data)
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 
-	if (d->has_pending_config) {
+	if (d->has_config_awaiting_dns) {
 		if (director_prepare_next_config(d, true, &fault))
 			director_on_config_error(d, &fault);
 	} else if (director_reload(d, &fault)) {
@@ -467,7 +468,7 @@ static void director_on_cluster_changed(void *data)
 
 	if (d->active_generation)
 		(void)director_apply_table(d, &fault, NULL);
-	director_pause_or_resume_sync(d);
+	pause_or_resume_conn_sync(d);
 }
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
@@ -526,7 +527,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "cannot start quorate-ipvsd: the path %s is too long", base);
 	r = daemon_ctl_lock_at_startup(&d->daemon_ctl, &d->lock_fd, fault);
-	d->params_from_run_record = d->lock_fd < 0;
+	d->must_reread_params = d->lock_fd < 0;
 	if (!r)
 		r = loop_new(&d->loop, fault);
 	if (r)
@@ -536,7 +537,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		(struct resolver){d->loop, &d->log, director_on_name_resolved, .callback_data = d};
 	d->membership = (struct membership){d->loop, &d->log, director_on_cluster_changed,
 					    .callback_data = d};
-	loop_timer_init(&d->initial_checks_timer, d->loop, director_on_initial_checks_timeout, d);
+	loop_timer_init(&d->next_config_timer, d->loop, on_next_config_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
 	r = membership_open(&d->membership, d->agent_call.instance, fault);
 	if (!r)
@@ -553,33 +554,33 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 static void director_release(struct director *d)
 {
 	control_server_close(&d->control_server);
-	loop_timer_clear(&d->initial_checks_timer);
+	loop_timer_clear(&d->next_config_timer);
 	loop_timer_clear(&d->tick_timer);
 	generation_free(&d->active_generation);
 	generation_free(&d->next_generation);
-	lb_config_release(&d->pending_config);
-	service_probe_release(&d->service_probe);
+	lb_config_release(&d->config_awaiting_dns);
+	service_probe_release(&d->virtual_service_probe);
 	resolver_release(&d->resolver);
 	membership_close(&d->membership);
 	overrides_release(&d->overrides);
 	overrides_release(&d->maintenancedir_overrides);
 	table_manager_close(&d->table);
 	addr_list_release(&d->local_host.addresses);
-	buf_release(&d->vip_interface_report);
+	buf_release(&d->vip_to_interface_entries);
 	loop_free(&d->loop);
 	call_release(&d->agent_call);
 }
 
 int director_run(const char *base, request_handler *handler)
 {
-	struct director d = {.on_control_request = handler, .table.ipvs_socket = IPVS_INIT};
+	struct director d = {.on_control_request = handler, .table.ipvs_socket = IPVS_SOCKET_INIT};
 	struct fault fault = FAULT_INIT;
 
 	log_init(&d.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));
 	if (director_start(&d, base, &fault)) {
 		if (!fault.kind)
 			(void)fault_set(&fault, FAULT_GENERIC, 0, "cannot start quorate-ipvsd");
-		director_report_config_load(&d, &fault);
+		report_start_or_reload_result(&d, &fault);
 	} else {
 		loop_run(d.loop);
 	}

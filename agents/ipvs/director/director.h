@@ -39,17 +39,18 @@ struct director {
 	struct control_server *control_server;
 	request_handler *on_control_request;
 	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
-	bool params_from_run_record; /* reload-agent updates that record */
+	bool must_reread_params; /* reload-agent updates that record */
 	bool start_succeeded, start_failed;
 
-	/* A configuration moves from `pending_config` through `next_generation` to `active_generation`. */
-	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
-	bool has_pending_config;
+	/* A configuration moves from `config_awaiting_dns` through `next_generation` to `active_generation`. */
+	struct lb_config
+		config_awaiting_dns; /* if `has_config_awaiting_dns`: waits for name resolution */
+	bool has_config_awaiting_dns;
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
 	struct config_generation *active_generation; /* in effect; NULL during the start */
 	struct control_request *reload_request; /* answered when `next_generation` takes effect */
 	uint64_t config_stat_hash;		/* for autoreload */
-	struct loop_timer initial_checks_timer, tick_timer;
+	struct loop_timer next_config_timer, tick_timer;
 	unsigned int tick_count;
 
 	struct resolver resolver;
@@ -59,16 +60,16 @@ struct director {
 	struct server_overrides maintenancedir_overrides;
 	struct table_manager table;
 	struct local_host local_host;
-	struct service_probe service_probe;
-	struct buf vip_interface_report; /* entries for health_report_build() */
-	bool conn_sync_paused;		 /* because cluster quorum is lost */
-	bool was_preferred_director;	 /* the last answer to the request "preferred" */
+	struct service_probe virtual_service_probe;
+	struct buf vip_to_interface_entries; /* entries for health_report_build() */
+	bool conn_sync_paused;		     /* because cluster quorum is lost */
+	bool was_preferred_for_promotion;    /* the last answer to the request "preferred" */
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */
 int director_run(const char *base, request_handler *handler);
 
-bool director_lacks_quorum(const struct director *d);
+bool director_lacks_required_quorum(const struct director *d);
 
 /* Reevaluates all servers, reports changes, and updates the kernel's table. */
 int director_apply_table(struct director *d, struct fault *fault, size_t *ret_changes);
@@ -83,7 +84,7 @@ int director_repair_table(struct director *d, struct fault *fault, size_t *ret_c
 int director_reload(struct director *d, struct fault *fault);
 
 /* Builds this director's report and sends it to the others. Leaves it empty if there are none. */
-void director_send_health_report(struct director *d, struct buf *report);
+void director_broadcast_health_report(struct director *d, struct buf *report);
 
 /*
  * Answers a control socket request, immediately or later (daemon/server.h). The replies are:

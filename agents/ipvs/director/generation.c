@@ -33,9 +33,9 @@ static void generation_unwatch_prober(struct config_generation *g)
 }
 
 /* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
-static void generation_restart_prober(struct config_generation *g, const char *cause)
+static void schedule_prober_restart(struct config_generation *g, const char *cause)
 {
-	(void)generation_read_check_results(g);
+	(void)generation_read_all_results(g);
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
 	log_line(g->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged", cause);
@@ -44,7 +44,7 @@ static void generation_restart_prober(struct config_generation *g, const char *c
 
 static void on_prober_exit(int fd, short events, void *data)
 {
-	generation_restart_prober(data, "the health check process exited");
+	schedule_prober_restart(data, "the health check process exited");
 }
 
 static void generation_watch_prober(struct config_generation *g)
@@ -59,7 +59,7 @@ static void generation_start_prober(void *data)
 	struct fault fault = FAULT_INIT;
 
 	if (prober_start(&g->plan, g->check_results, &g->prober, &fault)) {
-		generation_restart_prober(g, fault.reason);
+		schedule_prober_restart(g, fault.reason);
 		return;
 	}
 	memset(g->seen_change_counts, 0, g->plan.check_count * sizeof(*g->seen_change_counts));
@@ -69,7 +69,7 @@ static void generation_start_prober(void *data)
 void generation_restart_hung_prober(struct config_generation *g)
 {
 	if (g->prober.results && prober_heartbeat_age_ms(&g->prober) > PROBER_HANG_TIMEOUT_MS)
-		generation_restart_prober(g, "the health check process hangs");
+		schedule_prober_restart(g, "the health check process hangs");
 }
 
 static uint64_t generation_server_hash(const struct planned_server *server)
@@ -154,8 +154,8 @@ static int generation_allocate_arrays(struct config_generation *g)
  * Returns whether the previous generation's prober can be kept because it runs exactly the same
  * checks. It cannot if a check uses TLS, because a reload must reread the certificates.
  */
-static bool generation_same_checks(const struct config_generation *g,
-				   const struct config_generation *before)
+static bool can_inherit_prober(const struct config_generation *g,
+			       const struct config_generation *before)
 {
 	const struct probe_plan *old = &before->plan, *plan = &g->plan;
 
@@ -196,7 +196,7 @@ void generation_replace(struct config_generation **current, struct config_genera
 	} else if (next->inherits_prober) {
 		loop_timer_set(&next->prober_restart_timer, 0);
 	}
-	(void)generation_read_check_results(next);
+	(void)generation_read_all_results(next);
 	generation_free(current);
 	*current = next;
 }
@@ -224,7 +224,7 @@ int generation_new(const struct generation_context *context, struct lb_config *l
 		return fault_no_memory(fault);
 	if (before)
 		generation_inherit_state(g, before);
-	g->inherits_prober = before && generation_same_checks(g, before);
+	g->inherits_prober = before && can_inherit_prober(g, before);
 	if (!g->inherits_prober) {
 		r = prober_start(&g->plan, g->check_results, &g->prober, fault);
 		if (r)
@@ -268,7 +268,7 @@ static void generation_read_check_result(struct config_generation *g, size_t che
 		g->seen_change_counts[check] = changes;
 }
 
-bool generation_read_check_results(struct config_generation *g)
+bool generation_read_all_results(struct config_generation *g)
 {
 	bool known = true;
 
@@ -280,7 +280,7 @@ bool generation_read_check_results(struct config_generation *g)
 	return known;
 }
 
-bool generation_read_changed_results(struct config_generation *g, size_t *ret_server)
+bool generation_poll_single_server_change(struct config_generation *g, size_t *ret_server)
 {
 	const struct probe_plan *plan = &g->plan;
 	size_t servers = 0;
@@ -313,7 +313,7 @@ long long generation_initial_checks_timeout_ms(const struct config_generation *g
 		longest = MAX(longest, time);
 	}
 	longest += first_probe_delay_ms((unsigned int)g->plan.check_count);
-	return MIN(longest, INITIAL_CHECKS_TIMEOUT_MS);
+	return MIN(longest, INITIAL_CHECKS_WAIT_MAX_MS);
 }
 
 bool generation_has_server(const struct config_generation *g, const struct inet *address,

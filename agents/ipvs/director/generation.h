@@ -60,17 +60,17 @@ void generation_free(struct config_generation **generation);
 void generation_replace(struct config_generation **current, struct config_generation *next);
 
 /* Reads all check results. Returns whether every check has a result. */
-bool generation_read_check_results(struct config_generation *generation);
+bool generation_read_all_results(struct config_generation *generation);
 
 /*
  * Reads the changed check results. Returns true if they affect exactly one server, whose id is then
  * in *ret_server.
  */
-bool generation_read_changed_results(struct config_generation *generation, size_t *ret_server);
+bool generation_poll_single_server_change(struct config_generation *generation, size_t *ret_server);
 
 /*
  * Returns how long to wait for the first round of checks, in milliseconds. That is at most
- * INITIAL_CHECKS_TIMEOUT_MS, so that a real server that hangs cannot make a start time out.
+ * INITIAL_CHECKS_WAIT_MAX_MS, so that a real server that hangs cannot make a start time out.
  */
 long long generation_initial_checks_timeout_ms(const struct config_generation *generation);
 
@@ -85,4 +85,4 @@ bool generation_find_server_by_name(const struct config_generation *generation, 
 /* Restarts the health check process if it hangs. Call this about once a second. */
 void generation_restart_hung_prober(struct config_generation *generation);
 
-#define INITIAL_CHECKS_TIMEOUT_MS 30000
+#define INITIAL_CHECKS_WAIT_MAX_MS 30000

@@ -59,8 +59,8 @@ bool local_host_refresh(struct local_host *host, const struct lb_config *lb_conf
  * Returns whether the service's n-th server is this node, reached by direct routing or a tunnel. A
  * fallback on a loopback address does not count, because no other director can forward to it.
  */
-static bool is_local_server(const struct local_host *host, const struct lb_service *service,
-			    size_t n)
+static bool is_local_non_nat_server(const struct local_host *host, const struct lb_service *service,
+				    size_t n)
 {
 	const struct lb_server *server = service_server_at(service, n);
 
@@ -69,26 +69,27 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 	       addr_list_find_next(&host->addresses, &server->ipvs.address, 0, NULL);
 }
 
-bool standby_is_real_server(const struct local_host *host, const struct lb_service *service)
+bool standby_is_non_nat_server(const struct local_host *host, const struct lb_service *service)
 {
 	for (size_t n = 0;
 	     host->is_standby && host->addresses.count && service_server_at(service, n); n++)
-		if (is_local_server(host, service, n))
+		if (is_local_non_nat_server(host, service, n))
 			return true;
 	return false;
 }
 
-bool standby_is_any_real_server(const struct local_host *host, const struct lb_config *lb_config)
+bool standby_is_any_non_nat_server(const struct local_host *host, const struct lb_config *lb_config)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (standby_is_real_server(host, &lb_config->services[i]))
+		if (standby_is_non_nat_server(host, &lb_config->services[i]))
 			return true;
 	return false;
 }
 
 /* The active director has chosen this node, so its health and connection limits are ignored. */
-static int service_route_only_to_local(const struct local_host *host,
-				       const struct lb_service *service, struct ipvs_table *table)
+static int service_use_only_local_servers(const struct local_host *host,
+					  const struct lb_service *service,
+					  struct ipvs_table *table)
 {
 	struct ipvs_service *entry = ipvs_table_find(table, &service->ipvs.key);
 	const struct lb_server *server;
@@ -100,7 +101,7 @@ static int service_route_only_to_local(const struct local_host *host,
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		struct ipvs_server *local;
 
-		if (!is_local_server(host, service, n))
+		if (!is_local_non_nat_server(host, service, n))
 			continue;
 		local = ipvs_service_find_server(entry, &server->ipvs.address, server->ipvs.port) ?:
 				ipvs_service_add_server(entry, &server->ipvs);
@@ -114,12 +115,12 @@ static int service_route_only_to_local(const struct local_host *host,
 	return 0;
 }
 
-int standby_route_only_to_local(const struct local_host *host, const struct lb_config *lb_config,
-				struct ipvs_table *table)
+int standby_use_only_local_servers(const struct local_host *host, const struct lb_config *lb_config,
+				   struct ipvs_table *table)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (standby_is_real_server(host, &lb_config->services[i]) &&
-		    service_route_only_to_local(host, &lb_config->services[i], table))
+		if (standby_is_non_nat_server(host, &lb_config->services[i]) &&
+		    service_use_only_local_servers(host, &lb_config->services[i], table))
 			return -ENOMEM;
 	return 0;
 }
@@ -128,5 +129,5 @@ bool must_remove_failed_servers(const struct local_host *host, const struct lb_c
 				const struct lb_service *service)
 {
 	return (service->ipvs.flags & IP_VS_SVC_F_PERSISTENT) && !host->expire_quiescent_template &&
-	       !lb_config->expire_quiescent_template_is_set;
+	       !lb_config->expire_quiescent_template_given;
 }

@@ -25,12 +25,13 @@ struct local_host {
 bool local_host_refresh(struct local_host *host, const struct lb_config *lb_config, bool standby);
 
 /* These count only servers that are reached by direct routing or a tunnel. */
-bool standby_is_real_server(const struct local_host *host, const struct lb_service *service);
-bool standby_is_any_real_server(const struct local_host *host, const struct lb_config *lb_config);
+bool standby_is_non_nat_server(const struct local_host *host, const struct lb_service *service);
+bool standby_is_any_non_nat_server(const struct local_host *host,
+				   const struct lb_config *lb_config);
 
-/* Applies to each service for which standby_is_real_server() is true. Returns 0 or -ENOMEM. */
-int standby_route_only_to_local(const struct local_host *host, const struct lb_config *lb_config,
-				struct ipvs_table *table);
+/* Applies to each service for which standby_is_non_nat_server() is true. Returns 0 or -ENOMEM. */
+int standby_use_only_local_servers(const struct local_host *host, const struct lb_config *lb_config,
+				   struct ipvs_table *table);
 
 /*
  * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps

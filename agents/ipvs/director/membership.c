@@ -30,7 +30,7 @@ struct node_list_job {
 
 /* The nodes and their addresses ------------------------------------------------------------ */
 
-static int cluster_node_add_address(struct cluster_node *node, const char *text)
+static int node_resolve_and_add_addresses(struct cluster_node *node, const char *text)
 {
 	const int r = *text ? host_name_resolve(text, AF_UNSPEC, &node->addresses) : 0;
 
@@ -65,15 +65,15 @@ static int cluster_nodes_read(struct cluster_nodes *cluster, struct fault *fault
 			(void)snprintf(to->name, sizeof(to->name), "%s", from->name);
 		else
 			(void)snprintf(to->name, sizeof(to->name), "node %u", from->id);
-		r = cluster_node_add_address(to, from->address);
+		r = node_resolve_and_add_addresses(to, from->address);
 		for (size_t n = 0; !r && n < NODE_EXTRA_LINKS_MAX; n++)
-			r = cluster_node_add_address(to, from->extra_addresses[n]);
+			r = node_resolve_and_add_addresses(to, from->extra_addresses[n]);
 	}
 	return r ? fault_no_memory(fault) : 0;
 }
 
-static const struct cluster_node *cluster_nodes_find_by_name(const struct cluster_nodes *cluster,
-							     const char *name)
+static const struct cluster_node *find_node_by_name_or_id(const struct cluster_nodes *cluster,
+							  const char *name)
 {
 	long long id;
 
@@ -94,8 +94,8 @@ const struct cluster_node *node_find_by_address(const struct cluster_nodes *clus
 {
 	for (size_t i = 0; i < lb_config->node_mapping_count; i++)
 		if (inet_same_address(&lb_config->node_mappings[i].server_address, address))
-			return cluster_nodes_find_by_name(cluster,
-							  lb_config->node_mappings[i].node_name);
+			return find_node_by_name_or_id(cluster,
+						       lb_config->node_mappings[i].node_name_or_id);
 	for (size_t i = 0; i < cluster->count; i++)
 		if (inet_list_find(&cluster->nodes[i].addresses, address))
 			return &cluster->nodes[i];
@@ -153,8 +153,9 @@ static void membership_read_nodes(void *data)
 	}
 }
 
-const char *membership_departed_node(const struct membership *m, const struct lb_config *lb_config,
-				     const struct inet *address)
+const char *membership_node_name_if_departed(const struct membership *m,
+					     const struct lb_config *lb_config,
+					     const struct inet *address)
 {
 	const struct quorum_status *view = quorum_status(m->quorum_client);
 	const struct cluster_node *node =
@@ -171,7 +172,7 @@ const char *membership_departed_node(const struct membership *m, const struct lb
 
 /* Quorum ------------------------------------------------------------------------------------ */
 
-enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_facts *view)
+enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_inputs *view)
 {
 	if (!view->corosync_connected)
 		return before == QUORUM_STATE_STANDALONE ? QUORUM_STATE_STANDALONE :
@@ -189,16 +190,16 @@ static void membership_update_quorum(struct membership *m)
 	const unsigned int harmless = QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED |
 				      QUORUM_MEMBERS_LEFT;
 	const struct quorum_status *view = quorum_status(m->quorum_client);
-	const struct quorum_facts now = {view->connected, view->quorate,
-					 quorum_is_confirmed(m->quorum_client),
-					 quorum_grace_is_expired(m->quorum_client)};
+	const struct quorum_inputs now = {view->connected, view->quorate,
+					  quorum_is_confirmed(m->quorum_client),
+					  quorum_grace_is_expired(m->quorum_client)};
 	const enum quorum_state before = m->quorum_state;
 
 	m->quorum_state = quorum_state_next(before, &now);
 	if (m->quorum_state == before)
 		return;
 	if (m->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(m->seen_quorum_events & ~harmless, m->quorum_loss_reason);
+		(void)quorum_events_text(m->quorum_event_mask & ~harmless, m->quorum_loss_reason);
 		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 m->quorum_loss_reason);
 	}
@@ -213,8 +214,8 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	struct membership *m = data;
 
 	if (events & QUORUM_CONFIRMED)
-		m->seen_quorum_events = 0;
-	m->seen_quorum_events |= events;
+		m->quorum_event_mask = 0;
+	m->quorum_event_mask |= events;
 	membership_update_quorum(m);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(m);
@@ -302,20 +303,20 @@ int membership_open(struct membership *m, const char *instance, struct fault *fa
 
 	m->sent_health_report = BUF_INIT;
 	loop_timer_init(&m->node_list_retry_timer, m->loop, membership_read_nodes, m);
-	loop_timer_init(&m->connect_timer, m->loop, membership_on_corosync_timeout, m);
+	loop_timer_init(&m->corosync_timeout_timer, m->loop, membership_on_corosync_timeout, m);
 	cpg_group_name("ipvs", instance, group);
 	r = peers_open(m->loop, group, &peers_ops, m, &m->peers, fault);
 	if (!r)
 		r = quorum_open(m->loop, m->peers, &quorum_ops, m, &m->quorum_client, fault);
 	if (!r)
-		loop_timer_set(&m->connect_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
+		loop_timer_set(&m->corosync_timeout_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
 	return r;
 }
 
 void membership_close(struct membership *m)
 {
 	loop_timer_clear(&m->node_list_retry_timer);
-	loop_timer_clear(&m->connect_timer);
+	loop_timer_clear(&m->corosync_timeout_timer);
 	blocking_job_abandon(&m->node_list_job);
 	quorum_close(&m->quorum_client);
 	peers_close(&m->peers);

@@ -41,13 +41,13 @@ enum quorum_state {
 };
 
 /* What corosync reports (cluster/quorum.h). */
-struct quorum_facts {
+struct quorum_inputs {
 	bool corosync_connected, quorate;
 	bool quorum_confirmed;	   /* quorate, and message delivery works */
 	bool confirmation_expired; /* delivery has been unconfirmed for too long */
 };
 
-enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_facts *view);
+enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_inputs *view);
 
 struct cluster_node {
 	uint32_t id;
@@ -82,8 +82,8 @@ struct membership {
 	struct quorum *quorum_client;
 	struct cluster_nodes cluster_nodes;
 	struct blocking_job *node_list_job;
-	struct loop_timer node_list_retry_timer, connect_timer;
-	unsigned int seen_quorum_events;
+	struct loop_timer node_list_retry_timer, corosync_timeout_timer;
+	unsigned int quorum_event_mask;
 	struct buf sent_health_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[COROSYNC_NODES_MAX];
 	struct buf remote_health_reports[COROSYNC_NODES_MAX]; /* indexed like `remote_directors` */
@@ -99,8 +99,9 @@ void membership_close(struct membership *membership);
  * Returns NULL if the node is a member, if the address belongs to no node, or if this node lacks
  * quorum.
  */
-const char *membership_departed_node(const struct membership *membership,
-				     const struct lb_config *lb_config, const struct inet *address);
+const char *membership_node_name_if_departed(const struct membership *membership,
+					     const struct lb_config *lb_config,
+					     const struct inet *address);
 
 /*
  * Sends this director's report to the others, unless they already have it. Call it periodically:

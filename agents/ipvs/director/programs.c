@@ -21,7 +21,7 @@ struct external_check {
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
-	unsigned int check_index;
+	unsigned int stagger_index;
 	struct loop_timer next_run_timer;
 	struct child *child; /* the running program, or NULL; only one runs at a time */
 };
@@ -99,7 +99,7 @@ static void external_check_stagger_next_run(struct external_check *program, long
 	const struct lb_check *check = program->target->check;
 
 	program->state.probe_started_at =
-		now + check_state_stagger_delay_ns(check, program->check_index) -
+		now + check_state_stagger_delay_ns(check, program->stagger_index) -
 		check->interval_ms * NS_PER_MS;
 }
 
@@ -177,7 +177,7 @@ int external_checks_start(struct external_checks *programs, const struct probe_p
 						   .state = {.check = target->check,
 							     .result = results[i]},
 						   .result = &results[i],
-						   .check_index = (unsigned int)i};
+						   .stagger_index = (unsigned int)i};
 		loop_timer_init(&program->next_run_timer, programs->loop,
 				external_check_start_program, program);
 		if (results[i].state_known)

@@ -29,7 +29,7 @@ enum reported_health {
 	SERVER_REPORTED_UP,
 };
 
-#define INTERFACE_REPORTED_IN_USE 3 /* the state of an interface's entry */
+#define INTERFACE_REPORTED_FOR_VIP 3 /* the state of an interface's entry */
 
 static int compare_entry_keys(const void *a, const void *b)
 {
@@ -117,7 +117,7 @@ static struct health_report_entry make_interface_report_entry(const struct inet 
 		hash_update(HASH_SEED, address->bytes, inet_address_size(address->family));
 
 	return (struct health_report_entry){htobe64(hash), htobe64(hash_text(name)),
-					    INTERFACE_REPORTED_IN_USE};
+					    INTERFACE_REPORTED_FOR_VIP};
 }
 
 void health_report_add_interface(struct buf *entries, const struct inet *address, const char *name)
@@ -191,13 +191,14 @@ bool health_reports_have_interface(const struct buf *others, size_t count,
 			continue;
 		if (health_report_header(&others[i])->role_is_active)
 			return health_report_lookup_state(&others[i], &key) ==
-			       INTERFACE_REPORTED_IN_USE;
-		listed |= health_report_lookup_state(&others[i], &key) == INTERFACE_REPORTED_IN_USE;
+			       INTERFACE_REPORTED_FOR_VIP;
+		listed |= health_report_lookup_state(&others[i], &key) ==
+			  INTERFACE_REPORTED_FOR_VIP;
 	}
 	return listed;
 }
 
-static bool director_is_healthier(const struct buf *a, const struct buf *b)
+static bool is_healthier_in_any_service(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < health_report_entry_count(a); i++) {
 		const struct health_report_entry *entry = &health_report_entries(a)[i];
@@ -212,7 +213,7 @@ static bool director_is_healthier(const struct buf *a, const struct buf *b)
 	return false;
 }
 
-static bool director_outranks(const struct buf *a, const struct buf *b)
+static bool is_healthier_and_never_worse(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < health_report_entry_count(b); i++) {
 		const struct health_report_entry *entry = &health_report_entries(b)[i];
@@ -220,7 +221,7 @@ static bool director_outranks(const struct buf *a, const struct buf *b)
 		if (!entry->server_hash && entry->state > health_report_lookup_state(a, entry))
 			return false;
 	}
-	return director_is_healthier(a, b);
+	return is_healthier_in_any_service(a, b);
 }
 
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count)
@@ -238,11 +239,11 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 				continue;
 			return false;
 		}
-		if (active ? director_outranks(other, own) :
+		if (active ? is_healthier_and_never_worse(other, own) :
 			     health_report_header(other)->role_is_active &&
-				     !director_outranks(own, other))
+				     !is_healthier_and_never_worse(own, other))
 			return false;
-		healthier |= director_is_healthier(own, other);
+		healthier |= is_healthier_in_any_service(own, other);
 	}
 	return healthier;
 }

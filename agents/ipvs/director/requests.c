@@ -125,9 +125,9 @@ static void answer_monitor(const struct director *d, struct control_request *req
 	if (g->plan.client_cert_fault.kind)
 		buf_addf(&text, "certificate %s\n", g->plan.client_cert_fault.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
-	if (director_lacks_quorum(d))
+	if (director_lacks_required_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
-	control_answer(request, buf_error(&text), text.data);
+	control_send_answer(request, buf_error(&text), text.data);
 }
 
 static json_t *status_json_check(const struct planned_check *check,
@@ -368,9 +368,8 @@ static bool route_has_carrier(struct host_network *network, struct inet address)
 }
 
 /* Returns whether the interface that the active director names for the address is usable here. */
-static bool reported_vip_interface_is_usable(struct host_network *network,
-					     const struct inet *address, const struct buf *others,
-					     size_t count)
+static bool peer_vip_interface_has_carrier(struct host_network *network, const struct inet *address,
+					   const struct buf *others, size_t count)
 {
 	for (size_t i = 0; i < network->links.count; i++) {
 		const struct link *link = &network->links.items[i];
@@ -406,8 +405,8 @@ static bool vip_interfaces_have_carrier(const struct lb_config *lb_config, bool 
 		if (!link && active)
 			link = vip_interface_by_address(&network, address);
 		if (link ? !link_has_carrier(link) :
-			   !active && !reported_vip_interface_is_usable(&network, address, others,
-									count))
+			   !active && !peer_vip_interface_has_carrier(&network, address, others,
+								      count))
 			return false;
 	}
 	return true;
@@ -425,23 +424,24 @@ static void answer_status(struct director *d, struct control_request *request, b
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 
 	table_read_for_status(&d->table, &kernel);
-	(void)generation_read_check_results(g);
+	(void)generation_read_all_results(g);
 	/* The reason why a server is down may have changed since the last update. */
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		server_state_update_reason(&g->plan.servers[i], g->check_results,
 					   &g->server_states[i]);
-	if (!json && director_lacks_quorum(d))
+	if (!json && director_lacks_required_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && standby_is_any_real_server(&d->local_host, &g->lb_config))
+	if (!json && standby_is_any_non_nat_server(&d->local_host, &g->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
 	if (json)
-		status_print_json(g, director_lacks_quorum(d), &kernel, &text);
+		status_print_json(g, director_lacks_required_quorum(d), &kernel, &text);
 	else
 		status_print_text(g, &kernel, &text);
-	control_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
+	control_send_answer(request, buf_error(&text),
+			    buf_error(&text) ? "out of memory" : text.data);
 }
 
 static void answer_desired_table(struct director *d, struct control_request *request)
@@ -451,8 +451,8 @@ static void answer_desired_table(struct director *d, struct control_request *req
 
 	if (director_reread_local_host(d))
 		(void)director_apply_table(d, &fault, NULL);
-	ipvs_table_print(&d->table.desired, &text);
-	control_answer(request, buf_error(&text), text.data);
+	ipvs_table_serialize(&d->table.desired, &text);
+	control_send_answer(request, buf_error(&text), text.data);
 }
 
 static void answer_is_preferred_director(struct director *d, struct control_request *request)
@@ -464,17 +464,17 @@ static void answer_is_preferred_director(struct director *d, struct control_requ
 	bool preferred;
 
 	if (count && !d->local_host.is_standby)
-		update_vip_interface_report(lb_config, &d->vip_interface_report);
-	director_send_health_report(d, &own);
+		update_vip_interface_report(lb_config, &d->vip_to_interface_entries);
+	director_broadcast_health_report(d, &own);
 	preferred =
 		ranking_prefers_local_node(&own, others, count) &&
 		vip_interfaces_have_carrier(lb_config, !d->local_host.is_standby, others, count);
-	if (preferred && !d->was_preferred_director)
+	if (preferred && !d->was_preferred_for_promotion)
 		log_line(
 			&d->log, LOG_NOTICE,
 			"this node reaches real servers that another director cannot reach; raising its promotion score");
-	d->was_preferred_director = preferred;
-	control_answer(request, 0, preferred ? "yes" : "no");
+	d->was_preferred_for_promotion = preferred;
+	control_send_answer(request, 0, preferred ? "yes" : "no");
 }
 
 static void answer_repair(struct director *d, struct control_request *request)
@@ -485,7 +485,7 @@ static void answer_repair(struct director *d, struct control_request *request)
 	int r = director_repair_table(d, &fault, &changes);
 
 	(void)snprintf(text, sizeof(text), "%zu\n", changes);
-	control_answer(request, r, r ? fault.reason : text);
+	control_send_answer(request, r, r ? fault.reason : text);
 }
 
 static void answer_reload(struct director *d, struct control_request *request)
@@ -494,11 +494,11 @@ static void answer_reload(struct director *d, struct control_request *request)
 	int r;
 
 	if (d->reload_request)
-		control_answer(TAKE_PTR(d->reload_request), -ECANCELED,
-			       "reload superseded by a newer one");
+		control_send_answer(TAKE_PTR(d->reload_request), -ECANCELED,
+				    "reload superseded by a newer one");
 	r = director_reload(d, &fault);
 	if (r)
-		control_answer_with_error(request, r, &fault);
+		control_send_error(request, r, &fault);
 	else
 		d->reload_request = request;
 }
@@ -539,10 +539,10 @@ void director_answer_request(struct control_request *request, const char *line, 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		words[i] = strtok_r(i ? NULL : copy, " ", &rest);
 	if (strlen(line) >= sizeof(copy) || !words[0] || words[REQUEST_WORDS_MAX])
-		control_answer(request, -EINVAL, "unknown request");
+		control_send_answer(request, -EINVAL, "unknown request");
 	else if (!d->active_generation)
-		control_answer(request, -EAGAIN,
-			       "the initial health checks are still running; try again");
+		control_send_answer(request, -EAGAIN,
+				    "the initial health checks are still running; try again");
 	else if (!strcmp(words[0], "status"))
 		answer_status(d, request, words[1] && !strcmp(words[1], "json"));
 	else if (!strcmp(words[0], "table"))
@@ -556,10 +556,10 @@ void director_answer_request(struct control_request *request, const char *line, 
 	else if (!strcmp(words[0], "reload"))
 		answer_reload(d, request);
 	else if (!strcmp(words[0], "through"))
-		service_probe_begin(&d->service_probe, d->loop, &d->active_generation->lb_config,
-				    request);
+		service_probe_begin(&d->virtual_service_probe, d->loop,
+				    &d->active_generation->lb_config, request);
 	else if (admin_override_parse(words[0]) || !strcmp(words[0], "undrain"))
-		control_answer_with_error(request, set_server_override(d, words, &fault), &fault);
+		control_send_error(request, set_server_override(d, words, &fault), &fault);
 	else
-		control_answer(request, -EINVAL, "unknown request");
+		control_send_answer(request, -EINVAL, "unknown request");
 }

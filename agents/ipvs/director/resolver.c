@@ -17,7 +17,7 @@
 /* One lookup. It runs in a thread, because it may hang. */
 struct name_query {
 	struct resolver_entry *entry;
-	char host[HOST_NAME_LENGTH_MAX];
+	char host[HOST_NAME_SIZE];
 	int family;
 	struct inet_list addresses;
 	int error;
@@ -26,7 +26,7 @@ struct name_query {
 struct resolver_entry {
 	struct resolver *resolver;
 	struct resolver_entry *next;
-	char host[HOST_NAME_LENGTH_MAX];
+	char host[HOST_NAME_SIZE];
 	struct inet address;	    /* all zeros, with the family set, while unknown */
 	bool lookup_done, resolved; /* a lookup has completed; one has succeeded */
 	bool in_config;		    /* used by the current configuration */

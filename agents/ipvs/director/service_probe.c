@@ -124,7 +124,7 @@ static void service_probe_send_reply(void *data)
 		}
 	}
 	buf_addf(&text, "asked %zu\n", test->lb_config.service_count);
-	control_answer(test->control_request, 0, buf_error(&text) ? "" : text.data);
+	control_send_answer(test->control_request, 0, buf_error(&text) ? "" : text.data);
 	service_probe_release(test);
 }
 
@@ -168,7 +168,8 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	int r = 0;
 
 	if (test->control_request) {
-		control_answer(request, -EBUSY, "another monitor is already sending test requests");
+		control_send_answer(request, -EBUSY,
+				    "another monitor is already sending test requests");
 		return;
 	}
 	*test = (struct service_probe){
@@ -180,7 +181,7 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	if (!r && test->lb_config.service_count)
 		r = service_probe_start_prober(test, &fault);
 	if (r) {
-		control_answer_with_error(request, r, &fault);
+		control_send_error(request, r, &fault);
 		service_probe_release(test);
 	} else if (!test->lb_config.service_count) {
 		service_probe_send_reply(test);

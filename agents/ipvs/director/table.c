@@ -23,7 +23,7 @@ int table_manager_open(struct table_manager *table, const char *path, const stru
 	int r;
 
 	*table = (struct table_manager){
-		.owned_services_path = path, .log = log, .ipvs_socket = IPVS_INIT};
+		.owned_services_path = path, .log = log, .ipvs_socket = IPVS_SOCKET_INIT};
 	r = ipvs_table_load(path, &table->owned_services);
 	if (r == -EINVAL) {
 		ipvs_table_release(&table->owned_services);
@@ -53,11 +53,11 @@ static int table_set_owned_services(struct table_manager *table, const struct ip
 {
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = ipvs_table_add_missing_services(&owned, kept, &owned);
+	int r = ipvs_table_add_services_except(&owned, kept, &owned);
 
 	if (!r)
-		r = ipvs_table_add_missing_services(&owned, added, &owned);
-	ipvs_table_print(&owned, &text);
+		r = ipvs_table_add_services_except(&owned, added, &owned);
+	ipvs_table_serialize(&owned, &text);
 	if (r || buf_error(&text))
 		return fault_no_memory(fault);
 	r = file_replace(table->owned_services_path, text.data, text.length);
@@ -79,13 +79,13 @@ static int table_claim_services(struct table_manager *table, const struct ipvs_t
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	AUTO_IPVS_TABLE struct ipvs_table added = IPVS_TABLE_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = ipvs_table_add_missing_services(&added, services, &table->owned_services);
+	int r = ipvs_table_add_services_except(&added, services, &table->owned_services);
 
 	if (r || !added.service_count)
 		return r ? fault_no_memory(fault) : 0;
-	r = kernel_claims_lock(table->owned_services_path, &deadline, &lock, fault);
+	r = kernel_state_lock(table->owned_services_path, &deadline, &lock, fault);
 	if (!r)
-		r = read_other_resources_services(table->owned_services_path, &added, NULL, fault);
+		r = check_service_conflicts(table->owned_services_path, &added, NULL, fault);
 	return r ? r : table_set_owned_services(table, &table->owned_services, &added, fault);
 }
 
@@ -103,7 +103,7 @@ int table_check_conflicts(const char *path, const struct lb_config *lb_config, s
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
 	const int r = table_from_lb_config(lb_config, &services, fault);
 
-	return r ? r : read_other_resources_services(path, &services, NULL, fault);
+	return r ? r : check_service_conflicts(path, &services, NULL, fault);
 }
 
 int table_claim_configured_services(struct table_manager *table, const struct lb_config *lb_config,

@@ -28,7 +28,7 @@ static double bytraffic_update_byte_totals(struct bytraffic_server *server)
 	const double bytes = b->has_byte_counter ? (double)delta : 0;
 
 	b->recent_bytes = b->recent_bytes * BYTRAFFIC_DECAY_PER_STEP + bytes;
-	b->expected_bytes *= BYTRAFFIC_DECAY_PER_STEP;
+	b->expected_recent_bytes *= BYTRAFFIC_DECAY_PER_STEP;
 	b->last_byte_counter = server->byte_counter;
 	b->has_byte_counter = true;
 	if (b->weight_factor < 1 / BYTRAFFIC_FACTOR_MAX / BYTRAFFIC_FACTOR_MAX)
@@ -36,9 +36,9 @@ static double bytraffic_update_byte_totals(struct bytraffic_server *server)
 	return bytes;
 }
 
-static bool bytraffic_server_is_active(const struct bytraffic_server *server)
+static bool server_gets_new_connections(const struct bytraffic_server *server)
 {
-	return server->in_service && server->configured_weight > 0;
+	return server->up_without_override && server->configured_weight > 0;
 }
 
 /*
@@ -47,7 +47,8 @@ static bool bytraffic_server_is_active(const struct bytraffic_server *server)
  */
 static void bytraffic_adjust_weight_factor(struct bytraffic_state *b)
 {
-	const double load_ratio = b->expected_bytes > 0 ? b->recent_bytes / b->expected_bytes : 1;
+	const double load_ratio =
+		b->expected_recent_bytes > 0 ? b->recent_bytes / b->expected_recent_bytes : 1;
 	const double target = 1 / clamp(load_ratio, 1 / BYTRAFFIC_FACTOR_MAX, BYTRAFFIC_FACTOR_MAX);
 
 	b->weight_factor += (target - b->weight_factor) / 2;
@@ -79,7 +80,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 			total_weight += servers[i].configured_weight;
 			scale += BYTRAFFIC_MEAN_WEIGHT;
 		}
-		if (!bytraffic_server_is_active(&servers[i]))
+		if (!server_gets_new_connections(&servers[i]))
 			continue;
 		bytes += delta;
 		recent_bytes += servers[i].state->recent_bytes;
@@ -89,9 +90,9 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 	for (size_t i = 0; i < count; i++) {
 		struct bytraffic_state *b = servers[i].state;
 
-		if (!bytraffic_server_is_active(&servers[i]))
+		if (!server_gets_new_connections(&servers[i]))
 			continue;
-		b->expected_bytes +=
+		b->expected_recent_bytes +=
 			bytes * b->weight_factor * servers[i].configured_weight / adjusted_weights;
 		if (recent_bytes >= BYTRAFFIC_MIN_BYTES_TO_ADJUST)
 			bytraffic_adjust_weight_factor(b);
@@ -101,7 +102,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 	for (size_t i = 0; i < count; i++) {
 		struct bytraffic_server *s = &servers[i];
 
-		if (bytraffic_server_is_active(s))
+		if (server_gets_new_connections(s))
 			s->state->weight_factor /= mean;
 		s->adjusted_weight = bytraffic_round_weight(s, scale / total_weight);
 	}
@@ -151,7 +152,7 @@ void restore_completed_drains(struct config_generation *g, const struct ipvs_tab
 			!planned_server_find_in_table(kernel, &g->plan.servers[i]);
 }
 
-bool traffic_balancing_enabled(const struct config_generation *g)
+bool any_service_balances_by_traffic(const struct config_generation *g)
 {
 	for (size_t i = 0; i < g->lb_config.service_count; i++)
 		if (g->lb_config.services[i].balance_mode == BALANCE_BY_TRAFFIC)
@@ -175,7 +176,8 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 		servers[i] = (struct bytraffic_server){
 			.state = &g->server_states[id].bytraffic_state,
 			.configured_weight = service->servers[i].ipvs.weight,
-			.in_service = g->server_states[id].alive && !g->server_states[id].override,
+			.up_without_override = g->server_states[id].alive &&
+					       !g->server_states[id].override,
 			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
 	}
 	bytraffic_update_weights(servers, service->server_count);

@@ -18,7 +18,7 @@ struct server_overrides;
 struct bytraffic_state {
 	uint64_t last_byte_counter; /* the kernel's byte counter at the previous step */
 	double recent_bytes;	    /* bytes transferred recently, with exponential decay */
-	double expected_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
+	double expected_recent_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
 	double weight_factor; /* multiplier of the configured weight; 0 before the first step */
 	double rounding_remainder; /* added in the next step */
 	bool has_byte_counter;
@@ -27,9 +27,9 @@ struct bytraffic_state {
 struct bytraffic_server {
 	struct bytraffic_state *state;
 	int configured_weight;
-	bool in_service;       /* up, and not being drained */
-	uint64_t byte_counter; /* current byte counter; a decrease means that it was reset */
-	int adjusted_weight;   /* output: the weight to set in the kernel */
+	bool up_without_override; /* up, and not being drained */
+	uint64_t byte_counter;	  /* current byte counter; a decrease means that it was reset */
+	int adjusted_weight;	  /* output: the weight to set in the kernel */
 };
 
 /*
@@ -55,7 +55,7 @@ void mark_completed_drains(struct config_generation *generation,
 void restore_completed_drains(struct config_generation *generation,
 			      const struct ipvs_table *kernel);
 
-bool traffic_balancing_enabled(const struct config_generation *generation);
+bool any_service_balances_by_traffic(const struct config_generation *generation);
 
 /* Call it every BYTRAFFIC_STEP_INTERVAL_MS. */
 void traffic_rebalance(struct config_generation *generation, const struct ipvs_table *kernel);

@@ -42,7 +42,7 @@ enum service_health service_health(const struct lb_service *service,
 		if (state->alive && !state->omit_from_table)
 			return SERVICE_ON_FALLBACK;
 	}
-	return !service->withdraw_below_quorum && sum_healthy_weights(service, available) ?
+	return !service->remove_below_quorum && sum_healthy_weights(service, available) ?
 		       SERVICE_BELOW_QUORUM :
 		       SERVICE_DOWN;
 }
@@ -83,7 +83,7 @@ static int wanted_table_add_service(const struct lb_service *service,
 
 	*quorum = service_has_quorum(service, available, *quorum);
 	fallback = service_health(service, available, *quorum) == SERVICE_ON_FALLBACK;
-	if (!*quorum && !fallback && service->withdraw_below_quorum)
+	if (!*quorum && !fallback && service->remove_below_quorum)
 		return 0;
 	to = ipvs_table_add(table, &service->ipvs);
 	if (!to)

@@ -144,7 +144,7 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 }
 
 /* Enters the service's servers in the plan, and lists their checks. Returns 0 or -ENOMEM. */
-static int plan_collect_checks(struct probe_plan *plan, const struct lb_service *service)
+static int plan_add_service(struct probe_plan *plan, const struct lb_service *service)
 {
 	const struct lb_server *server;
 	int r = 0;
@@ -228,7 +228,7 @@ int probe_plan_build(const struct lb_config *lb_config, struct fault *fault,
 	ret_plan->servers = calloc(lb_config->server_count + 1, sizeof(*ret_plan->servers));
 	r = ret_plan->servers ? 0 : -ENOMEM;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		r = plan_collect_checks(ret_plan, &lb_config->services[i]);
+		r = plan_add_service(ret_plan, &lb_config->services[i]);
 	if (r || plan_merge_equal_checks(ret_plan))
 		r = fault_no_memory(fault);
 	for (size_t i = 0; !r && i < ret_plan->check_count; i++)

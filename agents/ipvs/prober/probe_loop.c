@@ -22,7 +22,7 @@
 
 enum probe_stage {
 	PROBE_CONNECTING,
-	PROBE_HANDSHAKE,
+	PROBE_TLS_HANDSHAKE,
 	PROBE_EXCHANGING_DATA
 };
 
@@ -106,8 +106,8 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 	if (check->bind_address.family == target->address.family)
 		source = &check->bind_address;
 	else if (must_pick_source_address(target))
-		source = source_address_find(&loop->source_addresses, &target->address,
-					     &target->service_key.address);
+		source = source_address_find_override(&loop->source_addresses, &target->address,
+						      &target->service_key.address);
 	if (!source && !check->bind_port)
 		return 0;
 	if (check->bind_port)
@@ -130,7 +130,7 @@ static struct socket_pool *probe_socket_pool(const struct probe *probe)
 }
 
 /* Starts connecting, and watches *ret_fd. Returns 0 if connected, 1 if not yet, or -errno. */
-static int probe_socket_open(struct probe *probe, uint16_t port, int *ret_fd)
+static int probe_socket_connect(struct probe *probe, uint16_t port, int *ret_fd)
 {
 	struct epoll_event event = {EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, {.ptr = probe}};
 	const struct inet *address = &probe->target->address;
@@ -200,7 +200,7 @@ static enum exchange_progress probe_fail(struct probe *probe, int error, bool co
 static enum exchange_progress probe_start_tls(struct probe *probe)
 {
 	probe->exchange.wants_tls = false;
-	probe->stage = PROBE_HANDSHAKE;
+	probe->stage = PROBE_TLS_HANDSHAKE;
 	if (!probe->target->tls_context || !tls_session_open(&probe->tls, probe->target, probe->fd))
 		return probe_fail(probe, ENOMEM, true);
 	return EXCHANGE_IN_PROGRESS;
@@ -224,7 +224,7 @@ static enum exchange_progress probe_connect(struct probe *probe)
 					       OUTCOME_OK :
 					       OUTCOME_BAD_STATUS,
 				       "not checked; the result is fixed by the configuration");
-	r = probe_socket_open(probe, probe->target->port, &probe->fd);
+	r = probe_socket_connect(probe, probe->target->port, &probe->fd);
 	if (r < 0)
 		return probe_fail(probe, -r, false);
 	return r ? EXCHANGE_IN_PROGRESS : probe_on_connected(probe);
@@ -298,7 +298,7 @@ static enum exchange_progress probe_receive(struct probe *probe, uint32_t events
 	return EXCHANGE_DONE;
 }
 
-static enum exchange_progress probe_handshake(struct probe *probe)
+static enum exchange_progress probe_tls_handshake(struct probe *probe)
 {
 	char reason[TLS_REASON_MAX];
 	int r = tls_handshake(&probe->tls, reason);
@@ -322,7 +322,7 @@ static enum exchange_progress probe_send_and_receive(struct probe *probe, uint32
 	for (int reads = 0; more && reads < PROBE_READS_BEFORE_YIELD; reads++) {
 		if (probe_send(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (probe->stage == PROBE_HANDSHAKE || !(events & ~(uint32_t)EPOLLOUT))
+		if (probe->stage == PROBE_TLS_HANDSHAKE || !(events & ~(uint32_t)EPOLLOUT))
 			return EXCHANGE_IN_PROGRESS;
 		if (probe_receive(probe, events, &more) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
@@ -364,7 +364,7 @@ static enum exchange_progress probe_advance_data_conn(struct probe *probe, bool 
 		return EXCHANGE_DONE;
 	probe->exchange.data_conn_port = 0;
 	if (port && probe->data_conn_fd < 0)
-		r = probe_socket_open(probe, port, &probe->data_conn_fd);
+		r = probe_socket_connect(probe, port, &probe->data_conn_fd);
 	if (r < 0 && exchange_receive_data_conn(&probe->exchange, NULL, 0, -r) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	return probe->exchange.out.length ? probe_send(probe) : EXCHANGE_IN_PROGRESS;
@@ -386,16 +386,16 @@ static enum exchange_progress probe_advance_io(struct probe *probe, uint32_t eve
 		if (probe_on_connected(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 	}
-	if (probe->stage == PROBE_HANDSHAKE) {
-		if (probe_handshake(probe) == EXCHANGE_DONE)
+	if (probe->stage == PROBE_TLS_HANDSHAKE) {
+		if (probe_tls_handshake(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (probe->stage == PROBE_HANDSHAKE)
+		if (probe->stage == PROBE_TLS_HANDSHAKE)
 			return EXCHANGE_IN_PROGRESS;
 		events |= EPOLLIN; /* the handshake may have buffered data */
 	}
 	if (probe_send_and_receive(probe, events, ret_more) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	if (probe->stage == PROBE_HANDSHAKE)
+	if (probe->stage == PROBE_TLS_HANDSHAKE)
 		/* the client starts the TLS handshake, so do not wait for input */
 		*ret_more = true;
 	return probe->check_type->receive_data_conn ? probe_advance_data_conn(probe, ret_more) :

@@ -90,13 +90,13 @@ struct scheduled_check {
 	struct probe_loop *loop;
 	const struct check_target *target;
 	struct shared_result *shared_result;
-	unsigned int check_index;
+	unsigned int stagger_index;
 	bool first_probe_scheduled;
 	struct probe **running_probes; /* owned; NULL in free slots */
 	size_t max_parallel_probes;
 };
 
-static void prober_schedule_next_probe(struct scheduled_check *c);
+static void start_due_probe_and_reschedule(struct scheduled_check *c);
 
 /*
  * Sets the check's start offset within its interval. The offset is rounded to a time slot, so that
@@ -106,7 +106,7 @@ static void prober_stagger_next_probe(struct scheduled_check *c, long long now)
 {
 	const struct lb_check *check = c->state.check;
 	const long long slot = check->interval_ms * NS_PER_MS / PROBE_START_SLOTS_PER_INTERVAL + 1;
-	long long at = now + check_state_stagger_delay_ns(check, c->check_index);
+	long long at = now + check_state_stagger_delay_ns(check, c->stagger_index);
 
 	at -= at % slot;
 	c->state.probe_started_at = at - check->interval_ms * NS_PER_MS;
@@ -134,7 +134,7 @@ static void prober_on_probe_done(struct probe *probe, const struct probe_outcome
 		__atomic_add_fetch(&c->shared_result->change_count, 1, __ATOMIC_SEQ_CST);
 		(void)eventfd_write(PROBER_EVENTFD, 1);
 	}
-	prober_schedule_next_probe(c);
+	start_due_probe_and_reschedule(c);
 }
 
 static bool prober_start_probe(struct scheduled_check *c)
@@ -147,7 +147,7 @@ static bool prober_start_probe(struct scheduled_check *c)
 }
 
 /* Starts a probe if one is due, and sets the timer for the next. */
-static void prober_schedule_next_probe(struct scheduled_check *c)
+static void start_due_probe_and_reschedule(struct scheduled_check *c)
 {
 	const long long now = c->loop->now;
 	long long next = check_state_next_probe_time(&c->state);
@@ -155,7 +155,7 @@ static void prober_schedule_next_probe(struct scheduled_check *c)
 	/* Stagger the first probes, because servers may share a host. */
 	if (!next && !c->first_probe_scheduled) {
 		c->first_probe_scheduled = true;
-		next = now + first_probe_delay_ms(c->check_index) * NS_PER_MS;
+		next = now + first_probe_delay_ms(c->stagger_index) * NS_PER_MS;
 	}
 	if (next <= now) {
 		/*
@@ -176,7 +176,7 @@ static void prober_schedule_next_probe(struct scheduled_check *c)
 
 static void prober_on_timer(struct timer_heap_entry *timer)
 {
-	prober_schedule_next_probe((struct scheduled_check *)timer);
+	start_due_probe_and_reschedule((struct scheduled_check *)timer);
 }
 
 /* Runs the checks, continuing from their current results. Returns only on an error. */
@@ -195,7 +195,7 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 					      .loop = &loop,
 					      .target = &plan->checks[i].target,
 					      .shared_result = &results->items[i],
-					      .check_index = (unsigned int)i};
+					      .stagger_index = (unsigned int)i};
 		c->max_parallel_probes = (size_t)max_parallel_probes(check);
 		c->running_probes = calloc(c->max_parallel_probes, sizeof(struct probe *));
 		if (!c->running_probes)
@@ -206,13 +206,13 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 	}
 	for (size_t i = 0; i < plan->check_count; i++)
 		if (!plan->checks[i].runs_program)
-			prober_schedule_next_probe(&checks[i]);
+			start_due_probe_and_reschedule(&checks[i]);
 	do
 		__atomic_store_n(&results->heartbeat_at, loop.now, __ATOMIC_SEQ_CST);
 	while (!probe_loop_step(&loop, PROBER_HEARTBEAT_INTERVAL_MS));
 }
 
-static bool prober_needs_raw_socket(const struct probe_plan *plan)
+static bool prober_needs_cap_net_raw(const struct probe_plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {
 		const struct lb_check *check = plan->checks[i].target.check;
@@ -227,7 +227,7 @@ static void prober_main(const struct prober *prober, const struct probe_plan *pl
 {
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2};
 	const struct privileges privileges = {
-		.capabilities = prober_needs_raw_socket(plan) ? CAP_BIT(CAP_NET_RAW) : 0,
+		.capabilities = prober_needs_cap_net_raw(plan) ? CAP_BIT(CAP_NET_RAW) : 0,
 		.use_seccomp_filter = true};
 	sigset_t none;
 
@@ -241,7 +241,7 @@ static void prober_main(const struct prober *prober, const struct probe_plan *pl
 	if (dup2(prober->change_eventfd, PROBER_EVENTFD) < 0 ||
 	    syscall(SYS_close_range, PROBER_EVENTFD + 1, ~0U, 0) < 0)
 		_exit(1);
-	if (privileges_switch_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, NULL))
+	if (privileges_drop_to_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, NULL))
 		_exit(2);
 	/* set only now, because changing the user clears it */
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -17,8 +17,9 @@
 #define UNUSABLE_ADDRESS_FLAGS                                                                     \
 	(IFA_F_TENTATIVE | IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TEMPORARY)
 
-const struct inet *source_address_choose(const struct addr_list *list, const struct inet *chosen,
-					 const struct inet *virtual)
+const struct inet *source_address_choose_override(const struct addr_list *list,
+						  const struct inet *chosen,
+						  const struct inet *virtual)
 {
 	const struct addr *current = addr_list_find_next(list, chosen, 0, NULL);
 	const struct inet *other_subnet = NULL;
@@ -54,8 +55,9 @@ static bool kernel_source_address(const struct inet *destination, struct inet *r
 	return true;
 }
 
-const struct inet *source_address_find(struct source_address_cache *cache,
-				       const struct inet *destination, const struct inet *virtual)
+const struct inet *source_address_find_override(struct source_address_cache *cache,
+						const struct inet *destination,
+						const struct inet *virtual)
 {
 	const struct deadline deadline = deadline_in(SOURCE_ADDRESS_QUERY_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
@@ -70,5 +72,5 @@ const struct inet *source_address_find(struct source_address_cache *cache,
 		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))
 			(void)addr_list(&netlink, AF_INET6, NULL, &cache->host_addresses);
 	}
-	return source_address_choose(&cache->host_addresses, &chosen, virtual);
+	return source_address_choose_override(&cache->host_addresses, &chosen, virtual);
 }

@@ -22,12 +22,14 @@ struct source_address_cache {
  * chose the virtual address, another subnet of the interface will do. Returns NULL if there is no
  * better choice. Does no I/O.
  */
-const struct inet *source_address_choose(const struct addr_list *list, const struct inet *chosen,
-					 const struct inet *virtual);
+const struct inet *source_address_choose_override(const struct addr_list *list,
+						  const struct inet *chosen,
+						  const struct inet *virtual);
 
 /*
  * Finds the source address that the kernel would use for `destination`, and returns a better one
- * from source_address_choose(), or NULL.
+ * from source_address_choose_override(), or NULL.
  */
-const struct inet *source_address_find(struct source_address_cache *cache,
-				       const struct inet *destination, const struct inet *virtual);
+const struct inet *source_address_find_override(struct source_address_cache *cache,
+						const struct inet *destination,
+						const struct inet *virtual);

@@ -31,10 +31,10 @@
 #define COPY_LISTEN_BACKLOG 64
 #define REPAIR_TIMEOUT_MS (24 * 3600 * 1000LL)
 #define REPAIR_STOP_TIMEOUT_MS 60000
-#define WORKER_STDERR_TAIL_BYTES 4096 /* searched for an error message */
+#define STDERR_TAIL_BYTES 4096 /* searched for an error message */
 
 /* The replication password is the first line of stdin. A stdio buffer would keep a copy of it. */
-static int copy_process_read_password(struct context *ctx)
+static int read_password_from_stdin(struct context *ctx)
 {
 	(void)setvbuf(stdin, NULL, _IONBF, 0);
 	if (!fgets(ctx->repl_password, sizeof(ctx->repl_password), stdin))
@@ -46,7 +46,7 @@ static int copy_process_read_password(struct context *ctx)
 int copy_process_run(const struct command_line *line)
 {
 	const struct rlimit no_core = {0, 0};
-	struct copy_process process = {.last_progress_at_ns = 0};
+	struct copy_process process = {.last_report_at_ns = 0};
 	struct call *call = &process.call;
 	int r = call_init(call, &agent, "daemon");
 
@@ -59,7 +59,7 @@ int copy_process_run(const struct command_line *line)
 	if (!r)
 		r = context_open(&process.ctx, call, call->config);
 	if (!r)
-		r = copy_process_read_password(&process.ctx);
+		r = read_password_from_stdin(&process.ctx);
 	if (!r)
 		r = ((const struct copy_command *)line->command)->handler(&process);
 	if (r)
@@ -113,7 +113,7 @@ int copy_check_prerequisites(struct context *ctx, const struct dialect *dialect)
 	return r ? r : staging_check_installable(&staging);
 }
 
-int copy_connect_local_server(struct copy_process *process)
+int copy_connect_read_status(struct copy_process *process)
 {
 	struct context *ctx = &process->ctx;
 	const pid_t server = process_find(ctx->config);
@@ -122,21 +122,21 @@ int copy_connect_local_server(struct copy_process *process)
 	if (!server)
 		return context_fail(ctx, -ESRCH,
 				    "cannot make a full copy: the database server is not running");
-	return context_reconnect(ctx, server);
+	return context_connect_read_status(ctx, server);
 }
 
 void copy_process_report_progress(struct copy_process *process, bool force, const char *phase)
 {
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 
-	if (!force && now - process->last_progress_at_ns < PROGRESS_REPORT_INTERVAL_NS)
+	if (!force && now - process->last_report_at_ns < PROGRESS_REPORT_INTERVAL_NS)
 		return;
-	process->last_progress_at_ns = now;
+	process->last_report_at_ns = now;
 	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->bytes_done,
 		     process->bytes_total);
 }
 
-int copy_check_datadir_layout(struct copy_process *process)
+int copy_check_installable(struct copy_process *process)
 {
 	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
 	const int r = staging_open(&staging, &process->call, process->ctx.config);
@@ -155,7 +155,7 @@ int copy_process_parse_status(const char *line, struct copy_status *ret_status)
 	return 0;
 }
 
-int copy_process_parse_request(const char *text, struct copy_request *ret_request)
+int copy_parse_backup_request(const char *text, struct backup_request *ret_request)
 {
 	int end = 0;
 
@@ -184,7 +184,7 @@ static bool repair_needs_restart(struct context *ctx)
 	       !faccessat(staging.datadir_fd, STAGING_COPY_INFO_FILE, F_OK, 0);
 }
 
-int repair_replica(struct copy_process *process)
+int repair_replica_via_start(struct copy_process *process)
 {
 	struct context *ctx = &process->ctx;
 	struct call *call = &process->call;
@@ -208,34 +208,36 @@ int repair_replica(struct copy_process *process)
 	call->lock_fd = -1;
 	r = restart ? process_stop(ctx->config, false, &stop, ctx->fault) : 0;
 	if (!r)
-		r = agent.role_ops->make_standby(call, ctx->config);
+		r = agent.role_ops->ensure_standby(call, ctx->config);
 	/* The record is not reloaded: it holds changes that could not be saved without the lock. */
 	call->deadline = deadline_in(REPAIR_TIMEOUT_MS);
 	if (!lockfile_take(call->lock_path, &call->deadline, &call->lock_fd))
-		(void)call_store_in_record(call, RECORD_REPAIR_STATUS, r ? "failed" : NULL);
+		(void)call_store_in_record(call, RECORD_REPAIR_STATE, r ? "failed" : NULL);
 	return r;
 }
 
 /* Workers -------------------------------------------------------------------------------------- */
 
-int worker_start(struct worker *worker, const char *const argv[], enum worker_pipe_mode stream,
-		 const struct passwd *user, struct fault *fault)
+int subprocess_start(struct subprocess *worker, const char *const argv[],
+		     enum subprocess_pipe_mode stream, const struct passwd *user,
+		     struct fault *fault)
 {
 	struct launch_options launch = LAUNCH_INIT;
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
 	worker->program = argv[0];
 	worker->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
-	if (worker->stderr_fd < 0 || (stream != WORKER_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
+	if (worker->stderr_fd < 0 ||
+	    (stream != SUBPROCESS_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
-	launch.stdin_fd = stream == WORKER_PIPE_STDIN ? pipe_fds[0] : -1;
-	launch.stdout_fd = stream == WORKER_PIPE_STDOUT ? pipe_fds[1] : -1;
+	launch.stdin_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[0] : -1;
+	launch.stdout_fd = stream == SUBPROCESS_PIPE_STDOUT ? pipe_fds[1] : -1;
 	launch.stderr_fd = worker->stderr_fd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
-	worker->pipe_fd = stream == WORKER_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
+	worker->pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
 	if (!r)
 		r = launch_process(&launch, &worker->pid, &pidfd);
 	cleanup_close(&pidfd);
@@ -247,13 +249,13 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_pi
 }
 
 /* Returns the first line at the end of stderr that mentions an error, or else the last line. */
-static const char *worker_error_line(const struct worker *w,
-				     char tail[WORKER_STDERR_TAIL_BYTES + 1])
+static const char *subprocess_error_line(const struct subprocess *w,
+					 char tail[STDERR_TAIL_BYTES + 1])
 {
 	const char *found = "failed without an error message";
 	char *rest = tail, *line;
 
-	read_file_tail(w->stderr_fd, 0, tail, WORKER_STDERR_TAIL_BYTES + 1);
+	read_file_tail(w->stderr_fd, 0, tail, STDERR_TAIL_BYTES + 1);
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;
@@ -263,9 +265,9 @@ static const char *worker_error_line(const struct worker *w,
 	return found;
 }
 
-int worker_finish(struct worker *worker, struct fault *fault)
+int subprocess_finish(struct subprocess *worker, struct fault *fault)
 {
-	char tail[WORKER_STDERR_TAIL_BYTES + 1];
+	char tail[STDERR_TAIL_BYTES + 1];
 	int status = 0;
 	pid_t ended;
 
@@ -279,10 +281,10 @@ int worker_finish(struct worker *worker, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s was killed by signal %d",
 				 worker->program, WTERMSIG(status));
 	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", worker->program,
-			 worker_error_line(worker, tail));
+			 subprocess_error_line(worker, tail));
 }
 
-void worker_release(struct worker *worker)
+void subprocess_release(struct subprocess *worker)
 {
 	if (worker->pid > 0) {
 		(void)kill(-worker->pid, SIGKILL);

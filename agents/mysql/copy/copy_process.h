@@ -36,7 +36,7 @@ struct copy_process {
 	struct context ctx;
 	const char *peer; /* the progress, as in struct copy_status */
 	long long bytes_done, bytes_total;
-	long long last_progress_at_ns;
+	long long last_report_at_ns;
 };
 
 /* The subcommand of one of these processes. `handler` returns 0 or -errno. */
@@ -59,7 +59,7 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault,
 			long long *ret_size);
 
 /* Connects to the local server and reads its state. Returns 0 or -errno. */
-int copy_connect_local_server(struct copy_process *process);
+int copy_connect_read_status(struct copy_process *process);
 
 /* Writes a progress line to stdout: at most one per second, unless `force` is set. */
 void copy_process_report_progress(struct copy_process *process, bool force, const char *phase);
@@ -67,52 +67,53 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 int donor_listen_and_serve(struct copy_process *process);
 int joiner_receive_copy(struct copy_process *process);
 int joiner_request_reinit(struct copy_process *process);
-int copy_check_datadir_layout(struct copy_process *process);
+int copy_check_installable(struct copy_process *process);
 
 /*
  * Does what a restart of the resource would, without a failure that Pacemaker would count, and without
- * its timeouts. RECORD_REPAIR_STATUS keeps the agent's actions away instead of the instance lock, so that
+ * its timeouts. RECORD_REPAIR_STATE keeps the agent's actions away instead of the instance lock, so that
  * none of them has to wait.
  */
-int repair_replica(struct copy_process *process);
+int repair_replica_via_start(struct copy_process *process);
 
 /* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
 /* The joiner sends "backup RESOURCE NODE" to the donor. The parser returns 0 or -EINVAL. */
-struct copy_request {
+struct backup_request {
 	char resource[200], node[NODE_NAME_MAX];
 };
 
-int copy_process_parse_request(const char *text, struct copy_request *ret_request);
+int copy_parse_backup_request(const char *text, struct backup_request *ret_request);
 
 /* A child that reads or writes a stream, and dies with its parent. Its stderr explains a failure. */
-struct worker {
+struct subprocess {
 	const char *program;
 	pid_t pid;
 	int pipe_fd;   /* the parent's end of the pipe; -1 if there is none */
 	int stderr_fd; /* memfd that captures stderr */
 };
 
-#define WORKER_INIT ((struct worker){.pipe_fd = -1, .stderr_fd = -1})
+#define SUBPROCESS_INIT ((struct subprocess){.pipe_fd = -1, .stderr_fd = -1})
 
-enum worker_pipe_mode {
-	WORKER_NO_PIPE,
-	WORKER_PIPE_STDIN,
-	WORKER_PIPE_STDOUT,
+enum subprocess_pipe_mode {
+	SUBPROCESS_NO_PIPE,
+	SUBPROCESS_PIPE_STDIN,
+	SUBPROCESS_PIPE_STDOUT,
 };
 
 /*
- * Starts the program in a WORKER_INIT as `user` (NULL: the current user). argv[0] must be absolute
+ * Starts the program in a SUBPROCESS_INIT as `user` (NULL: the current user). argv[0] must be absolute
  * and outlive the worker. Returns 0, or -errno with the fault set.
  */
-int worker_start(struct worker *worker, const char *const argv[], enum worker_pipe_mode stream,
-		 const struct passwd *user, struct fault *fault);
+int subprocess_start(struct subprocess *worker, const char *const argv[],
+		     enum subprocess_pipe_mode stream, const struct passwd *user,
+		     struct fault *fault);
 
 /* Closes the stream and waits for the program to exit. Returns 0, or -EIO with the fault set. */
-int worker_finish(struct worker *worker, struct fault *fault);
+int subprocess_finish(struct subprocess *worker, struct fault *fault);
 
 /* Kills the program if it still runs. */
-void worker_release(struct worker *worker);
+void subprocess_release(struct subprocess *worker);
 
-#define AUTO_WORKER CLEANUP(worker_release)
+#define AUTO_SUBPROCESS CLEANUP(subprocess_release)

@@ -48,7 +48,8 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault, 
 }
 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
-static int donor_send_stream(struct copy_process *p, struct tls_psk *tls, struct worker *backup)
+static int donor_send_stream(struct copy_process *p, struct tls_psk_conn *tls,
+			     struct subprocess *backup)
 {
 	struct pollfd polled = {.fd = backup->pipe_fd, .events = POLLIN};
 	struct fault *fault = p->ctx.fault;
@@ -89,7 +90,7 @@ static int donor_make_target_dir(struct copy_process *p, const struct passwd *us
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
  */
-static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk *tls,
+static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_conn *tls,
 				       const struct passwd *user)
 {
 	const struct mysql_config *c = p->ctx.config;
@@ -106,7 +107,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk *t
 				    directory,
 				    c->sql_option_file ? NULL : login,
 				    NULL};
-	AUTO_WORKER struct worker backup = WORKER_INIT;
+	AUTO_SUBPROCESS struct subprocess backup = SUBPROCESS_INIT;
 	int r = donor_make_target_dir(p, user, target);
 
 	STR_CONCAT(options,
@@ -116,10 +117,10 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk *t
 	STR_CONCAT(directory, "--target-dir=", target);
 	STR_CONCAT(login, "--user=", user ? user->pw_name : c->sql_user);
 	if (!r)
-		r = worker_start(&backup, argv, WORKER_PIPE_STDOUT, user, p->ctx.fault);
+		r = subprocess_start(&backup, argv, SUBPROCESS_PIPE_STDOUT, user, p->ctx.fault);
 	if (!r)
 		r = donor_send_stream(p, tls, &backup);
-	return r ? r : worker_finish(&backup, p->ctx.fault);
+	return r ? r : subprocess_finish(&backup, p->ctx.fault);
 }
 
 /*
@@ -127,7 +128,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk *t
  * files that the server cannot read. MariaDB's installation creates a passwordless account for that
  * user. If this fails before any data was sent, the backup is retried as root.
  */
-static int donor_stream_backup(struct copy_process *p, struct tls_psk *tls)
+static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 {
 	const struct mysql_config *c = p->ctx.config;
 	const struct passwd *user = c->sql_option_file ? NULL : getpwnam(c->user);
@@ -150,8 +151,8 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk *tls)
 }
 
 /* Reads the request, and checks that it comes from a listed node and names this resource. */
-static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
-			      struct copy_request *request)
+static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
+			      struct backup_request *request)
 {
 	char message[TLS_PSK_MESSAGE_MAX + 1];
 	enum copy_message_type kind;
@@ -160,7 +161,7 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 
 	if (r)
 		return r;
-	if (kind != COPY_MESSAGE_REQUEST || copy_process_parse_request(message, request) ||
+	if (kind != COPY_MESSAGE_REQUEST || copy_parse_backup_request(message, request) ||
 	    !config_find_node(&p->ctx.nodes, request->node))
 		return context_fail(
 			&p->ctx, -EPROTO,
@@ -170,12 +171,12 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 		return context_fail(&p->ctx, -ENOENT,
 				    "the donor does not serve resource %.80s on this resync_port",
 				    request->resource);
-	return copy_connect_local_server(p);
+	return copy_connect_read_status(p);
 }
 
-static void donor_serve(struct copy_process *p, struct tls_psk *tls)
+static void donor_serve(struct copy_process *p, struct tls_psk_conn *tls)
 {
-	struct copy_request request = {.node = ""};
+	struct backup_request request = {.node = ""};
 	struct fault *fault = p->ctx.fault;
 	int r = donor_read_request(p, tls, &request);
 
@@ -216,7 +217,7 @@ int donor_listen_and_serve(struct copy_process *p)
 			      "resync_port: cannot listen on port %d: %s", port,
 			      strerror(-listener.fd));
 	while (!r) {
-		AUTO_TLS_PSK struct tls_psk *tls = NULL;
+		AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
 
 		r = tls_listener_accept(&listener, p->ctx.fault, &tls);
 		if (!r)

@@ -64,7 +64,7 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 
 	(void)snprintf(j->copy_path, sizeof(j->copy_path), "%s/data", j->staging.copy_dir);
 	if (!r)
-		r = copy_connect_local_server(j->process);
+		r = copy_connect_read_status(j->process);
 	if (!r && !check_only &&
 	    (!ctx->status.read_only || ctx->status.receiving || ctx->status.receiver_connecting))
 		r = context_fail(ctx, -ECANCELED,
@@ -109,7 +109,7 @@ static int joiner_await_and_check_donor(struct joiner *j, const struct config_no
 }
 
 /* Selects and connects to a donor, preferring a replica to the primary. Returns 0 or -ENOENT. */
-static int joiner_find_donor(struct joiner *j)
+static int connect_to_best_donor(struct joiner *j)
 {
 	struct context *ctx = j->ctx;
 
@@ -161,7 +161,8 @@ static int joiner_drop_privileges(struct joiner *j)
 }
 
 /* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
-static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct worker *unpack)
+static int joiner_receive_message(struct joiner *j, struct tls_psk_conn *tls,
+				  struct subprocess *unpack)
 {
 	struct fault *fault = j->ctx->fault;
 	char message[TLS_PSK_MESSAGE_MAX + 1];
@@ -180,7 +181,7 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
 		r = file_write_fd(unpack->pipe_fd, message, length);
-		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
+		if (r && subprocess_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
 		return fault_set_errno(fault, r, "%s", unpack->program);
 	case COPY_MESSAGE_END:
@@ -202,21 +203,21 @@ static int joiner_prepare_backup(struct joiner *j)
 {
 	char options[sizeof(j->copy_path) + 40], target[sizeof(j->copy_path) + 40];
 	const char *const argv[] = {MARIADB_BACKUP_PATH, options, "--prepare", target, NULL};
-	AUTO_WORKER struct worker prepare = WORKER_INIT;
+	AUTO_SUBPROCESS struct subprocess prepare = SUBPROCESS_INIT;
 	int r;
 
 	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", j->copy_path);
 	(void)snprintf(target, sizeof(target), "--target-dir=%s", j->copy_path);
 	copy_process_report_progress(j->process, true, "prepare");
-	r = worker_start(&prepare, argv, WORKER_NO_PIPE, NULL, j->ctx->fault);
-	return r ? r : worker_finish(&prepare, j->ctx->fault);
+	r = subprocess_start(&prepare, argv, SUBPROCESS_NO_PIPE, NULL, j->ctx->fault);
+	return r ? r : subprocess_finish(&prepare, j->ctx->fault);
 }
 
 static int joiner_fetch_backup(struct joiner *j)
 {
 	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->copy_path, NULL};
-	AUTO_TLS_PSK struct tls_psk *tls = NULL;
-	AUTO_WORKER struct worker unpack = WORKER_INIT;
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
+	AUTO_SUBPROCESS struct subprocess unpack = SUBPROCESS_INIT;
 	struct fault *fault = j->ctx->fault;
 	char request[300];
 	const struct tls_psk_options options = {.secret = j->ctx->repl_password,
@@ -229,14 +230,14 @@ static int joiner_fetch_backup(struct joiner *j)
 	if (!r)
 		r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
-		r = worker_start(&unpack, argv, WORKER_PIPE_STDIN, NULL, fault);
+		r = subprocess_start(&unpack, argv, SUBPROCESS_PIPE_STDIN, NULL, fault);
 	if (!r)
 		r = tls_psk_send(tls, COPY_MESSAGE_REQUEST, request, strlen(request), fault);
 	while (!r)
 		r = joiner_receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
 	if (r > 0)
-		r = worker_finish(&unpack, fault);
+		r = subprocess_finish(&unpack, fault);
 	return r ? r : joiner_prepare_backup(j);
 }
 
@@ -399,7 +400,7 @@ static int joiner_clone_from_donor(struct joiner *j)
 		return r;
 	if (!r)
 		r = staging_move_from_sibling_dir(&j->staging, &sibling);
-	staging_discard(&sibling);
+	staging_discard_incomplete(&sibling);
 	return r;
 }
 
@@ -411,7 +412,7 @@ int joiner_receive_copy(struct copy_process *process)
 	if (!r && staging_has_complete_copy(process->ctx.config))
 		return 0;
 	if (!r)
-		r = joiner_find_donor(&j);
+		r = connect_to_best_donor(&j);
 	if (!r)
 		r = staging_create_dirs(&j.staging);
 	if (!r)
@@ -420,7 +421,7 @@ int joiner_receive_copy(struct copy_process *process)
 	if (!r)
 		r = joiner_mark_copy_complete(&j);
 	if (r)
-		staging_discard(&j.staging);
+		staging_discard_incomplete(&j.staging);
 	return r;
 }
 
@@ -434,7 +435,7 @@ int joiner_request_reinit(struct copy_process *process)
 	int r = joiner_check_preconditions(&j, true);
 
 	if (!r)
-		r = joiner_find_donor(&j);
+		r = connect_to_best_donor(&j);
 	if (!r)
 		r = donor_estimate_size(process->ctx.config, &call->fault, &size);
 	call->deadline = deadline_in(INSTANCE_LOCK_TIMEOUT_MS);

@@ -136,18 +136,19 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 	s->config = config;
 	if (r || fstat(s->datadir_fd, &s->datadir_stat) < 0)
 		return r ? r : -errno;
-	s->parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (s->parent_fd < 0)
+	s->copy_parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (s->copy_parent_fd < 0)
 		return -errno;
 	s->datadir_is_mount_point = !s->force_sibling_dir &&
-				    entry_is_mount_point(s->parent_fd, basename(s->datadir));
+				    entry_is_mount_point(s->copy_parent_fd, basename(s->datadir));
 	(void)snprintf(s->dir_name_prefix, sizeof(s->dir_name_prefix), "%s",
 		       s->datadir_is_mount_point ? "data" : basename(s->datadir));
 	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.copy", s->datadir,
 		       s->datadir_is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
 	if (s->datadir_is_mount_point) {
-		cleanup_close(&s->parent_fd);
-		(void)untrusted_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
+		cleanup_close(&s->copy_parent_fd);
+		(void)untrusted_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR,
+						&s->copy_parent_fd);
 	}
 	return 0;
 }
@@ -161,12 +162,12 @@ int staging_open(struct staging *s, struct call *call, const struct mysql_config
 void staging_close(struct staging *s)
 {
 	cleanup_close(&s->datadir_fd);
-	cleanup_close(&s->parent_fd);
+	cleanup_close(&s->copy_parent_fd);
 }
 
 int staging_open_copy_dirs(const struct staging *s, int *ret_root, int *ret_data)
 {
-	const int r = untrusted_dir_open_subdir(s->parent_fd, basename(s->copy_dir), ret_root);
+	const int r = untrusted_dir_open_subdir(s->copy_parent_fd, basename(s->copy_dir), ret_root);
 
 	return r ? r : untrusted_dir_open_subdir(*ret_root, "data", ret_data);
 }
@@ -195,10 +196,10 @@ bool staging_has_complete_copy(const struct mysql_config *config)
 	return !staging_resolve_paths(&s, config) && staging_install_is_pending(&s);
 }
 
-void staging_discard(const struct staging *s)
+void staging_discard_incomplete(const struct staging *s)
 {
-	if (s->parent_fd >= 0 && !staging_install_is_pending(s))
-		(void)untrusted_dir_remove_entry(s->parent_fd, basename(s->copy_dir));
+	if (s->copy_parent_fd >= 0 && !staging_install_is_pending(s))
+		(void)untrusted_dir_remove_entry(s->copy_parent_fd, basename(s->copy_dir));
 }
 
 void staging_invalidate(const struct mysql_config *config)
@@ -220,7 +221,7 @@ int staging_check_space(const struct staging *s, long long size)
 	const long long needed = size + STAGING_SPARE_BYTES(size);
 	long long available = 0;
 
-	if (!fstatvfs(s->datadir_is_mount_point ? s->datadir_fd : s->parent_fd, &disk))
+	if (!fstatvfs(s->datadir_is_mount_point ? s->datadir_fd : s->copy_parent_fd, &disk))
 		available = (long long)disk.f_bavail * (long long)disk.f_frsize;
 	if (available >= needed)
 		return 0;
@@ -234,15 +235,16 @@ int staging_check_space(const struct staging *s, long long size)
 int staging_create_dirs(struct staging *s)
 {
 	AUTO_CLOSE int root = -1, data = -1, wanted = -1;
-	int r = s->parent_fd < 0 ? staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR,
-							  &s->datadir_stat, &s->parent_fd) :
-				   0;
+	int r = s->copy_parent_fd < 0 ?
+			staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR, &s->datadir_stat,
+					       &s->copy_parent_fd) :
+			0;
 
-	staging_discard(s);
-	if (!r && mkdirat(s->parent_fd, basename(s->copy_dir), 0700) < 0)
+	staging_discard_incomplete(s);
+	if (!r && mkdirat(s->copy_parent_fd, basename(s->copy_dir), 0700) < 0)
 		r = -errno;
 	if (!r)
-		r = untrusted_dir_open_subdir(s->parent_fd, basename(s->copy_dir), &root);
+		r = untrusted_dir_open_subdir(s->copy_parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
 		r = untrusted_dir_create_file(root, "wanted", &wanted);
@@ -560,7 +562,7 @@ static int staging_save_or_prune_dir(const struct server_file_layout *layout, si
 	int r = is_datadir ?
 			0 :
 			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
-	const int parent = is_datadir ? s->parent_fd : hidden;
+	const int parent = is_datadir ? s->copy_parent_fd : hidden;
 
 	if (r)
 		return r;
@@ -684,7 +686,7 @@ static int staging_replace_data(struct server_file_layout *layout, int root, int
 	(void)snprintf(name, sizeof(name), "%s%s", s->dir_name_prefix, layout->backup_suffix);
 	if (!r && !entry_exists(s->datadir_fd, INSTALL_PHASE_FILE) &&
 	    staging_dirs_were_swapped(root, data))
-		return renameat(root, "data", s->parent_fd, name) < 0 ? -errno : 0;
+		return renameat(root, "data", s->copy_parent_fd, name) < 0 ? -errno : 0;
 	if (!r && !entry_exists(data, STAGING_COPY_INFO_FILE) &&
 	    !(saved && entry_exists(s->datadir_fd, STAGING_COPY_INFO_FILE)))
 		return fault_set(
@@ -719,7 +721,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	int r = staging_open(&s, call, config);
 
 	if (r || !staging_install_is_pending(&s)) {
-		staging_discard(&s);
+		staging_discard_incomplete(&s);
 		return r;
 	}
 	(void)staging_open_copy_dirs(&s, &root, &data);
@@ -740,7 +742,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	log_line(&call->log, LOG_WARNING,
 		 "installed a full copy; the previous data directory is saved as %.*s%s",
 		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.backup_suffix);
-	staging_discard(&s);
+	staging_discard_incomplete(&s);
 	(void)staging_save_or_prune_old_data(&layout, true);
 	return 1;
 }

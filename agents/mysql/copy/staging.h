@@ -38,7 +38,7 @@ struct staging {
 	struct call *call;
 	const struct mysql_config *config;
 	int datadir_fd;
-	int parent_fd; /* the directory of BASE; -1 if missing */
+	int copy_parent_fd; /* the directory of BASE; -1 if missing */
 	struct stat datadir_stat;
 	bool datadir_is_mount_point;
 	bool force_sibling_dir;		    /* even then, use DATADIR.copy as a temporary place */
@@ -47,9 +47,9 @@ struct staging {
 	char copy_dir[PATH_MAX + 32];	    /* BASE.copy */
 };
 
-#define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
+#define STAGING_INIT ((struct staging){.datadir_fd = -1, .copy_parent_fd = -1})
 #define STAGING_SIBLING_DIR_INIT                                                                   \
-	((struct staging){.datadir_fd = -1, .parent_fd = -1, .force_sibling_dir = true})
+	((struct staging){.datadir_fd = -1, .copy_parent_fd = -1, .force_sibling_dir = true})
 #define AUTO_STAGING_DIRS CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
@@ -72,8 +72,7 @@ int staging_open_copy_dirs(const struct staging *staging, int *ret_root, int *re
 /* Syncs the copy to disk and marks it complete. Returns -ECANCELED after staging_invalidate(). */
 int staging_mark_complete(const struct staging *staging, const struct record *copied);
 
-/* Removes the staging directory, unless its copy is complete. */
-void staging_discard(const struct staging *staging);
+void staging_discard_incomplete(const struct staging *staging);
 
 /* Returns whether a complete copy waits for its installation, or that was interrupted. */
 bool staging_has_complete_copy(const struct mysql_config *config);

@@ -17,7 +17,7 @@
 
 #define TLS_PSK_IDENTITY "quorate-mysql"
 
-struct tls_psk {
+struct tls_psk_conn {
 	struct libssl_api libssl;
 	struct libcrypto_api libcrypto;
 	SSL_CTX *ssl_ctx;
@@ -32,7 +32,7 @@ struct tls_psk {
  * Copies the secret into `key` as the pre-shared key. Returns its length, or 0 on failure. OpenSSL
  * passes no user data to its callbacks, so the secret is attached to the SSL object.
  */
-static unsigned tls_psk_copy_key(SSL *ssl, unsigned char *key, unsigned key_size)
+static unsigned copy_secret_to_psk(SSL *ssl, unsigned char *key, unsigned key_size)
 {
 	struct libssl_api lib;
 	const char *secret = openssl_load_tls(NULL, &lib) ? NULL : lib.SSL_get_ex_data(ssl, 0);
@@ -50,17 +50,17 @@ static unsigned tls_psk_client_callback(SSL *ssl, const char *hint, char *identi
 	if (size < sizeof(TLS_PSK_IDENTITY))
 		return 0;
 	memcpy(identity, TLS_PSK_IDENTITY, sizeof(TLS_PSK_IDENTITY));
-	return tls_psk_copy_key(ssl, key, key_size);
+	return copy_secret_to_psk(ssl, key, key_size);
 }
 
 static unsigned tls_psk_server_callback(SSL *ssl, const char *identity, unsigned char *key,
 					unsigned key_size)
 {
-	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_copy_key(ssl, key, key_size);
+	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : copy_secret_to_psk(ssl, key, key_size);
 }
 
 /* `result` is that of a failed OpenSSL call. Returns -errno. */
-static int tls_psk_set_fault(struct tls_psk *t, int result, const char *operation,
+static int tls_psk_set_fault(struct tls_psk_conn *t, int result, const char *operation,
 			     struct fault *fault)
 {
 	const int saved = errno;
@@ -85,9 +85,9 @@ static int tls_psk_set_fault(struct tls_psk *t, int result, const char *operatio
 			 operation);
 }
 
-void tls_psk_close(struct tls_psk **tls)
+void tls_psk_close(struct tls_psk_conn **tls)
 {
-	struct tls_psk *t = *tls;
+	struct tls_psk_conn *t = *tls;
 
 	if (t && t->ssl)
 		t->libssl.SSL_free(t->ssl);
@@ -100,7 +100,7 @@ void tls_psk_close(struct tls_psk **tls)
 }
 
 /* Configures TLS without certificates: only the secret authenticates the peers. */
-static int tls_psk_configure(struct tls_psk *t)
+static int tls_psk_configure(struct tls_psk_conn *t)
 {
 	t->ssl_ctx = t->libssl.SSL_CTX_new(t->libssl.TLS_method());
 	if (!t->ssl_ctx || t->libssl.SSL_CTX_ctrl(t->ssl_ctx, SSL_CTRL_SET_MIN_PROTO_VERSION,
@@ -122,19 +122,19 @@ static int tls_psk_configure(struct tls_psk *t)
 
 /* Takes ownership of the socket, even on failure. */
 static int tls_psk_create(int fd, const struct tls_psk_options *options, struct fault *fault,
-			  struct tls_psk **ret_tls)
+			  struct tls_psk_conn **ret_tls)
 {
-	AUTO_TLS_PSK struct tls_psk *t = malloc(sizeof(*t));
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *t = malloc(sizeof(*t));
 	int r;
 
 	if (!t) {
 		cleanup_close(&fd);
 		return fault_no_memory(fault);
 	}
-	*t = (struct tls_psk){.fd = fd,
-			      .options = *options,
-			      .poll_events = POLLIN,
-			      .handshake_deadline = deadline_in(options->timeout_ms)};
+	*t = (struct tls_psk_conn){.fd = fd,
+				   .options = *options,
+				   .poll_events = POLLIN,
+				   .handshake_deadline = deadline_in(options->timeout_ms)};
 	r = openssl_load_tls(fault, &t->libssl);
 	if (!r)
 		r = openssl_load_crypto(fault, &t->libcrypto);
@@ -151,7 +151,7 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 }
 
 /* Continues the handshake. Returns 0 once connected, 1 to wait for t->poll_events, or -errno. */
-static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
+static int tls_psk_handshake(struct tls_psk_conn *t, struct fault *fault)
 {
 	const struct timeval timeout = {t->options.timeout_ms / 1000,
 					t->options.timeout_ms % 1000 * 1000};
@@ -181,9 +181,9 @@ static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 }
 
 int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fault,
-		 struct tls_psk **ret_tls)
+		 struct tls_psk_conn **ret_tls)
 {
-	AUTO_TLS_PSK struct tls_psk *t = NULL;
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *t = NULL;
 	int r = tls_psk_create(fd, options, fault, &t);
 
 	while (t && (r = tls_psk_handshake(t, fault)) > 0)
@@ -193,7 +193,8 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 	return r;
 }
 
-static int tls_psk_write(struct tls_psk *t, const void *bytes, size_t length, struct fault *fault)
+static int tls_psk_write(struct tls_psk_conn *t, const void *bytes, size_t length,
+			 struct fault *fault)
 {
 	int n;
 
@@ -202,8 +203,8 @@ static int tls_psk_write(struct tls_psk *t, const void *bytes, size_t length, st
 	return n > 0 ? 0 : tls_psk_set_fault(t, n, "TLS write", fault);
 }
 
-int tls_psk_send(struct tls_psk *tls, enum copy_message_type kind, const void *bytes, size_t length,
-		 struct fault *fault)
+int tls_psk_send(struct tls_psk_conn *tls, enum copy_message_type kind, const void *bytes,
+		 size_t length, struct fault *fault)
 {
 	const uint8_t header[TLS_PSK_HEADER_SIZE] = {(uint8_t)kind, (uint8_t)(length >> 24),
 						     (uint8_t)(length >> 16),
@@ -226,7 +227,7 @@ int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
 	return 0;
 }
 
-static int tls_psk_read(struct tls_psk *t, void *bytes, size_t length, struct fault *fault)
+static int tls_psk_read(struct tls_psk_conn *t, void *bytes, size_t length, struct fault *fault)
 {
 	for (size_t got = 0; got < length;) {
 		int n;
@@ -240,7 +241,7 @@ static int tls_psk_read(struct tls_psk *t, void *bytes, size_t length, struct fa
 	return 0;
 }
 
-int tls_psk_receive(struct tls_psk *tls, enum copy_message_type *ret_kind,
+int tls_psk_receive(struct tls_psk_conn *tls, enum copy_message_type *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault)
 {
 	uint8_t header[TLS_PSK_HEADER_SIZE];
@@ -254,9 +255,9 @@ int tls_psk_receive(struct tls_psk *tls, enum copy_message_type *ret_kind,
 	return tls_psk_read(tls, bytes, *ret_length, fault);
 }
 
-static struct tls_psk *tls_listener_detach_client(struct tls_listener *listener, size_t index)
+static struct tls_psk_conn *tls_listener_detach_client(struct tls_listener *listener, size_t index)
 {
-	struct tls_psk *client = listener->clients[index];
+	struct tls_psk_conn *client = listener->clients[index];
 
 	for (listener->client_count--; index < listener->client_count; index++)
 		listener->clients[index] = listener->clients[index + 1];
@@ -266,7 +267,7 @@ static struct tls_psk *tls_listener_detach_client(struct tls_listener *listener,
 /* Logs at info level only, because any host that reaches the port can cause this message. */
 static void tls_listener_close_client(struct tls_listener *listener, size_t index, const char *why)
 {
-	struct tls_psk *client = tls_listener_detach_client(listener, index);
+	struct tls_psk_conn *client = tls_listener_detach_client(listener, index);
 
 	log_line(listener->log, LOG_INFO, "%s", why);
 	tls_psk_close(&client);
@@ -291,9 +292,9 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 }
 
 int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
-			struct tls_psk **ret_tls)
+			struct tls_psk_conn **ret_tls)
 {
-	struct tls_psk *const *clients = listener->clients;
+	struct tls_psk_conn *const *clients = listener->clients;
 	int r = 0;
 
 	while (!r) {
@@ -309,7 +310,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			 count ? deadline_left_ms(&clients[0]->handshake_deadline) : -1) < 0)
 			continue;
 		for (size_t i = count; i > 0; i--) {
-			struct tls_psk *client = clients[i - 1];
+			struct tls_psk_conn *client = clients[i - 1];
 			struct fault refusal = FAULT_INIT;
 			const bool due = polled[i].revents ||
 					 deadline_passed(&client->handshake_deadline);

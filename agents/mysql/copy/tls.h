@@ -17,7 +17,7 @@
 
 struct fault;
 struct log;
-struct tls_psk;
+struct tls_psk_conn;
 
 enum copy_message_type {
 	COPY_MESSAGE_REQUEST = 'A',	/* the request, as text */
@@ -46,18 +46,18 @@ struct tls_psk_options {
  * peer does not know the secret, -ETIMEDOUT, -ENOENT if OpenSSL is missing, or another -errno.
  */
 int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fault,
-		 struct tls_psk **ret_tls);
-void tls_psk_close(struct tls_psk **tls);
+		 struct tls_psk_conn **ret_tls);
+void tls_psk_close(struct tls_psk_conn **tls);
 
 /* Sends one message. Returns 0, or -errno with the fault set. */
-int tls_psk_send(struct tls_psk *tls, enum copy_message_type kind, const void *bytes, size_t length,
-		 struct fault *fault);
+int tls_psk_send(struct tls_psk_conn *tls, enum copy_message_type kind, const void *bytes,
+		 size_t length, struct fault *fault);
 
 /* Receives one message and appends a NUL. Returns 0, or -errno with the fault set. */
-int tls_psk_receive(struct tls_psk *tls, enum copy_message_type *ret_kind,
+int tls_psk_receive(struct tls_psk_conn *tls, enum copy_message_type *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault);
 
-#define AUTO_TLS_PSK CLEANUP(tls_psk_close)
+#define AUTO_TLS_PSK_CONN CLEANUP(tls_psk_close)
 
 #define TLS_LISTENER_CLIENTS_MAX 64 /* when exceeded, the oldest connection is closed */
 
@@ -66,13 +66,13 @@ struct tls_listener {
 	int fd; /* the non-blocking listening socket; owned */
 	struct tls_psk_options options;
 	const struct log *log;
-	struct tls_psk *clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
+	struct tls_psk_conn *clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
 	size_t client_count;
 };
 
 /* Waits for an authenticated client, which the caller closes. Returns 0, or -errno with the fault set. */
 int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
-			struct tls_psk **ret_tls);
+			struct tls_psk_conn **ret_tls);
 void tls_listener_close(struct tls_listener *listener);
 
 #define AUTO_TLS_LISTENER CLEANUP(tls_listener_close)

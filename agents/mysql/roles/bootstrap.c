@@ -73,8 +73,9 @@ static int bootstrap_fingerprint_data(struct context *ctx, uint32_t *ret_fingerp
 static int bootstrap_set_gtid_purged(struct context *ctx)
 {
 	uint32_t fingerprint = 0;
-	int r = ctx->status.executed_gtids.count ? 0 :
-						   bootstrap_fingerprint_data(ctx, &fingerprint);
+	int r = ctx->status.executed_gtids.range_count ?
+			0 :
+			bootstrap_fingerprint_data(ctx, &fingerprint);
 
 	if (r <= 0)
 		return r;
@@ -148,11 +149,10 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	return r ? r : context_read_server_status(ctx);
 }
 
-/* Returns whether a history contains the last transactions of a position. */
 static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
 				       const struct gtid_set *position)
 {
-	for (size_t i = 0; i < position->count; i++) {
+	for (size_t i = 0; i < position->range_count; i++) {
 		const struct gtid_range *range = &position->ranges[i];
 
 		if (binlog_state_last_sequence(binlog_state, range->domain, range->server_id) <
@@ -167,7 +167,8 @@ static bool bootstrap_has_diverged(const struct context *ctx, const struct serve
 {
 	const struct gtid_set *own = &ctx->status.executed_gtids;
 
-	if (!own->count || !theirs->executed_gtids.count || context_is_dual_primary(ctx))
+	if (!own->range_count || !theirs->executed_gtids.range_count ||
+	    context_is_dual_primary(ctx))
 		return false;
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return gtid_compare(own, &theirs->executed_gtids) == GTID_DIVERGED;
@@ -207,11 +208,11 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 
 	bootstrap_add_backup_position(ctx, &backup);
 	/* Anything beyond the backup would be in a binary log that must not be reset. */
-	if (!backup.count || !primary->count ||
+	if (!backup.range_count || !primary->count ||
 	    gtid_compare(&backup, &ctx->status.executed_gtids) != GTID_EQUAL)
 		return 0;
 	for (size_t i = 0; i < primary->count; i++)
-		for (size_t k = 0; !r && k < backup.count; k++)
+		for (size_t k = 0; !r && k < backup.range_count; k++)
 			if (primary->entries[i].domain == backup.ranges[k].domain &&
 			    primary->entries[i].sequence < backup.ranges[k].to)
 				r = binlog_state_add_entry(history, &primary->entries[i]);
@@ -237,7 +238,7 @@ int bootstrap_check_and_copy_history(struct context *ctx, const struct config_no
 static enum bootstrap_comparison bootstrap_compare_with_peer(struct context *ctx,
 							     const struct config_node *node)
 {
-	const bool empty = !ctx->status.executed_gtids.count;
+	const bool empty = !ctx->status.executed_gtids.range_count;
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &theirs);
 
@@ -257,8 +258,8 @@ static enum bootstrap_comparison bootstrap_compare_with_peer(struct context *ctx
 		(void)bootstrap_report_divergence(ctx, node->name);
 		return BOOTSTRAP_DIVERGED;
 	}
-	if (context_is_dual_primary(ctx) && !dual_primary_is_second_node(ctx) && empty &&
-	    theirs.executed_gtids.count)
+	if (context_is_dual_primary(ctx) && !dual_primary_is_listed_second(ctx) && empty &&
+	    theirs.executed_gtids.range_count)
 		return fault_set(
 			ctx->fault, FAULT_ARGS, BOOTSTRAP_DIVERGED,
 			"%s has data and this server is empty; with two primaries, list %s first in node_list",
@@ -300,7 +301,7 @@ static bool bootstrap_peer_needs_binlogs(struct context *ctx)
 		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
 		if (context_try_query_peer_status(ctx, &ctx->nodes.nodes[i], &theirs) &&
-		    theirs.executed_gtids.count &&
+		    theirs.executed_gtids.range_count &&
 		    !gtid_contains(&theirs.executed_gtids, &ctx->status.executed_gtids))
 			return true;
 	}
@@ -311,7 +312,7 @@ static bool bootstrap_peer_needs_binlogs(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfile_location *logs)
+static int binlog_is_complete_or_purged(struct context *ctx, const struct logfile_location *logs)
 {
 	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
@@ -388,10 +389,10 @@ int bootstrap_archive_binlogs(struct context *ctx)
 
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return 0;
-	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
+	r = context_locate_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
-	r = bootstrap_binlog_is_complete(ctx, &logs);
+	r = binlog_is_complete_or_purged(ctx, &logs);
 	if (r)
 		return r < 0 ? r : 0;
 	if (bootstrap_peer_needs_binlogs(ctx)) {

@@ -45,7 +45,7 @@ static int demote_await_commits(struct context *ctx)
 }
 
 /* If the client of a waiting commit were killed, that commit would exist on this node only. */
-static int demote_kill_clients(struct context *ctx)
+static int await_commits_and_kill_clients(struct context *ctx)
 {
 	const int r = demote_await_commits(ctx);
 
@@ -116,19 +116,19 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 	if (r == -ETIMEDOUT) {
 		r = context_connect(ctx, server);
 		if (!r)
-			r = demote_kill_clients(ctx);
+			r = await_commits_and_kill_clients(ctx);
 		if (!r)
 			r = context_execute(ctx, "%s", ctx->dialect->disable_writes);
 	}
 	if (!r)
-		r = demote_kill_clients(ctx);
-	if (!r && context_is_clustered(ctx))
+		r = await_commits_and_kill_clients(ctx);
+	if (!r && context_uses_elections(ctx))
 		r = replica_stop_other_channels(ctx);
 	/* read_only does not stop a privileged event, and one may have started since the kill. */
 	if (!r && ctx->repl.epoch) {
 		r = events_disable(ctx);
 		if (!r)
-			r = demote_kill_clients(ctx);
+			r = await_commits_and_kill_clients(ctx);
 	}
 	return r ? r : demote_await_commits(ctx);
 }
@@ -137,7 +137,7 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 {
 	int r = context_read_server_status(ctx);
 
-	if (!r && context_is_clustered(ctx) && context_is_primary(ctx) &&
+	if (!r && context_uses_elections(ctx) && context_is_primary(ctx) &&
 	    primary_publish_disabled_events(ctx)) {
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 		r = context_connect(ctx, server);
@@ -176,7 +176,7 @@ int demote_server(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	if (r || recovery_defer_to_watcher(ctx, false) || recovery_stays_down_until_start(ctx))
+	if (r || recovery_defer_to_watcher(ctx, false) || recovery_needs_start_action(ctx))
 		return r;
 	return recovery_start_former_primary(ctx);
 }

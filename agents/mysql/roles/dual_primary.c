@@ -21,7 +21,7 @@
 #define RELAY_LOG_DRAIN_TIMEOUT_MS 5000 /* for the rest of it, in one action */
 #define RECORD_WRITES_BLOCKED "closed"	/* key of the run record: new sessions are read-only */
 
-bool dual_primary_is_second_node(const struct context *ctx)
+bool dual_primary_is_listed_second(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) &&
 	       strcmp(ctx->nodes.nodes[0].name, ctx->local_node) != 0;
@@ -106,7 +106,7 @@ int dual_primary_join(struct context *ctx)
 	const bool writes = dual_primary_query_peer_writable(ctx, &theirs);
 	int r;
 
-	if (theirs.read_only && dual_primary_is_second_node(ctx) &&
+	if (theirs.read_only && dual_primary_is_listed_second(ctx) &&
 	    name_list_contains(call_get_meta("notify_promote_uname"), other))
 		return context_fail(
 			ctx, -EBUSY,
@@ -115,14 +115,14 @@ int dual_primary_join(struct context *ctx)
 	if (!writes)
 		return -EAGAIN;
 	/* Joining requires being in the in-sync set and acknowledging commits. */
-	if (!context_in_sync_set(ctx) || strcmp(ctx->repl.primary, other) != 0 ||
+	if (!context_is_in_sync_set(ctx) || strcmp(ctx->repl.primary, other) != 0 ||
 	    !status->receiving || !status->applying || !status->semisync_replica)
 		return context_fail(ctx, -EBUSY,
 				    "%s accepts writes, and this node is not in sync with it yet",
 				    other);
-	r = eligibility_require_verified(ctx);
+	r = eligibility_require_verified_data(ctx);
 	if (!r)
-		r = replica_set_voter_flag(ctx);
+		r = replica_publish_may_vote(ctx);
 	if (r)
 		return r;
 	r = context_await_position(ctx, NULL, &theirs.executed_gtids, ctx->apply_timeout_ms);
@@ -152,7 +152,7 @@ static const struct gtid_set *dual_primary_resume_position(const struct context 
 	const struct gtid_range applied = gtid_last_in_domain(&theirs->slave_pos, own);
 	struct gtid_set *position = &theirs->executed_gtids;
 
-	for (size_t i = 0; applied.to && i < position->count; i++)
+	for (size_t i = 0; applied.to && i < position->range_count; i++)
 		if (position->ranges[i].domain == own && applied.to < position->ranges[i].to)
 			position->ranges[i] = applied;
 	return position;
@@ -189,7 +189,7 @@ int dual_primary_follow(struct context *ctx)
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->start_replica);
 }
 
-bool dual_primary_must_detach(const struct context *ctx)
+bool dual_primary_must_stop_following(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && ctx->repl.sync_set.count == 1 &&
 	       (ctx->status.has_source || run_record_value(ctx, RECORD_WRITES_BLOCKED));
@@ -199,7 +199,7 @@ bool dual_primary_must_detach(const struct context *ctx)
  * Stops the receiver, and refuses writes unless the relay log is applied shortly. While commits still
  * wait, an earlier attempt may have failed to disconnect the clients.
  */
-static int dual_primary_stop_receiver(struct context *ctx)
+static int stop_receiver_may_block_writes(struct context *ctx)
 {
 	const struct deadline grace = deadline_capped(&ctx->deadline, BLOCK_WRITES_DELAY_MS);
 	const struct server_status *status = &ctx->status;
@@ -221,12 +221,12 @@ static int dual_primary_stop_receiver(struct context *ctx)
 	return r;
 }
 
-int dual_primary_detach(struct context *ctx)
+int dual_primary_stop_following(struct context *ctx)
 {
 	int r = context_read_server_status(ctx);
 
 	if (!r)
-		r = dual_primary_stop_receiver(ctx);
+		r = stop_receiver_may_block_writes(ctx);
 	if (!r)
 		r = source_set_semisync(ctx, false);
 	/* The relay log stays until the conflict is resolved. */

@@ -16,16 +16,16 @@ long long eligibility_errant_count(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	if (!ctx->watermark.position || !status->has_source ||
+	if (!ctx->min_gtid_watermark.position || !status->has_source ||
 	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
-	    status->own_gtid_count <= ctx->watermark.own_gtid_count)
+	    status->own_gtid_count <= ctx->min_gtid_watermark.own_gtid_count)
 		return status->errant_count;
-	return status->own_gtid_count - ctx->watermark.own_gtid_count;
+	return status->own_gtid_count - ctx->min_gtid_watermark.own_gtid_count;
 }
 
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 {
-	const struct gtid_watermark *mark = &ctx->watermark;
+	const struct gtid_watermark *mark = &ctx->min_gtid_watermark;
 	struct datadir_facts facts = {.node = ctx->local_node,
 				      .cluster_repl_state = &ctx->repl,
 				      .datadir_repl_state = &ctx->datadir_state.repl,
@@ -33,14 +33,14 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 	char id[DATADIR_IDENTITY_SIZE];
 
 	facts.data_tainted = ctx->data_tainted || ctx->status.has_repl_filter ||
-			     status_applier_failed_to_binlog(&ctx->status);
+			     status_applied_but_not_binlogged(&ctx->status);
 	if (!mark->position)
 		return facts;
 	datadir_identity(ctx->config->datadir, id);
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
 	facts.watermark_datadir_matches = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
-	facts.reaches_watermark = status_has_received_gtid_text(&ctx->status, mark->position);
+	facts.reaches_watermark = status_has_received_position_str(&ctx->status, mark->position);
 	return facts;
 }
 
@@ -63,12 +63,12 @@ bool eligibility_may_vote(const struct context *ctx)
 	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
 	 */
 	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_REPLICATING &&
-	    !context_in_sync_set(ctx))
+	    !context_is_in_sync_set(ctx))
 		return false;
 	return data_may_vote(&facts);
 }
 
-int eligibility_require_verified(struct context *ctx)
+int eligibility_require_verified_data(struct context *ctx)
 {
 	const enum data_verdict verdict = eligibility_data_verdict(ctx);
 
@@ -88,7 +88,9 @@ static int watermark_save_position(const struct context *ctx, struct gtid_waterm
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
-			  strdup(ctx->watermark.position ? ctx->watermark.durable_position : "");
+			  strdup(ctx->min_gtid_watermark.position ?
+					 ctx->min_gtid_watermark.durable_position :
+					 "");
 	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!position_text || !durable_text)
@@ -105,16 +107,17 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *position,
 				       const struct gtid_set *durable)
 {
-	const struct gtid_watermark mark = {
-		.epoch = ctx->datadir_state.repl.epoch,
-		.own_gtid_count = ctx->watermark.position ? ctx->watermark.own_gtid_count :
+	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
+					    .own_gtid_count =
+						    ctx->min_gtid_watermark.position ?
+							    ctx->min_gtid_watermark.own_gtid_count :
 							    ctx->status.own_gtid_count,
-		.datadir_id = exact ? "" : NULL};
+					    .datadir_id = exact ? "" : NULL};
 
-	if (context_is_clustered(ctx) && mark.epoch && ctx->status.may_vote &&
+	if (context_uses_elections(ctx) && mark.epoch && ctx->status.may_vote &&
 	    eligibility_data_verdict(ctx) == DATA_VERIFIED)
 		(void)watermark_save_position(ctx, mark, position, durable,
-					      exact ? NULL : &ctx->watermark);
+					      exact ? NULL : &ctx->min_gtid_watermark);
 }
 
 /*
@@ -145,7 +148,7 @@ static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 	const int r = watermark_save_position(ctx, mark, position, position, NULL);
 
 	if (!r)
-		watermark_load(&ctx->watermark, ctx->call->instance);
+		watermark_load(&ctx->min_gtid_watermark, ctx->call->instance);
 	return fault_set_errno(ctx->fault, r,
 			       "cannot store the GTID position of this node in /var/lib/quorate");
 }
@@ -155,8 +158,9 @@ int watermark_mark_relay_log_lost(struct context *ctx)
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 
-	if (ctx->watermark.position &&
-	    (!*ctx->watermark.datadir_id || !strcmp(ctx->watermark.datadir_id, mark.datadir_id)))
+	if (ctx->min_gtid_watermark.position &&
+	    (!*ctx->min_gtid_watermark.datadir_id ||
+	     !strcmp(ctx->min_gtid_watermark.datadir_id, mark.datadir_id)))
 		return 0;
 	return watermark_replace(ctx, mark, &ctx->status.executed_gtids);
 }

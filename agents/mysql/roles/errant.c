@@ -49,7 +49,7 @@ struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
-	struct logfile_location binlogs;
+	struct logfile_location binlog_location;
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan; /* MariaDB's errant transactions */
 	char output_name[64];	   /* of the file from the last errant_create_file() */
@@ -80,17 +80,18 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 		return fault_set_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->datadir_gid = st.st_gid;
 	if (running) {
-		r = context_find_log_index(ctx, LOGFILE_BINARY, &e->binlogs);
-		if (r || !*e->binlogs.index_path)
+		r = context_locate_logs(ctx, LOGFILE_BINARY, &e->binlog_location);
+		if (r || !*e->binlog_location.index_path)
 			return r;
-		return logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
+		return logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	}
 	r = untrusted_dir_read_file(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->binlogs.index_path, sizeof(e->binlogs.index_path), "%s", index.data);
-	e->binlogs.server_uid = st.st_uid;
-	r = logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
+	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
+		       index.data);
+	e->binlog_location.server_uid = st.st_uid;
+	r = logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;
@@ -101,7 +102,7 @@ int save_binlog_index_path(struct context *ctx)
 	AUTO_BUF struct buf kept = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
 	struct logfile_location logs;
-	int r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
+	int r = context_locate_logs(ctx, LOGFILE_BINARY, &logs);
 
 	if (r || !*logs.index_path)
 		return r;
@@ -182,7 +183,7 @@ static int errant_copy_binlogs(struct errant_job *e, size_t first, const char *s
 		AUTO_CLOSE int file = -1, log = -1;
 		struct stat st;
 
-		r = logfile_open(&e->binlogs, name, &log);
+		r = logfile_open(&e->binlog_location, name, &log);
 		if (r || fstat(log, &st) < 0)
 			return fault_set_errno(e->ctx->fault, r ? r : -errno, "%s", name);
 		r = errant_create_file(e, suffix, &file);
@@ -246,27 +247,26 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
 	const struct log_scan *tail = &e->tail_scan;
-	const size_t first = logfile_list_find(&e->binlog_files, tail->first_missing_file);
+	const size_t first = logfile_list_find(&e->binlog_files, tail->tail_start_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
 	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG_TOOL, "--no-defaults",
 							 option, start, "--"};
 	struct spawn_options options = {.argv = argv,
 					.stdout_fd = output,
-					.user = e->binlogs.server_uid,
+					.user = e->binlog_location.server_uid,
 					.group = e->datadir_gid};
 	AUTO_CLOSE int login = -1;
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
-	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
-		       tail->first_missing_offset);
+	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64, tail->tail_start_offset);
 	if (tail->encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(tail->first_missing_file);
+		argv[5] = basename(tail->tail_start_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
 	for (size_t i = 0; !r && !tail->encrypted && first + i < e->binlog_files.count; i++) {
 		argv[5 + i] = paths[i] =
-			logfile_path(&e->binlogs, e->binlog_files.names[first + i]);
+			logfile_path(&e->binlog_location, e->binlog_files.names[first + i]);
 		r = paths[i] ? 0 : -ENOMEM;
 	}
 	options.stdin_fd = login;
@@ -289,14 +289,14 @@ static int errant_save_to_file(struct errant_job *e)
 
 	if (tail->has_unsafe_table_name || tail->encrypted)
 		return errant_copy_binlogs(
-			e, logfile_list_find(&e->binlog_files, tail->first_missing_file), "binlog",
+			e, logfile_list_find(&e->binlog_files, tail->tail_start_file), "binlog",
 			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	if (r)
 		return r;
 	r = errant_dump_sql(e, "--verbose", file); /* adds the changed rows as comments */
-	return errant_finish_transaction_file(e, file, r, tail->missing_gtid_count,
-					      tail->first_missing_gtid, tail->last_missing_gtid);
+	return errant_finish_transaction_file(e, file, r, tail->tail_trx_count,
+					      tail->first_tail_gtid, tail->last_tail_gtid);
 }
 
 static int is_crash_binlog_copy(const struct dirent *entry)
@@ -334,9 +334,9 @@ int errant_save_from_stopped_server(struct context *ctx, const struct binlog_sta
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_missing_tail(&e.tail_scan, &e.binlogs, theirs, ctx->fault);
+	r = log_scan_beyond_history(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail_scan.missing_gtid_count ? r : errant_save_to_file(&e);
+		return r || !e.tail_scan.tail_trx_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
@@ -450,8 +450,7 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
 		return UNSAFE_TABLE_NAME_MESSAGE;
 	if (tail->has_statement_events)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_trx_count < tail->missing_gtid_count &&
-	    strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_trx_count < tail->tail_trx_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -469,7 +468,7 @@ static int errant_save_or_defer(struct errant_job *e)
 		return errant_save_to_file(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->tail_scan.first_missing_gtid, e->tail_scan.last_missing_gtid);
+			    e->tail_scan.first_tail_gtid, e->tail_scan.last_tail_gtid);
 }
 
 static int errant_save_and_undo(struct errant_job *e)
@@ -480,7 +479,7 @@ static int errant_save_and_undo(struct errant_job *e)
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_trx_count == tail->missing_gtid_count))
+	if (r || (!obstacle && tail->maintenance_trx_count == tail->tail_trx_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -494,10 +493,10 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 {
 	const int r = errant_open_binlogs(e, true);
 
-	if (r || !*e->binlogs.index_path)
+	if (r || !*e->binlog_location.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_missing_tail(&e->tail_scan, &e->binlogs, &primary->binlog_state,
-				     e->ctx->fault);
+	return log_scan_beyond_history(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
+				       e->ctx->fault);
 }
 
 int errant_scan_and_save(struct context *ctx, const struct server_status *primary)
@@ -505,7 +504,7 @@ int errant_scan_and_save(struct context *ctx, const struct server_status *primar
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	if (r || e.tail_scan.maintenance_trx_count == e.tail_scan.missing_gtid_count)
+	if (r || e.tail_scan.maintenance_trx_count == e.tail_scan.tail_trx_count)
 		return r;
 	return errant_save_or_defer(&e);
 }
@@ -526,8 +525,8 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_scan_binlogs(e, primary);
-	if (!r && (!e->tail_scan.missing_gtid_count ||
-		   e->tail_scan.missing_gtid_count < (uint64_t)ctx->status.errant_count))
+	if (!r && (!e->tail_scan.tail_trx_count ||
+		   e->tail_scan.tail_trx_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
@@ -538,7 +537,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
-			    e->tail_scan.first_missing_gtid, e->tail_scan.last_missing_gtid);
+			    e->tail_scan.first_tail_gtid, e->tail_scan.last_tail_gtid);
 	return r;
 }
 
@@ -557,7 +556,7 @@ static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t
 
 	if (fstat(log, &st) < 0)
 		return -errno;
-	if (st.st_uid != e->binlogs.server_uid || st.st_nlink != 1)
+	if (st.st_uid != e->binlog_location.server_uid || st.st_nlink != 1)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
@@ -577,7 +576,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	if (r || !e.binlog_files.count)
 		return r;
 	name = e.binlog_files.names[e.binlog_files.count - 1];
-	r = logfile_open(&e.binlogs, name, &log);
+	r = logfile_open(&e.binlog_location, name, &log);
 	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
 		r = mysql_errant_tail_find(log, known, context_is_dual_primary(ctx), &tail);
@@ -622,7 +621,7 @@ static uint64_t count_maintenance_statements(struct errant_job *e, const struct 
 		struct mysql_errant_tail tail;
 		AUTO_CLOSE int fd = -1;
 
-		if (logfile_open(&e->binlogs, files->names[files->count - i], &fd) ||
+		if (logfile_open(&e->binlog_location, files->names[files->count - i], &fd) ||
 		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance_trx_count;
@@ -682,7 +681,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->datadir_state.may_lack_commits &&
-	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.missing_gtid_count))
+	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.tail_trx_count))
 		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

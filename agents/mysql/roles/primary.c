@@ -32,7 +32,7 @@
 #define SYNC_REJOIN_DELAY_MS 20000
 #define ACK_TIMEOUT_MARGIN_MS 6000 /* of ack_timeout: to detect a stall and store the state */
 #define SECOND_PRIMARY_STALL_DELAY_MS 2000 /* so that both primaries do not react concurrently */
-#define LOCAL_CONNECT_TIMEOUT_MS 1000
+#define LOCAL_SERVER_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
 #define NOTIFY_CATCH_UP_TIMEOUT_MS 2000	  /* the same, after another replica has stopped */
@@ -53,8 +53,8 @@ static bool peer_is_semisync_client(const struct context *ctx, const struct serv
  * Returns whether the replica is writable, filters or cannot replicate, or has errant transactions.
  * ctx->status must be newer than `theirs`, or replicated transactions would appear errant.
  */
-static bool replica_is_broken(const struct context *ctx, const char *node,
-			      const struct server_status *theirs)
+static bool is_unfit_for_sync_set(const struct context *ctx, const char *node,
+				  const struct server_status *theirs)
 {
 	if (context_is_dual_primary(ctx) && !theirs->read_only)
 		return !node_names_has(&ctx->repl.sync_set, node);
@@ -83,9 +83,9 @@ static bool replica_has_position(const struct context *ctx, const struct server_
  * Polls a connected replica until it holds `position` or `timeout_ms` have passed. Returns the
  * result of the first query.
  */
-static int primary_poll_replica(struct context *ctx, const struct config_node *node,
-				const struct gtid_set *position, long long timeout_ms,
-				struct server_status *theirs)
+static int poll_replica_until_caught_up(struct context *ctx, const struct config_node *node,
+					const struct gtid_set *position, long long timeout_ms,
+					struct server_status *theirs)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, timeout_ms);
 	const int r = context_query_peer_status(ctx, node, deadline_left_ms(&wait), theirs);
@@ -137,15 +137,15 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	const bool member = node_names_has(&ctx->cluster_members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const bool down = node_names_has(&facts->server_down_nodes, node->name);
-	int r = primary_poll_replica(ctx, node, position,
-				     down ? DOWN_REPLICA_QUERY_TIMEOUT_MS : timeout_ms, &theirs);
+	int r = poll_replica_until_caught_up(
+		ctx, node, position, down ? DOWN_REPLICA_QUERY_TIMEOUT_MS : timeout_ms, &theirs);
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->login_denied_by, node->name);
 	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
 		(void)node_names_add(&facts->running_nodes, node->name);
 	else if (!member && !node_names_has(&facts->unclean_nodes, node->name))
-		(void)node_names_add(&facts->stopped_nodes, node->name);
+		(void)node_names_add(&facts->nodes_unable_to_ack, node->name);
 	if (r)
 		return 0;
 	r = context_read_server_status(ctx);
@@ -153,8 +153,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
 		node_names_remove(&seen->semisync_nodes, node->name);
-	if (replica_is_broken(ctx, node->name, &theirs))
-		(void)node_names_add(&facts->broken_replicas, node->name);
+	if (is_unfit_for_sync_set(ctx, node->name, &theirs))
+		(void)node_names_add(&facts->unfit_replicas, node->name);
 	if (!peer_is_semisync_client(ctx, &theirs))
 		return 0;
 	(void)node_names_add(&facts->connected_nodes, node->name);
@@ -204,7 +204,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 			continue;
 		if (denied || replica_rows_contain(&seen->replica_rows, "Host", node->name))
 			(void)node_names_add(&seen->semisync_nodes, node->name);
-		if (!node_names_has(&facts->stopped_nodes, node->name) &&
+		if (!node_names_has(&facts->nodes_unable_to_ack, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&
 		    (node_names_has(&ctx->cluster_members, node->name) ||
 		     node_names_has(&ctx->repl.ack_nodes, node->name)))
@@ -212,11 +212,11 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	}
 	known = (long long)seen->semisync_nodes.count;
 	if (MAX(clients, ctx->status.semisync_clients) <= known) {
-		(void)node_names_add(&facts->stopped_nodes, EXTERNAL_REPLICA_NAME);
+		(void)node_names_add(&facts->nodes_unable_to_ack, EXTERNAL_REPLICA_NAME);
 	} else if (MIN(clients, ctx->status.semisync_clients) > known) {
 		(void)node_names_add(&facts->running_nodes, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
-			(void)node_names_add(&facts->broken_replicas, dual_primary_peer(ctx)->name);
+			(void)node_names_add(&facts->unfit_replicas, dual_primary_peer(ctx)->name);
 	}
 	return r;
 }
@@ -233,7 +233,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 
 		if (!node_names_has(&ctx->cluster_members, node) &&
 		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
-		    !node_names_has(&facts->stopped_nodes, node) &&
+		    !node_names_has(&facts->nodes_unable_to_ack, node) &&
 		    !node_is_down_in_cib(node, &ctx->deadline))
 			(void)node_names_add(&facts->unclean_nodes, node);
 	}
@@ -260,12 +260,12 @@ static void primary_read_watcher_reports(struct context *ctx, struct sync_set_fa
 			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
 		if (reports[i].awaits_full_copy || (reports[i].state == STATE_DOWN &&
 						    reports[i].health.problem == PROBLEM_STORAGE))
-			(void)node_names_add(&facts->stopped_nodes, reports[i].vote.node);
+			(void)node_names_add(&facts->nodes_unable_to_ack, reports[i].vote.node);
 		peer_report_release(&reports[i]);
 	}
 	for (size_t i = 0; i < unlisted.count; i++)
 		if (!config_find_node(&ctx->nodes, unlisted.names[i]))
-			(void)node_names_add(&facts->stopped_nodes, unlisted.names[i]);
+			(void)node_names_add(&facts->nodes_unable_to_ack, unlisted.names[i]);
 }
 
 /* The cluster may have split while the state was written, so membership is checked again. */
@@ -278,8 +278,8 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 	if (facts->requires_ack)
 		context_log(ctx, LOG_WARNING,
 			    "no replica is in sync: commits no longer wait for an acknowledgement");
-	if (ctx->sql && dual_primary_must_detach(ctx))
-		return dual_primary_detach(ctx);
+	if (ctx->sql && dual_primary_must_stop_following(ctx))
+		return dual_primary_stop_following(ctx);
 	return ctx->sql ? source_set_semisync(ctx, false) :
 			  watcher_client_disable_semisync(ctx->call, &ctx->deadline);
 }
@@ -288,8 +288,8 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
  * Plans and applies one update of the in-sync set. Returns 1 if commits have just started to wait
  * for acknowledgements, so that another pass can add replicas.
  */
-static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts facts,
-				   long long timeout_ms)
+static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts,
+				long long timeout_ms)
 {
 	CLEANUP(replica_observation_release)
 	struct replica_observation seen = {.semisync_nodes.count = 0};
@@ -313,7 +313,8 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts fa
 			    node_names_has_all(&ctx->repl.sync_set, &before) ? LOG_INFO :
 									       LOG_WARNING,
 			    "the in-sync set is now %s", names.data);
-	if (!r && (dual_primary_must_detach(ctx) || (facts.requires_ack && !plan.requires_ack)))
+	if (!r &&
+	    (dual_primary_must_stop_following(ctx) || (facts.requires_ack && !plan.requires_ack)))
 		return primary_stop_requiring_acks(ctx, &facts);
 	if (r || plan.requires_ack == facts.requires_ack)
 		return r;
@@ -331,9 +332,9 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts
 	struct repl_state next;
 	int r;
 
-	if (!facts->commits_stalled && !node_names_has(&facts->stopped_nodes, first) &&
+	if (!facts->commits_stalled && !node_names_has(&facts->nodes_unable_to_ack, first) &&
 	    !node_names_has(&facts->starting_nodes, first) &&
-	    !node_names_has(&facts->broken_replicas, first))
+	    !node_names_has(&facts->unfit_replicas, first))
 		return 0;
 	r = primary_observe_membership(ctx, facts);
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
@@ -363,9 +364,9 @@ static int primary_update_sync_set(struct context *ctx, struct sync_set_facts fa
 		primary_read_watcher_reports(ctx, &facts);
 	r = primary_observe_membership(ctx, &facts);
 	if (!r)
-		r = primary_apply_sync_plan(ctx, facts, timeout_ms);
+		r = update_sync_set_once(ctx, facts, timeout_ms);
 	if (r > 0)
-		r = primary_apply_sync_plan(ctx, facts, timeout_ms);
+		r = update_sync_set_once(ctx, facts, timeout_ms);
 	return r < 0 ? r : 0;
 }
 
@@ -378,12 +379,12 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	 * After a cleanup, Pacemaker announces the start of an instance that it has not probed yet.
 	 * Removing a running primary from the in-sync set would cost it a restart.
 	 */
-	if (!facts.broken_replicas.count && dual_primary_peer_is_writable(ctx))
-		facts.starting_nodes.count = facts.stopped_nodes.count = 0;
-	if (!facts.starting_nodes.count && !facts.stopped_nodes.count &&
-	    !facts.broken_replicas.count)
+	if (!facts.unfit_replicas.count && dual_primary_peer_is_writable(ctx))
+		facts.starting_nodes.count = facts.nodes_unable_to_ack.count = 0;
+	if (!facts.starting_nodes.count && !facts.nodes_unable_to_ack.count &&
+	    !facts.unfit_replicas.count)
 		r = dual_primary_follow(ctx);
-	if (facts.stopped_nodes.count)
+	if (facts.nodes_unable_to_ack.count)
 		timeout_ms = NOTIFY_CATCH_UP_TIMEOUT_MS;
 	return r ? r : primary_update_sync_set(ctx, facts, timeout_ms);
 }
@@ -396,24 +397,24 @@ static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
 	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_MARGIN_MS, limit / 4) + extra;
 }
 
-static const char *primary_format_ack_count(const struct context *ctx, char text[48])
+static const char *format_epoch_and_ack_count(const struct context *ctx, char text[48])
 {
 	(void)snprintf(text, 48, "%lld:%lld", ctx->repl.epoch, ctx->status.acked_commits);
 	return text;
 }
 
-long long primary_commit_stall_ms(const struct context *ctx)
+long long primary_commits_stalled_for_ms(const struct context *ctx)
 {
 	const char *before = run_record_value(ctx, RECORD_ACK_COUNT_AT_STALL);
 	char now[48];
 
 	if (ctx->status.commits_awaiting_ack <= 0 || !before ||
-	    strcmp(before, primary_format_ack_count(ctx, now)))
+	    strcmp(before, format_epoch_and_ack_count(ctx, now)))
 		return -1;
 	return timer_elapsed_ms(ctx->call, RECORD_COMMITS_WAITING_SINCE);
 }
 
-static bool primary_has_all_replicas(const struct context *ctx)
+static bool all_replicas_are_in_sync(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
@@ -426,7 +427,7 @@ static bool primary_has_all_replicas(const struct context *ctx)
 
 bool primary_needs_reconcile(const struct context *ctx)
 {
-	return !primary_has_all_replicas(ctx) || ctx->status.commits_awaiting_ack > 0 ||
+	return !all_replicas_are_in_sync(ctx) || ctx->status.commits_awaiting_ack > 0 ||
 	       run_record_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
 	       run_record_value(ctx, RECORD_REPLICA_MISSING_SINCE);
 }
@@ -439,22 +440,22 @@ static bool is_within_rejoin_delay(const struct context *ctx, const char *timer)
 }
 
 /* Updates the timers. Returns whether commits are stalled, but not yet for too long. */
-static bool primary_update_stall_timers(struct context *ctx, struct sync_set_facts *facts)
+static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set_facts *facts)
 {
-	const long long stalled = primary_commit_stall_ms(ctx);
+	const long long stalled = primary_commits_stalled_for_ms(ctx);
 	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync_set.count;
 	char acked[48];
 
 	if (stalled < 0) {
 		(void)record_set(&ctx->call->run_record, RECORD_ACK_COUNT_AT_STALL,
-				 primary_format_ack_count(ctx, acked));
+				 format_epoch_and_ack_count(ctx, acked));
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE,
 				       ctx->status.commits_awaiting_ack > 0);
 	}
 	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
 	facts->reconnect_overdue = primary_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
-	facts->joins_blocked = is_within_rejoin_delay(ctx, RECORD_REJOIN_BLOCKED_SINCE);
+	facts->rejoin_delay_active = is_within_rejoin_delay(ctx, RECORD_REJOIN_BLOCKED_SINCE);
 	return stalled >= 0 && !facts->commits_stalled && ctx->config->ack_timeout;
 }
 
@@ -466,14 +467,14 @@ static bool primary_update_stall_timers(struct context *ctx, struct sync_set_fac
 static int primary_create_gtid_gap(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(ctx->dialect->flavour);
-	int r = gtid_parse(&lost, ctx->watermark.position);
+	int r = gtid_parse(&lost, ctx->min_gtid_watermark.position);
 
 	if (!r && lost.flavour == GTID_MYSQL)
 		return context_execute(ctx,
 				       "SET GLOBAL gtid_purged='+%08" PRIx32
 				       "-0000-0000-0000-000000000001:1'",
 				       (uint32_t)time(NULL));
-	for (size_t i = 0; !r && i < lost.count; i++) {
+	for (size_t i = 0; !r && i < lost.range_count; i++) {
 		r = context_execute(ctx,
 				    "SET SESSION gtid_domain_id=%" PRIu32 ", gtid_seq_no=%" PRIu64,
 				    lost.ranges[i].domain,
@@ -513,7 +514,7 @@ int primary_publish_disabled_events(struct context *ctx)
 	 * Use a short timeout: the query can block on a CREATE EVENT, which may itself be waiting
 	 * for a replica.
 	 */
-	ctx->deadline = deadline_capped(&action_deadline, LOCAL_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, LOCAL_SERVER_TIMEOUT_MS);
 	r = events_record_disabled(ctx, &listed);
 	ctx->deadline = action_deadline;
 	if (r || !strcmp(listed.disabled_events, ctx->repl.disabled_events))
@@ -541,7 +542,7 @@ static int primary_ensure_connected(struct context *ctx)
 
 	if (ctx->sql)
 		return 0;
-	ctx->deadline = deadline_capped(&action_deadline, LOCAL_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, LOCAL_SERVER_TIMEOUT_MS);
 	r = context_connect(ctx, process_find(ctx->config));
 	ctx->deadline = action_deadline;
 	if (r)
@@ -560,9 +561,9 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
 	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if ((primary_update_stall_timers(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
+	if ((update_stall_timers_should_wait(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
-	if (!thorough && !reset && !facts.commits_stalled && primary_has_all_replicas(ctx) &&
+	if (!thorough && !reset && !facts.commits_stalled && all_replicas_are_in_sync(ctx) &&
 	    !run_record_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
 	r = primary_ensure_connected(ctx);
@@ -592,7 +593,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = primary_publish_disabled_events(ctx);
 	if (!r && ctx->nodes.count > 1 &&
 	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
-		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_MESSAGE);
+		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_ACKS_MESSAGE);
 	if (r || !ctx->login_denied_by.count)
 		return r;
 	/*

@@ -28,7 +28,7 @@
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	struct node_names quiesced_nodes; /* see voter_is_quiesced() */
+	struct node_names non_committing_nodes; /* see voter_stopped_committing() */
 	struct peer_report watcher_reports[NODE_NAMES_MAX];
 	size_t watcher_report_count;
 	struct node_names errant_nodes; /* voters that cannot be promoted */
@@ -81,7 +81,7 @@ static const struct peer_report *votes_find_report(const struct votes *votes, co
  * Returns whether the server is quiesced: read-only, with no commit that could wait for a replica. A
  * replica that is still connected to it can receive no further commit to acknowledge.
  */
-static bool voter_is_quiesced(const struct server_status *status)
+static bool voter_stopped_committing(const struct server_status *status)
 {
 	return status->read_only && !status->semisync_source;
 }
@@ -95,9 +95,9 @@ static bool vote_is_final(const struct context *ctx, const struct votes *votes,
 {
 	if (!status->read_only || !status->may_vote || status->gtids_inconsistent)
 		return false;
-	for (size_t i = 0; status->receiving && i < votes->quiesced_nodes.count; i++)
-		if (replicates_from(status,
-				    config_find_node(&ctx->nodes, votes->quiesced_nodes.names[i])))
+	for (size_t i = 0; status->receiving && i < votes->non_committing_nodes.count; i++)
+		if (replicates_from(status, config_find_node(&ctx->nodes,
+							     votes->non_committing_nodes.names[i])))
 			return true;
 	return !status->receiving;
 }
@@ -118,7 +118,8 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
 	    context_is_dual_primary(ctx) || !strcmp(node->name, ctx->repl.primary))
 		return r;
 	(void)gtid_parse(&known, ctx->repl.promotion_min_position);
-	if ((ctx->status.received_gtids.count && gtid_merge(&known, &ctx->status.received_gtids)) ||
+	if ((ctx->status.received_gtids.range_count &&
+	     gtid_merge(&known, &ctx->status.received_gtids)) ||
 	    status_exclude_errant_mysql(ret_status, &known))
 		return fault_no_memory(ctx->fault);
 	return 0;
@@ -146,8 +147,8 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 	}
 	if (status.errant_count)
 		(void)node_names_add(&votes->errant_nodes, node->name);
-	if (voter_is_quiesced(&status))
-		(void)node_names_add(&votes->quiesced_nodes, node->name);
+	if (voter_stopped_committing(&status))
+		(void)node_names_add(&votes->non_committing_nodes, node->name);
 	/*
 	 * The watcher's report is newer than relay_log_purge, which shows the agent's last check of
 	 * the data, so a negative report takes precedence.
@@ -211,8 +212,8 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 {
 	const struct config_node *last = config_find_node(&ctx->nodes, ctx->repl.primary);
 
-	if (voter_is_quiesced(&ctx->status))
-		(void)node_names_add(&votes->quiesced_nodes, ctx->local_node);
+	if (voter_stopped_committing(&ctx->status))
+		(void)node_names_add(&votes->non_committing_nodes, ctx->local_node);
 	if (last && votes_should_query(ctx, last, votes))
 		votes_query_server(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -251,7 +252,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
 			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;
 		if (report->semisync_role != SEMISYNC_SOURCE)
-			(void)node_names_add(&votes->quiesced_nodes, node);
+			(void)node_names_add(&votes->non_committing_nodes, node);
 	}
 	votes_query_servers(ctx, votes);
 }
@@ -276,7 +277,7 @@ bool peers_can_elect_primary(struct context *ctx)
  * Returns -EAGAIN, with the fault set, if the other of two primaries may hold the only copy of commits
  * that this election cannot fetch.
  */
-static int promote_require_peer_vote(struct context *ctx, const struct votes *votes)
+static int require_other_primary_vote(struct context *ctx, const struct votes *votes)
 {
 	const struct election_vote *theirs = &votes->list[1];
 
@@ -292,17 +293,17 @@ bool promote_is_possible(struct context *ctx)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 
-	if (eligibility_require_verified(ctx))
+	if (eligibility_require_verified_data(ctx))
 		return false;
 	votes_collect(ctx, &votes);
 	/* One of two primaries is promoted first. Their positions may differ until the other joins. */
 	if (context_is_dual_primary(ctx)) {
 		struct election_vote *other = &votes.list[1];
 
-		if (promote_require_peer_vote(ctx, &votes))
+		if (require_other_primary_vote(ctx, &votes))
 			return false;
 		gtid_release(&other->received_gtids);
-		if (dual_primary_is_second_node(ctx) && other->position_final &&
+		if (dual_primary_is_listed_second(ctx) && other->position_final &&
 		    node_names_has(&ctx->repl.sync_set, other->node)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
@@ -316,7 +317,7 @@ bool promote_is_possible(struct context *ctx)
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
 	long long phase_start_ns; /* of CLOCK_MONOTONIC */
-	char durations[PROMOTION_TIMING_TEXT_MAX];
+	char durations[PROMOTION_STATS_TEXT_MAX];
 };
 
 static void promotion_timing_end_phase(struct promotion_timing *timing, const char *name)
@@ -336,10 +337,10 @@ static void promotion_timing_end_phase(struct promotion_timing *timing, const ch
 static int promote_replay_and_verify_data(struct context *ctx)
 {
 	const bool behind = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
-			    !ctx->status.applying && context_in_sync_set(ctx);
+			    !ctx->status.applying && context_is_in_sync_set(ctx);
 	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
 
-	return r ? r : eligibility_require_verified(ctx);
+	return r ? r : eligibility_require_verified_data(ctx);
 }
 
 /*
@@ -352,7 +353,7 @@ static int promote_fetch_from_other_primary(struct context *ctx, struct votes *v
 	int r = replica_apply_relay_log(ctx);
 
 	if (!r)
-		r = promote_require_peer_vote(ctx, votes);
+		r = require_other_primary_vote(ctx, votes);
 	if (r || votes->count < 2 || !theirs->position_final)
 		return r;
 	if (!node_names_has(&ctx->repl.sync_set, theirs->node))
@@ -386,7 +387,7 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		outcome = election_decide(&ctx->repl, ctx->local_node, votes->list, votes->count,
 					  &best, ctx->fault);
 		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
-		if (outcome != ELECTION_INCOMPLETE)
+		if (outcome != ELECTION_TOO_FEW_VOTES)
 			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
 		if (!votes->voter_timed_out || deadline_passed(&ctx->deadline))
 			return -EAGAIN;
@@ -538,7 +539,7 @@ int promote_server(struct context *ctx)
 		r = promote_by_election(ctx, &timing);
 	if (r)
 		return r;
-	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION, false);
+	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION_EPOCH, false);
 	run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED, false);
 	run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
 	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, false);
@@ -563,12 +564,12 @@ int promote_or_defer(struct context *ctx)
 		context_log(ctx, LOG_WARNING, "a monitor will complete the promotion: %s",
 			    ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	run_record_set_number(ctx->call, RECORD_PENDING_PROMOTION, ctx->repl.epoch);
+	run_record_set_number(ctx->call, RECORD_PENDING_PROMOTION_EPOCH, ctx->repl.epoch);
 	return 0;
 }
 
 bool promote_is_pending(const struct context *ctx)
 {
-	return run_record_number(ctx->call, RECORD_PENDING_PROMOTION) == ctx->repl.epoch &&
+	return run_record_number(ctx->call, RECORD_PENDING_PROMOTION_EPOCH) == ctx->repl.epoch &&
 	       context_has_role(ctx, "active") && ctx->status.read_only;
 }

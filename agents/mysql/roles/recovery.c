@@ -33,7 +33,7 @@ static bool recovery_was_primary(const struct context *ctx)
 {
 	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_PRIMARY)
 		return true;
-	return context_is_clustered(ctx) &&
+	return context_uses_elections(ctx) &&
 	       !strcmp(ctx->datadir_state.repl.primary, ctx->local_node) &&
 	       ctx->datadir_state.server_state != STATE_REPLICATING;
 }
@@ -47,9 +47,10 @@ static bool recovery_primary_was_replaced(struct context *ctx)
 {
 	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
 	const bool later = ahead > 0 ||
-			   (!ahead && context_is_dual_primary(ctx) && !context_in_sync_set(ctx));
-	const bool replaced = later && strcmp(ctx->repl.primary, ctx->local_node) != 0 &&
-			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
+			   (!ahead && context_is_dual_primary(ctx) && !context_is_in_sync_set(ctx));
+	const bool replaced =
+		later && strcmp(ctx->repl.primary, ctx->local_node) != 0 &&
+		(repl_state_is_safe_to_save(&ctx->repl) || context_remote_primary_writable(ctx));
 
 	*ctx->fault = FAULT_INIT;
 	return replaced;
@@ -75,7 +76,7 @@ static bool recovery_peer_is_writable(struct context *ctx)
  * Returns whether the other of two primaries still replicates from this one. The server must stay
  * down meanwhile: that receiver would reconnect, and fetch transactions that were never acknowledged.
  */
-static bool peer_replicates_from_us(struct context *ctx)
+static bool other_primary_still_follows_us(struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && recovery_was_primary(ctx) &&
 	       !recovery_primary_was_replaced(ctx) && recovery_peer_is_writable(ctx);
@@ -86,7 +87,7 @@ static int recovery_choose_dialect(struct context *ctx)
 {
 	if (ctx->dialect)
 		return 0;
-	return process_query_version(ctx->config, &ctx->deadline, ctx->fault, &ctx->dialect);
+	return process_detect_dialect(ctx->config, &ctx->deadline, ctx->fault, &ctx->dialect);
 }
 
 /* The position is needed before crash recovery. The primary may still be busy being promoted. */
@@ -150,7 +151,7 @@ static void recovery_set_may_lack_commits(struct context *ctx, bool discards)
 {
 	AUTO_CLOSE int dir = -1;
 
-	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
+	if (!ctx->min_gtid_watermark.position || !*ctx->min_gtid_watermark.datadir_id ||
 	    ctx->datadir_state.repl.sync_set.count < 2)
 		return;
 	ctx->datadir_state.may_lack_commits = discards;
@@ -164,7 +165,8 @@ static int recovery_spawn_server(struct context *ctx, struct server_start_option
 	const long long half = deadline_left_ms(&ctx->deadline) / 2;
 	int r;
 
-	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
+	if (context_uses_elections(
+		    ctx)) /* only an action holds the lock, and the watcher has time */
 		plan->ready_timeout_ms =
 			ctx->call->lock_fd < 0 ? half : MIN(half, RECOVERY_START_TIMEOUT_MS);
 	r = process_start(ctx->config, plan, &ctx->deadline, ctx->fault);
@@ -182,7 +184,8 @@ static int recovery_spawn_server(struct context *ctx, struct server_start_option
 /* A recovery that runs out of space crashes, and could be mistaken for one that cannot cut off commits. */
 static int recovery_check_space(struct context *ctx)
 {
-	if (!context_is_clustered(ctx) || !disk_is_full(ctx->config->datadir, START_FREE_BYTES_MIN))
+	if (!context_uses_elections(ctx) ||
+	    !disk_is_full(ctx->config->datadir, START_FREE_BYTES_MIN))
 		return 0;
 	return context_fail(ctx, -ENOSPC, "cannot start the server: the disk of %s is full",
 			    ctx->config->datadir);
@@ -199,7 +202,7 @@ int recovery_start_server(struct context *ctx)
 		.uses_replication = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 
-	while (!r && peer_replicates_from_us(ctx)) {
+	while (!r && other_primary_still_follows_us(ctx)) {
 		(void)poll(NULL, 0, RECOVERY_POLL_MAX_INTERVAL_MS / 4);
 		r = context_read_repl_state(ctx);
 		if (deadline_passed(&ctx->deadline))
@@ -219,7 +222,7 @@ int recovery_start_server(struct context *ctx)
 			context_log_and_clear_fault(ctx, LOG_WARNING);
 	}
 	/* A crashed primary's events are still enabled. */
-	plan.event_scheduler_off = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
+	plan.event_scheduler_off = context_uses_elections(ctx) && !context_is_dual_primary(ctx) &&
 				   settings_event_scheduler_is_on(&options);
 	context_log(ctx, LOG_INFO, "starting the server%s",
 		    plan.recover_as_replica ? " as a replica" : "");
@@ -244,10 +247,10 @@ int recovery_start_former_primary(struct context *ctx)
 	if (r == -EINPROGRESS)
 		return 0;
 	if (!r)
-		r = context_reconnect(ctx, process_find(ctx->config));
+		r = context_connect_read_status(ctx, process_find(ctx->config));
 	if (r || !recovery_was_primary(ctx) || ctx->status.has_source)
 		return r;
-	return replica_set_voter_flag(ctx);
+	return replica_publish_may_vote(ctx);
 }
 
 /*
@@ -273,7 +276,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = (stuck || peer_replicates_from_us(ctx) ||
+	deferred = (stuck || other_primary_still_follows_us(ctx) ||
 		    (!recovery_peer_needs_vote(ctx) && peers_can_elect_primary(ctx))) &&
 		   (!starts || !watcher_client_ensure_running(ctx->call)) &&
 		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER_SERVER);
@@ -298,17 +301,17 @@ int recovery_kill_and_defer_start(struct context *ctx)
 		return r;
 	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	run_record_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
-	return call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
+	return call_store_in_record(ctx->call, RECORD_REPAIR_STATE, "yes");
 }
 
-bool recovery_stays_down_until_start(struct context *ctx)
+bool recovery_needs_start_action(struct context *ctx)
 {
 	const bool known = recovery_was_primary(ctx) && !recovery_choose_dialect(ctx);
 
 	*ctx->fault = FAULT_INIT;
 	return known &&
 	       ((ctx->dialect->flavour == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL) ||
-		peer_replicates_from_us(ctx));
+		other_primary_still_follows_us(ctx));
 }
 
 /*

@@ -45,14 +45,14 @@ static void replica_limit_to_common_gtids(struct gtid_set *position, const struc
 {
 	size_t kept = 0;
 
-	for (size_t i = 0; i < position->count; i++) {
+	for (size_t i = 0; i < position->range_count; i++) {
 		const struct gtid_range own = position->ranges[i],
 					other = gtid_last_in_domain(theirs, own.domain);
 
 		if (other.to)
 			position->ranges[kept++] = own.to < other.to ? own : other;
 	}
-	position->count = kept;
+	position->range_count = kept;
 }
 
 /*
@@ -238,7 +238,7 @@ int replica_stop_receiver(struct context *ctx)
 
 	if (!status->has_source || (!status->receiving && !status->receiver_connecting))
 		return 0;
-	if (!status->applying && !status_applier_failed_to_binlog(status))
+	if (!status->applying && !status_applied_but_not_binlogged(status))
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (!r)
 		r = replica_kill_receiver(ctx);
@@ -257,10 +257,10 @@ static void replica_record_target_position(struct context *ctx, const struct gti
 }
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
-static int replica_find_relay_logs(struct context *ctx, struct rows *settings,
-				   struct logfile_location *logs)
+static int find_relay_logs_and_thread_count(struct context *ctx, struct rows *settings,
+					    struct logfile_location *logs)
 {
-	const int r = context_find_log_index(ctx, LOGFILE_RELAY, logs);
+	const int r = context_locate_logs(ctx, LOGFILE_RELAY, logs);
 
 	return r ? r :
 		   context_query(ctx, settings,
@@ -295,9 +295,9 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	return !text || gtid_parse(&start, text) || !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
-int replica_taint_if_change_unlogged(struct context *ctx)
+int replica_detect_unlogged_change(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.missing_gtid_count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.tail_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_location logs;
 	uint64_t appliers;
@@ -307,12 +307,12 @@ int replica_taint_if_change_unlogged(struct context *ctx)
 		r = may_have_restarted_since_errant(ctx);
 	if (r <= 0)
 		return r;
-	r = replica_find_relay_logs(ctx, &rows, &logs);
+	r = find_relay_logs_and_thread_count(ctx, &rows, &logs);
 	if (r || !*logs.index_path)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
-	if (log_scan_missing_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
+	if (log_scan_beyond_history(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	else if (!pending.first_irreversible_ordinal ||
 		 pending.first_irreversible_ordinal > (appliers ? appliers : 1))
@@ -325,7 +325,7 @@ int replica_taint_if_change_unlogged(struct context *ctx)
 
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position)
 {
-	if (!ctx->status.may_reorder_domains || position->count < 2)
+	if (!ctx->status.may_reorder_domains || position->range_count < 2)
 		return 0;
 	context_log(ctx, LOG_NOTICE,
 		    "setting slave_parallel_mode=minimal: the source has several GTID domains");
@@ -337,13 +337,13 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  * there, without a purge, and with one applier: MariaDB 10.11 crashes when parallel appliers begin
  * in the middle of a relay log.
  */
-static int replica_replay_relay_log(struct context *ctx)
+static int start_replay_from_relay_files(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.missing_gtid_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_location logs;
-	int r = replica_find_relay_logs(ctx, &rows, &logs);
+	int r = find_relay_logs_and_thread_count(ctx, &rows, &logs);
 
 	if (r || !*logs.index_path)
 		return r;
@@ -353,13 +353,13 @@ static int replica_replay_relay_log(struct context *ctx)
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 		return watermark_mark_relay_log_lost(ctx);
 	}
-	if (r || !relay.missing_gtid_count)
+	if (r || !relay.tail_trx_count)
 		return r;
-	sql_quote(&file, basename(relay.first_missing_file));
+	sql_quote(&file, basename(relay.tail_start_file));
 	if (buf_error(&file))
 		return fault_no_memory(ctx->fault);
-	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64,
-		    relay.first_missing_file, relay.first_missing_offset);
+	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.tail_start_file,
+		    relay.tail_start_offset);
 	replica_record_target_position(ctx, &relay.received_gtids);
 	if (!replica_is_replaying(ctx))
 		run_record_set_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
@@ -369,7 +369,7 @@ static int replica_replay_relay_log(struct context *ctx)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
 				    "RELAY_LOG_FILE=%s, RELAY_LOG_POS=%" PRIu64,
-				    file.data, relay.first_missing_offset);
+				    file.data, relay.tail_start_offset);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r)
@@ -492,7 +492,7 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 		/* If the server stalled on a busy disk, the timeout has closed the connection. */
 		if (r == -ETIMEDOUT && !deadline_passed(&ctx->deadline)) {
 			*ctx->fault = FAULT_INIT;
-			r = context_reconnect(ctx, process_find(ctx->config));
+			r = context_connect_read_status(ctx, process_find(ctx->config));
 		}
 		if (!r && ctx->promoting)
 			r = sessions_unblock_applier(ctx);
@@ -520,7 +520,7 @@ static int replica_start_applier(struct context *ctx)
 	int r;
 
 	if (ctx->dialect->flavour == GTID_MARIADB)
-		return replica_replay_relay_log(ctx);
+		return start_replay_from_relay_files(ctx);
 	r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r != -EREMOTEIO || sql_error_number(ctx->sql) != SQL_RELAY_LOG_INIT_ERROR)
 		return r;
@@ -533,7 +533,7 @@ static int replica_start_applier(struct context *ctx)
  * and the replay that follows removes the delay. On MySQL this fails, because removing the delay
  * would discard the relay log.
  */
-static int replica_cancel_apply_delay(struct context *ctx)
+static int stop_delayed_replication(struct context *ctx)
 {
 	int r;
 
@@ -574,13 +574,13 @@ int replica_catch_up(struct context *ctx)
 	return r ? r : restored;
 }
 
-int replica_reset_former_primary(struct context *ctx)
+int replica_drop_stale_relay_log(struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 	int r;
 
 	if (!context_is_dual_primary(ctx) || ctx->datadir_state.server_state != STATE_PRIMARY ||
-	    context_in_sync_set(ctx) || !status->has_source || status->applying ||
+	    context_is_in_sync_set(ctx) || !status->has_source || status->applying ||
 	    status->receiving || status->receiver_connecting || status->may_vote)
 		return 0;
 	r = replica_require_space(ctx);
@@ -594,10 +594,10 @@ int replica_reset_former_primary(struct context *ctx)
 
 int replica_apply_relay_log(struct context *ctx)
 {
-	int r = replica_reset_former_primary(ctx);
+	int r = replica_drop_stale_relay_log(ctx);
 
 	if (!r)
-		r = replica_cancel_apply_delay(ctx);
+		r = stop_delayed_replication(ctx);
 	if (r)
 		return r;
 	if (ctx->status.errant_count && !ctx->status.applying)
@@ -636,7 +636,7 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
 	return r ? r : replica_stop_replication(ctx);
 }
 
-int replica_set_voter_flag(struct context *ctx)
+int replica_publish_may_vote(struct context *ctx)
 {
 	/* During a replay, the server's position does not include the rest of the relay log. */
 	const bool may_vote = eligibility_may_vote(ctx) &&

@@ -64,11 +64,11 @@ int demote_publish_final_position(struct context *ctx);
 
 /* primary.c ------------------------------------------------------------------------------------ */
 
-#define EXTERNAL_REPLICA_MESSAGE                                                                   \
+#define EXTERNAL_REPLICA_ACKS_MESSAGE                                                              \
 	"failover is not possible: a semi-synchronous replica outside node_list acknowledges commits; set rpl_semi_sync_slave_enabled=0 (MySQL: rpl_semi_sync_replica_enabled) there and restart its replication"
 
 /* Returns how long commits have waited without any acknowledgement, in milliseconds, or -1. */
-long long primary_commit_stall_ms(const struct context *ctx);
+long long primary_commits_stalled_for_ms(const struct context *ctx);
 
 /* Returns whether ctx->status or the stored state calls for primary_reconcile(). No I/O. */
 bool primary_needs_reconcile(const struct context *ctx);
@@ -156,11 +156,11 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 			  const struct gtid_set *theirs);
 
 /*
- * Taints the data if a restart may have erased the error that status_applier_failed_to_binlog() looks for: the
+ * Taints the data if a restart may have erased the error that status_applied_but_not_binlogged() looks for: the
  * server has errant transactions, and its relay log continues with a change that cannot be rolled
  * back, or is unreadable. Call it with replication stopped, before anything purges the relay log.
  */
-int replica_taint_if_change_unlogged(struct context *ctx);
+int replica_detect_unlogged_change(struct context *ctx);
 
 /*
  * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
@@ -177,13 +177,13 @@ int replica_stop_replication(struct context *ctx);
  * set: the log may continue after transactions that crash recovery has discarded. Does nothing on
  * any other server.
  */
-int replica_reset_former_primary(struct context *ctx);
+int replica_drop_stale_relay_log(struct context *ctx);
 
 /*
  * Sets relay_log_purge, from which the other nodes read whether this server may vote (`may_vote` in
  * server/status.h). Call it only when no unapplied relay log from before the server's start remains.
  */
-int replica_set_voter_flag(struct context *ctx);
+int replica_publish_may_vote(struct context *ctx);
 
 /* standby.c ------------------------------------------------------------------------------------ */
 
@@ -200,13 +200,13 @@ int standby_finish_start(struct context *ctx);
 int standby_adopt_running_server(struct context *ctx);
 
 /* Returns whether a full copy was requested for this node, according to the run record. */
-bool standby_waits_for_copy(const struct context *ctx);
+bool standby_awaits_full_copy(const struct context *ctx);
 
 /* Tells the watcher to start the full copy, or to cancel it once replication has resumed. */
-void standby_start_or_cancel_copy(struct context *ctx);
+void standby_start_or_cancel_full_copy(struct context *ctx);
 
 /* Returns whether replication is set up for the primary and epoch of ctx->repl. No I/O. */
-bool replication_is_configured(const struct context *ctx);
+bool replication_source_is_current(const struct context *ctx);
 
 /*
  * Replicates from that node, which must be the primary of ctx->repl, after verifying that their
@@ -221,7 +221,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary);
 /* dual_primary.c ------------------------------------------------------------------------------- */
 
 /* Returns whether the other node is promoted first when both are unpromoted. */
-bool dual_primary_is_second_node(const struct context *ctx);
+bool dual_primary_is_listed_second(const struct context *ctx);
 
 const struct config_node *dual_primary_peer(const struct context *ctx);
 
@@ -250,15 +250,15 @@ int dual_primary_join(struct context *ctx);
  */
 int dual_primary_follow(struct context *ctx);
 
-/* Returns whether the other node has left the in-sync set, and dual_primary_detach() is due. */
-bool dual_primary_must_detach(const struct context *ctx);
+/* Returns whether the other node has left the in-sync set, and dual_primary_stop_following() is due. */
+bool dual_primary_must_stop_following(const struct context *ctx);
 
 /*
  * Ends replication from the other node, and lets commits proceed without acknowledgements. No write
  * is acknowledged before the relay log is applied, which could overwrite it. Returns 0, or -errno
  * with the fault set; after -EINPROGRESS, the applier continues and a later call finishes.
  */
-int dual_primary_detach(struct context *ctx);
+int dual_primary_stop_following(struct context *ctx);
 
 /* recovery.c ----------------------------------------------------------------------------------- */
 
@@ -270,7 +270,7 @@ int dual_primary_detach(struct context *ctx);
 bool recovery_defer_to_watcher(struct context *ctx, bool starts);
 
 /*
- * Kills the server, and leaves its start to a repair (see repair_replica()). A monitor requests that
+ * Kills the server, and leaves its start to a repair (see repair_replica_via_start()). A monitor requests that
  * when the storage works, and a primary that has stepped down has a successor.
  */
 int recovery_kill_and_defer_start(struct context *ctx);
@@ -279,7 +279,7 @@ int recovery_kill_and_defer_start(struct context *ctx);
  * Returns whether a primary that demote killed stays down until the next start. MySQL's crash
  * recovery would commit unacknowledged transactions, so they must be truncated first.
  */
-bool recovery_stays_down_until_start(struct context *ctx);
+bool recovery_needs_start_action(struct context *ctx);
 
 /* Runs in a watcher thread: waits until the recovery mode is known, then starts the server. */
 int recovery_await_election_and_start(struct context *ctx);
@@ -303,7 +303,7 @@ bool eligibility_may_vote(const struct context *ctx);
 long long eligibility_errant_count(const struct context *ctx);
 
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
-int eligibility_require_verified(struct context *ctx);
+int eligibility_require_verified_data(struct context *ctx);
 
 /* Raises the watermark to the server's position if the data is verified. Needs no lock. */
 void watermark_advance(const struct context *ctx);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * The unpromoted role: starts the server read-only, verifies its history against the primary's, and
- * replicates from it. follow_configure_source() lists the steps; replica.c has their operations.
+ * replicates from it. verify_and_change_source() lists the steps; replica.c has their operations.
  */
 
 #include "mysql/roles/roles.h"
@@ -42,7 +42,7 @@ static int standby_read_repl_state(struct context *ctx)
 		ctx->datadir_state.repl.epoch, ctx->repl.epoch);
 }
 
-static int standby_check_and_init_gtids(struct context *ctx)
+static int check_settings_and_init_gtids(struct context *ctx)
 {
 	int r = check_settings_after_start(ctx);
 
@@ -93,12 +93,12 @@ int standby_adopt_running_server(struct context *ctx)
 {
 	const int r = standby_read_repl_state(ctx);
 
-	return r ? r : standby_check_and_init_gtids(ctx);
+	return r ? r : check_settings_and_init_gtids(ctx);
 }
 
 int standby_start(struct context *ctx)
 {
-	const bool clustered = context_is_clustered(ctx);
+	const bool clustered = context_uses_elections(ctx);
 	int r = clustered ? staging_install(ctx->call, ctx->config) : 0;
 
 	if (r > 0) /* a full copy comes with its own quorate.state */
@@ -107,7 +107,8 @@ int standby_start(struct context *ctx)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
 		run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED,
-				    ctx->watermark.position && *ctx->watermark.datadir_id);
+				    ctx->min_gtid_watermark.position &&
+					    *ctx->min_gtid_watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
@@ -119,7 +120,7 @@ int standby_start(struct context *ctx)
 
 int standby_finish_start(struct context *ctx)
 {
-	const bool clustered = context_is_clustered(ctx);
+	const bool clustered = context_uses_elections(ctx);
 	int r = context_connect(ctx, process_find(ctx->config));
 
 	if (!r && clustered)
@@ -127,16 +128,16 @@ int standby_finish_start(struct context *ctx)
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (!r && clustered)
-		r = replica_taint_if_change_unlogged(ctx);
-	return r || !clustered ? r : standby_check_and_init_gtids(ctx);
+		r = replica_detect_unlogged_change(ctx);
+	return r || !clustered ? r : check_settings_and_init_gtids(ctx);
 }
 
-bool standby_waits_for_copy(const struct context *ctx)
+bool standby_awaits_full_copy(const struct context *ctx)
 {
 	return run_record_value(ctx, RECORD_RESYNC_REASON);
 }
 
-void standby_start_or_cancel_copy(struct context *ctx)
+void standby_start_or_cancel_full_copy(struct context *ctx)
 {
 	const bool follows = ctx->status.receiving;
 
@@ -150,7 +151,7 @@ void standby_start_or_cancel_copy(struct context *ctx)
 
 /* Following the primary ------------------------------------------------------------------------ */
 
-bool replication_is_configured(const struct context *ctx)
+bool replication_source_is_current(const struct context *ctx)
 {
 	return replicates_from(&ctx->status, context_remote_primary(ctx)) &&
 	       ctx->datadir_state.repl.epoch == ctx->repl.epoch;
@@ -173,7 +174,7 @@ static int follow_query_primary(struct context *ctx, const struct config_node *p
 	if (ret_status->read_only)
 		return context_fail(ctx, -EAGAIN, "there is no primary: %s is read-only",
 				    primary->name);
-	if (!context_peer_has_min_position(ctx, ret_status))
+	if (!context_peer_meets_promotion_min(ctx, ret_status))
 		return context_fail(
 			ctx, -EAGAIN,
 			"not replicating from %s: it has lost transactions since its promotion",
@@ -238,7 +239,7 @@ static int follow_await_applier(struct context *ctx)
 }
 
 /* If the relay log may hold the only replicated copy of a commit, applies it first if possible. */
-static int follow_stop_replication(struct context *ctx)
+static int drain_and_stop_replication(struct context *ctx)
 {
 	int r = replica_stop_receiver(ctx);
 
@@ -261,7 +262,7 @@ static int follow_stop_replication(struct context *ctx)
 }
 
 /* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */
-static int follow_refuse_tainted(struct context *ctx, const struct server_status *theirs)
+static int refuse_tainted_data(struct context *ctx, const struct server_status *theirs)
 {
 	int r = 0;
 
@@ -283,7 +284,7 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
 	int r = 0;
 
 	if (errant && verified && ctx->datadir_state.server_state == STATE_REPLICATING &&
-	    ctx->status.has_source && ctx->repl.revision && context_in_sync_set(ctx))
+	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync_set(ctx))
 		return context_fail(
 			ctx, -EAGAIN,
 			"not replicating from %s: it lacks transactions of this in-sync replica",
@@ -338,21 +339,21 @@ static int follow_await_ack_permission(struct context *ctx, const struct server_
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
  */
-static int follow_configure_source(struct context *ctx, const struct config_node *primary)
+static int verify_and_change_source(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
-	int r = replica_reset_former_primary(ctx);
+	int r = replica_drop_stale_relay_log(ctx);
 
 	if (!r)
-		r = follow_stop_replication(ctx);
+		r = drain_and_stop_replication(ctx);
 	if (!r) /* the server may have been restarted outside the cluster */
-		r = replica_taint_if_change_unlogged(ctx);
+		r = replica_detect_unlogged_change(ctx);
 	if (!r)
 		r = events_disable(ctx);
 	if (!r)
 		r = follow_query_primary(ctx, primary, &theirs);
 	if (!r) /* the applier's last statement may have tainted the data */
-		r = follow_refuse_tainted(ctx, &theirs);
+		r = refuse_tainted_data(ctx, &theirs);
 	if (!r)
 		r = follow_await_ack_permission(ctx, &theirs);
 	if (!r)
@@ -378,7 +379,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	if (gtid_copy(&ctx->status.received_gtids, &ctx->status.executed_gtids) && !r)
 		r = fault_no_memory(ctx->fault);
 	ctx->status.errant_count = 0;
-	return r ? r : replica_set_voter_flag(ctx);
+	return r ? r : replica_publish_may_vote(ctx);
 }
 
 /*
@@ -401,7 +402,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (!r && !status->may_vote)
 		r = follow_wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
-		r = replica_set_voter_flag(ctx);
+		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)
 		return r;
 	r = status->io_errno == IO_ERRNO_SOURCE_FATAL &&
@@ -428,7 +429,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 	return !status_has_errant(&ctx->status, theirs) &&
 	       (verdict == DATA_VERIFIED ||
 		(verdict == DATA_BELOW_WATERMARK &&
-		 status_has_received_gtid_text(theirs, ctx->watermark.position)));
+		 status_has_received_position_str(theirs, ctx->min_gtid_watermark.position)));
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
@@ -438,17 +439,17 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	int r = follow_query_primary(ctx, primary, &theirs);
 
 	if (!r)
-		r = follow_refuse_tainted(ctx, &theirs);
+		r = refuse_tainted_data(ctx, &theirs);
 	if (r)
 		return r;
 	if (status_may_reorder_commits(status))
 		context_alert_data_loss(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
-	if (!replication_is_configured(ctx) || status->has_apply_delay || !status->applying ||
+	if (!replication_source_is_current(ctx) || status->has_apply_delay || !status->applying ||
 	    status->io_errno || status_may_reorder_commits(status) || status->semisync_source ||
 	    replica_catch_up_pending(ctx) || !replication_can_resume(ctx, &theirs)) {
-		r = follow_configure_source(ctx, primary);
+		r = verify_and_change_source(ctx, primary);
 		return r ? r : follow_start_replication(ctx, ctx->dialect->start_replica);
 	}
 	if (status->receiving && status->semisync_replica == may_acknowledge_commits(ctx))
@@ -459,11 +460,11 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
-static bool empty_replica_is_refused(const struct context *ctx)
+static bool primary_refused_empty_replica(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	return status->io_errno == IO_ERRNO_SOURCE_FATAL && !status->executed_gtids.count &&
+	return status->io_errno == IO_ERRNO_SOURCE_FATAL && !status->executed_gtids.range_count &&
 	       !status->receiving && ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
@@ -496,12 +497,12 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 {
 	int r = ctx->datadir_state.repl.epoch ? 0 : bootstrap_check_and_copy_history(ctx, primary);
 
-	if (!r && !empty_replica_is_refused(ctx)) {
+	if (!r && !primary_refused_empty_replica(ctx)) {
 		r = follow_set_up_replication(ctx, primary);
-		if (!r && !ctx->status.executed_gtids.count)
+		if (!r && !ctx->status.executed_gtids.range_count)
 			r = follow_await_first_event(ctx);
 	}
-	if ((!r || r == -EIO || r == -ESTALE) && empty_replica_is_refused(ctx))
+	if ((!r || r == -EIO || r == -ESTALE) && primary_refused_empty_replica(ctx))
 		return fault_set(
 			ctx->fault, FAULT_ARGS, -ESTALE,
 			"this server is empty and the data of %s predates its binary logs%s",

@@ -130,7 +130,7 @@ static int binlog_reader_peek(struct binlog_reader *reader, uint64_t position, s
 	return 0;
 }
 
-static int binlog_reader_check_magic(struct binlog_reader *reader)
+static int reader_init_and_check_magic(struct binlog_reader *reader)
 {
 	const uint8_t *magic;
 	struct stat st;
@@ -245,7 +245,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
 {
 	const struct logfile_location *logs = reader->log_location;
-	int r = reader->position ? 0 : binlog_reader_check_magic(reader);
+	int r = reader->position ? 0 : reader_init_and_check_magic(reader);
 	const int64_t size = r ? r : binlog_reader_event_size(reader, reader->position);
 	const uint8_t *header = NULL;
 	size_t length;
@@ -377,7 +377,7 @@ bool binlog_query_starts_with(const struct binlog_event *event, const char *pref
 }
 
 /* Skips white space and plain comments. Comments that the server executes are not skipped. */
-static void binlog_query_skip_space(struct binlog_query *query)
+static void query_skip_space_and_comments(struct binlog_query *query)
 {
 	while (query->text_length) {
 		const char *text = query->text, *end = NULL;
@@ -399,7 +399,7 @@ static bool binlog_query_skip_keyword(struct binlog_query *query, const char *ke
 {
 	const size_t length = strlen(keyword);
 
-	binlog_query_skip_space(query);
+	query_skip_space_and_comments(query);
 	if (query->text_length < length || strncasecmp(query->text, keyword, length))
 		return false;
 	query->text += length;
@@ -504,7 +504,7 @@ int db_creation_search_binlogs(struct db_creation_search *search,
 static void binlog_gap_check_add_gtid(struct binlog_gap_check *check,
 				      const struct binlog_gtid *gtid)
 {
-	for (size_t i = 0; i < check->last_gtids->count; i++) {
+	for (size_t i = 0; i < check->last_gtids->range_count; i++) {
 		struct gtid_range *last = &check->last_gtids->ranges[i];
 
 		if (last->domain != gtid->domain || gtid->sequence <= last->to)
@@ -515,8 +515,8 @@ static void binlog_gap_check_add_gtid(struct binlog_gap_check *check,
 	}
 }
 
-int binlog_check_file_gaps(struct binlog_gap_check *check, struct binlog_reader *reader,
-			   uint64_t offset)
+int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_reader *reader,
+			      uint64_t offset)
 {
 	struct binlog_event event;
 	struct binlog_gtid gtid;
@@ -545,7 +545,7 @@ int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_locat
 
 		r = binlog_reader_open(&reader, logs, files.names[i]);
 		if (!r)
-			r = binlog_check_file_gaps(check, &reader, i == first ? offset : 0);
+			r = binlog_check_gaps_in_file(check, &reader, i == first ? offset : 0);
 		r = binlog_reader_set_fault(&reader, r, fault);
 	}
 	return r;

@@ -33,7 +33,7 @@ struct logfile_location {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
 	uid_t server_uid;
 	enum logfile_kind kind;
-	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
+	struct sql_connection *sql; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *deadline;
 };
 
@@ -222,8 +222,8 @@ struct binlog_gap_check {
  * Checks one open file for gaps, starting with the event at `offset`. Returns the same as
  * binlog_reader_next(), but never 1.
  */
-int binlog_check_file_gaps(struct binlog_gap_check *check, struct binlog_reader *reader,
-			   uint64_t offset);
+int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_reader *reader,
+			      uint64_t offset);
 
 /*
  * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or

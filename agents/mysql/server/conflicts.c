@@ -95,7 +95,7 @@ static void row_conflict_hash_rows(struct row_conflict_cursor *cursor,
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	t->row_layout_hash_bits |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
+	t->seen_row_layouts_mask |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	t->rows_hash = hash_update(t->rows_hash, body + rows, event->body_size - rows - trailer);
 }
@@ -150,8 +150,10 @@ static bool row_conflict_read_transaction(struct row_conflict_reader *log,
 	return true;
 }
 
-uint64_t row_conflict_find(struct row_conflict_scan *scan, const struct logfile_location *relay,
-			   const struct logfile_location *binary, const struct deadline *deadline)
+uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
+				    const struct logfile_location *relay,
+				    const struct logfile_location *binary,
+				    const struct deadline *deadline)
 {
 	CLEANUP(row_conflict_reader_close)
 	struct row_conflict_reader received = {.location = relay, .cursor = &scan->relay_cursor},
@@ -174,7 +176,7 @@ uint64_t row_conflict_find(struct row_conflict_scan *scan, const struct logfile_
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->gtid_source_hash = 0;
-		if (ours->row_layout_hash_bits == theirs->row_layout_hash_bits &&
+		if (ours->seen_row_layouts_mask == theirs->seen_row_layouts_mask &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

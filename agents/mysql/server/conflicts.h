@@ -21,8 +21,8 @@ struct logfile_location;
 struct transaction_digest {
 	uint64_t gtid_source_hash; /* 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;	       /* hash of the updated and deleted rows */
-	uint64_t row_layout_hash_bits; /* one bit per hash; only equal sets compare */
+	uint64_t rows_hash;		/* hash of the updated and deleted rows */
+	uint64_t seen_row_layouts_mask; /* one bit per hash; only equal sets compare */
 	bool complete;
 };
 
@@ -43,5 +43,7 @@ struct row_conflict_scan {
  * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
-uint64_t row_conflict_find(struct row_conflict_scan *scan, const struct logfile_location *relay,
-			   const struct logfile_location *binary, const struct deadline *deadline);
+uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
+				    const struct logfile_location *relay,
+				    const struct logfile_location *binary,
+				    const struct deadline *deadline);

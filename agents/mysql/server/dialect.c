@@ -61,9 +61,9 @@ const struct dialect dialect_mariadb = {
 	.enable_writes = "SET GLOBAL read_only=0",
 	.semisync_source_prefix = "rpl_semi_sync_master",
 	.semisync_replica_prefix = "rpl_semi_sync_slave",
-	.commit_probe_insert =
+	.probe_insert_fragment =
 		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
-	.commit_probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
+	.probe_delete_fragment = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
 	.max_semisync_timeout = "18446744073709551615",
 	.source_host_column = "Master_Host",
 	.source_port_column = "Master_Port",
@@ -95,15 +95,16 @@ const struct dialect dialect_mariadb = {
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.commit_probe_insert =                                                                                \
+	.probe_insert_fragment =                                                                              \
 		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
-	.commit_probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                           \
+	.probe_delete_fragment = "mysql.time_zone_leap_second WHERE Transition_time",                         \
 	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
 	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
 	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
 	.received_gtids_column = "Retrieved_Gtid_Set"
 
-const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
+const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"),
+					.option_defaults_version = 9,
 					.server_options = dialect_mysql_options + 1};
 const struct dialect dialect_mysql_8 = {DIALECT_MYSQL("source", "replica"),
 					.server_options = dialect_mysql_options};

@@ -21,7 +21,7 @@ struct fault;
 
 struct dialect {
 	enum gtid_flavour flavour;
-	int major_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
+	int option_defaults_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
 	const char *const *server_options; /* for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
@@ -40,7 +40,7 @@ struct dialect {
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
 	 * table. The server ID completes the key, which no real row has.
 	 */
-	const char *commit_probe_insert, *commit_probe_delete;
+	const char *probe_insert_fragment, *probe_delete_fragment;
 	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `replica_status_query` statement. */
 	const char *source_host_column, *source_port_column, *io_running_column,

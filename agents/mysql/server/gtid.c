@@ -23,7 +23,7 @@ void gtid_release(struct gtid_set *set)
 static int gtid_compare_ranges(const void *left, const void *right)
 {
 	const struct gtid_range *a = left, *b = right;
-	int order = strcmp(a->source_uuid, b->source_uuid);
+	int order = strcmp(a->uuid_and_tag, b->uuid_and_tag);
 
 	if (a->domain != b->domain)
 		return a->domain < b->domain ? -1 : 1;
@@ -34,16 +34,16 @@ static int gtid_compare_ranges(const void *left, const void *right)
 
 static bool gtid_same_source(const struct gtid_range *a, const struct gtid_range *b)
 {
-	return a->domain == b->domain && !strcmp(a->source_uuid, b->source_uuid);
+	return a->domain == b->domain && !strcmp(a->uuid_and_tag, b->uuid_and_tag);
 }
 
 static int gtid_append(struct gtid_set *set, const struct gtid_range *range)
 {
 	struct gtid_range *added;
 
-	if (set->count >= GTID_RANGES_MAX)
+	if (set->range_count >= GTID_RANGES_MAX)
 		return -E2BIG;
-	added = ARRAY_APPEND(set->ranges, set->count);
+	added = ARRAY_APPEND(set->ranges, set->range_count);
 	if (!added)
 		return -ENOMEM;
 	*added = *range;
@@ -55,10 +55,10 @@ static void gtid_normalize(struct gtid_set *set)
 {
 	size_t kept = 0;
 
-	if (!set->count)
+	if (!set->range_count)
 		return;
-	qsort(set->ranges, set->count, sizeof(*set->ranges), gtid_compare_ranges);
-	for (size_t i = 1; i < set->count; i++) {
+	qsort(set->ranges, set->range_count, sizeof(*set->ranges), gtid_compare_ranges);
+	for (size_t i = 1; i < set->range_count; i++) {
 		struct gtid_range *last = &set->ranges[kept], *next = &set->ranges[i];
 
 		if (!gtid_same_source(last, next) || next->from > last->to + 1) {
@@ -68,7 +68,7 @@ static void gtid_normalize(struct gtid_set *set)
 			last->server_id = next->server_id;
 		}
 	}
-	set->count = kept + 1;
+	set->range_count = kept + 1;
 }
 
 static const char *gtid_skip_blanks(const char *text)
@@ -108,7 +108,7 @@ static int gtid_append_mariadb_id(struct gtid_set *set, const struct binlog_stat
 						     .to = id->sequence});
 }
 
-static const char *gtid_parse_mariadb(struct gtid_set *set, const char *text, int *error)
+static const char *parse_mariadb_list_item(struct gtid_set *set, const char *text, int *error)
 {
 	struct binlog_state_entry id;
 
@@ -127,9 +127,9 @@ static const char *gtid_parse_uuid(struct gtid_range *range, const char *text)
 
 		if (dash ? text[i] != '-' : !isxdigit((unsigned char)text[i]))
 			return NULL;
-		range->source_uuid[i] = (char)tolower((unsigned char)text[i]);
+		range->uuid_and_tag[i] = (char)tolower((unsigned char)text[i]);
 	}
-	range->source_uuid[GTID_UUID_LENGTH] = '\0';
+	range->uuid_and_tag[GTID_UUID_LENGTH] = '\0';
 	return text + GTID_UUID_LENGTH;
 }
 
@@ -141,11 +141,11 @@ static const char *gtid_parse_tag(struct gtid_range *range, const char *text)
 	for (; isalnum((unsigned char)text[length]) || text[length] == '_'; length++) {
 		if (length == GTID_TAG_MAX)
 			return NULL;
-		range->source_uuid[GTID_UUID_LENGTH + 1 + length] =
+		range->uuid_and_tag[GTID_UUID_LENGTH + 1 + length] =
 			(char)tolower((unsigned char)text[length]);
 	}
-	range->source_uuid[GTID_UUID_LENGTH] = ':';
-	range->source_uuid[GTID_UUID_LENGTH + 1 + length] = '\0';
+	range->uuid_and_tag[GTID_UUID_LENGTH] = ':';
+	range->uuid_and_tag[GTID_UUID_LENGTH + 1 + length] = '\0';
 	return text + length;
 }
 
@@ -162,7 +162,7 @@ static const char *gtid_parse_range(struct gtid_range *range, const char *text)
 	return text && range->to >= range->from ? text : NULL;
 }
 
-static const char *gtid_parse_mysql(struct gtid_set *set, const char *text, int *error)
+static const char *parse_mysql_list_item(struct gtid_set *set, const char *text, int *error)
 {
 	struct gtid_range range = {.server_id = 0};
 	bool has_range = false;
@@ -201,8 +201,8 @@ int gtid_parse(struct gtid_set *set, const char *text)
 	gtid_release(set);
 	text = gtid_skip_blanks(text);
 	while (!error && *text) {
-		text = set->flavour == GTID_MARIADB ? gtid_parse_mariadb(set, text, &error) :
-						      gtid_parse_mysql(set, text, &error);
+		text = set->flavour == GTID_MARIADB ? parse_mariadb_list_item(set, text, &error) :
+						      parse_mysql_list_item(set, text, &error);
 		text = text ? gtid_skip_blanks(text) : NULL;
 		if (text && *text == ',' && *gtid_skip_blanks(text + 1))
 			text = gtid_skip_blanks(text + 1);
@@ -218,7 +218,7 @@ int gtid_parse(struct gtid_set *set, const char *text)
 
 void gtid_print(const struct gtid_set *set, struct buf *text)
 {
-	for (size_t i = 0; i < set->count; i++) {
+	for (size_t i = 0; i < set->range_count; i++) {
 		const struct gtid_range *r = &set->ranges[i];
 
 		if (set->flavour == GTID_MARIADB) {
@@ -227,7 +227,7 @@ void gtid_print(const struct gtid_set *set, struct buf *text)
 			continue;
 		}
 		if (!i || !gtid_same_source(&set->ranges[i - 1], r))
-			buf_addf(text, "%s%s", i ? "," : "", r->source_uuid);
+			buf_addf(text, "%s%s", i ? "," : "", r->uuid_and_tag);
 		buf_addf(text, ":%" PRIu64, r->from);
 		if (r->to != r->from)
 			buf_addf(text, "-%" PRIu64, r->to);
@@ -243,10 +243,10 @@ char *gtid_text(const struct gtid_set *set)
 }
 
 /* Returns the range that contains transaction `number` of the key's source, or NULL. */
-static const struct gtid_range *gtid_find_range(const struct gtid_set *set, struct gtid_range key,
-						uint64_t number)
+static const struct gtid_range *find_range_containing(const struct gtid_set *set,
+						      struct gtid_range key, uint64_t number)
 {
-	size_t low = 0, high = set->count;
+	size_t low = 0, high = set->range_count;
 
 	key.from = number;
 	while (low < high) {
@@ -271,9 +271,9 @@ static bool gtid_ranges_conflict(const struct gtid_range *a, const struct gtid_r
 
 bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
 {
-	for (size_t i = 0; i < b->count; i++) {
+	for (size_t i = 0; i < b->range_count; i++) {
 		const struct gtid_range *r = &b->ranges[i];
-		const struct gtid_range *found = gtid_find_range(a, *r, r->from);
+		const struct gtid_range *found = find_range_containing(a, *r, r->from);
 
 		if (!found || found->to < r->to || gtid_ranges_conflict(found, r))
 			return false;
@@ -292,20 +292,20 @@ enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b)
 
 int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 {
-	const size_t count = set->count;
+	const size_t count = set->range_count;
 	int r = 0;
 
-	for (size_t i = 0; i < set->count; i++) {
+	for (size_t i = 0; i < set->range_count; i++) {
 		const struct gtid_range *found =
-			gtid_find_range(other, set->ranges[i], set->ranges[i].to);
+			find_range_containing(other, set->ranges[i], set->ranges[i].to);
 
 		if (found && gtid_ranges_conflict(found, &set->ranges[i]))
 			return -ESTALE;
 	}
-	for (size_t i = 0; !r && i < other->count; i++)
+	for (size_t i = 0; !r && i < other->range_count; i++)
 		r = gtid_append(set, &other->ranges[i]);
 	if (r)
-		set->count = count;
+		set->range_count = count;
 	else
 		gtid_normalize(set);
 	return r;
@@ -325,7 +325,7 @@ static int gtid_append_difference(const struct gtid_range *range, const struct g
 	struct gtid_range piece = *range;
 	int r = 0;
 
-	for (size_t i = 0; !r && i < theirs->count; i++) {
+	for (size_t i = 0; !r && i < theirs->range_count; i++) {
 		const struct gtid_range *other = &theirs->ranges[i];
 
 		if (!gtid_same_source(other, range) || other->to < piece.from ||
@@ -351,7 +351,7 @@ int gtid_subtract(const struct gtid_set *mine, const struct gtid_set *theirs,
 	AUTO_GTID struct gtid_set left = GTID_SET_INIT(mine->flavour);
 	int r = 0;
 
-	for (size_t i = 0; !r && i < mine->count; i++)
+	for (size_t i = 0; !r && i < mine->range_count; i++)
 		r = gtid_append_difference(&mine->ranges[i], theirs, &left);
 	if (r)
 		return r;
@@ -364,7 +364,7 @@ int gtid_subtract(const struct gtid_set *mine, const struct gtid_set *theirs,
 
 struct gtid_range gtid_last_in_domain(const struct gtid_set *set, uint32_t domain)
 {
-	for (size_t i = 0; i < set->count; i++)
+	for (size_t i = 0; i < set->range_count; i++)
 		if (set->ranges[i].domain == domain)
 			return set->ranges[i];
 	return (struct gtid_range){.domain = domain};
@@ -375,7 +375,7 @@ uint64_t gtid_count_transactions(const struct gtid_set *set)
 	uint64_t size = 0;
 
 	/* Neither term exceeds GTID_NUMBER_MAX, so the sum cannot wrap. */
-	for (size_t i = 0; i < set->count; i++)
+	for (size_t i = 0; i < set->range_count; i++)
 		size = MIN(size + (set->ranges[i].to - set->ranges[i].from + 1), GTID_NUMBER_MAX);
 	return size;
 }

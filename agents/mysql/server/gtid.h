@@ -29,7 +29,7 @@ enum gtid_flavour {
 };
 
 struct gtid_range {
-	char source_uuid[GTID_SOURCE_TEXT_MAX];
+	char uuid_and_tag[GTID_SOURCE_TEXT_MAX];
 	uint32_t domain, server_id; /* MariaDB: the domain, and its last transaction's server ID */
 	uint64_t from, to;	    /* inclusive; MariaDB: from is 1 */
 };
@@ -37,7 +37,7 @@ struct gtid_range {
 struct gtid_set {
 	enum gtid_flavour flavour;
 	struct gtid_range *ranges; /* owned */
-	size_t count;
+	size_t range_count;
 };
 
 #define GTID_SET_INIT(kind) ((struct gtid_set){.flavour = (kind)})

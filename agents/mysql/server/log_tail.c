@@ -36,22 +36,22 @@ static bool event_ends_transaction(const struct scanned_transaction *trx,
 	return false;
 }
 
-static void scan_add_missing_transaction(struct log_scan *scan, const char *text)
+static void scan_add_tail_transaction(struct log_scan *scan, const char *text)
 {
 	const struct scanned_transaction *trx = &scan->current_transaction;
 
-	scan->missing_gtid_count++;
+	scan->tail_trx_count++;
 	scan->maintenance_trx_count += trx->changes_no_data;
 	scan->has_statement_events |= trx->has_statement_event && !trx->changes_no_data;
 	scan->has_unsafe_table_name |= trx->has_unsafe_table_name;
 	if (trx->irreversible && !trx->changes_no_data && !scan->first_irreversible_ordinal)
-		scan->first_irreversible_ordinal = scan->missing_gtid_count;
-	(void)snprintf(scan->last_missing_gtid, sizeof(scan->last_missing_gtid), "%s", text);
-	if (scan->missing_gtid_count > 1)
+		scan->first_irreversible_ordinal = scan->tail_trx_count;
+	(void)snprintf(scan->last_tail_gtid, sizeof(scan->last_tail_gtid), "%s", text);
+	if (scan->tail_trx_count > 1)
 		return;
-	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
-	(void)snprintf(scan->first_missing_file, sizeof(scan->first_missing_file), "%s", trx->file);
-	scan->first_missing_offset = trx->position;
+	(void)snprintf(scan->first_tail_gtid, sizeof(scan->first_tail_gtid), "%s", text);
+	(void)snprintf(scan->tail_start_file, sizeof(scan->tail_start_file), "%s", trx->file);
+	scan->tail_start_offset = trx->start_offset;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
@@ -70,10 +70,10 @@ static int scan_finish_transaction(struct log_scan *scan)
 	trx->in_progress = false;
 	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, trx->gtid.domain, trx->gtid.server_id,
 		       trx->gtid.sequence);
-	if (scan->known_history) {
-		if (!history_contains(scan->known_history, &trx->gtid))
-			scan_add_missing_transaction(scan, text);
-		else if (scan->missing_gtid_count)
+	if (scan->reference_history) {
+		if (!history_contains(scan->reference_history, &trx->gtid))
+			scan_add_tail_transaction(scan, text);
+		else if (scan->tail_trx_count)
 			scan->known_gtid_after_errant = true;
 		else
 			scan->known_gtid_before_errant = true;
@@ -86,17 +86,17 @@ static int scan_finish_transaction(struct log_scan *scan)
 		    -ESTALE :
 		    gtid_merge(&scan->received_gtids, &single);
 	if (!r)
-		scan_add_missing_transaction(scan, text);
+		scan_add_tail_transaction(scan, text);
 	if (r != -ESTALE)
 		return r;
 	/*
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed_history || scan->missing_gtid_count ||
+	if (!scan->executed_history || scan->tail_trx_count ||
 	    history_contains(scan->executed_history, &trx->gtid))
 		return 0;
-	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
+	(void)snprintf(scan->first_tail_gtid, sizeof(scan->first_tail_gtid), "%s", text);
 	return -ESTALE;
 }
 
@@ -105,7 +105,7 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	struct scanned_transaction *trx = &scan->current_transaction;
 
 	if (event->type == BINLOG_MARIADB_GTID) {
-		*trx = (struct scanned_transaction){.position = event->position};
+		*trx = (struct scanned_transaction){.start_offset = event->position};
 		(void)snprintf(trx->file, sizeof(trx->file), "%s", name);
 		trx->in_progress = binlog_gtid_parse(event, &trx->gtid);
 		trx->has_statement_event = trx->gtid.standalone || trx->gtid.ddl;
@@ -148,7 +148,7 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_location *
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
-			scan->first_missing_gtid);
+			scan->first_tail_gtid);
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
@@ -179,17 +179,17 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Searches backward for the last file that starts with a transaction in `known`, then scans forward
  * from there: the errant transactions start in that file or a later one.
  */
-int log_scan_missing_tail(struct log_scan *scan, const struct logfile_location *logs,
-			  const struct binlog_state *known, struct fault *fault)
+int log_scan_beyond_history(struct log_scan *scan, const struct logfile_location *logs,
+			    const struct binlog_state *known, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 	size_t first = files.count;
 
 	*scan = (struct log_scan){.received_gtids = GTID_SET_INIT(GTID_MARIADB),
-				  .known_history = known};
+				  .reference_history = known};
 	while (!r && first) {
-		struct log_scan single = {.known_history = known};
+		struct log_scan single = {.reference_history = known};
 
 		r = scan_read_file(&single, logs, files.names[--first], fault);
 		if (single.known_gtid_before_errant)
@@ -221,7 +221,7 @@ static bool errant_tail_begin_transaction(struct mysql_errant_tail *tail,
 
 	if (!tail->file_header_size)
 		tail->file_header_size = event->position;
-	(void)snprintf(id.source_uuid, sizeof(id.source_uuid), "%08x-%04x-%04x-%04x-%012" PRIx64,
+	(void)snprintf(id.uuid_and_tag, sizeof(id.uuid_and_tag), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
 	if (!(tail->include_known_gtids && tail->transaction_count) &&
@@ -230,7 +230,7 @@ static bool errant_tail_begin_transaction(struct mysql_errant_tail *tail,
 		tail->irreversible = false;
 		return false;
 	}
-	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.source_uuid,
+	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.uuid_and_tag,
 		       number);
 	if (!tail->transaction_count++) {
 		tail->start_offset = event->position;

@@ -27,17 +27,17 @@
 struct scanned_transaction {
 	bool in_progress, has_statement_event, changes_no_data, has_unsafe_table_name, irreversible;
 	struct binlog_gtid gtid;
-	uint64_t position;
+	uint64_t start_offset;
 	char file[LOG_SCAN_FILE_NAME_MAX];
 };
 
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received_gtids;
-	uint64_t missing_gtid_count; /* unapplied (or errant) transactions */
+	uint64_t tail_trx_count; /* unapplied (or errant) transactions */
 	/* Where the first of them starts; the file is named as in the index. */
-	char first_missing_file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t first_missing_offset;
+	char tail_start_file[LOG_SCAN_FILE_NAME_MAX];
+	uint64_t tail_start_offset;
 	struct scanned_transaction current_transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
@@ -50,16 +50,16 @@ struct log_scan {
 	 * unapplied ones in a relay log. They form the "tail" that the fields below describe.
 	 * `received_gtids` stays empty.
 	 */
-	const struct binlog_state *known_history;
+	const struct binlog_state *reference_history;
 	uint64_t maintenance_trx_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t first_irreversible_ordinal;
-	bool known_gtid_after_errant; /* a transaction in `known_history` follows an errant one */
+	bool known_gtid_after_errant; /* a transaction in `reference_history` follows an errant one */
 	bool has_statement_events;  /* the tail contains statements, which flashback cannot undo */
 	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
-	bool known_gtid_before_errant; /* a transaction in `known_history` precedes the first errant one */
+	bool known_gtid_before_errant; /* a transaction in `reference_history` precedes the first errant one */
 	bool encrypted;		       /* the server has described some of the events */
-	char first_missing_gtid[64], last_missing_gtid[64];
+	char first_tail_gtid[64], last_tail_gtid[64];
 };
 
 void log_scan_release(struct log_scan *scan);
@@ -83,8 +83,8 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
  * with the fault set.
  */
-int log_scan_missing_tail(struct log_scan *scan, const struct logfile_location *logs,
-			  const struct binlog_state *known, struct fault *fault);
+int log_scan_beyond_history(struct log_scan *scan, const struct logfile_location *logs,
+			    const struct binlog_state *known, struct fault *fault);
 
 #define AUTO_LOG_SCAN CLEANUP(log_scan_release)
 

@@ -54,7 +54,7 @@
 #define SD_NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define WRAPPER_SCRIPT_DENIED_ERROR (-EBADE) /* no system call in a start returns it */
+#define WRAPPER_PERMISSION_ERROR (-EBADE) /* no system call in a start returns it */
 #define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
@@ -322,7 +322,7 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 
 /*
  * Sets the fault to the exit reason that was logged after `begin`. Returns -ECHILD, or
- * WRAPPER_SCRIPT_DENIED_ERROR if a wrapper script lacked a permission.
+ * WRAPPER_PERMISSION_ERROR if a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 {
@@ -335,7 +335,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	read_file_tail(fd, begin, text, sizeof(text));
 	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
-	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_SCRIPT_DENIED_ERROR : -ECHILD,
+	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_PERMISSION_ERROR : -ECHILD,
 			 "the server exited during startup: %s",
 			 *reason ? reason : "no error was logged");
 }
@@ -356,7 +356,7 @@ bool process_has_event_scheduler_off(pid_t server)
  * Gets the resource name without the clone instance number, or "" for a manual call. The server
  * inherits it in its environment.
  */
-static void own_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
+static void get_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
 {
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE") ?: "";
 
@@ -374,7 +374,7 @@ static bool process_is_of_other_resource(pid_t pid, char owner[PROCESS_RESOURCE_
 	char own[PROCESS_RESOURCE_NAME_MAX];
 	const char *name = NULL;
 
-	own_resource_name(own);
+	get_resource_name(own);
 	if (*own && !proc_read(pid, "environ", &text))
 		name = envz_get(text.data, text.length, RESOURCE_ENV_VARIABLE);
 	(void)snprintf(owner, PROCESS_RESOURCE_NAME_MAX, "%s", name ? name : "");
@@ -386,7 +386,7 @@ static bool process_is_of_other_resource(pid_t pid, char owner[PROCESS_RESOURCE_
  * loses its lock on every file that it has sent, because close(2) releases all of a process's
  * locks on that file. The temporary tablespace is never sent.
  */
-static pid_t process_find_lock_holder(const struct mysql_config *config)
+static pid_t find_datadir_lock_holder(const struct mysql_config *config)
 {
 	static const char *const files[] = {"ibdata1", "aria_log_control", "ibtmp1"};
 
@@ -403,7 +403,7 @@ static pid_t process_find_lock_holder(const struct mysql_config *config)
 	return 0;
 }
 
-/* For proc_for_each_pid(): returns the PID if that process runs the binary on the data directory. */
+/* For proc_for_each_other_pid(): returns the PID if that process runs the binary on the data directory. */
 static int process_match_cmdline(pid_t pid, void *data)
 {
 	const struct mysql_config *config = *(const struct mysql_config **)data;
@@ -421,10 +421,10 @@ static int process_match_cmdline(pid_t pid, void *data)
  */
 static pid_t process_find_by_datadir(const struct mysql_config *config)
 {
-	pid_t pid = process_find_lock_holder(config);
+	pid_t pid = find_datadir_lock_holder(config);
 
 	if (!pid)
-		pid = proc_for_each_pid(process_match_cmdline, &config);
+		pid = proc_for_each_other_pid(process_match_cmdline, &config);
 	return MAX(pid, 0);
 }
 
@@ -460,7 +460,7 @@ static bool pid_is_unkillable(const struct mysql_config *config, pid_t pid)
 
 bool process_is_unkillable(const struct mysql_config *config)
 {
-	return pid_is_unkillable(config, process_find_lock_holder(config));
+	return pid_is_unkillable(config, find_datadir_lock_holder(config));
 }
 
 pid_t process_find(const struct mysql_config *config)
@@ -473,8 +473,8 @@ pid_t process_find(const struct mysql_config *config)
 	return pid;
 }
 
-pid_t process_find_foreign(const struct mysql_config *config,
-			   char resource[PROCESS_RESOURCE_NAME_MAX])
+pid_t process_find_for_other_resource(const struct mysql_config *config,
+				      char resource[PROCESS_RESOURCE_NAME_MAX])
 {
 	const pid_t pid = process_find_by_datadir(config);
 
@@ -504,8 +504,8 @@ static enum fault_kind exec_fault_kind(int error)
 	return error == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC;
 }
 
-int process_query_version(const struct mysql_config *config, const struct deadline *deadline,
-			  struct fault *fault, const struct dialect **ret_dialect)
+int process_detect_dialect(const struct mysql_config *config, const struct deadline *deadline,
+			   struct fault *fault, const struct dialect **ret_dialect)
 {
 	const char *const argv[] = {config->binary, "--version", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -651,7 +651,7 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 					    .new_session = true};
 
 	argz_extract(arguments->data, arguments->length, argv);
-	own_resource_name(resource_variable + strlen(resource_variable));
+	get_resource_name(resource_variable + strlen(resource_variable));
 	return launch_process(&plan, &launch->pid, &launch->pidfd);
 }
 
@@ -682,7 +682,7 @@ static void process_enter_systemd_scope(pid_t server, const struct log *log,
 	char resource[PROCESS_RESOURCE_NAME_MAX], description[PROCESS_RESOURCE_NAME_MAX + 48];
 	struct fault fault = FAULT_INIT;
 
-	own_resource_name(resource);
+	get_resource_name(resource);
 	(void)snprintf(description, sizeof(description), "Database server of cluster resource %s",
 		       resource);
 	if (systemd_scope_create_for_pid(server, "quorate-mysql", description, deadline, &fault))
@@ -705,7 +705,7 @@ static bool process_received_sd_ready(struct process_launch *launch)
 }
 
 /* Connects to the server's UNIX socket. Returns a descriptor, or -1 if no server listens. */
-static int process_connect(const struct mysql_config *c)
+static int connect_to_server_socket(const struct mysql_config *c)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -722,7 +722,7 @@ static int process_connect(const struct mysql_config *c)
  */
 static bool process_sends_greeting(const struct mysql_config *c)
 {
-	AUTO_CLOSE int fd = process_connect(c);
+	AUTO_CLOSE int fd = connect_to_server_socket(c);
 	struct pollfd polled = {.fd = fd, .events = POLLIN};
 	char byte;
 
@@ -776,7 +776,7 @@ static int process_start_as_user(const struct mysql_config *config,
 	int r = error_log_create_or_open(config, fault, &launch.log_fd, &launch.log_offset);
 
 	if (!r)
-		r = process_query_version(config, deadline, fault, &dialect);
+		r = process_detect_dialect(config, deadline, fault, &dialect);
 	if (r)
 		return r;
 	r = process_fill_arguments(&arguments, config, dialect, plan);
@@ -820,7 +820,7 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 				    NULL;
 	if (!root_reason)
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-	if (r == WRAPPER_SCRIPT_DENIED_ERROR && account.uid)
+	if (r == WRAPPER_PERMISSION_ERROR && account.uid)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
 		log_line(plan->agent_log, LOG_WARNING,
@@ -829,10 +829,10 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 		*fault = FAULT_INIT;
 		account.uid = 0;
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-		if (r == -ECHILD || r == WRAPPER_SCRIPT_DENIED_ERROR)
+		if (r == -ECHILD || r == WRAPPER_PERMISSION_ERROR)
 			fault_prepend(fault, "started as root: ");
 	}
-	return r == WRAPPER_SCRIPT_DENIED_ERROR ? -ECHILD : r;
+	return r == WRAPPER_PERMISSION_ERROR ? -ECHILD : r;
 }
 
 /* RHEL's socket is in the data directory, where unlink(2) would block a stop while the storage hangs. */
@@ -848,10 +848,10 @@ static void remove_unless_in_datadir(const struct mysql_config *config, const ch
 /* A killed server leaves them. They stay if another server uses them. */
 static int remove_socket_and_pid_file(const struct mysql_config *config)
 {
-	AUTO_CLOSE int fd = process_connect(config);
+	AUTO_CLOSE int fd = connect_to_server_socket(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	if (fd < 0 && !process_find_foreign(config, owner)) {
+	if (fd < 0 && !process_find_for_other_resource(config, owner)) {
 		remove_unless_in_datadir(config, config->socket);
 		remove_unless_in_datadir(config, config->pid_file);
 	}
@@ -865,10 +865,10 @@ static int remove_socket_and_pid_file(const struct mysql_config *config)
  */
 static bool process_is_past_startup(const struct mysql_config *config)
 {
-	const pid_t server = process_find_lock_holder(config);
+	const pid_t server = find_datadir_lock_holder(config);
 	const bool lacks_pid_file = server && process_started_by_agent(server) &&
 				    access(config->pid_file, F_OK) < 0;
-	AUTO_CLOSE int fd = lacks_pid_file ? process_connect(config) : -1;
+	AUTO_CLOSE int fd = lacks_pid_file ? connect_to_server_socket(config) : -1;
 
 	return lacks_pid_file ? fd >= 0 : server > 0;
 }

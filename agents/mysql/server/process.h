@@ -36,8 +36,8 @@ bool process_is_unkillable(const struct mysql_config *config);
 #define PROCESS_RESOURCE_NAME_MAX 256 /* bytes of a resource's name with its NUL */
 
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */
-pid_t process_find_foreign(const struct mysql_config *config,
-			   char resource[PROCESS_RESOURCE_NAME_MAX]);
+pid_t process_find_for_other_resource(const struct mysql_config *config,
+				      char resource[PROCESS_RESOURCE_NAME_MAX]);
 
 /* Both describe how the server was started. */
 bool process_started_by_agent(pid_t server);
@@ -50,8 +50,8 @@ int process_open_pidfd(const struct mysql_config *config);
  * Gets the dialect from the version of the executable, whose name does not identify the product.
  * Returns 0, or -errno with the fault set, including for an unsupported version.
  */
-int process_query_version(const struct mysql_config *config, const struct deadline *deadline,
-			  struct fault *fault, const struct dialect **ret_dialect);
+int process_detect_dialect(const struct mysql_config *config, const struct deadline *deadline,
+			   struct fault *fault, const struct dialect **ret_dialect);
 
 struct server_start_options {
 	/* From settings_read(); they replace the agent's defaults. */

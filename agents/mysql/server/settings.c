@@ -301,8 +301,9 @@ static const char *settings_find_rule_value(const struct setting_rule *rule,
 		    (rule->alias && settings_name_matches(name, rule->alias)))
 			return rows_get(settings, i, "Value");
 	}
-	if (scope->server_running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
-				      scope->major_version >= MYSQL_GTID_DEFAULT_ON_VERSION))
+	if (scope->server_running ||
+	    (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
+	     scope->option_defaults_version >= MYSQL_GTID_DEFAULT_ON_VERSION))
 		return NULL;
 	return scope->flavour == GTID_MARIADB ? rule->mariadb_default : rule->mysql_default;
 }

@@ -25,8 +25,8 @@ struct settings_check_scope {
 	bool server_running;   /* variables of a running server; otherwise options, with defaults */
 	bool fatal_rules_only; /* check only required settings and plugins */
 	bool uses_replication; /* the resource has more than one node */
-	bool uses_clone_plugin;	   /* resync=clone */
-	int major_version;	   /* MySQL's major version, which determines option defaults */
+	bool uses_clone_plugin;	     /* resync=clone */
+	int option_defaults_version; /* MySQL's major version, which determines option defaults */
 	bool non_loopback_address; /* this node's address in node_list is not a loopback address */
 };
 

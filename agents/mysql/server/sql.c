@@ -115,7 +115,7 @@ bool rows_is_true(const struct rows *rows, size_t row, const char *column)
 #define SQL_FUNCTION_POINTER(name) __typeof__(name) *(name);
 #define SQL_DLSYM_ENTRY(name) {#name, (void **)&sql->libmariadb.name},
 
-struct sql {
+struct sql_connection {
 	struct {
 		LIBMARIADB_FUNCTIONS(SQL_FUNCTION_POINTER)
 	} libmariadb;
@@ -128,7 +128,8 @@ struct sql {
  * Waits for the event that the library needs. After the deadline the socket is shut, and the
  * library is told of a timeout, so that its call ends and frees what it holds.
  */
-static int sql_wait_for_socket(struct sql *sql, int wanted, const struct deadline *deadline)
+static int sql_wait_for_socket(struct sql_connection *sql, int wanted,
+			       const struct deadline *deadline)
 {
 	struct pollfd polled = {.fd = sql->libmariadb.mysql_get_socket(sql->mysql)};
 	int ready = 0;
@@ -160,7 +161,7 @@ static int sql_set_timeout_fault(struct fault *fault)
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "the server did not answer in time");
 }
 
-static int sql_set_fault(struct sql *sql, struct fault *fault)
+static int sql_set_fault(struct sql_connection *sql, struct fault *fault)
 {
 	const char *message = sql->libmariadb.mysql_error(sql->mysql);
 
@@ -199,9 +200,9 @@ static int sql_set_fault(struct sql *sql, struct fault *fault)
 
 #define sql_set_option(sql, ...) ((void)(sql)->libmariadb.mysql_optionsv((sql)->mysql, __VA_ARGS__))
 
-void sql_close(struct sql **sql)
+void sql_close(struct sql_connection **sql)
 {
-	struct sql *s = *sql;
+	struct sql_connection *s = *sql;
 
 	if (s && s->mysql) {
 		/* Connector/C 3.3 does not free this option when it closes the connection. */
@@ -213,7 +214,8 @@ void sql_close(struct sql **sql)
 }
 
 /* Loads the library, and creates a handle with the target's options. */
-static int sql_init(struct sql *sql, const struct sql_target *target, struct fault *fault)
+static int sql_init(struct sql_connection *sql, const struct sql_target *target,
+		    struct fault *fault)
 {
 	const struct library_symbol symbols[] = {LIBMARIADB_FUNCTIONS(SQL_DLSYM_ENTRY)};
 	const int r = library_load(LIBMARIADB_SONAME, symbols, ARRAY_SIZE(symbols), fault);
@@ -251,9 +253,9 @@ static int sql_init(struct sql *sql, const struct sql_target *target, struct fau
 }
 
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
-	     struct sql **ret_sql)
+	     struct sql_connection **ret_sql)
 {
-	AUTO_SQL struct sql *sql = calloc(1, sizeof(*sql));
+	AUTO_SQL struct sql_connection *sql = calloc(1, sizeof(*sql));
 	MYSQL *connected = NULL;
 	bool unreachable = false;
 	int status, r;
@@ -291,7 +293,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	return r;
 }
 
-static int sql_copy_result(struct sql *sql, MYSQL_RES *result, struct rows *rows)
+static int sql_copy_result(struct sql_connection *sql, MYSQL_RES *result, struct rows *rows)
 {
 	const size_t columns = sql->libmariadb.mysql_num_fields(result);
 	const MYSQL_FIELD *fields = sql->libmariadb.mysql_fetch_fields(result);
@@ -308,7 +310,7 @@ static int sql_copy_result(struct sql *sql, MYSQL_RES *result, struct rows *rows
 	return r;
 }
 
-int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fault,
+int sql_query(struct sql_connection *sql, const struct deadline *deadline, struct fault *fault,
 	      struct rows *rows, const char *format, ...)
 {
 	AUTO_FREE char *statement = NULL;
@@ -344,7 +346,7 @@ int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fa
 	return fault_set_errno(fault, r, "cannot read the query result");
 }
 
-unsigned sql_error_number(const struct sql *sql)
+unsigned sql_error_number(const struct sql_connection *sql)
 {
 	return sql->error_number;
 }
@@ -360,7 +362,7 @@ bool sql_is_storage_error(long long error)
 	       error == 1598;	/* ER_BINLOG_LOGGING_IMPOSSIBLE */
 }
 
-pid_t sql_server_pid(const struct sql *sql)
+pid_t sql_server_pid(const struct sql_connection *sql)
 {
 	struct ucred owner = {.pid = 0};
 	socklen_t length = sizeof(owner);
@@ -370,7 +372,7 @@ pid_t sql_server_pid(const struct sql *sql)
 	return owner.pid;
 }
 
-const char *sql_version(const struct sql *sql)
+const char *sql_server_version(const struct sql_connection *sql)
 {
 	return sql->libmariadb.mysql_get_server_info(sql->mysql) ?: "";
 }

@@ -11,7 +11,7 @@
 
 struct deadline;
 struct fault;
-struct sql;
+struct sql_connection;
 
 /*
  * A result set copied from the client library, accessed by row number and column name.
@@ -42,7 +42,6 @@ size_t rows_count(const struct rows *rows); /* excluding the column names */
 /* Returns a cell, or NULL if it is SQL NULL or missing. Column names are case-insensitive. */
 const char *rows_get(const struct rows *rows, size_t row, const char *column);
 
-/* Like rows_get(), but returns "" instead of NULL. */
 const char *rows_get_or_empty(const struct rows *rows, size_t row, const char *column);
 
 /* Returns a cell as an integer, or `fallback` if it is missing or not an integer. */
@@ -95,26 +94,26 @@ struct sql_target {
  * offers no TLS. -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.
  */
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
-	     struct sql **ret_sql);
-void sql_close(struct sql **sql);
+	     struct sql_connection **ret_sql);
+void sql_close(struct sql_connection **sql);
 
 /*
  * Executes one statement; `rows` (may be NULL) receives its result. Returns 0; -ETIMEDOUT or
  * -ECONNRESET, after which the connection cannot be used; -EREMOTEIO for an error of the server,
  * whose number is sql_error_number().
  */
-int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fault,
+int sql_query(struct sql_connection *sql, const struct deadline *deadline, struct fault *fault,
 	      struct rows *rows, const char *format, ...) PRINTF_LIKE(5, 6);
-unsigned sql_error_number(const struct sql *sql);
+unsigned sql_error_number(const struct sql_connection *sql);
 
 /* Returns whether a server error means that a file could not be written. */
 bool sql_is_storage_error(long long error);
 
 /* Returns the peer PID of a UNIX socket connection, otherwise 0. */
-pid_t sql_server_pid(const struct sql *sql);
+pid_t sql_server_pid(const struct sql_connection *sql);
 
 /* Returns the server's version, such as "10.11.19-MariaDB-...", "8.4.3". */
-const char *sql_version(const struct sql *sql);
+const char *sql_server_version(const struct sql_connection *sql);
 
 /* Appends the text as an SQL string with its quotes. */
 void sql_quote(struct buf *buf, const char *text);

@@ -160,8 +160,8 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	return r == -E2BIG ? -EINVAL : r;
 }
 
-int status_query(struct server_status *status, const struct dialect *dialect, struct sql *sql,
-		 const struct deadline *deadline, struct fault *fault)
+int status_query(struct server_status *status, const struct dialect *dialect,
+		 struct sql_connection *sql, const struct deadline *deadline, struct fault *fault)
 {
 	AUTO_ROWS struct rows positions = ROWS_INIT, channels = ROWS_INIT, semisync = ROWS_INIT;
 	int r = sql_query(
@@ -184,13 +184,13 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
 		   0;
 }
 
-int status_exclude_errant(struct server_status *status)
+int status_exclude_errant_mariadb(struct server_status *status)
 {
 	long long self = 0;
 
 	if (!status->has_source || num_parse(status->server_id_or_uuid, 0, UINT32_MAX, &self))
 		return 0;
-	for (size_t i = 0; i < status->executed_gtids.count; i++) {
+	for (size_t i = 0; i < status->executed_gtids.range_count; i++) {
 		const struct gtid_range *last = &status->executed_gtids.ranges[i];
 		const uint64_t applied = gtid_last_in_domain(&status->slave_pos, last->domain).to;
 
@@ -208,10 +208,10 @@ static void status_filter_by_uuid(struct gtid_set *set, const char *uuid, bool m
 {
 	size_t kept = 0;
 
-	for (size_t i = 0; i < set->count; i++)
-		if (matching == !strncasecmp(set->ranges[i].source_uuid, uuid, strlen(uuid)))
+	for (size_t i = 0; i < set->range_count; i++)
+		if (matching == !strncasecmp(set->ranges[i].uuid_and_tag, uuid, strlen(uuid)))
 			set->ranges[kept++] = set->ranges[i];
-	set->count = kept;
+	set->range_count = kept;
 }
 
 int status_exclude_errant_mysql(struct server_status *status, const struct gtid_set *known)
@@ -231,7 +231,7 @@ bool status_has_received(const struct server_status *status, const struct gtid_s
 {
 	if (!gtid_contains(&status->received_gtids, position))
 		return false;
-	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
+	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->range_count; i++) {
 		const struct gtid_range *last = &position->ranges[i];
 		const uint32_t domain = last->domain, server_id = last->server_id;
 
@@ -242,7 +242,7 @@ bool status_has_received(const struct server_status *status, const struct gtid_s
 	return true;
 }
 
-bool status_has_received_gtid_text(const struct server_status *status, const char *position)
+bool status_has_received_position_str(const struct server_status *status, const char *position)
 {
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(status->received_gtids.flavour);
 
@@ -264,7 +264,7 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL);
 
 	if (replica->executed_gtids.flavour == GTID_MYSQL)
-		return status_find_errant(replica, primary, &errant) || errant.count;
+		return status_find_errant(replica, primary, &errant) || errant.range_count;
 	/*
 	 * A restored former primary reuses GTIDs with its own server ID, so comparing the histories
 	 * can miss its local writes; replica->errant_count reveals them.
@@ -279,10 +279,10 @@ long long status_count_gtids_from_uuid(const struct server_status *status, const
 	const struct gtid_set *executed = &status->executed_gtids;
 	uint64_t count = 0;
 
-	for (size_t i = 0; executed->flavour == GTID_MYSQL && i < executed->count; i++) {
+	for (size_t i = 0; executed->flavour == GTID_MYSQL && i < executed->range_count; i++) {
 		const struct gtid_range *range = &executed->ranges[i];
 
-		if (!strncasecmp(range->source_uuid, uuid, strlen(uuid)))
+		if (!strncasecmp(range->uuid_and_tag, uuid, strlen(uuid)))
 			count += range->to - range->from + 1;
 	}
 	return (long long)(count & GTID_NUMBER_MAX);
@@ -306,7 +306,7 @@ bool status_has_data_error(const struct server_status *status)
 	return status->sql_errno && !sql_is_storage_error(status->sql_errno);
 }
 
-bool status_applier_failed_to_binlog(const struct server_status *status)
+bool status_applied_but_not_binlogged(const struct server_status *status)
 {
 	/* The check before execution has the same number, but not this prefix of a failed query. */
 	static const char executed[] = "Error '";
@@ -318,7 +318,8 @@ bool status_applier_failed_to_binlog(const struct server_status *status)
 
 bool status_may_reorder_commits(const struct server_status *status)
 {
-	return status->may_reorder_domains && status->applying && status->received_gtids.count > 1;
+	return status->may_reorder_domains && status->applying &&
+	       status->received_gtids.range_count > 1;
 }
 
 bool status_is_reconnecting(const struct server_status *status)
@@ -380,8 +381,8 @@ static const struct status_field {
 	STATUS_FIELD(FIELD_TYPE_BINLOG_STATE, binlog_state),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, commits_are_durable, "durable"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, max_connections_reached, "saturated"),
-	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_not_writable, "no_primary"),
-	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, applier_blocked, "blocked"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reported_unwritable, "no_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, applier_stalled, "blocked"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, acked_commits, "semi_acked"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, errant_count, "errant"),
@@ -393,7 +394,7 @@ static const struct status_field {
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, must_step_down, "step_down"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, may_reorder_domains, "unordered"),
-	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_is_live, "live_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reported_writable, "live_primary"),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

@@ -12,7 +12,7 @@ struct deadline;
 struct dialect;
 struct fault;
 struct rows;
-struct sql;
+struct sql_connection;
 
 /* With WHERE instead of LIKE, MariaDB would wait for any account statement, even a stalled one. */
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
@@ -49,7 +49,7 @@ struct server_status {
 	long long connections, max_connections;
 	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
 	long long own_gtid_count;  /* MySQL: executed transactions that originated on this server */
-	/* Number of transactions written on this replica (status_exclude_errant()). */
+	/* Number of transactions written on this replica (status_exclude_errant_mariadb()). */
 	long long errant_count;
 	char source_host[256];
 	long long source_port;
@@ -64,9 +64,9 @@ struct server_status {
 	/* Known only to the watcher. */
 	long long watcher_config_hash; /* config_replication_hash() of the watcher's parameters */
 	bool repl_state_stale;	       /* another node reports a different replication state */
-	bool primary_not_writable;     /* the primary in the replication state accepts no writes */
-	bool primary_is_live; /* it reports that it does; both are false without its report */
-	bool applier_blocked; /* the applier has a backlog and makes no progress */
+	bool primary_reported_unwritable; /* the primary in the replication state accepts no writes */
+	bool primary_reported_writable; /* it reports that it does; both are false without its report */
+	bool applier_stalled;		/* the applier has a backlog and makes no progress */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
@@ -84,18 +84,18 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 void status_release(struct server_status *status);
 
 /* Queries the server. Returns 0, or -errno as sql_query(). */
-int status_query(struct server_status *status, const struct dialect *dialect, struct sql *sql,
-		 const struct deadline *deadline, struct fault *fault);
+int status_query(struct server_status *status, const struct dialect *dialect,
+		 struct sql_connection *sql, const struct deadline *deadline, struct fault *fault);
 
 /*
  * Counts the transactions that were written on a MariaDB replica, and removes them from
  * status->received_gtids. They take the sequence numbers of the primary's next transactions, and
  * must not be mistaken for those. Returns 0 or -ENOMEM.
  */
-int status_exclude_errant(struct server_status *status);
+int status_exclude_errant_mariadb(struct server_status *status);
 
 /*
- * Like status_exclude_errant(), for a MySQL replica. `known` must contain every transaction that
+ * Like status_exclude_errant_mariadb(), for a MySQL replica. `known` must contain every transaction that
  * this server wrote as a primary.
  */
 int status_exclude_errant_mysql(struct server_status *status, const struct gtid_set *known);
@@ -107,7 +107,7 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 bool status_has_received(const struct server_status *status, const struct gtid_set *position);
 
 /* Like status_has_received(), for a position given as text. Returns false if the text is invalid. */
-bool status_has_received_gtid_text(const struct server_status *status, const char *position);
+bool status_has_received_position_str(const struct server_status *status, const char *position);
 
 /*
  * Returns whether the replica has executed transactions that the primary lacks. The snapshot
@@ -133,7 +133,7 @@ bool status_is_reconnecting(const struct server_status *status);
  * transaction took its sequence number meanwhile. The position does not include that statement, and
  * an ALTER TABLE is not undone, so resuming replication could execute it twice.
  */
-bool status_applier_failed_to_binlog(const struct server_status *status);
+bool status_applied_but_not_binlogged(const struct server_status *status);
 
 /* Returns whether the applier has an error that another attempt would repeat, even on working storage. */
 bool status_has_data_error(const struct server_status *status);

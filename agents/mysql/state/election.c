@@ -7,10 +7,8 @@
 #include "base/fault.h"
 
 /* Returns the node's first vote, or NULL if that is missing or does not count. */
-static const struct election_vote *election_find_vote(const struct repl_state *repl,
-						      const char *node,
-						      const struct election_vote *votes,
-						      size_t count)
+static const struct election_vote *find_valid_vote(const struct repl_state *repl, const char *node,
+						   const struct election_vote *votes, size_t count)
 {
 	if (!node_names_has(&repl->ack_nodes, node))
 		return NULL;
@@ -24,7 +22,7 @@ static const struct election_vote *election_find_vote(const struct repl_state *r
 static const char *election_missing_voter(const struct repl_state *repl,
 					  const struct election_vote *votes, size_t count)
 {
-	const struct election_vote *last = election_find_vote(repl, repl->primary, votes, count);
+	const struct election_vote *last = find_valid_vote(repl, repl->primary, votes, count);
 	const char *missing = NULL;
 	size_t synced = 0, silent = 0;
 
@@ -35,7 +33,7 @@ static const char *election_missing_voter(const struct repl_state *repl,
 
 		if (!strcmp(node, repl->primary))
 			continue;
-		if (!election_find_vote(repl, node, votes, count)) {
+		if (!find_valid_vote(repl, node, votes, count)) {
 			missing = node;
 			silent++;
 		} else if (node_names_has(&repl->sync_set, node)) {
@@ -51,7 +49,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 				      const struct election_vote *votes, size_t count,
 				      const struct election_vote **ret_best, struct fault *fault)
 {
-	const struct election_vote *best = election_find_vote(repl, candidate, votes, count);
+	const struct election_vote *best = find_valid_vote(repl, candidate, votes, count);
 	const char *missing = best ? election_missing_voter(repl, votes, count) : candidate;
 	struct node_names answered = {.count = 0};
 
@@ -62,7 +60,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 			candidate, repl->epoch, *repl->primary ? repl->primary : "another node");
 	if (missing && !strcmp(missing, EXTERNAL_REPLICA_NAME))
 		return fault_set(
-			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
+			fault, FAULT_GENERIC, ELECTION_TOO_FEW_VOTES,
 			"cannot elect a primary: a replica outside node_list acknowledged commits; start %s, or see quorate-mysql force-election",
 			repl->primary);
 	for (size_t i = 0; i < count; i++)
@@ -70,11 +68,10 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 	if (!missing)
 		missing = repl_state_node_to_wait_for(repl, &answered);
 	if (missing || !best)
-		return fault_set(fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
+		return fault_set(fault, FAULT_GENERIC, ELECTION_TOO_FEW_VOTES,
 				 ELECTION_NOT_VOTED_MESSAGE, missing ? missing : candidate);
 	for (size_t i = 0; i < count; i++) {
-		const bool counts = election_find_vote(repl, votes[i].node, votes, count) ==
-				    &votes[i];
+		const bool counts = find_valid_vote(repl, votes[i].node, votes, count) == &votes[i];
 		const enum gtid_order order =
 			counts ? gtid_compare(&votes[i].received_gtids, &best->received_gtids) :
 				 GTID_SUBSET;
@@ -89,7 +86,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 	}
 	if (!repl_state_min_position_reached(repl, &best->received_gtids))
 		return fault_set(
-			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
+			fault, FAULT_GENERIC, ELECTION_TOO_FEW_VOTES,
 			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",
 			repl->promotion_min_position);
 	*ret_best = best;

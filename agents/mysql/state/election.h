@@ -40,11 +40,11 @@ struct election_vote {
 };
 
 enum election_outcome {
-	ELECTION_WON,	      /* no voter is ahead of the candidate */
-	ELECTION_BEHIND,      /* fetch from the most advanced voter, then decide again */
-	ELECTION_INCOMPLETE,  /* too few votes */
-	ELECTION_DIVERGED,    /* the voters' histories have diverged */
-	ELECTION_NOT_IN_SYNC, /* the node is not in the in-sync set */
+	ELECTION_WON,		/* no voter is ahead of the candidate */
+	ELECTION_BEHIND,	/* fetch from the most advanced voter, then decide again */
+	ELECTION_TOO_FEW_VOTES, /* too few votes */
+	ELECTION_DIVERGED,	/* the voters' histories have diverged */
+	ELECTION_NOT_IN_SYNC,	/* the node is not in the in-sync set */
 };
 
 /*

@@ -67,8 +67,8 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 report->in_reply_to.sender_id, report->in_reply_to.query_id, report->lag_s,
 		 semisync_role_names[report->semisync_role], report->waiting_commits);
 	node_names_print(&report->sync_set, text);
-	buf_addf(text, " office=%s received=",
-		 *report->promotion_timing ? report->promotion_timing : "-");
+	buf_addf(text,
+		 " office=%s received=", *report->promotion_stats ? report->promotion_stats : "-");
 	gtid_print(&vote->received_gtids, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
 	if (report->errant_count || report->awaits_full_copy || report->unapplied_transactions ||
@@ -112,7 +112,7 @@ static long long parse_node_and_number(struct field_parser *f, const char *key, 
 }
 
 /* The promotion timing is only displayed, and limited to characters that need no quoting. */
-static bool promotion_timing_is_valid(const char *text)
+static bool promotion_stats_are_valid(const char *text)
 {
 	for (const char *c = text; *c; c++)
 		if (!isalnum((unsigned char)*c) && !strchr(":,=@.-", *c))
@@ -161,10 +161,10 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
 		return -EINVAL;
-	fields_copy_next(&f, "office=", report->promotion_timing, sizeof(report->promotion_timing));
+	fields_copy_next(&f, "office=", report->promotion_stats, sizeof(report->promotion_stats));
 	position = fields_next_text(&f, "received=");
 	if (f.parse_failed || !line_is_key_value_list(f.unparsed_text) ||
-	    !node_name_is_valid(vote->node) || !promotion_timing_is_valid(report->promotion_timing))
+	    !node_name_is_valid(vote->node) || !promotion_stats_are_valid(report->promotion_stats))
 		return -EINVAL;
 	report->errant_count = fields_next_number(&f, "errant=", 0, LLONG_MAX);
 	report->awaits_full_copy = fields_next_number(&f, "copying=", 0, 1);

@@ -215,19 +215,19 @@ void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *n
 {
 	if (repl_state_is_newer(repl, &copies->attrd_copy)) {
 		copies->attrd_copy = *repl;
-		copies->attrd_copy_holders.count = 0;
+		copies->attrd_up_to_date_nodes.count = 0;
 	}
 	if (!repl_state_is_newer(&copies->attrd_copy, repl))
-		(void)node_names_add(&copies->attrd_copy_holders, node);
+		(void)node_names_add(&copies->attrd_up_to_date_nodes, node);
 }
 
-void repl_state_copies_add_disk(struct repl_state_copies *copies, const char *node,
-				const struct repl_state *repl)
+void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char *node,
+				    const struct repl_state *repl)
 {
 	if (repl->revision)
-		(void)node_names_add(&copies->nodes_with_disk_copy, node);
-	if (repl_state_is_newer(repl, &copies->disk_copy))
-		copies->disk_copy = *repl;
+		(void)node_names_add(&copies->nodes_with_statedir_copy, node);
+	if (repl_state_is_newer(repl, &copies->statedir_copy))
+		copies->statedir_copy = *repl;
 }
 
 /*
@@ -240,7 +240,7 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 {
 	const char *claimed = copies->cib_option.primary;
 
-	return node_names_has(&copies->nodes_with_disk_copy, claimed) ||
+	return node_names_has(&copies->nodes_with_statedir_copy, claimed) ||
 	       !node_names_has(&copies->configured_nodes, claimed) ||
 	       (copies->writable_node && latest == &copies->attrd_copy &&
 		!strcmp(copies->writable_node, latest->primary));
@@ -257,7 +257,7 @@ static struct repl_state repl_state_with_freshness(const struct repl_state *repl
 
 static struct repl_state latest_unversioned_repl_state(const struct repl_state_copies *copies)
 {
-	const struct repl_state *datadir = &copies->datadir_copy, *disk = &copies->disk_copy;
+	const struct repl_state *datadir = &copies->datadir_copy, *disk = &copies->statedir_copy;
 	const struct repl_state *known = datadir->epoch > disk->epoch ? datadir : disk;
 
 	if (copies->cib_option.epoch < known->epoch)
@@ -272,8 +272,8 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 {
 	const struct repl_state *option = &copies->cib_option;
 	const bool announced = copies->attrd_copy.epoch &&
-			       !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy);
-	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->disk_copy;
+			       !repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy);
+	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->statedir_copy;
 
 	if (!latest->revision)
 		return latest_unversioned_repl_state(copies);
@@ -300,7 +300,7 @@ const char *repl_state_node_to_wait_for(const struct repl_state *repl,
 	return NULL;
 }
 
-bool repl_state_is_storable(const struct repl_state *repl)
+bool repl_state_is_safe_to_save(const struct repl_state *repl)
 {
 	return repl->revision || (repl->epoch && repl->freshness == FRESHNESS_CURRENT);
 }

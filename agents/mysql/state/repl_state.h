@@ -132,11 +132,12 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 /* All known copies of the replication state. Epoch 0 stands for a missing or unreadable one. */
 struct repl_state_copies {
 	struct repl_state attrd_copy; /* the latest copy in pacemaker-attrd's memory */
-	struct repl_state disk_copy;  /* the latest one stored by a node that runs the resource */
+	struct repl_state
+		statedir_copy; /* the latest one stored by a node that runs the resource */
 	struct repl_state cib_option;
-	struct repl_state datadir_copy;		/* from this node's quorate.state */
-	struct node_names attrd_copy_holders;	/* nodes that hold the announced version */
-	struct node_names nodes_with_disk_copy; /* nodes that store a versioned copy */
+	struct repl_state datadir_copy;		    /* from this node's quorate.state */
+	struct node_names attrd_up_to_date_nodes;   /* nodes that hold the announced version */
+	struct node_names nodes_with_statedir_copy; /* nodes that store a versioned copy */
 	struct node_names configured_nodes;
 	const char *writable_node; /* a node that is known to accept writes, or NULL */
 	bool no_local_copy;	   /* this node has stored no copy yet, as after an upgrade */
@@ -145,8 +146,8 @@ struct repl_state_copies {
 /* Add one node's copy of the replication state, read from its node attribute or from its disk. */
 void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *node,
 				 const struct repl_state *repl);
-void repl_state_copies_add_disk(struct repl_state_copies *copies, const char *node,
-				const struct repl_state *repl);
+void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char *node,
+				    const struct repl_state *repl);
 
 /*
  * Returns the latest replication state. Its `freshness` says whether a later one may exist.
@@ -170,4 +171,4 @@ const char *repl_state_node_to_wait_for(const struct repl_state *repl,
  * Returns whether a result of repl_state_select_latest() may be saved to disk. An uncertain state for which
  * the CIB option is the only evidence may not.
  */
-bool repl_state_is_storable(const struct repl_state *repl);
+bool repl_state_is_safe_to_save(const struct repl_state *repl);

@@ -28,8 +28,8 @@
 
 struct pcmk_tool {
 	const char *argv[10];
-	const char *name;   /* for messages; NULL: argv[0] */
-	bool missing_is_ok; /* treat "no such object" as success, with empty output */
+	const char *name;	    /* for messages; NULL: argv[0] */
+	bool ignore_no_such_object; /* treat "no such object" as success, with empty output */
 	struct buf output;
 	struct spawned_process spawn;
 	int spawn_error;
@@ -58,7 +58,7 @@ static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadlin
 		r = spawn_begin(tool->argv, &tool->spawn);
 	}
 	code = r ? 0 : spawn_exit_code(status);
-	if (tool->missing_is_ok &&
+	if (tool->ignore_no_such_object &&
 	    (code == CRM_EX_NOSUCH || code == CRM_EX_CONFIG || code == ENXIO))
 		buf_clear(&tool->output);
 	else if (r || code)
@@ -108,13 +108,13 @@ static const char *repl_store_attribute_name(const struct repl_store *store, con
 
 static struct pcmk_tool attribute_query_tool(const char *name)
 {
-	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ARGV(name),
+	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name),
 				  .name = ATTRD_UPDATER_PATH,
-				  .missing_is_ok = true};
+				  .ignore_no_such_object = true};
 }
 
 void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
-				 repl_state_copy_add_fn *add)
+				 repl_state_copies_add_fn *add)
 {
 	const char *node, *value;
 	struct repl_state repl;
@@ -125,7 +125,8 @@ void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
 }
 
 static int repl_store_read_attribute(const struct repl_store *store, const char *kind,
-				     struct repl_state_copies *copies, repl_state_copy_add_fn *add)
+				     struct repl_state_copies *copies,
+				     repl_state_copies_add_fn *add)
 {
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
@@ -143,7 +144,7 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   repl_store_attribute_name(store, "ledger", option), "-G", "-q"},
-		  .missing_is_ok = true},
+		  .ignore_no_such_object = true},
 		 attribute_query_tool(repl_store_attribute_name(store, "current", current))},
 		2};
 	struct repl_state own;
@@ -156,16 +157,16 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 	r = repl_state_load(store->instance, &own);
 	copies->no_local_copy = r == -ENOENT;
 	if (!r)
-		repl_state_copies_add_disk(copies, store->local_node, &own);
+		repl_state_copies_add_statedir(copies, store->local_node, &own);
 	r = pcmk_tools_run(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
 	repl_store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_attrd);
 	if (copies->attrd_copy.epoch && copies->cib_option.epoch <= copies->attrd_copy.epoch &&
-	    !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy))
+	    !repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy))
 		return 0;
-	return repl_store_read_attribute(store, "stored", copies, repl_state_copies_add_disk);
+	return repl_store_read_attribute(store, "stored", copies, repl_state_copies_add_statedir);
 }
 
 /*
@@ -188,7 +189,7 @@ static int repl_store_await_attrd(const struct repl_store *store, const struct n
 				return fault_set(
 					store->fault, FAULT_GENERIC, -ESTALE,
 					"cannot update the replication state: another node changed it concurrently");
-			if (node_names_has_all(&seen.attrd_copy_holders, members))
+			if (node_names_has_all(&seen.attrd_up_to_date_nodes, members))
 				return 0;
 			if (pause == ATTRD_POLL_MAX_INTERVAL_MS)
 				return fault_set(
@@ -244,7 +245,7 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
 	return repl_store_run_write_tools(store, &tools, &text);
 }
 
-int repl_store_publish_disk_copy(const struct repl_store *store, const struct repl_state *repl)
+int repl_store_publish_statedir_copy(const struct repl_store *store, const struct repl_state *repl)
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -26,7 +26,7 @@ struct repl_store {
 	struct fault *fault;
 };
 
-/* Reads the announced, stored and option copies (attrd_copy, disk_copy, cib_option). Changes nothing. */
+/* Reads the announced, stored and option copies (attrd_copy, statedir_copy, cib_option). Changes nothing. */
 int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies);
 
 /*
@@ -42,14 +42,14 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
  * Publishes this node's stored copy in a private node attribute, for the other nodes to read.
  * Deletes the attribute if `repl` is NULL.
  */
-int repl_store_publish_disk_copy(const struct repl_store *store, const struct repl_state *repl);
+int repl_store_publish_statedir_copy(const struct repl_store *store, const struct repl_state *repl);
 
-typedef void repl_state_copy_add_fn(struct repl_state_copies *, const char *,
-				    const struct repl_state *);
+typedef void repl_state_copies_add_fn(struct repl_state_copies *, const char *,
+				      const struct repl_state *);
 
 /* Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it modifies. */
 void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
-				 repl_state_copy_add_fn *add);
+				 repl_state_copies_add_fn *add);
 
 /*
  * Lists the members of this node's partition; in a cluster too large for the list, the nodes in

@@ -22,8 +22,9 @@ static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_
 
 	for (size_t i = 0; i < facts->running_nodes.count; i++)
 		(void)repl_state_add_ack_node(next, next->primary, facts->running_nodes.names[i]);
-	for (size_t i = 0; i < facts->stopped_nodes.count; i++)
-		(void)repl_state_remove_node(next, next->primary, facts->stopped_nodes.names[i]);
+	for (size_t i = 0; i < facts->nodes_unable_to_ack.count; i++)
+		(void)repl_state_remove_node(next, next->primary,
+					     facts->nodes_unable_to_ack.names[i]);
 	for (size_t i = 0; i < facts->starting_nodes.count; i++)
 		(void)repl_state_add_ack_node(next, next->primary, facts->starting_nodes.names[i]);
 	return !node_names_has_all(&next->ack_nodes, &before);
@@ -42,7 +43,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 	for (size_t i = 0; i < next->ack_nodes.count; i++) {
 		const char *node = next->ack_nodes.names[i];
 		const bool usable = !facts->commits_stalled &&
-				    !node_names_has(&facts->broken_replicas, node) &&
+				    !node_names_has(&facts->unfit_replicas, node) &&
 				    !node_names_has(&facts->starting_nodes, node);
 		const bool caught_up = node_names_has(&facts->caught_up_nodes, node);
 
@@ -51,7 +52,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		if (!usable || !facts->requires_ack ||
 		    ((left || facts->reconnect_overdue) && !caught_up))
 			node_names_remove(&next->sync_set, node);
-		if (!usable || facts->joins_blocked)
+		if (!usable || facts->rejoin_delay_active)
 			continue;
 		/*
 		 * A replica joins in two steps: commits first start to wait for acknowledgements,

@@ -14,19 +14,19 @@
 
 struct sync_set_facts {
 	bool requires_ack; /* commits required an acknowledgement before the replicas were queried */
-	bool commits_stalled;	/* commits have waited for too long */
-	bool reconnect_overdue; /* an in-sync replica has been disconnected for too long */
-	bool joins_blocked;	/* commits stalled repeatedly, so no replica may join yet */
-	bool has_majority;	/* no other partition can have quorum */
+	bool commits_stalled;	  /* commits have waited for too long */
+	bool reconnect_overdue;	  /* an in-sync replica has been disconnected for too long */
+	bool rejoin_delay_active; /* commits stalled repeatedly, so no replica may join yet */
+	bool has_majority;	  /* no other partition can have quorum */
 
-	struct node_names stopped_nodes;     /* cannot acknowledge before its next start */
-	struct node_names starting_nodes;    /* about to be started by Pacemaker */
-	struct node_names running_nodes;     /* its server is running, or may be */
-	struct node_names server_down_nodes; /* its watcher sees no server */
-	struct node_names unclean_nodes;     /* has left the cluster and is not known to be down */
-	struct node_names broken_replicas;   /* has errant transactions, or cannot replicate */
-	struct node_names connected_nodes;   /* replicates from the primary and acknowledges */
-	struct node_names caught_up_nodes;   /* connected, and has received every commit */
+	struct node_names nodes_unable_to_ack; /* cannot acknowledge before its next start */
+	struct node_names starting_nodes;      /* about to be started by Pacemaker */
+	struct node_names running_nodes;       /* its server is running, or may be */
+	struct node_names server_down_nodes;   /* its watcher sees no server */
+	struct node_names unclean_nodes;   /* has left the cluster and is not known to be down */
+	struct node_names unfit_replicas;  /* has errant transactions, or cannot replicate */
+	struct node_names connected_nodes; /* replicates from the primary and acknowledges */
+	struct node_names caught_up_nodes; /* connected, and has received every commit */
 };
 
 struct sync_plan {

@@ -42,7 +42,7 @@ static void copy_job_print_progress(const struct copy_job *job, struct buf *text
 	}
 }
 
-static void copy_job_read_line(struct copy_job *job, const char *text)
+static void copy_job_handle_line(struct copy_job *job, const char *text)
 {
 	AUTO_BUF struct buf message = BUF_INIT;
 	const long long now = clock_ns(CLOCK_MONOTONIC);
@@ -55,7 +55,7 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	if (copy_process_parse_status(text, &status))
 		return;
 	if (!job->transferring || strcmp(status.phase, job->status.phase) != 0)
-		job->progress = (struct copy_progress){.started_at = now, .logged_at = now};
+		job->progress = (struct copy_progress){.started_at_ns = now, .logged_at_ns = now};
 	job->transferring = true;
 	job->status = status;
 	job->progress.bytes_done = status.bytes_done;
@@ -72,7 +72,7 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 
 	for (size_t i = 0; !errors && i < length; i++) {
 		if (bytes[i] == '\n') {
-			copy_job_read_line(job, job->partial_line.data);
+			copy_job_handle_line(job, job->partial_line.data);
 			buf_clear(&job->partial_line);
 		} else if (job->partial_line.length < COPY_JOB_OUTPUT_LINE_MAX) {
 			buf_add(&job->partial_line, &bytes[i], 1);
@@ -84,7 +84,8 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 static void copy_job_on_failure(struct copy_job *job, const char *error)
 {
 	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand,
-		 job == &job->watcher->copy_jobs.repair ? "this replica" : "a full copy", error);
+		 job == &job->watcher->copy_jobs.replica_repair ? "this replica" : "a full copy",
+		 error);
 	if (job == &job->watcher->copy_jobs.donor || job == &job->watcher->copy_jobs.joiner)
 		retry_later(&job->retry);
 }
@@ -101,7 +102,7 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 		loop_timer_set(&job->retry.timer, 0);
 		return;
 	}
-	if (job == &jobs->repair) {
+	if (job == &jobs->replica_repair) {
 		jobs->copy_awaits_install = false;
 		background_monitor_schedule(job->watcher);
 	} else if (!status && job == &jobs->reinit_check) {
@@ -132,7 +133,7 @@ static int copy_job_start(struct copy_job *job)
 	const struct child_options plan = {
 		.argv = (const char *const[]){job->subcommand, NULL},
 		.stdin_data = ctx.repl_password,
-		.max_privileges = job == &w->copy_jobs.repair ? NULL : &copy_job_privileges,
+		.max_privileges = job == &w->copy_jobs.replica_repair ? NULL : &copy_job_privileges,
 		.ops = &ops,
 		.data = job};
 	int r;
@@ -173,7 +174,7 @@ void copy_jobs_init(struct watcher *w)
 	copy_job_init(&w->copy_jobs.donor, w, "donate");
 	copy_job_init(&w->copy_jobs.joiner, w, "receive");
 	copy_job_init(&w->copy_jobs.reinit_check, w, "request");
-	copy_job_init(&w->copy_jobs.repair, w, "repair");
+	copy_job_init(&w->copy_jobs.replica_repair, w, "repair");
 	if (w->clustered && w->config->resync == RESYNC_MARIABACKUP)
 		loop_timer_set(&w->copy_jobs.donor.retry.timer, 0);
 }
@@ -192,7 +193,7 @@ int copy_jobs_set_copy_requested(struct watcher *w, bool requested)
 
 	if (!w->clustered)
 		return -ENOENT;
-	if (requested && jobs->copy_awaits_install && !jobs->repair.child)
+	if (requested && jobs->copy_awaits_install && !jobs->replica_repair.child)
 		return 0;
 	jobs->copy_requested = requested;
 	jobs->copy_awaits_install = false;
@@ -207,14 +208,14 @@ int copy_jobs_start_repair(struct watcher *w)
 {
 	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
-	if (!w->clustered || w->copy_jobs.repair.child)
+	if (!w->clustered || w->copy_jobs.replica_repair.child)
 		return w->clustered ? 0 : -ENOENT;
 	(void)copy_jobs_set_copy_requested(w, false);
 	w->copy_jobs.copy_awaits_install = pending;
-	return copy_job_start(&w->copy_jobs.repair);
+	return copy_job_start(&w->copy_jobs.replica_repair);
 }
 
-void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
+void copy_jobs_on_password_update(struct copy_jobs *jobs, const char *password)
 {
 	if (*password && jobs->donor.child && !jobs->donor.transferring &&
 	    jobs->donor.password_hash != hash_text(password))
@@ -252,9 +253,9 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 		refusal = "the local server does not answer";
 	else if (server_is_writable(w))
 		refusal = "this node is the primary";
-	else if (!s->repl.epoch || s->status.primary_not_writable)
+	else if (!s->repl.epoch || s->status.primary_reported_unwritable)
 		refusal = "there is no primary to copy from";
-	else if (w->copy_jobs.repair.child)
+	else if (w->copy_jobs.replica_repair.child)
 		refusal = "the replica is being repaired";
 	else if (copy_job_start(&w->copy_jobs.reinit_check))
 		refusal = "the watcher cannot start a process; see its log";
@@ -301,10 +302,10 @@ void reinit_handle_request(struct watcher *w, struct control_request *request, b
 			      "the full copy failed and will be retried: %s",
 			      copy_jobs_joiner_error(jobs));
 	if (r) {
-		control_answer_with_error(request, r, &fault);
+		control_send_error(request, r, &fault);
 		return;
 	}
 	copy_jobs_print_progress(jobs, &copy);
 	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage_text(w, &copy));
-	control_answer(request, buf_error(&text), text.data);
+	control_send_answer(request, buf_error(&text), text.data);
 }

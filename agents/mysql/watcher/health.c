@@ -105,10 +105,10 @@ static int health_probe_commit(struct server_job *job)
 		r = context_execute(
 			ctx,
 			"INSERT INTO %s, %lld FROM DUAL WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
-			ctx->dialect->commit_probe_insert, id, id);
+			ctx->dialect->probe_insert_fragment, id, id);
 	if (!r)
-		r = context_execute(ctx, "DELETE FROM %s = %lld", ctx->dialect->commit_probe_delete,
-				    id);
+		r = context_execute(ctx, "DELETE FROM %s = %lld",
+				    ctx->dialect->probe_delete_fragment, id);
 	return r ? r : context_execute(ctx, "COMMIT");
 }
 
@@ -156,7 +156,7 @@ static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 		health_record_commit(w);
 }
 
-static bool local_node_is_primary(const struct watcher *w)
+static bool is_writable_cluster_primary(const struct watcher *w)
 {
 	return w->peers && w->health.nodes.count > 1 && server_is_writable(w) &&
 	       w->server.node_state.server_state == STATE_PRIMARY &&
@@ -172,7 +172,7 @@ void health_start_commit_probe(struct watcher *w)
 
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
-	    local_node_is_primary(w) && !w->server.poll_error &&
+	    is_writable_cluster_primary(w) && !w->server.poll_error &&
 	    w->server.poll_results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
 	    health_check_is_due(&h->commit_probe))
 		health_check_mark_started(&h->commit_probe,
@@ -252,7 +252,7 @@ int health_test_storage(const struct command_line *line)
 	char *rest = copy, *directory;
 	int r;
 
-	if (privileges_switch_user(user, user, &(struct privileges){.no_new_privs = true}, NULL) ||
+	if (privileges_drop_to_user(user, user, &(struct privileges){.no_new_privs = true}, NULL) ||
 	    disk_is_full(datadir, START_FREE_BYTES_MIN))
 		return EXIT_FAILURE;
 	r = chdir(datadir) < 0 ? -errno : health_write_test_file(".");
@@ -299,7 +299,7 @@ static void health_report_crash_if_due(struct watcher *w)
 	if (health_storage_failed_recently(h))
 		log_line(&w->log, LOG_WARNING,
 			 "the server has died, and the storage hangs, fails or is full");
-	else if (!w->write_fence_or_start_job && !process_find(w->config))
+	else if (!w->exclusive_server_job && !process_find(w->config))
 		report_resource_failure(w, "the server has died");
 }
 
@@ -360,7 +360,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 	return false;
 }
 
-void health_test_if_primary_suspect(struct watcher *w)
+void health_start_failover_tests(struct watcher *w)
 {
 	if (!health_primary_is_suspect(w))
 		return;
@@ -374,7 +374,7 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 	const struct local_server *s = &w->server;
 	const bool suspect = health_primary_is_suspect(w);
 
-	if (local_node_is_primary(w))
+	if (is_writable_cluster_primary(w))
 		report->problem = h->decision.problem;
 	else if (s->poll_error == -ESRCH && health_storage_is_failing(h))
 		report->problem = PROBLEM_STORAGE;
@@ -396,7 +396,7 @@ static void health_evaluate(struct watcher *w)
 {
 	struct health *h = &w->health;
 	const int probe = health_check_result(&h->commit_probe);
-	const long long max_session_id = w->server.poll_results.max_session_id;
+	const long long max_session_id = w->server.poll_results.max_remote_session_id;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const struct health_facts facts = {
 		.local_node = w->local_node,
@@ -433,24 +433,25 @@ static void health_evaluate(struct watcher *w)
 		h->max_session_id_at_outage = -1;
 	else if (h->max_session_id_at_outage < 0)
 		h->max_session_id_at_outage = max_session_id;
-	if (!next.problem_since || next.has_successor || h->primary_failed_at)
-		h->primary_failed_at = next.problem_since ? facts.now_ms : 0;
+	if (!next.problem_since || next.has_successor || h->local_primary_failing_at)
+		h->local_primary_failing_at = next.problem_since ? facts.now_ms : 0;
 	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
 				  facts.commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
 				  (h->commit_probe.running || facts.commit_probe_outcome)))
 		health_start_storage_test(w);
 }
 
-bool health_local_primary_has_failed(const struct watcher *w)
+bool health_recently_failed_as_primary(const struct watcher *w)
 {
-	return w->health.primary_failed_at &&
-	       clock_ms(CLOCK_MONOTONIC) - w->health.primary_failed_at < SUCCESSOR_WAIT_TIMEOUT_MS;
+	return w->health.local_primary_failing_at &&
+	       clock_ms(CLOCK_MONOTONIC) - w->health.local_primary_failing_at <
+		       SUCCESSOR_WAIT_TIMEOUT_MS;
 }
 
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */
 bool health_awaits_successor(const struct watcher *w)
 {
-	return health_local_primary_has_failed(w) &&
+	return health_recently_failed_as_primary(w) &&
 	       peer_reports_max_epoch(&w->reports) <= w->health.last_epoch_as_primary;
 }
 
@@ -470,8 +471,8 @@ void health_reply_storage_state(struct watcher *w, struct control_request *reque
 	char text[24];
 
 	health_start_storage_test(w);
-	control_answer(request, health_storage_test_is_pending(&w->health) ? -EINPROGRESS : 0,
-		       num_format(health_storage_state(w), text));
+	control_send_answer(request, health_storage_test_is_pending(&w->health) ? -EINPROGRESS : 0,
+			    num_format(health_storage_state(w), text));
 }
 
 void health_tick(struct watcher *w)
@@ -479,8 +480,8 @@ void health_tick(struct watcher *w)
 	struct health *h = &w->health;
 
 	health_start_login_tests(w, false);
-	health_test_if_primary_suspect(w);
-	if (local_node_is_primary(w)) {
+	health_start_failover_tests(w);
+	if (is_writable_cluster_primary(w)) {
 		h->last_epoch_as_primary = w->server.node_state.repl.epoch;
 		health_evaluate(w);
 	} else {
@@ -496,7 +497,7 @@ void health_tick(struct watcher *w)
 void health_add_to_status(struct watcher *w, struct server_status *status)
 {
 	const struct health_decision *d = &w->health.decision;
-	const bool primary = local_node_is_primary(w);
+	const bool primary = is_writable_cluster_primary(w);
 
 	/* A monitor would release a stall that this status shows, but the last tick did not see. */
 	if (primary)

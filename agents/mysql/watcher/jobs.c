@@ -60,7 +60,7 @@ static void server_job_free(void *data)
 static void server_job_run(void *data)
 {
 	struct server_job *job = data;
-	struct sql *kept = TAKE_PTR(job->ctx.sql);
+	struct sql_connection *kept = TAKE_PTR(job->ctx.sql);
 
 	(void)record_load(&job->ocf_call.run_record, job->ocf_call.record_path);
 	job->result = context_open(&job->ctx, &job->ocf_call, job->ocf_call.config);
@@ -89,7 +89,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	int r;
 
 	if (!job) {
-		sql_close(&(struct sql *){plan->ctx.sql});
+		sql_close(&(struct sql_connection *){plan->ctx.sql});
 		return -ENOMEM;
 	}
 	*job = *plan;
@@ -119,13 +119,13 @@ int server_job_connect(struct server_job *job)
 	job->server_pid = server;
 	if (!server)
 		return context_fail(ctx, -ESRCH, "no server is running on the data directory");
-	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
+	if (ctx->sql && !dialect_choose(sql_server_version(ctx->sql), ctx->fault, &ctx->dialect)) {
 		r = context_read_server_status(ctx);
 		if (!r || r == -ETIMEDOUT)
 			return r;
 	}
 	*ctx->fault = FAULT_INIT;
-	return context_reconnect(ctx, server);
+	return context_connect_read_status(ctx, server);
 }
 
 /* Waits for any running action, then starts the stopped server. */
@@ -145,7 +145,7 @@ static int server_job_start_server(struct server_job *job)
 
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 {
-	w->write_fence_or_start_job = NULL;
+	w->exclusive_server_job = NULL;
 	if (job->result)
 		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
 			 job->ocf_call.fault.reason);
@@ -159,7 +159,7 @@ int server_job_start_recovery(struct watcher *w, long long milliseconds,
 {
 	const struct server_job plan = {.run = server_job_start_server, .done = done};
 
-	return w->write_fence_or_start_job ?
+	return w->exclusive_server_job ?
 		       0 :
-		       server_job_start(w, &plan, milliseconds, &w->write_fence_or_start_job);
+		       server_job_start(w, &plan, milliseconds, &w->exclusive_server_job);
 }

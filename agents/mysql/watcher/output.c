@@ -77,14 +77,14 @@ static struct output_row output_row_build(const struct cluster_status *s,
 struct last_failover {
 	long long epoch;
 	long long promoted_at;
-	char phase_timings[PROMOTION_TIMING_TEXT_MAX];
+	char phase_timings[PROMOTION_STATS_TEXT_MAX];
 };
 
 static bool output_parse_last_failover(const struct peer_entry *primary,
 				       struct last_failover *failover)
 {
 	return primary &&
-	       sscanf(primary->report.promotion_timing, "%lld@%lld:%199s", &failover->epoch,
+	       sscanf(primary->report.promotion_stats, "%lld@%lld:%199s", &failover->epoch,
 		      &failover->promoted_at, failover->phase_timings) == 3;
 }
 
@@ -278,7 +278,7 @@ static const char *progress_choose_unit(double number, double *ret_unit_bytes)
 
 void progress_print(const struct copy_progress *p, long long now, struct buf *text)
 {
-	const double seconds = (double)(now - p->started_at) / (double)NS_PER_SEC;
+	const double seconds = (double)(now - p->started_at_ns) / (double)NS_PER_SEC;
 	const double rate = (double)p->bytes_done / MAX(seconds, 1);
 	double unit_bytes, rate_unit_bytes;
 	const char *size = progress_choose_unit((double)MAX(p->bytes_total, p->bytes_done),
@@ -298,10 +298,10 @@ bool progress_log_is_due(struct copy_progress *p, long long now)
 {
 	const int percent = progress_percent(p);
 
-	if (now - p->logged_at < PROGRESS_LOG_INTERVAL_NS &&
+	if (now - p->logged_at_ns < PROGRESS_LOG_INTERVAL_NS &&
 	    percent < p->logged_percent + PROGRESS_LOG_STEP_PERCENT)
 		return false;
-	p->logged_at = now;
+	p->logged_at_ns = now;
 	p->logged_percent = percent;
 	return true;
 }

@@ -22,9 +22,9 @@ void cluster_status_print(const struct cluster_status *status, struct buf *text)
 void cluster_status_print_json(const struct cluster_status *status, struct buf *text);
 
 struct copy_progress {
-	long long started_at;		   /* from clock_ns(CLOCK_MONOTONIC) */
+	long long started_at_ns;	   /* from clock_ns(CLOCK_MONOTONIC) */
 	long long bytes_done, bytes_total; /* total: 0 while it is unknown */
-	long long logged_at;		   /* when progress_log_is_due() last returned true */
+	long long logged_at_ns;		   /* when progress_log_is_due() last returned true */
 	int logged_percent;
 };
 

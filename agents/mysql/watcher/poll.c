@@ -18,9 +18,9 @@
 #include "mysql/watcher/private.h"
 
 #define ACK_STALL_THRESHOLD_MS 500
-#define APPLIER_BLOCKED_THRESHOLD_MS 1500
+#define APPLIER_STALL_THRESHOLD_MS 1500
 
-#define CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
+#define ROW_CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
 
 /* Adds the values of the status variables that match the pattern to *ret_count. */
 static int sum_status_vars(struct context *ctx, const char *pattern, long long *ret_count)
@@ -85,7 +85,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 
 	if (r)
 		return fault_set_errno(ctx->fault, r, "cannot check for skipped transactions");
-	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
+	r = context_locate_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
 	r = binlog_check_gaps(&check, &logs, last->binlog_file, (uint64_t)last->binlog_offset,
@@ -95,7 +95,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	now->scan_pending = now->start_slave_count != last->start_slave_count ||
 			    !check.gtids_advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
-	for (size_t i = 0; i < position.count; i++)
+	for (size_t i = 0; i < position.range_count; i++)
 		check.found_gap |=
 			gtid_last_in_domain(&ctx->status.slave_pos, position.ranges[i].domain).to >
 			position.ranges[i].to;
@@ -122,7 +122,7 @@ static int detect_skipped_gtids(struct gtid_skip_detector *now, struct context *
 
 	*now = (struct gtid_skip_detector){.server_pid = server};
 	if (ctx->status.executed_gtids.flavour != GTID_MARIADB || !ctx->status.read_only ||
-	    ctx->data_tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
+	    ctx->data_tainted || !ctx->status.has_source || !context_uses_elections(ctx) ||
 	    context_is_dual_primary(ctx))
 		return 0;
 	r = gtid_skip_detector_read(ctx, now);
@@ -176,19 +176,19 @@ static void collect_log_directories(struct server_job *job)
  */
 static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan *scan)
 {
-	const struct deadline limit = deadline_capped(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
+	const struct deadline limit = deadline_capped(&ctx->deadline, ROW_CONFLICT_SCAN_TIMEOUT_MS);
 	struct logfile_location relay, binary;
 	uint64_t sequence;
 	int r;
 
 	if (!context_is_dual_primary(ctx) || !ctx->status.has_source || ctx->data_tainted)
 		return 0;
-	r = context_find_log_index(ctx, LOGFILE_RELAY, &relay);
+	r = context_locate_logs(ctx, LOGFILE_RELAY, &relay);
 	if (!r)
-		r = context_find_log_index(ctx, LOGFILE_BINARY, &binary);
+		r = context_locate_logs(ctx, LOGFILE_BINARY, &binary);
 	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
-	sequence = row_conflict_find(scan, &relay, &binary, &limit);
+	sequence = row_conflict_find_sequence(scan, &relay, &binary, &limit);
 	if (!sequence)
 		return 0;
 	context_log(ctx, LOG_WARNING,
@@ -211,7 +211,8 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->poll_results;
 	const bool answers_peer = job->poll_options.peer_query_count;
-	const long long limit = plan_max_connections(&results->connection_headroom, &ctx->status);
+	const long long limit =
+		plan_max_connections(&results->max_connections_override, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
@@ -234,18 +235,18 @@ static int inspect_and_adjust_replication(struct server_job *job)
 		context_log(
 			ctx, LOG_WARNING,
 			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
-			limit, results->connection_headroom.configured_limit);
+			limit, results->max_connections_override.configured_limit);
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_and_clear_fault(ctx, LOG_WARNING);
 	}
 	if (job->poll_options.disable_semisync && ctx->repl.sync_set.count == 1)
 		r = source_set_semisync(ctx, false);
-	if (!r && job->poll_options.read_max_session_id)
+	if (!r && job->poll_options.read_max_remote_session_id)
 		r = context_query(
 			ctx, &clients,
 			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
 			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
-	results->max_session_id = rows_number(&clients, 0, "id", -1);
+	results->max_remote_session_id = rows_number(&clients, 0, "id", -1);
 	return r;
 }
 
@@ -282,7 +283,7 @@ static int inspect_server(struct server_job *job)
 	if (!r)
 		r = inspect_and_adjust_replication(job);
 	if (!*job->poll_results.log_path_prefixes &&
-	    (job->server_pid || run_record_value(ctx, RECORD_REPAIR_STATUS)))
+	    (job->server_pid || run_record_value(ctx, RECORD_REPAIR_STATE)))
 		collect_log_directories(job);
 	if (r)
 		sql_close(&ctx->sql);
@@ -330,7 +331,7 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 		.sync_set = s->repl.sync_set,
 	};
 	(void)STR_CONCAT(report->vote.node, w->local_node);
-	(void)STR_CONCAT(report->promotion_timing, s->promotion_timing);
+	(void)STR_CONCAT(report->promotion_stats, s->promotion_stats);
 	if (w->peers)
 		peers_get_ring_id(w->peers, &report->ring_leader_id, &report->ring_seq);
 	health_add_to_report(w, &report->health);
@@ -344,7 +345,7 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 	report->semisync_role = status->semisync_source	 ? SEMISYNC_SOURCE :
 				status->semisync_replica ? SEMISYNC_REPLICA :
 							   SEMISYNC_OFF;
-	if (status->applier_blocked || !status->receiving)
+	if (status->applier_stalled || !status->receiving)
 		report->unapplied_transactions = s->poll_results.unapplied_transactions;
 	report->longest_write_s = s->poll_results.longest_write_s;
 	report->waiting_commits = status->commits_awaiting_ack;
@@ -407,7 +408,7 @@ static void poll_detect_stalls(struct local_server *s, struct server_status *nex
 	    gtid_compare(&next->executed_gtids, &last->executed_gtids) != GTID_EQUAL)
 		s->applier_progress_at = now;
 	s->commits_stalled = now - s->commit_acked_at >= ACK_STALL_THRESHOLD_MS;
-	next->applier_blocked = now - s->applier_progress_at >= APPLIER_BLOCKED_THRESHOLD_MS;
+	next->applier_stalled = now - s->applier_progress_at >= APPLIER_STALL_THRESHOLD_MS;
 }
 
 static void poll_store_results(struct watcher *w, struct server_job *job)
@@ -416,14 +417,14 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	struct context *ctx = &job->ctx;
 	const char *promotion = record_get(&job->ocf_call.run_record, "office");
 
-	(void)STR_CONCAT(s->promotion_timing, promotion ? promotion : "");
+	(void)STR_CONCAT(s->promotion_stats, promotion ? promotion : "");
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
 	s->poll_fault = job->ocf_call.fault;
 	s->node_state = ctx->datadir_state;
 	s->repl = ctx->repl;
-	s->poll_results.connection_headroom = job->poll_results.connection_headroom;
+	s->poll_results.max_connections_override = job->poll_results.max_connections_override;
 	s->poll_results.gtid_skip_detector = job->poll_results.gtid_skip_detector;
 	s->poll_results.write_conflict_scan = job->poll_results.write_conflict_scan;
 	memcpy(s->poll_results.log_path_prefixes, job->poll_results.log_path_prefixes,
@@ -446,7 +447,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 }
 
 /* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */
-static bool cluster_needs_connections(const struct watcher *w)
+static bool nodes_may_need_sql_connections(const struct watcher *w)
 {
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
@@ -463,16 +464,18 @@ static void add_cluster_state_to_status(struct watcher *w)
 	struct local_server *s = &w->server;
 	const struct peer_entry *stored_primary = peer_reports_find(&w->reports, s->repl.primary);
 
-	s->status.primary_not_writable = stored_primary &&
-					 stored_primary->report.state != STATE_PRIMARY;
-	s->status.primary_is_live = stored_primary && !s->status.primary_not_writable;
+	s->status.primary_reported_unwritable = stored_primary &&
+						stored_primary->report.state != STATE_PRIMARY;
+	s->status.primary_reported_writable = stored_primary &&
+					      !s->status.primary_reported_unwritable;
 	s->status.repl_state_stale =
 		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
 		(stored_primary &&
 		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
-	s->poll_results.connection_headroom.needed_by_cluster = cluster_needs_connections(w);
+	s->poll_results.max_connections_override.needed_by_cluster =
+		nodes_may_need_sql_connections(w);
 	(void)STR_CONCAT(s->status.copy_error, copy_jobs_joiner_error(&w->copy_jobs));
 }
 
@@ -494,9 +497,9 @@ static void poll_answer_requests(struct watcher *w)
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
-			control_answer_with_error(q->requests[i].request, r, &s->poll_fault);
+			control_send_error(q->requests[i].request, r, &s->poll_fault);
 		else
-			control_answer(q->requests[i].request, 0, text.data);
+			control_send_answer(q->requests[i].request, 0, text.data);
 	q->request_count = kept;
 }
 
@@ -524,9 +527,9 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 		broadcast_local_report(w, NULL);
 	for (size_t i = 0; i < job->poll_options.peer_query_count; i++)
 		broadcast_local_report(w, &job->poll_options.peer_queries[i]);
-	copy_jobs_update_password(&w->copy_jobs, job->ctx.repl_password);
+	copy_jobs_on_password_update(&w->copy_jobs, job->ctx.repl_password);
 	if (q->may_start_background_monitor && (w->server.pid || health_storage_state(w)) &&
-	    !w->write_fence_or_start_job)
+	    !w->exclusive_server_job)
 		background_monitor_tick(w);
 	q->may_start_background_monitor = false;
 	if (q->has_queued_poll || q->request_count)
@@ -545,7 +548,8 @@ void poll_start(struct watcher *w, long long milliseconds)
 	q->has_queued_poll = q->job != NULL;
 	if (q->job)
 		return;
-	plan.poll_options.read_max_session_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
+	plan.poll_options.read_max_remote_session_id = w->health.decision.problem ==
+						       PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE_PTR(w->server.sql);
 	q->next_options = (struct poll_options){.peer_query_count = 0};
 	q->requests_before_poll = q->request_count;
@@ -568,12 +572,12 @@ void poll_tick(struct watcher *w)
 	}
 	if (!server_is_hung(w))
 		return;
-	if (!w->write_fence_or_start_job)
+	if (!w->exclusive_server_job)
 		background_monitor_tick(w);
 	if (health_storage_state(w) < STORAGE_FAILING)
 		return;
 	for (size_t i = 0; i < q->request_count; i++)
-		control_answer(q->requests[i].request, -ETIMEDOUT, "");
+		control_send_answer(q->requests[i].request, -ETIMEDOUT, "");
 	q->request_count = q->requests_before_poll = 0;
 }
 
@@ -582,8 +586,8 @@ void poll_enqueue_request(struct watcher *w, struct control_request *request,
 {
 	struct poll_queue *q = &w->poll_queue;
 
-	if (q->request_count == WATCHER_QUEUE_MAX) {
-		control_answer(request, -EBUSY, "too many concurrent monitors");
+	if (q->request_count == PENDING_REQUESTS_MAX) {
+		control_send_answer(request, -EBUSY, "too many concurrent monitors");
 		return;
 	}
 	q->requests[q->request_count].request = request;

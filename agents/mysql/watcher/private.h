@@ -24,15 +24,15 @@
 struct blocking_job;
 struct watcher;
 
-#define WATCHER_QUEUE_MAX 8  /* pending requests or queries of one kind */
-#define POLL_TIMEOUT_MS 2000 /* timeout of a background poll */
+#define PENDING_REQUESTS_MAX 8 /* pending requests or queries of one kind */
+#define POLL_TIMEOUT_MS 2000   /* timeout of a background poll */
 
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
-	bool disable_semisync;	  /* to release stalled commits */
-	bool read_max_session_id; /* fill in that result */
+	bool disable_semisync;		 /* to release stalled commits */
+	bool read_max_remote_session_id; /* fill in that result */
 	bool read_repl_state;
-	struct peer_query peer_queries[WATCHER_QUEUE_MAX]; /* answer these with a report */
+	struct peer_query peer_queries[PENDING_REQUESTS_MAX]; /* answer these with a report */
 	size_t peer_query_count;
 };
 
@@ -48,14 +48,14 @@ struct gtid_skip_detector {
 
 /* What a poll derives from the server's status, and passes on to the next poll. */
 struct poll_results {
-	struct connection_headroom connection_headroom;
+	struct max_connections_override max_connections_override;
 	struct gtid_skip_detector gtid_skip_detector;
 	struct row_conflict_scan write_conflict_scan;
 	enum data_verdict data_verdict; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
-	long long max_session_id;	  /* highest ID of a remote session; -1 unless requested */
+	long long max_remote_session_id;  /* highest ID of a remote session; -1 unless requested */
 	char log_path_prefixes[2048];	  /* one path per line, of files that a commit may write */
 	long long unapplied_transactions; /* replica_unapplied_count() */
 	long long longest_write_s;	  /* only queried to answer a query */
@@ -80,8 +80,8 @@ struct server_job {
 
 /* The local server, as of the last poll. */
 struct local_server {
-	struct sql *sql; /* cached between jobs */
-	pid_t pid;	 /* 0: no server */
+	struct sql_connection *sql; /* cached between jobs */
+	pid_t pid;		    /* 0: no server */
 	int pidfd;
 	double exited_at;      /* when the server last exited, in seconds since 1970; 0: never */
 	int poll_error;	       /* of the last poll */
@@ -89,7 +89,7 @@ struct local_server {
 	struct fault poll_fault;
 	struct node_state node_state;
 	struct repl_state repl; /* this node's copy of the replication state */
-	char promotion_timing[PROMOTION_TIMING_TEXT_MAX]; /* as in struct peer_report */
+	char promotion_stats[PROMOTION_STATS_TEXT_MAX]; /* as in struct peer_report */
 	bool has_status; /* the remaining fields describe the current server process */
 	struct server_status status;
 	struct poll_results poll_results;
@@ -106,22 +106,22 @@ struct poll_queue {
 	struct {
 		struct control_request *request;
 		struct deadline deadline;
-	} requests[WATCHER_QUEUE_MAX]; /* monitor operations that wait for a poll */
+	} requests[PENDING_REQUESTS_MAX]; /* monitor operations that wait for a poll */
 	size_t request_count;
 	size_t requests_before_poll; /* number of requests that arrived before the running poll started */
 };
 
 struct write_fence {
-	bool armed;		  /* Pacemaker started this watcher, or the node has had quorum */
+	bool expects_quorum;	  /* Pacemaker started this watcher, or the node has had quorum */
 	bool corosync_gone;	  /* the connection to it is lost */
 	bool primary_replaced;	  /* another node is the primary of a later epoch */
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
 	long long stopping_writes_since; /* -1: not in progress */
-	struct attribute promotion_score;
-	char lowered_promotion_score[24]; /* its value after writes were stopped */
-	struct loop_timer kill_timer;	  /* expires after retire_timeout */
+	struct async_attribute promotion_score;
+	char score_while_fenced[24];  /* its value after writes were stopped */
+	struct loop_timer kill_timer; /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -140,14 +140,14 @@ struct health {
 	long long max_session_id_at_outage; /* when this node became unreachable; else -1 */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
-	long long primary_failed_at, last_epoch_as_primary;
+	long long local_primary_failing_at, last_epoch_as_primary;
 	long long storage_failed_at; /* 0: never */
 	bool crash_unreported;	     /* the server has died, and the storage test is pending */
 };
 
 struct background_monitor {
 	struct child *child;
-	uint64_t state_hash_at_tick, state_hash_at_run; /* from hash_cluster_state() */
+	uint64_t state_hash_at_tick, state_hash_at_run; /* from hash_monitor_inputs() */
 	long long started_at;
 	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *crm_resource_child;
@@ -168,7 +168,7 @@ struct copy_jobs {
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
-	} donor, joiner, reinit_check, repair;
+	} donor, joiner, reinit_check, replica_repair;
 	bool copy_requested;
 	bool copy_awaits_install; /* it has been received */
 };
@@ -183,8 +183,9 @@ struct peer_query_round {
 			REPLY_WITH_STATUS_JSON
 		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
-		long long first_query_id; /* the first query that was completed for it, or 0 */
-	} requests[WATCHER_QUEUE_MAX];
+		long long
+			first_round_query_id; /* the first query that was completed for it, or 0 */
+	} requests[PENDING_REQUESTS_MAX];
 	size_t request_count;
 	long long query_id;	 /* identifies the outstanding query; 0: none */
 	struct loop_timer timer; /* stops waiting for nodes that have not reported */
@@ -206,7 +207,7 @@ struct watcher {
 
 	atomic_int server_job_count; /* including abandoned ones */
 	/* Only one job at a time may change the server. */
-	struct blocking_job *write_fence_or_start_job;
+	struct blocking_job *exclusive_server_job;
 	struct background_monitor background_monitor;
 	struct copy_jobs copy_jobs;
 	struct write_fence write_fence;
@@ -259,7 +260,7 @@ int server_job_connect(struct server_job *job);
 
 /*
  * Starts the stopped server in a job (roles/recovery.c). `done` must call server_job_on_recovery_done().
- * Returns 0, also if w->write_fence_or_start_job is already running, or -errno.
+ * Returns 0, also if w->exclusive_server_job is already running, or -errno.
  */
 int server_job_start_recovery(struct watcher *w, long long milliseconds,
 			      void (*done)(struct watcher *, struct server_job *));
@@ -297,7 +298,7 @@ int copy_jobs_start_repair(struct watcher *w);
 int copy_jobs_set_copy_requested(struct watcher *w, bool requested);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */
-void copy_jobs_update_password(struct copy_jobs *jobs, const char *password);
+void copy_jobs_on_password_update(struct copy_jobs *jobs, const char *password);
 
 /* Returns whether this node waits for a copy, or for its installation. */
 bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs);
@@ -344,7 +345,7 @@ void health_tick(struct watcher *w);
 void health_start_commit_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
-void health_test_if_primary_suspect(struct watcher *w);
+void health_start_failover_tests(struct watcher *w);
 
 /* Looks for commits between w->server.status and the next status of the same server. */
 void health_on_poll_done(struct watcher *w, const struct server_status *next);
@@ -353,7 +354,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next);
 void health_on_server_exit(struct watcher *w);
 
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
-bool health_local_primary_has_failed(const struct watcher *w);
+bool health_recently_failed_as_primary(const struct watcher *w);
 
 /* Returns whether that is so, and the successor has not been elected yet. */
 bool health_awaits_successor(const struct watcher *w);

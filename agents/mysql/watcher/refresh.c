@@ -33,12 +33,12 @@
 
 /* Intervals between background monitors while nothing changes. */
 #define MONITOR_URGENT_INTERVAL_MS 1
-#define MONITOR_JOINING_INTERVAL_MS 1500
+#define MONITOR_REPLICA_JOIN_INTERVAL_MS 1500
 #define MONITOR_REPLICA_INTERVAL_MS 30000
 #define MONITOR_PRIMARY_INTERVAL_MS 10000 /* only a query notices that the CIB option has changed */
 
 /* Returns a hash of everything that can change the result of the agent's monitor. */
-static uint64_t hash_cluster_state(const struct watcher *w)
+static uint64_t hash_monitor_inputs(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
@@ -51,7 +51,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->read_only,
 				 status->receiving,
 				 status->applying,
-				 status->applier_blocked,
+				 status->applier_stalled,
 				 status->max_connections_reached,
 				 status->semisync_source,
 				 status->semisync_clients,
@@ -87,12 +87,12 @@ static long long background_monitor_interval(const struct watcher *w)
 
 	if (!server_is_writable(w))
 		return s->status.repl_state_stale && s->repl.epoch == s->node_state.repl.epoch ?
-			       MONITOR_JOINING_INTERVAL_MS :
+			       MONITOR_REPLICA_JOIN_INTERVAL_MS :
 			       MONITOR_REPLICA_INTERVAL_MS;
 	if (s->commits_stalled || s->status.semisync_clients < replicas ||
 	    (replicas && !s->status.semisync_source))
 		return MONITOR_URGENT_INTERVAL_MS;
-	return s->status.semisync_clients > replicas ? MONITOR_JOINING_INTERVAL_MS :
+	return s->status.semisync_clients > replicas ? MONITOR_REPLICA_JOIN_INTERVAL_MS :
 						       MONITOR_PRIMARY_INTERVAL_MS;
 }
 
@@ -121,7 +121,7 @@ void background_monitor_tick(struct watcher *w)
 					   .ops = &ops,
 					   .data = w};
 	struct fault fault = FAULT_INIT;
-	const uint64_t hash = hash_cluster_state(w);
+	const uint64_t hash = hash_monitor_inputs(w);
 	const bool changed = hash != m->state_hash_at_run && hash == m->state_hash_at_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
@@ -208,7 +208,7 @@ static void record_prior_fail_count(int status, bool timed_out, void *data)
 }
 
 /*
- * Records the fail count for watcher_client_correct_fail_count(). The query runs in parallel with the
+ * Records the fail count for watcher_client_undo_double_fail_count(). The query runs in parallel with the
  * report, which must not be delayed. If it loses that race, the count is only corrected less.
  */
 static void query_prior_fail_count(struct watcher *w)

@@ -17,7 +17,8 @@
 
 static void requests_answer_text(struct control_request *request, const struct buf *text)
 {
-	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
+	control_send_answer(request, buf_error(text),
+			    buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
 static bool local_node_is_quorate(const struct watcher *w)
@@ -33,8 +34,8 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 		.local_node = w->local_node,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_peer_query_id = waiting->first_query_id,
-		.last_peer_query_id = waiting->first_query_id ? w->query_round.query_id : 0,
+		.first_peer_query_id = waiting->first_round_query_id,
+		.last_peer_query_id = waiting->first_round_query_id ? w->query_round.query_id : 0,
 		.clustered = w->clustered,
 		.quorate = local_node_is_quorate(w),
 		.write_fenced = w->write_fence.fenced,
@@ -104,8 +105,8 @@ static void end_peer_query_round(void *data)
 		struct waiting_request *waiting = &r->requests[i];
 
 		if (!waiting->query_sent ||
-		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_query_id)) {
-			waiting->first_query_id = waiting->query_sent ? r->query_id : 0;
+		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_round_query_id)) {
+			waiting->first_round_query_id = waiting->query_sent ? r->query_id : 0;
 			r->requests[kept++] = *waiting;
 		} else if (waiting->reply_format == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
@@ -140,7 +141,7 @@ static void requests_await_reports(struct watcher *w, struct control_request *re
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
 	if (!joined && format == REPLY_WITH_VOTES) {
-		control_answer(request, -ENOTCONN, "not connected to the cluster");
+		control_send_answer(request, -ENOTCONN, "not connected to the cluster");
 	} else if (!joined) {
 		/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
 		AUTO_PEER_REPORT struct peer_report own;
@@ -149,8 +150,8 @@ static void requests_await_reports(struct watcher *w, struct control_request *re
 			(void)peer_reports_update(&w->reports, 0, 0, &own);
 		requests_answer_status(w, &waiting);
 		peer_reports_remove(&w->reports, 0, 0);
-	} else if (w->query_round.request_count == WATCHER_QUEUE_MAX) {
-		control_answer(request, -EBUSY, "too many concurrent requests");
+	} else if (w->query_round.request_count == PENDING_REQUESTS_MAX) {
+		control_send_answer(request, -EBUSY, "too many concurrent requests");
 	} else {
 		w->query_round.requests[w->query_round.request_count++] = waiting;
 		if (!w->query_round.query_id)
@@ -161,7 +162,7 @@ static void requests_await_reports(struct watcher *w, struct control_request *re
 static void requests_on_request(struct control_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
-	const bool recovering = w->write_fence_or_start_job || w->copy_jobs.repair.child ||
+	const bool recovering = w->exclusive_server_job || w->copy_jobs.replica_repair.child ||
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
@@ -169,28 +170,29 @@ static void requests_on_request(struct control_request *request, const char *lin
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
 		poll_enqueue_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
-		control_answer(request, -EINVAL, "look requires a timeout in milliseconds");
+		control_send_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else if (!strcmp(line, WATCHER_START_COPY) || !strcmp(line, WATCHER_CANCEL_COPY))
-		control_answer(request,
-			       copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
-			       "");
+		control_send_answer(
+			request, copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
+			"");
 	else if (!strcmp(line, "release"))
 		poll_enqueue_request(w, request, POLL_TIMEOUT_MS);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_handle_request(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, QUERY_NODE_QUORATE))
-		control_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
+		control_send_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
-		control_answer(request, copy_jobs_start_repair(w), "");
+		control_send_answer(request, copy_jobs_start_repair(w), "");
 	else if (!strcmp(line, WATCHER_RECOVER_SERVER))
-		control_answer(request,
-			       server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
-							 server_job_on_recovery_done),
-			       "");
+		control_send_answer(request,
+				    server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
+							      server_job_on_recovery_done),
+				    "");
 	else if (!strcmp(line, QUERY_RECOVERY_RUNNING))
-		control_answer(request, recovering ? 0 : -ENOENT, "");
+		control_send_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
-		control_answer(request, health_local_primary_has_failed(w) ? 0 : -ENOENT, "");
+		control_send_answer(request, health_recently_failed_as_primary(w) ? 0 : -ENOENT,
+				    "");
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
 	else if (!strcmp(line, "votes"))
@@ -200,7 +202,7 @@ static void requests_on_request(struct control_request *request, const char *lin
 	else if (!strcmp(line, "status --json"))
 		requests_await_reports(w, request, REPLY_WITH_STATUS_JSON);
 	else
-		control_answer(request, -EINVAL, "unknown request");
+		control_send_answer(request, -EINVAL, "unknown request");
 }
 
 int control_socket_open(struct watcher *w, struct fault *fault)

@@ -25,7 +25,8 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 		return f->stopping_writes_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
 									 WRITE_FENCE_NO_ACTION;
 	if (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced)
-		return f->writable && f->enabled ? WRITE_FENCE_STOP_WRITES : WRITE_FENCE_NO_ACTION;
+		return f->writable && f->in_effect ? WRITE_FENCE_STOP_WRITES :
+						     WRITE_FENCE_NO_ACTION;
 	return WRITE_FENCE_NO_ACTION;
 }
 
@@ -154,7 +155,8 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	return d;
 }
 
-long long plan_max_connections(struct connection_headroom *h, const struct server_status *status)
+long long plan_max_connections(struct max_connections_override *h,
+			       const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
 	if (h->raised_limit != status->max_connections) {

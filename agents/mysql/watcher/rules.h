@@ -8,7 +8,7 @@ struct server_status;
 
 struct write_fence_facts {
 	bool writable;
-	bool enabled;		   /* write_fence is set, and this node is part of a cluster */
+	bool in_effect;		   /* write_fence is set, and this node is part of a cluster */
 	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
 	bool quorum_grace_expired; /* quorum has been unconfirmed for too long */
 	bool primary_replaced;	   /* another node is the primary of a later epoch */
@@ -63,7 +63,7 @@ struct health_decision {
 /* Decides whether the primary is healthy and keeps its role. `since` is from the last decision. */
 struct health_decision health_decide(const struct health_facts *facts, long long since);
 
-struct connection_headroom {
+struct max_connections_override {
 	bool needed_by_cluster;	    /* a replica or an agent may need a new connection */
 	long long configured_limit; /* the administrator's limit, while it is raised */
 	long long raised_limit;	    /* the limit that was set; 0: none */
@@ -74,7 +74,7 @@ struct connection_headroom {
  * restores it afterwards: the server reserves only one connection, and none for replicas. Returns the
  * new value, or 0 to leave it unchanged.
  */
-long long plan_max_connections(struct connection_headroom *headroom,
+long long plan_max_connections(struct max_connections_override *headroom,
 			       const struct server_status *status);
 
 /*

@@ -57,7 +57,7 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	struct peer_report report = {.lag_s = 0};
 
 	if (!peer_query_parse(&query, bytes, length)) {
-		if (next->peer_query_count < WATCHER_QUEUE_MAX)
+		if (next->peer_query_count < PENDING_REQUESTS_MAX)
 			next->peer_queries[next->peer_query_count++] = query;
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
@@ -77,7 +77,7 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
-	health_test_if_primary_suspect(w);
+	health_start_failover_tests(w);
 	end_peer_query_round_if_complete(w);
 }
 

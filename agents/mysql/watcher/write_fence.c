@@ -62,7 +62,7 @@ static int write_fence_make_read_only(struct server_job *job)
 
 static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *job)
 {
-	w->write_fence_or_start_job = NULL;
+	w->exclusive_server_job = NULL;
 	if (w->write_fence.server_killed)
 		return; /* write_fence_restart_server() follows */
 	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
@@ -87,19 +87,19 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	attribute_set(&w->write_fence.promotion_score, w->write_fence.lowered_promotion_score);
-	attribute_resend(&w->write_fence.promotion_score); /* the agent may have changed it */
+	async_attribute_set(&w->write_fence.promotion_score, w->write_fence.score_while_fenced);
+	async_attribute_resend(&w->write_fence.promotion_score); /* the agent may have changed it */
 }
 
 /*
  * Tells the agent about the fence, and about the low score so that it later restores the normal one.
  * The run record is locked while an operation runs, so every step retries this.
  */
-static void write_fence_save_state(struct watcher *w)
+static void write_fence_update_run_record(struct watcher *w)
 {
 	const char *role;
 
-	if (call_store_in_record(&w->ocf_call, "score", w->write_fence.lowered_promotion_score) ==
+	if (call_store_in_record(&w->ocf_call, "score", w->write_fence.score_while_fenced) ==
 	    -ETIMEDOUT)
 		return;
 	call_load_record(&w->ocf_call);
@@ -125,26 +125,26 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	f->stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_set(&f->kill_timer, facts->kill_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
-	(void)snprintf(f->lowered_promotion_score, sizeof(f->lowered_promotion_score), "%d",
+	(void)snprintf(f->score_while_fenced, sizeof(f->score_while_fenced), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE_PTR(w->server.sql);
-	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->write_fence_or_start_job))
+	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->exclusive_server_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
 	f->run_record_outdated = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
-static bool write_fence_is_enabled(const struct watcher *w)
+static bool write_fence_is_in_effect(const struct watcher *w)
 {
-	return w->clustered && w->config->write_fence && w->write_fence.armed;
+	return w->clustered && w->config->write_fence && w->write_fence.expects_quorum;
 }
 
 bool write_fence_is_imminent(const struct watcher *w)
 {
 	return w->write_fence.stopping_writes_since >= 0 ||
-	       (write_fence_is_enabled(w) && !quorum_is_confirmed(w->quorum));
+	       (write_fence_is_in_effect(w) && !quorum_is_confirmed(w->quorum));
 }
 
 void write_fence_evaluate(struct watcher *w)
@@ -154,7 +154,7 @@ void write_fence_evaluate(struct watcher *w)
 	const long long since = f->stopping_writes_since;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
-		.enabled = write_fence_is_enabled(w),
+		.in_effect = write_fence_is_in_effect(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
@@ -166,7 +166,7 @@ void write_fence_evaluate(struct watcher *w)
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stopping_writes_for_ms < 0) {
-		attribute_release(&f->promotion_score);
+		async_attribute_release(&f->promotion_score);
 		f->run_record_outdated = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
@@ -174,7 +174,7 @@ void write_fence_evaluate(struct watcher *w)
 	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill_server(w, "writes did not stop within retire_timeout");
 	if (f->run_record_outdated)
-		write_fence_save_state(w);
+		write_fence_update_run_record(w);
 }
 
 static void write_fence_on_timer(void *data)
@@ -204,7 +204,7 @@ void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 		return;
 	if (f->fenced)
 		report_resource_failure(w, "this node was the primary when quorum was lost");
-	f->armed = true;
+	f->expects_quorum = true;
 	f->corosync_gone = f->fenced = false;
 }
 
@@ -218,7 +218,7 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 void write_fence_restart_server(struct watcher *w)
 {
 	call_load_record(&w->ocf_call);
-	blocking_job_abandon(&w->write_fence_or_start_job);
+	blocking_job_abandon(&w->exclusive_server_job);
 	if (!record_get(&w->ocf_call.run_record, "role") ||
 	    server_job_start_recovery(w, SERVER_RESTART_TIMEOUT_MS,
 				      write_fence_on_server_restarted))
@@ -230,9 +230,9 @@ void write_fence_init(struct watcher *w)
 	char name[ATTRIBUTE_NAME_MAX];
 
 	/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
-	w->write_fence.armed = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
+	w->write_fence.expects_quorum = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
 	w->write_fence.stopping_writes_since = -1;
 	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
-	attribute_init(&w->write_fence.promotion_score, w->loop, name);
+	async_attribute_init(&w->write_fence.promotion_score, w->loop, name);
 	loop_timer_init(&w->write_fence.kill_timer, w->loop, write_fence_on_timer, w);
 }

@@ -126,6 +126,6 @@ int cluster_send_state(struct cluster *c, const struct lineage *lineage,
 		r = message_encode_state(lineage->position.generation, lineage->position.sequence,
 					 &repeated, &plain);
 	if (!r)
-		r = peers_send_extension(c->peers, history.data, history.length);
+		r = peers_send_ignorable(c->peers, history.data, history.length);
 	return r ? r : peers_send(c->peers, plain.data, plain.length);
 }

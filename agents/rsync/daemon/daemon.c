@@ -25,7 +25,7 @@
 #include "text/json.h"
 
 #define DAEMON_READY_TIMEOUT_MS 5000 /* reports ready even without a cluster */
-#define QUORUM_RESUME_DELAY_MS 100   /* wait for the other nodes' states after quorum returns */
+#define RESUME_SERVING_DELAY_MS 100  /* wait for the other nodes' states after quorum returns */
 #define DAEMON_TICK_INTERVAL_MS 5000 /* for attributes and the directory check */
 /* time for the other nodes to learn that the source is about to re-execute itself */
 #define DAEMON_REEXEC_DELAY_MS 100
@@ -44,7 +44,8 @@ static void daemon_update_promotable(struct daemon *d)
 
 static void requests_answer_text(struct control_request *request, const struct buf *text)
 {
-	control_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
+	control_send_answer(request, buf_error(text),
+			    buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
 static void on_monitor_request(struct control_request *request, struct daemon *d)
@@ -123,7 +124,7 @@ static json_t *node_to_json(const struct daemon *d, const struct node_table_entr
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const uint32_t flags = e->state.flags;
-	const bool failing = flags & NODE_FLAG_SYNC_STALLED && source &&
+	const bool failing = flags & NODE_FLAG_SYNC_FAILING && source &&
 			     !(source->state.flags & NODE_FLAG_DIR_REFILLING);
 
 	return json_pack(
@@ -207,7 +208,7 @@ static void requests_answer_status_if_due(void *data)
 static void on_status_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	if (d->status_request_count == ARRAY_SIZE(d->status_requests)) {
-		control_answer(request, -EBUSY, "too many concurrent requests");
+		control_send_answer(request, -EBUSY, "too many concurrent requests");
 		return;
 	}
 	d->status_requests[d->status_request_count++] = (struct status_request){
@@ -216,7 +217,7 @@ static void on_status_request(struct control_request *request, const char *line,
 		.update_count_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
-	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
+	unreplicated_scan_run_if_small_dir(&d->instance.unreplicated_scan);
 	publish_state_and_query_peers(d); /* also refreshes this node's own row */
 	requests_answer_status_if_due(d);
 }
@@ -228,23 +229,23 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_adds(&text, "in sync\n");
-	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
+	unreplicated_scan_run_if_small_dir(&d->instance.unreplicated_scan);
 	print_unreplicated_warnings(&d->instance.unreplicated_scan, &text);
 	if (source && !strncmp(source->state.error, UNREPLICATED_MESSAGE_PREFIX,
 			       strlen(UNREPLICATED_MESSAGE_PREFIX)))
 		buf_addf(&text, "  on the source, %s\n", source->state.error);
-	control_answer(TAKE_PTR(d->sync_request), result, result ? fault->reason : text.data);
+	control_send_answer(TAKE_PTR(d->sync_request), result, result ? fault->reason : text.data);
 }
 
 static void on_sync_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	if (!d->local_target) {
-		control_answer(request, -EINVAL,
-			       "this node is the source; run the command on a target");
+		control_send_answer(request, -EINVAL,
+				    "this node is the source; run the command on a target");
 		return;
 	}
 	if (d->sync_request) {
-		control_answer(request, -EBUSY, "another sync request is already running");
+		control_send_answer(request, -EBUSY, "another sync request is already running");
 		return;
 	}
 	d->sync_request = request;
@@ -258,7 +259,7 @@ static void on_progress_request(struct control_request *request, struct daemon *
 	char text[64];
 
 	(void)snprintf(text, sizeof(text), "%zu %zu\n", status.paths_done, status.paths_total);
-	control_answer(request, 0, text);
+	control_send_answer(request, 0, text);
 }
 
 static void on_reload_request(struct control_request *request, struct daemon *d)
@@ -275,7 +276,7 @@ static void on_reload_request(struct control_request *request, struct daemon *d)
  * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
  * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
  */
-static bool accept_promotes_node(const struct daemon *d)
+static bool accept_would_promote(const struct daemon *d)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
@@ -289,7 +290,7 @@ static void on_accept_request(struct control_request *request, struct daemon *d)
 	/* A source that had lost its directory serves other content from now on. */
 	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.dir_rejected;
 	struct fault fault = FAULT_INIT;
-	const int r = local_copy_accept(&d->local_copy, resumes || accept_promotes_node(d), &fault);
+	const int r = local_copy_accept(&d->local_copy, resumes || accept_would_promote(d), &fault);
 
 	daemon_update_promotable(d);
 	answer_request(&request, r, fault.reason);
@@ -305,7 +306,7 @@ static void on_demote_request(struct control_request *request, const char *line,
 	long long seconds = 0;
 
 	if (blank && num_parse(blank + 1, 0, INT32_MAX, &seconds))
-		control_answer(request, -EINVAL, "invalid demotion timeout");
+		control_send_answer(request, -EINVAL, "invalid demotion timeout");
 	else
 		role_change_demote(d, request, seconds);
 }
@@ -317,14 +318,15 @@ static void on_renew_request(struct control_request *request, const char *line, 
 	const long long number = strtoll(line + strlen("renew "), NULL, 10);
 
 	if (number == d->completed_renew_id) {
-		control_answer(request, 0, "done\n");
+		control_send_answer(request, 0, "done\n");
 	} else if (!program || access(program + 1, X_OK) < 0) {
-		control_answer(request, -ENOENT,
-			       "cannot renew: the new program is missing or not executable");
+		control_send_answer(request, -ENOENT,
+				    "cannot renew: the new program is missing or not executable");
 	} else if (d->sync_request) {
-		control_answer(request, -EBUSY, "cannot renew while a sync request is running");
+		control_send_answer(request, -EBUSY,
+				    "cannot renew while a sync request is running");
 	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
-		control_answer(request, -EBUSY, "cannot renew during a role change");
+		control_send_answer(request, -EBUSY, "cannot renew during a role change");
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
 		(void)snprintf(d->reexec_program_path, sizeof(d->reexec_program_path), "%s",
@@ -360,7 +362,7 @@ static void requests_dispatch(struct control_request *request, const char *line,
 	else if (!strncmp(line, "renew ", 6))
 		on_renew_request(request, line, d);
 	else
-		control_answer(request, -EINVAL, "unknown request");
+		control_send_answer(request, -EINVAL, "unknown request");
 }
 
 /* Events --------------------------------------------------------------------------------------- */
@@ -377,7 +379,7 @@ static void daemon_on_tick(void *data)
 	cluster_update_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
-	private_dir_restore_mode(d->instance.config->directory);
+	private_dir_restore_permissions(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	trash_enforce_limits(&d->instance.ctx);
 	conflicts_find_newest_set(d->instance.config,
@@ -432,7 +434,7 @@ static void daemon_on_corosync_connection(enum peers_state state, void *data)
 	/* Corosync was restarted, and Pacemaker with it. */
 	d->attributes_lost = false;
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++)
-		attribute_resend(&d->attributes[i]);
+		async_attribute_resend(&d->attributes[i]);
 }
 
 static void daemon_on_all_states_received(void *data)
@@ -459,12 +461,12 @@ static void daemon_on_quorum(unsigned events, const struct quorum_status *view, 
 		publish_ready_if_score_known(d);
 		publish_state(d);
 		/* Messages are totally ordered, so a new source's state arrives before this node's own. */
-		loop_timer_set(&d->quorum_resume_timer, QUORUM_RESUME_DELAY_MS);
+		loop_timer_set(&d->resume_serving_timer, RESUME_SERVING_DELAY_MS);
 	}
 	follower_update_source(d);
 }
 
-static void daemon_on_quorum_resume(void *data)
+static void resume_serving_if_quorate(void *data)
 {
 	struct daemon *d = data;
 
@@ -519,9 +521,9 @@ static void daemon_on_reexec_timer(void *data)
 		loop_stop(d->instance.loop);
 		return;
 	}
-	d->handover = REEXEC_STATE_INIT;
+	d->reexec_state = REEXEC_STATE_INIT;
 	d->status_request_count = 0;
-	control_server_pass_to_reexec(&d->control_server, &d->handover);
+	control_server_pass_to_reexec(&d->control_server, &d->reexec_state);
 	/*
 	 * The source first announces that there is no source, because the others would treat its
 	 * disappearance as a failure and save their files as conflicts.
@@ -562,7 +564,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	loop_timer_init(&d->status_request_timer, loop, requests_answer_status_if_due, d);
 	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
 	loop_timer_init(&d->role_change_timer, loop, role_change_advance, d);
-	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_quorum_resume, d);
+	loop_timer_init(&d->resume_serving_timer, loop, resume_serving_if_quorate, d);
 	loop_timer_init(&d->ready_timeout_timer, loop, publish_ready, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);
@@ -602,21 +604,21 @@ static void daemon_reexec(struct daemon *d)
 	int r;
 
 	if (d->reexec_as_source) {
-		reexec_pass_number(&d->handover, "sequence",
+		reexec_pass_number(&d->reexec_state, "sequence",
 				   (long long)d->local_copy.state.lineage.position.sequence);
-		source_hand_over(&d->local_source, &d->handover);
+		source_hand_over(&d->local_source, &d->reexec_state);
 	}
-	reexec_pass_fd(&d->handover, "lock", d->instance.lock_fd);
-	reexec_pass_number(&d->handover, "number", d->renew_request_id);
+	reexec_pass_fd(&d->reexec_state, "lock", d->instance.lock_fd);
+	reexec_pass_number(&d->reexec_state, "number", d->renew_request_id);
 	daemon_shut_down(d);
-	r = reexec_daemon(&d->handover, d->reexec_program_path, record);
+	r = reexec_daemon(&d->reexec_state, d->reexec_program_path, record);
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->reexec_program_path,
 		 strerror(-r));
 }
 
 int daemon_run(const char *record)
 {
-	struct daemon daemon = {.last_change_query_output = BUF_INIT};
+	struct daemon daemon = {.last_change_attr_output = BUF_INIT};
 	struct daemon *d = &daemon;
 	struct fault fault = FAULT_INIT;
 	int r = instance_open(&d->instance, record, &fault);

@@ -47,7 +47,7 @@ struct daemon {
 	struct instance instance;
 	struct local_copy local_copy;
 	struct cluster cluster;
-	struct loop_timer tick_timer, ready_timeout_timer, quorum_resume_timer;
+	struct loop_timer tick_timer, ready_timeout_timer, resume_serving_timer;
 	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
@@ -59,7 +59,7 @@ struct daemon {
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer reexec_timer;
-	struct reexec_state handover;
+	struct reexec_state reexec_state;
 	char reexec_program_path[512]; /* the new executable, or "" if no renewal was requested */
 	long long renew_request_id;
 	long long completed_renew_id; /* of the request that started this program, or -1 */
@@ -84,7 +84,7 @@ struct daemon {
 	struct sync_target *local_target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
-	uint64_t sampled_sequence, confirmed_sequence;
+	uint64_t newer_sequence_sample, older_sequence_sample;
 	long long sequence_sampled_at; /* in monotonic seconds */
 	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
 	long long hooks_deadline;      /* in monotonic seconds; 0 if no hook is due */
@@ -93,14 +93,14 @@ struct daemon {
 	/* election.c */
 	struct blocking_job *content_size_job;
 	uint64_t content_size_plus_one; /* 0: not known yet */
-	struct child *last_change_query;
-	struct buf last_change_query_output;
+	struct child *last_change_attr_query;
+	struct buf last_change_attr_output;
 	/* cluster.membership_changed_at when the last query ended */
 	long long membership_time_at_last_query;
 
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;
-	struct attribute attributes[DAEMON_ATTRIBUTE_COUNT];
+	struct async_attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
 	bool peer_state_query_due;  /* the next state message carries NODE_FLAG_STATE_QUERY */
 };

@@ -93,28 +93,28 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	    !position_is_after(changed, &state->lineage.position))
 		return;
 	state->missed_change_position = *changed;
-	state->node_with_missed_change = node;
+	state->missed_change_holder = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
-	local_copy_save_state(copy);
+	local_copy_write_state_or_log(copy);
 }
 
-static void election_on_query_output(bool errors, const char *bytes, size_t length, void *data)
+static void on_last_change_attr_output(bool errors, const char *bytes, size_t length, void *data)
 {
 	struct daemon *d = data;
 
 	if (!errors)
-		buf_add(&d->last_change_query_output, bytes, length);
+		buf_add(&d->last_change_attr_output, bytes, length);
 }
 
-static void election_on_query_done(int status, bool timed_out, void *data)
+static void on_last_change_attr_query_done(int status, bool timed_out, void *data)
 {
 	struct daemon *d = data;
 	const struct node_list *nodes = &d->instance.nodes;
-	char *output = d->last_change_query_output.length ? d->last_change_query_output.data : NULL;
+	char *output = d->last_change_attr_output.length ? d->last_change_attr_output.data : NULL;
 	const char *name, *value;
 	struct sync_position changed;
 
-	d->last_change_query = NULL;
+	d->last_change_attr_query = NULL;
 	d->membership_time_at_last_query = d->cluster.membership_changed_at;
 	while (election_may_have_missed_changes(d) &&
 	       node_attribute_parse_next(&output, &name, &value))
@@ -126,16 +126,17 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 	publish_state_and_score(d);
 }
 
-static void election_query_attributes(struct daemon *d)
+static void query_last_change_attrs(struct daemon *d)
 {
-	static const struct child_ops ops = {.on_output = election_on_query_output,
-					     .on_exited = election_on_query_done};
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ARGV(basename(d->local_copy.state_path));
+	static const struct child_ops ops = {.on_output = on_last_change_attr_output,
+					     .on_exited = on_last_change_attr_query_done};
+	const char *const argv[] =
+		NODE_ATTRIBUTE_QUERY_ALL_ARGV(basename(d->local_copy.state_path));
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 
-	buf_clear(&d->last_change_query_output);
-	(void)child_start(d->instance.loop, &plan, &d->last_change_query, NULL);
+	buf_clear(&d->last_change_attr_output);
+	(void)child_start(d->instance.loop, &plan, &d->last_change_attr_query, NULL);
 }
 
 /* Starts measuring the directory or querying the attributes, if either is still of interest. */
@@ -144,10 +145,10 @@ void election_gather_inputs(struct daemon *d)
 	if (is_first_election(d) && !d->content_size_job)
 		election_measure_content_size(d);
 	if (election_may_have_missed_changes(d) &&
-	    !d->local_copy.state.missed_change_position.generation && !d->last_change_query &&
+	    !d->local_copy.state.missed_change_position.generation && !d->last_change_attr_query &&
 	    d->cluster.all_states_received && !node_table_find_source(&d->cluster.node_table) &&
 	    node_attribute_attrd_pid())
-		election_query_attributes(d);
+		query_last_change_attrs(d);
 }
 
 /* Call for each state message of another node. */
@@ -158,10 +159,10 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	struct sync_position *missed = &state->missed_change_position;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (missed->generation && state->node_with_missed_change == entry->node &&
+	if (missed->generation && state->missed_change_holder == entry->node &&
 	    (rejected || position_is_after(missed, &entry->lineage.position))) {
 		missed->generation = 0;
-		local_copy_save_state(&d->local_copy);
+		local_copy_write_state_or_log(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
 		election_record_missed_change(&d->local_copy, entry->node,
@@ -171,6 +172,6 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 void election_close(struct daemon *d)
 {
 	blocking_job_abandon(&d->content_size_job);
-	child_kill(&d->last_change_query);
-	buf_release(&d->last_change_query_output);
+	child_kill(&d->last_change_attr_query);
+	buf_release(&d->last_change_attr_output);
 }

@@ -66,8 +66,8 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 	const long long settle = SOURCE_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
 	if (clock_sec(CLOCK_MONOTONIC) - d->sequence_sampled_at >= settle) {
-		d->confirmed_sequence = d->sampled_sequence;
-		d->sampled_sequence = own->position.sequence;
+		d->older_sequence_sample = d->newer_sequence_sample;
+		d->newer_sequence_sample = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
 	own->last_change_position = copy->receipt_context.source_lineage.last_change_position;
@@ -80,7 +80,7 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
  * Records a pass, and ends the outdated state (rsync/daemon/election.c) once the missed change has arrived. A
  * blocked path holds the position back indefinitely, but must not prevent a failover.
  */
-static void follower_record_pass(struct daemon *d, const struct target_status *status)
+static void update_position_after_pass(struct daemon *d, const struct target_status *status)
 {
 	struct local_copy *copy = &d->local_copy;
 	struct sync_position *own = &copy->state.lineage.position,
@@ -90,7 +90,7 @@ static void follower_record_pass(struct daemon *d, const struct target_status *s
 
 	if (same)
 		follower_set_sequence(d, status->applied_sequence);
-	if (!status->only_blocked_paths_left &&
+	if (!status->only_failed_paths_left &&
 	    !(missed->generation && same && !position_is_after(missed, own)))
 		return;
 	if (missed->generation)
@@ -113,7 +113,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
 		if (completed && status->copy_complete)
 			follower_record_complete_copy(d, status->applied_sequence);
-		follower_record_pass(d, status);
+		update_position_after_pass(d, status);
 	}
 	if (status->in_sync)
 		d->local_copy.state.last_in_sync_at = time(NULL);
@@ -132,7 +132,7 @@ void follower_run_hooks(void *data)
 		return;
 	}
 	d->hooks_deadline = 0;
-	hooks_run(&d->instance.ctx);
+	hooks_run_due(&d->instance.ctx);
 }
 
 int follower_start(struct daemon *d, struct fault *fault)
@@ -177,8 +177,8 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
-	d->sampled_sequence = d->confirmed_sequence = local.sequence;
-	d->local_copy.receipt_context.last_confirmed_position = state->last_confirmed_position;
+	d->newer_sequence_sample = d->older_sequence_sample = local.sequence;
+	d->local_copy.receipt_context.lost_source_trusted_up_to = state->lost_source_trusted_up_to;
 	target_follow(d->local_target, &source, &local);
 }
 
@@ -215,7 +215,7 @@ void follower_update_source(struct daemon *d)
 	}
 	if (entry->lineage.position.generation > state->highest_generation) {
 		state->highest_generation = entry->lineage.position.generation;
-		local_copy_save_state(&d->local_copy);
+		local_copy_write_state_or_log(&d->local_copy);
 	}
 	certificate_format_verify_option(entry->state.flags,
 					 instance_node_name(&d->instance, entry->node),
@@ -243,7 +243,7 @@ bool follower_is_stalled(const struct daemon *d)
 {
 	const struct target_status status = target_get_status(d->local_target);
 
-	return d->follows_source && status.stalled && status.lag_s >= LAG_TOLERANCE_S;
+	return d->follows_source && status.failing_completely && status.lag_s >= LAG_TOLERANCE_S;
 }
 
 /* Call when the source has left without a demotion, before follower_update_source(). */
@@ -255,11 +255,11 @@ void follower_on_source_lost(struct daemon *d)
 	if (!d->local_target || !source->position.generation)
 		return;
 	state->may_have_conflicts = true;
-	if (!state->last_confirmed_position.generation) {
-		state->last_confirmed_position = source->position;
-		state->last_confirmed_position.sequence = d->confirmed_sequence;
+	if (!state->lost_source_trusted_up_to.generation) {
+		state->lost_source_trusted_up_to = source->position;
+		state->lost_source_trusted_up_to.sequence = d->older_sequence_sample;
 	}
-	local_copy_save_state(&d->local_copy);
+	local_copy_write_state_or_log(&d->local_copy);
 }
 
 void follower_on_changes(const struct sync_message *changes, void *data)

@@ -71,7 +71,7 @@ static int local_copy_write_state(const struct local_copy *copy, struct fault *f
 	return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
 }
 
-void local_copy_save_state(struct local_copy *copy)
+void local_copy_write_state_or_log(struct local_copy *copy)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -158,9 +158,9 @@ void local_copy_open(struct local_copy *copy)
 	copy->instance->ctx.pass_history = &copy->pass_history;
 	copy->instance->ctx.receipt_context = &copy->receipt_context;
 	copy->instance->ctx.lineage = &copy->state.lineage;
-	copy->pass_history.legacy_source_until_ns = copy->state.legacy_source_until_ns;
+	copy->pass_history.legacy_demoted_at_ns = copy->state.legacy_demoted_at_ns;
 	copy->state.unclean_shutdown = true;
-	local_copy_save_state(copy);
+	local_copy_write_state_or_log(copy);
 }
 
 void local_copy_close(struct local_copy *copy)
@@ -180,7 +180,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	struct state_file *state = &copy->state;
 
 	state->lineage = *lineage;
-	state->last_confirmed_position = state->missed_change_position =
+	state->lost_source_trusted_up_to = state->missed_change_position =
 		(struct sync_position){.generation = 0};
 	state->was_source = state->may_have_conflicts = copy->receipt_context.unclean_shutdown =
 		copy->accepted_by_admin = false;
@@ -276,9 +276,10 @@ bool local_copy_update_promotable(struct local_copy *copy)
 	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
 				  (!dir.exists || dir.empty);
 	if (copy->dir_rejected)
-		(void)snprintf(copy->error_text, sizeof(copy->error_text), "%.150s", fault.reason);
+		(void)snprintf(copy->source_error, sizeof(copy->source_error), "%.150s",
+			       fault.reason);
 	else if (was_rejected)
-		copy->error_text[0] = '\0';
+		copy->source_error[0] = '\0';
 	return (!r && local_copy_rewind_if_restored(copy)) || was_rejected != copy->dir_rejected ||
 	       was_empty != copy->never_had_content;
 }

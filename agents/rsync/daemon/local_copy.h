@@ -33,7 +33,7 @@ struct local_copy {
 	bool never_had_content;
 	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
 	/* why the directory cannot be the source, or why serving it fails */
-	char error_text[160];
+	char source_error[160];
 };
 
 /* Returns 0, even if the state file is corrupt, or -errno with the fault set. */
@@ -43,7 +43,7 @@ int local_copy_load_state(struct local_copy *copy, struct instance *instance, st
 void local_copy_open(struct local_copy *copy);
 void local_copy_close(struct local_copy *copy); /* makes a last checkpoint */
 
-void local_copy_save_state(struct local_copy *copy); /* without a checkpoint */
+void local_copy_write_state_or_log(struct local_copy *copy); /* without a checkpoint */
 
 /* Makes a checkpoint now. Returns 0, or -errno with the fault set. */
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault);

@@ -47,7 +47,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 			       "local files were saved as conflicts in %.120s",
 			       copy->pass_history.newest_conflict_dir);
 	else
-		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->error_text);
+		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->source_error);
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */
@@ -88,7 +88,7 @@ static void publish_number(struct daemon *d, enum daemon_attribute attribute, lo
 	char text[32];
 
 	(void)snprintf(text, sizeof(text), "%lld", value);
-	attribute_set(&d->attributes[attribute], text);
+	async_attribute_set(&d->attributes[attribute], text);
 }
 
 /* A score calculated without the other nodes' states could promote the wrong node. */
@@ -135,7 +135,7 @@ static uint32_t build_state_message_flags(const struct daemon *d, const struct r
 	       (status->pending_paths || status->lag_s ? NODE_FLAG_OUT_OF_SYNC : 0) |
 	       (status->deletions_held ? NODE_FLAG_DELETIONS_HELD : 0) |
 	       (status->dir_rejected ? NODE_FLAG_DIR_REJECTED : 0) |
-	       (target_get_status(d->local_target).failing ? NODE_FLAG_SYNC_STALLED : 0) |
+	       (target_get_status(d->local_target).failing ? NODE_FLAG_SYNC_FAILING : 0) |
 	       (d->local_copy.pass_history.paths_under_mounts ? NODE_FLAG_PATHS_UNDER_MOUNT : 0) |
 	       (source.dir_refilling ? NODE_FLAG_DIR_REFILLING : 0) |
 	       (source.dir_refilled ? NODE_FLAG_DIR_REFILLED : 0) |
@@ -198,7 +198,7 @@ void publish_ready(void *data)
 void publish_ready_if_score_known(struct daemon *d)
 {
 	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received &&
-	    !d->last_change_query)
+	    !d->last_change_attr_query)
 		publish_ready(d);
 }
 
@@ -221,7 +221,7 @@ void publisher_open(struct daemon *d)
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%s", i == ATTRIBUTE_SCORE ? "master-" : "",
 			       d->instance.resource, suffixes[i]);
-		attribute_init(&d->attributes[i], d->instance.loop, name);
+		async_attribute_init(&d->attributes[i], d->instance.loop, name);
 	}
 }
 
@@ -231,5 +231,5 @@ void publisher_close(struct daemon *d)
 	loop_timer_clear(&d->score_timer);
 	loop_timer_clear(&d->tick_timer);
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++)
-		attribute_release(&d->attributes[i]);
+		async_attribute_release(&d->attributes[i]);
 }

@@ -35,10 +35,10 @@
 void answer_request(struct control_request **request, int result, const char *reason)
 {
 	if (*request)
-		control_answer(TAKE_PTR(*request), result, result ? reason : "done\n");
+		control_send_answer(TAKE_PTR(*request), result, result ? reason : "done\n");
 }
 
-static void role_change_start_target(struct daemon *d)
+static void start_following_source(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -82,7 +82,7 @@ static bool broadcast_file_changes(const struct changes *changes, void *data)
 	return true;
 }
 
-static void on_source_found_changes(void *data)
+static void on_source_scan_found_changes(void *data)
 {
 	struct daemon *d = data;
 	struct lineage *lineage = &d->local_copy.state.lineage;
@@ -117,7 +117,7 @@ static void on_source_serving(void *data)
 
 	role_change_read_certificate(d);
 	d->source_failing = false;
-	d->local_copy.error_text[0] = '\0';
+	d->local_copy.source_error[0] = '\0';
 	log_line(&d->instance.log, LOG_INFO, "serving %s, generation %llu",
 		 d->instance.config->directory,
 		 (unsigned long long)d->local_copy.state.lineage.position.generation);
@@ -130,7 +130,7 @@ static void on_source_failing(const struct fault *fault, void *data)
 	struct daemon *d = data;
 
 	d->source_failing = true;
-	(void)snprintf(d->local_copy.error_text, sizeof(d->local_copy.error_text), "%.150s",
+	(void)snprintf(d->local_copy.source_error, sizeof(d->local_copy.source_error), "%.150s",
 		       fault->reason);
 	log_line(&d->instance.log, LOG_WARNING, "%s", fault->reason);
 	publish_state(d);
@@ -139,16 +139,16 @@ static void on_source_failing(const struct fault *fault, void *data)
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
-static void on_source_refill_change(void *data)
+static void on_source_dir_refill_change(void *data)
 {
 	struct daemon *d = data;
-	const char *text = d->local_copy.error_text;
+	const char *text = d->local_copy.source_error;
 	const struct source_status status = source_get_status(d->local_source);
 
-	*d->local_copy.error_text = '\0';
+	*d->local_copy.source_error = '\0';
 	if (status.dir_emptied)
 		(void)snprintf(
-			d->local_copy.error_text, sizeof(d->local_copy.error_text),
+			d->local_copy.source_error, sizeof(d->local_copy.source_error),
 			"%.80s is empty; waiting for new content before another node takes over",
 			d->instance.config->directory);
 	else if (status.dir_refilled)
@@ -174,10 +174,10 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 static int role_change_open_source(struct daemon *d, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = broadcast_file_changes,
-					      .on_scan_found_changes = on_source_found_changes,
+					      .on_scan_found_changes = on_source_scan_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
-					      .on_refill_state_change = on_source_refill_change,
+					      .on_dir_refill_change = on_source_dir_refill_change,
 					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -189,7 +189,7 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 
 /* Promotion ------------------------------------------------------------------------------------ */
 
-static int role_change_write_generation(struct daemon *d, uint64_t generation, struct fault *fault)
+static int prepare_dir_for_generation(struct daemon *d, uint64_t generation, struct fault *fault)
 {
 	const struct rsync_config *config = d->instance.config;
 	int r = config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -206,7 +206,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	const uint64_t known = node_table_highest_generation(&d->cluster.node_table);
 	const uint64_t generation = MAX(known, state->highest_generation) + 1;
 	struct lineage lineage = state->lineage;
-	int r = role_change_write_generation(d, generation, fault);
+	int r = prepare_dir_for_generation(d, generation, fault);
 
 	if (r)
 		return r;
@@ -217,7 +217,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	lineage_start_generation(&lineage, generation);
 	local_copy_mark_complete(&d->local_copy, &lineage);
 	state->was_source = true;
-	state->legacy_source_until_ns = 0;
+	state->legacy_demoted_at_ns = 0;
 	r = local_copy_checkpoint(&d->local_copy, fault);
 	if (!r)
 		r = role_change_open_source(d, fault);
@@ -269,7 +269,7 @@ static void role_change_abort_promotion(struct daemon *d, int result, const char
 	d->source_failing = false;
 	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", reason);
 	answer_request(&d->promote_request, result, reason);
-	role_change_start_target(d);
+	start_following_source(d);
 }
 
 static void role_change_try_to_promote(struct daemon *d)
@@ -299,7 +299,7 @@ static void role_change_await_rsyncd(struct daemon *d)
 		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 	else
 		role_change_abort_promotion(
-			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->local_copy.error_text),
+			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->local_copy.source_error),
 			fault.reason);
 }
 
@@ -307,7 +307,7 @@ static void role_change_await_rsyncd(struct daemon *d)
 void role_change_promote(struct daemon *d, struct control_request *request)
 {
 	if (d->promote_request || d->demote_request) {
-		control_answer(request, -EBUSY, "another role change is in progress");
+		control_send_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	d->promote_request = request;
@@ -340,7 +340,7 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 
 struct target_catch_up_counts {
 	size_t total;
-	size_t have_pre_demote_writes;
+	size_t with_pre_demote_writes;
 	size_t caught_up;   /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
@@ -361,11 +361,11 @@ static struct target_catch_up_counts role_change_count_targets(const struct daem
 		if (entry->node == d->instance.nodes.local_id)
 			continue;
 		targets.total++;
-		targets.have_pre_demote_writes += has_writes;
+		targets.with_pre_demote_writes += has_writes;
 		targets.caught_up += has_writes && at->sequence >= own->sequence;
 		targets.catching_up +=
 			at->generation && !has_writes &&
-			!(entry->state.flags & (NODE_FLAG_DIR_REJECTED | NODE_FLAG_SYNC_STALLED));
+			!(entry->state.flags & (NODE_FLAG_DIR_REJECTED | NODE_FLAG_SYNC_FAILING));
 	}
 	return targets;
 }
@@ -387,7 +387,7 @@ static void role_change_try_to_demote(struct daemon *d)
 			(status.scanning_open_files || status.pre_demote_writes_announced) &&
 			clock_sec(CLOCK_MONOTONIC) < d->catch_up_deadline;
 	shared = d->local_source && targets.total &&
-		 targets.have_pre_demote_writes == targets.total;
+		 targets.with_pre_demote_writes == targets.total;
 	if (waits && d->local_source && quorum_is_confirmed(d->cluster.quorum)) {
 		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
@@ -396,9 +396,9 @@ static void role_change_try_to_demote(struct daemon *d)
 	d->source_failing = false;
 	log_line(&d->instance.log, shared || !targets.total ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
-		 targets.have_pre_demote_writes, targets.total,
+		 targets.with_pre_demote_writes, targets.total,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
-	role_change_start_target(d);
+	start_following_source(d);
 	answer_request(&d->demote_request, 0, NULL);
 }
 
@@ -411,7 +411,7 @@ void role_change_demote(struct daemon *d, struct control_request *request, long 
 	if (d->promote_request)
 		role_change_abort_promotion(d, -ECANCELED, "promotion cancelled by a demotion");
 	if (d->demote_request) {
-		control_answer(request, -EBUSY, "another role change is in progress");
+		control_send_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	d->demote_request = request;
@@ -429,19 +429,18 @@ void role_change_demote(struct daemon *d, struct control_request *request, long 
 }
 
 /* Another node became the source during a partition. Later changes here exist on no other node. */
-static void role_change_step_down(struct daemon *d)
+static void step_down_for_newer_source(struct daemon *d)
 {
 	log_line(&d->instance.log, LOG_WARNING,
 		 "stepping down: another node is the source of a newer generation");
 	role_change_become_target(d, true);
 	answer_request(&d->promote_request, -ECANCELED, "another node is the source");
 	answer_request(&d->demote_request, 0, NULL);
-	role_change_start_target(d);
+	start_following_source(d);
 }
 
 /* Common steps ---------------------------------------------------------------------------------- */
 
-/* Continues a pending role change after an event. */
 void role_change_advance(void *data)
 {
 	struct daemon *d = data;
@@ -454,7 +453,7 @@ void role_change_advance(void *data)
 	else if (source && source->node != d->instance.nodes.local_id &&
 		 source->lineage.position.generation >
 			 d->local_copy.state.lineage.position.generation)
-		role_change_step_down(d);
+		step_down_for_newer_source(d);
 	else if (d->promote_request && d->source_failing)
 		role_change_await_rsyncd(d);
 	else if (d->local_copy.dir_rejected && d->local_source)
@@ -477,8 +476,8 @@ void role_change_resume_after_reexec(struct daemon *d)
 	if (sequence)
 		state->lineage.position.sequence = (uint64_t)sequence;
 	state->was_source = d->local_copy.known_up_to_date = true;
-	(void)role_change_write_generation(d, state->lineage.position.generation, NULL);
-	local_copy_save_state(&d->local_copy);
+	(void)prepare_dir_for_generation(d, state->lineage.position.generation, NULL);
+	local_copy_write_state_or_log(&d->local_copy);
 	follower_stop(d);
 	d->role = ROLE_SOURCE;
 }
@@ -511,17 +510,17 @@ void role_change_roll_back_snapshot(struct daemon *d, struct control_request *re
 	int r;
 
 	if (d->role != ROLE_SOURCE || config->mode != CONFIG_MODE_SNAPSHOT) {
-		control_answer(request, -EINVAL,
-			       config->mode == CONFIG_MODE_SNAPSHOT ?
-				       "only the source can roll back: the targets follow it" :
-				       "rollback requires mode=snapshot");
+		control_send_answer(request, -EINVAL,
+				    config->mode == CONFIG_MODE_SNAPSHOT ?
+					    "only the source can roll back: the targets follow it" :
+					    "rollback requires mode=snapshot");
 		return;
 	}
 	source_stop(&d->local_source);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
-		r = role_change_write_generation(d, d->local_copy.state.lineage.position.generation,
-						 &fault);
+		r = prepare_dir_for_generation(d, d->local_copy.state.lineage.position.generation,
+					       &fault);
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
 }

@@ -21,7 +21,7 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 	const struct local_copy *copy = &d->local_copy;
 
 	if (copy->dir_rejected)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->error_text);
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->source_error);
 	if (copy->never_had_content)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node", directory);
@@ -34,7 +34,7 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-			instance_node_name(&d->instance, copy->state.node_with_missed_change));
+			instance_node_name(&d->instance, copy->state.missed_change_holder));
 	return 0;
 }
 
@@ -44,13 +44,12 @@ bool is_first_election(const struct daemon *d)
 	return !d->local_copy.state.highest_generation && !d->local_copy.state_file_damaged;
 }
 
-/* Returns whether another node may still turn out to be the better source. */
 static bool better_source_may_exist(const struct daemon *d)
 {
 	const struct node_list *nodes = &d->instance.nodes;
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->last_change_query &&
+	if (d->last_change_attr_query &&
 	    d->membership_time_at_last_query != d->cluster.membership_changed_at)
 		return true;
 	if (!is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)

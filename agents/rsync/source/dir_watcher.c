@@ -39,7 +39,7 @@ static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes 
 	watcher->status.overflows++;
 	watcher->status.scanning = true;
 	changes_require_full_sync(changes);
-	path_times_release(&watcher->top_level_entries.names);
+	path_times_release(&watcher->top_level_entries.first_baseline_by_name);
 	watcher->top_level_entries = (struct top_level_entries){.count = 0};
 }
 
@@ -64,26 +64,27 @@ void top_level_entry_add(struct dir_watcher *watcher, const char *path)
 {
 	struct top_level_entries *e = &watcher->top_level_entries;
 
-	if (strchr(path, '/') || e->overflowed || path_times_get(&e->names, path))
+	if (strchr(path, '/') || e->overflowed || path_times_get(&e->first_baseline_by_name, path))
 		return;
-	path_times_set(&e->names, path, e->baseline_number + 1, 1);
-	e->overflowed = !path_times_get(&e->names, path);
+	path_times_set(&e->first_baseline_by_name, path, e->current_baseline_id + 1, 1);
+	e->overflowed = !path_times_get(&e->first_baseline_by_name, path);
 	e->count += !e->overflowed;
 }
 
 void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool directory)
 {
 	struct top_level_entries *e = &watcher->top_level_entries;
-	const int64_t appeared = strchr(path, '/') ? 0 : path_times_get(&e->names, path);
+	const int64_t appeared =
+		strchr(path, '/') ? 0 : path_times_get(&e->first_baseline_by_name, path);
 
 	if (!appeared)
 		return;
-	path_times_drop(&e->names, path);
+	path_times_drop(&e->first_baseline_by_name, path);
 	e->count--;
-	if (appeared > e->baseline_number)
+	if (appeared > e->current_baseline_id)
 		return;
-	e->baseline_entries_left--;
-	e->weighted_deletions += directory ? 2 : 1;
+	e->surviving_entry_count--;
+	e->deleted_entries_weight += directory ? 2 : 1;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -139,12 +140,12 @@ static void inotify_append_path(const struct dir_watcher *watcher, const struct 
 }
 
 /* Forgets a directory and everything below it, and removes their watches if `watched` is set. */
-static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *w, bool watched)
+static void inotify_drop_subtree(struct dir_watcher *watcher, struct watched_dir *w, bool watched)
 {
 	struct watched_dir *other;
 
 	while ((other = inotify_find_dir(watcher, w->first_child_wd)))
-		inotify_drop_watch(watcher, other, watched);
+		inotify_drop_subtree(watcher, other, watched);
 	if ((other = inotify_find_dir(watcher, w->previous_sibling_wd)))
 		other->next_sibling_wd = w->next_sibling_wd;
 	else if ((other = inotify_find_dir(watcher, w->parent_wd)))
@@ -236,7 +237,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		     above = inotify_find_dir(watcher, above->parent_wd))
 			if (above == w)
 				return;
-		inotify_drop_watch(watcher, w, false);
+		inotify_drop_subtree(watcher, w, false);
 		w = NULL;
 	}
 	if (!w && !(w = inotify_insert_dir(watcher, parent, name, wd))) {
@@ -336,7 +337,7 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	for (struct watched_dir *w = inotify_find_dir(watcher, parent->first_child_wd);
 	     directory && w; w = inotify_find_dir(watcher, w->next_sibling_wd))
 		if (!strcmp(w->name, event->name)) {
-			inotify_drop_watch(watcher, w, true);
+			inotify_drop_subtree(watcher, w, true);
 			break;
 		}
 	inotify_recheck_moved_name(watcher, event->wd, path.data, changes);
@@ -360,7 +361,7 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 		    event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
 			return DIR_WATCHER_ROOT_LOST;
 		if (w && event->mask & IN_IGNORED)
-			inotify_drop_watch(watcher, w, false);
+			inotify_drop_subtree(watcher, w, false);
 		else if (w && event->len)
 			inotify_on_entry_event(watcher, event, w, changes);
 	}
@@ -388,7 +389,7 @@ static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes 
 		if (r == -ENOMEM)
 			watcher->status.watch_error = ENOMEM;
 		if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
-			inotify_drop_watch(watcher, w, true);
+			inotify_drop_subtree(watcher, w, true);
 	}
 	return watcher->first_queued_index < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
 }
@@ -601,7 +602,7 @@ void dir_watcher_close(struct dir_watcher **watcher)
 	buf_release(&w->pending_dirs);
 	cleanup_close(&w->top_dir_fd);
 	cleanup_close(&w->notify_fd);
-	path_times_release(&w->top_level_entries.names);
+	path_times_release(&w->top_level_entries.first_baseline_by_name);
 	free(w->directory);
 	free(w);
 }
@@ -633,14 +634,14 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	struct dir_watcher_status status = watcher->status;
 
 	/* A single file does not count, because editors replace files that way. */
-	status.content_replaced = !e->overflowed && !e->baseline_entries_left &&
-				  e->weighted_deletions > 1;
+	status.content_replaced = !e->overflowed && !e->surviving_entry_count &&
+				  e->deleted_entries_weight > 1;
 	return status;
 }
 
 void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
-	watcher->top_level_entries.baseline_number++;
-	watcher->top_level_entries.baseline_entries_left = watcher->top_level_entries.count;
-	watcher->top_level_entries.weighted_deletions = 0;
+	watcher->top_level_entries.current_baseline_id++;
+	watcher->top_level_entries.surviving_entry_count = watcher->top_level_entries.count;
+	watcher->top_level_entries.deleted_entries_weight = 0;
 }

@@ -36,11 +36,11 @@ struct dir_watcher_status {
  */
 struct top_level_entries {
 	/* maps each name to 1 + the number of baselines before it appeared */
-	struct path_times names;
-	int64_t baseline_number;
-	size_t count, baseline_entries_left; /* of all names, and of the last baseline's */
-	size_t weighted_deletions; /* names of that baseline that were deleted; a directory counts twice */
-	bool overflowed;	   /* `names` has overflowed */
+	struct path_times first_baseline_by_name;
+	int64_t current_baseline_id;
+	size_t count, surviving_entry_count; /* of all names, and of the last baseline's */
+	size_t deleted_entries_weight; /* names of that baseline that were deleted; a directory counts twice */
+	bool overflowed;	       /* `first_baseline_by_name` has overflowed */
 };
 
 struct dir_watcher {

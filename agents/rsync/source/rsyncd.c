@@ -337,7 +337,7 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
  * rsync would resolve a path for each connection, and follow any link that has appeared in it. The
  * directory therefore becomes this process's working directory, which the server inherits.
  */
-static int rsyncd_chdir(struct rsyncd *server, struct fault *fault)
+static int chdir_to_served_dir(struct rsyncd *server, struct fault *fault)
 {
 	AUTO_CLOSE int top_fd = -1;
 	const int r = trusted_path_open(server->ctx->config->directory, &top_fd, fault);
@@ -407,7 +407,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 		.capabilities = RSYNCD_PRIVILEGES | (config->xattrs ? RSYNC_XATTR_PRIVILEGES : 0),
 		.no_new_privs = true};
 	const struct child_options plan = {.argv = commands[config->transport],
-					   .nosymfollow = nosymfollow_is_possible(),
+					   .nosymfollow = nosymfollow_mounts_propagate(),
 					   .max_privileges = &privileges,
 					   .ops = &ops,
 					   .data = server};
@@ -425,7 +425,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 	else if (!ssh && rsyncd_port_is_used(server)) /* rsync would not name the other program */
 		r = other_resource_report_port_in_use(server->ctx->run_file_prefix, config, fault);
 	else
-		r = rsyncd_chdir(server, fault);
+		r = chdir_to_served_dir(server, fault);
 	if (!r && !ssh)
 		r = rsyncd_write_confs(server, fault);
 	if (!r && !server->child)

@@ -40,8 +40,8 @@
 /* how long ongoing deletions may delay rewriting a missing generation token */
 #define GENERATION_TOKEN_DELAY_MAX_S 600
 
-#define RECEIPT_EXPIRY_SLACK 50000 /* obsolete receipts that never justify a scan */
-#define INVENTORY_RETRY_DELAY_MS 1000
+#define STALE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
+#define SCAN_RETRY_DELAY_MS 1000
 /* a replacement may be dated this much too early; targets allow for it */
 #define REPLACED_TIME_SLACK_S 10
 #define JUST_WRITTEN_AGE_MAX_S 2 /* a file whose modification time is this close was just written */
@@ -60,7 +60,7 @@
  * receipts and drops obsolete ones. After a time without events (before the source's start, or a queue
  * overflow), it also finds the replaced files by their ctimes.
  */
-struct file_inventory {
+struct file_tracker {
 	const struct daemon_context *ctx;
 	/* a scan has issued receipts, so some file has changed */
 	void (*on_changes_found)(void *data);
@@ -70,7 +70,7 @@ struct file_inventory {
 	bool demoting;
 
 	struct replaced_files replaced_files;
-	bool replaced_files_unsaved;
+	bool replaced_list_dirty;
 	struct path_times new_directories; /* when directories have appeared */
 
 	struct loop_timer scan_timer; /* set during a scan */
@@ -92,7 +92,7 @@ struct source {
 	struct dir_watcher *watcher; /* NULL: the directory was removed, and may come back */
 	struct rsyncd *rsyncd;
 	struct changes changes;
-	struct file_inventory inventory;
+	struct file_tracker tracker;
 	struct directory_state served_dir;
 	uint64_t generation;		      /* in the first directory's token */
 	struct loop_timer watcher_step_timer; /* set while the directory watcher has more work */
@@ -122,27 +122,27 @@ struct source {
 
 /* The inventory -------------------------------------------------------------------------------- */
 
-static void inventory_save_replaced_files(struct file_inventory *i)
+static void tracker_save_replaced_files(struct file_tracker *i)
 {
-	i->replaced_files_unsaved = !replaced_list_save(&i->replaced_files, i->top_dir_fd);
+	i->replaced_list_dirty = !replaced_list_save(&i->replaced_files, i->top_dir_fd);
 }
 
-static void inventory_add_replaced_path(struct file_inventory *i, const char *path, long long time)
+static void tracker_add_replaced_path(struct file_tracker *i, const char *path, long long time)
 {
 	if (replaced_list_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_SLACK_S)
 		return;
 	replaced_list_add(&i->replaced_files, path, time);
-	i->replaced_files_unsaved = true;
+	i->replaced_list_dirty = true;
 }
 
-static bool file_is_backdated(const struct fs_entry *e, long long arrived)
+static bool file_has_preserved_mtime(const struct fs_entry *e, long long arrived)
 {
 	return entry_is_file(e) && (e->st.stx_mtime.tv_sec < arrived - JUST_WRITTEN_AGE_MAX_S ||
 				    e->st.stx_mtime.tv_sec > arrived + JUST_WRITTEN_AGE_MAX_S);
 }
 
 /* Records a backdated file under the topmost of its parents that has just appeared, if any. */
-static void inventory_add_backdated_file(struct file_inventory *i, const char *path, long long now)
+static void tracker_add_replaced_file(struct file_tracker *i, const char *path, long long now)
 {
 	char part[PATH_MAX];
 	size_t length = 0;
@@ -152,10 +152,10 @@ static void inventory_add_backdated_file(struct file_inventory *i, const char *p
 		(void)snprintf(part, sizeof(part), "%.*s", (int)length, path);
 	} while (path[length] &&
 		 path_times_get(&i->new_directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
-	inventory_add_replaced_path(i, part, now);
+	tracker_add_replaced_path(i, part, now);
 }
 
-static void inventory_record_events(struct file_inventory *i, const struct changes *changes)
+static void tracker_detect_replaced_files(struct file_tracker *i, const struct changes *changes)
 {
 	const long long now = time(NULL);
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
@@ -167,21 +167,21 @@ static void inventory_record_events(struct file_inventory *i, const struct chang
 			path_times_set(&i->new_directories, c->path, now,
 				       now - NEW_DIRECTORY_AGE_MAX_S);
 		else if (c->kind == CHANGE_FILE && !entry_open(i->top_dir_fd, c->path, &e) &&
-			 file_is_backdated(&e, now))
-			inventory_add_backdated_file(i, c->path, now);
+			 file_has_preserved_mtime(&e, now))
+			tracker_add_replaced_file(i, c->path, now);
 	}
 	if (changes->needs_full_sync) {
-		i->replaced_files_unsaved = i->replaced_files.scanning = true;
+		i->replaced_list_dirty = i->replaced_files.scanning = true;
 		i->scan_finds_replaced_files = false;
 	}
 }
 
-static bool receipt_expiry_is_due(const struct file_inventory *i)
+static bool should_prune_receipts(const struct file_tracker *i)
 {
-	return i->receipts_since_expiry > i->entry_count + RECEIPT_EXPIRY_SLACK;
+	return i->receipts_since_expiry > i->entry_count + STALE_RECEIPTS_TOLERATED;
 }
 
-static void inventory_end_scan(struct file_inventory *i)
+static void tracker_end_scan(struct file_tracker *i)
 {
 	loop_timer_clear(&i->scan_timer);
 	walk_release(&i->walk);
@@ -192,20 +192,20 @@ static void inventory_end_scan(struct file_inventory *i)
 	i->rescan_due = i->scan_issued_receipt = false;
 }
 
-static void inventory_start_scan(struct file_inventory *i)
+static void tracker_start_scan(struct file_tracker *i)
 {
 	const struct rsync_config *config = i->ctx->config;
 
-	inventory_end_scan(i);
+	tracker_end_scan(i);
 	/* A deployment may have deleted the receipts; the source restores them with the token. */
 	i->receipts_fd = receipts_open(config->directory, false);
 	if (i->receipts_fd < 0) {
-		loop_timer_set(&i->scan_timer, INVENTORY_RETRY_DELAY_MS);
+		loop_timer_set(&i->scan_timer, SCAN_RETRY_DELAY_MS);
 		return;
 	}
 	receipts_set_current_position(i->receipts_fd, &i->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
-	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || receipt_expiry_is_due(i);
+	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || should_prune_receipts(i);
 	if (i->scan_expires_receipts) {
 		receipts_begin_expiry(i->receipts_fd);
 		i->receipts_since_expiry = 0;
@@ -216,7 +216,7 @@ static void inventory_start_scan(struct file_inventory *i)
 	loop_timer_set(&i->scan_timer, 0);
 }
 
-static void inventory_scan_entry(struct file_inventory *i, const struct fs_entry *e)
+static void tracker_scan_entry(struct file_tracker *i, const struct fs_entry *e)
 {
 	struct sync_position stamp;
 
@@ -225,8 +225,8 @@ static void inventory_scan_entry(struct file_inventory *i, const struct fs_entry
 	if (i->scan_finds_replaced_files &&
 	    (entry_is_directory(e) ?
 		     statx_time_ns(e->st.stx_ctime) != statx_time_ns(e->st.stx_mtime) :
-		     file_is_backdated(e, e->st.stx_ctime.tv_sec)))
-		inventory_add_replaced_path(i, e->path, e->st.stx_ctime.tv_sec);
+		     file_has_preserved_mtime(e, e->st.stx_ctime.tv_sec)))
+		tracker_add_replaced_path(i, e->path, e->st.stx_ctime.tv_sec);
 	if (receipts_get_entry_position(i->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(i->ctx->lineage, &stamp)) {
 		receipts_renew(i->receipts_fd, e, &stamp, i->ctx->lineage);
@@ -237,17 +237,17 @@ static void inventory_scan_entry(struct file_inventory *i, const struct fs_entry
 	}
 }
 
-static void inventory_scan_step(void *data)
+static void tracker_scan_step(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
-	struct file_inventory *i = data;
+	struct file_tracker *i = data;
 
 	if (i->receipts_fd < 0) {
-		inventory_start_scan(i);
+		tracker_start_scan(i);
 		return;
 	}
 	while (walk_next_replicated(&i->walk)) {
-		inventory_scan_entry(i, &i->walk.entry);
+		tracker_scan_entry(i, &i->walk.entry);
 		if (deadline_passed(&slice)) {
 			loop_timer_set(&i->scan_timer, 1);
 			return;
@@ -257,15 +257,15 @@ static void inventory_scan_step(void *data)
 		receipts_end_expiry(i->receipts_fd);
 	if (i->scan_finds_replaced_files) {
 		i->replaced_files.scanning = false;
-		inventory_save_replaced_files(i);
+		tracker_save_replaced_files(i);
 	}
 	if (i->rescan_due)
-		inventory_start_scan(i);
+		tracker_start_scan(i);
 	else
-		inventory_end_scan(i);
+		tracker_end_scan(i);
 }
 
-static void inventory_issue_receipts(struct file_inventory *i, const struct changes *changes)
+static void tracker_record_announced(struct file_tracker *i, const struct changes *changes)
 {
 	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
 	const bool scan = changes->needs_full_sync || receipts < 0;
@@ -286,12 +286,12 @@ static void inventory_issue_receipts(struct file_inventory *i, const struct chan
 	}
 	if (i->scan_timer.is_armed)
 		i->rescan_due = i->rescan_due || scan;
-	else if (scan || receipt_expiry_is_due(i))
-		inventory_start_scan(i);
+	else if (scan || should_prune_receipts(i))
+		tracker_start_scan(i);
 }
 
 /* Starts with the saved record of a directory. Another one than the first has replaced everything. */
-static void inventory_init_replaced_files(struct file_inventory *i, bool first)
+static void tracker_init_replaced_files(struct file_tracker *i, bool first)
 {
 	struct stat st;
 
@@ -304,7 +304,7 @@ static void inventory_init_replaced_files(struct file_inventory *i, bool first)
 	    st.st_ctime > i->replaced_files.all_replaced_at)
 		i->replaced_files.all_replaced_at = st.st_ctime;
 	i->replaced_files.scanning = true;
-	inventory_save_replaced_files(i);
+	tracker_save_replaced_files(i);
 }
 
 /* The directory -------------------------------------------------------------------------------- */
@@ -317,11 +317,11 @@ static void source_close_watcher(struct source *s)
 	if (s->watcher)
 		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
-	inventory_end_scan(&s->inventory);
+	tracker_end_scan(&s->tracker);
 	walk_release(&s->open_files_walk);
 	s->open_files_walk.error = -ESTALE;
-	cleanup_close(&s->inventory.top_dir_fd);
-	s->inventory.top_dir_fd = -1;
+	cleanup_close(&s->tracker.top_dir_fd);
+	s->tracker.top_dir_fd = -1;
 }
 
 static void source_end_open_files_scan(struct source *s)
@@ -332,7 +332,7 @@ static void source_end_open_files_scan(struct source *s)
 	changes_clear(&s->open_files);
 }
 
-static void source_close(struct source *s)
+static void stop_watcher_and_server(struct source *s)
 {
 	rsyncd_stop(&s->rsyncd);
 	source_close_watcher(s);
@@ -344,7 +344,7 @@ static void source_close(struct source *s)
 }
 
 /* Returns an enum served_dir_status, or -errno with the fault set. */
-static int source_get_dir_status(const struct source *s, struct fault *fault)
+static int inspect_served_dir(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->ctx->config;
 	struct directory_state dir;
@@ -352,7 +352,7 @@ static int source_get_dir_status(const struct source *s, struct fault *fault)
 
 	if (r)
 		return r;
-	private_dir_restore_mode(config->directory);
+	private_dir_restore_permissions(config->directory);
 	dir.empty = replicated_dir_is_empty(config->directory, s->ctx->filter);
 	return guard_check_served_dir(config, &dir, s->generation, fault);
 }
@@ -363,7 +363,7 @@ static void source_begin_refilling(struct source *s)
 	s->refill_complete = false;
 	s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-	s->ops->on_refill_state_change(s->callback_data);
+	s->ops->on_dir_refill_change(s->callback_data);
 }
 
 /* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
@@ -385,17 +385,17 @@ static void restore_generation_token(void *data)
 	struct fault fault = FAULT_INIT;
 
 	s->token_missing_since = 0;
-	if (source_get_dir_status(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
+	if (inspect_served_dir(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
 	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->callback_data);
-	inventory_save_replaced_files(&s->inventory);
+	tracker_save_replaced_files(&s->tracker);
 }
 
 /* Returns false if the source is waiting for content or has lost the directory. */
 static bool source_revalidate_directory(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
-	int r = source_get_dir_status(s, &fault);
+	int r = inspect_served_dir(s, &fault);
 
 	if (r == SERVED_DIR_TOKEN_MISSING) {
 		schedule_generation_token_restore(s);
@@ -409,7 +409,7 @@ static bool source_revalidate_directory(struct source *s)
 			      "%s has been empty for more than %d s but had content before",
 			      s->ctx->config->directory, SOURCE_REFILL_TIMEOUT_S);
 	if (r < 0) {
-		source_close(s);
+		stop_watcher_and_server(s);
 		s->ops->on_directory_lost(&fault, s->callback_data);
 	}
 	if (r == SERVED_DIR_EMPTIED) {
@@ -422,14 +422,14 @@ static bool source_revalidate_directory(struct source *s)
 	}
 	if (r != SERVED_DIR_UNCHANGED)
 		return false;
-	if (!s->token_missing_since && s->inventory.replaced_files_unsaved)
-		inventory_save_replaced_files(&s->inventory);
+	if (!s->token_missing_since && s->tracker.replaced_list_dirty)
+		tracker_save_replaced_files(&s->tracker);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
 		s->emptied_at = 0;
 		s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-		s->ops->on_refill_state_change(s->callback_data);
+		s->ops->on_dir_refill_change(s->callback_data);
 	}
 	return true;
 }
@@ -461,11 +461,11 @@ static bool source_awaits_more_deletions(struct source *s)
 
 static const struct changes full_sync_request = {.needs_full_sync = true};
 
-static bool source_send_changes(struct source *s, const struct changes *changes)
+static bool announce_and_record(struct source *s, const struct changes *changes)
 {
 	if (!s->ops->announce(changes, s->callback_data))
 		return false;
-	inventory_issue_receipts(&s->inventory, changes);
+	tracker_record_announced(&s->tracker, changes);
 	return true;
 }
 
@@ -474,21 +474,21 @@ static bool changes_include_hard_link(const struct source *s, const struct chang
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	for (size_t i = 0; i < changes->count; i++)
-		if (!entry_open(s->inventory.top_dir_fd, changes->items[i].path, &e) &&
+		if (!entry_open(s->tracker.top_dir_fd, changes->items[i].path, &e) &&
 		    entry_is_file(&e) && e.st.stx_nlink > 1)
 			return true;
 	return false;
 }
 
 /* An event reports only one name of a hard-linked file, so a full comparison finds the others. */
-static bool source_announce_changes(struct source *s, const struct changes *changes)
+static bool announce_including_hard_links(struct source *s, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		unreplicated_scan_detect_database(s->ctx->unreplicated_scan,
 						  changes->items[i].path);
-	return source_send_changes(s, changes) &&
+	return announce_and_record(s, changes) &&
 	       (!s->ctx->config->hard_links || !changes_include_hard_link(s, changes) ||
-		source_send_changes(s, &full_sync_request));
+		announce_and_record(s, &full_sync_request));
 }
 
 static void source_announce_non_deletions(struct source *s)
@@ -507,7 +507,7 @@ static void source_announce_non_deletions(struct source *s)
 	 */
 	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) &&
 	    !present.needs_full_sync && !gone.needs_full_sync &&
-	    source_announce_changes(s, &present))
+	    announce_including_hard_links(s, &present))
 		changes_move(&s->changes, &gone);
 	loop_timer_set(&s->announce_timer, DELETION_DELAY_MS);
 }
@@ -531,7 +531,7 @@ static void source_on_announce_timer(void *data)
 		source_announce_non_deletions(s);
 		return;
 	}
-	if (!source_announce_changes(s, &s->changes)) {
+	if (!announce_including_hard_links(s, &s->changes)) {
 		loop_timer_set(&s->announce_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
@@ -553,18 +553,18 @@ static void source_on_refill_timer(void *data)
 
 	if (s->refill_complete) {
 		s->refilling = false;
-		s->ops->on_refill_state_change(s->callback_data);
+		s->ops->on_dir_refill_change(s->callback_data);
 		return;
 	}
 	s->refill_complete = true;
-	s->ops->on_refill_state_change(s->callback_data);
+	s->ops->on_dir_refill_change(s->callback_data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_GRACE_PERIOD_MS);
 }
 
 /* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
-static void source_report_watcher_status(struct source *s)
+static void handle_watcher_status(struct source *s)
 {
 	const char *directory = s->ctx->config->directory;
 	struct fault fault = FAULT_INIT;
@@ -601,8 +601,8 @@ static void source_read_watcher(void *data)
 		(void)source_revalidate_directory(s);
 		return;
 	}
-	inventory_record_events(&s->inventory, &seen);
-	source_report_watcher_status(s);
+	tracker_detect_replaced_files(&s->tracker, &seen);
+	handle_watcher_status(s);
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->watcher_step_timer, 0);
 	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->emptied_at))
@@ -638,8 +638,8 @@ static void source_open_files_scan_step(void *data)
 	}
 	if (!s->changes.needs_full_sync)
 		changes_add_all(&s->open_files, &s->changes);
-	if ((s->open_files.count && !source_send_changes(s, &s->open_files)) ||
-	    !source_send_changes(s, &full_sync_request)) {
+	if ((s->open_files.count && !announce_and_record(s, &s->open_files)) ||
+	    !announce_and_record(s, &full_sync_request)) {
 		loop_timer_set(&s->open_files_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
@@ -652,11 +652,11 @@ void source_prepare_demotion(struct source *s)
 {
 	source_end_open_files_scan(s);
 	s->pre_demote_writes_announced = false;
-	s->inventory.demoting = true;
+	s->tracker.demoting = true;
 	s->scanning_open_files = s->rsyncd && s->watcher;
 	if (!s->scanning_open_files)
 		return;
-	walk_start(&s->open_files_walk, s->inventory.top_dir_fd, "", s->ctx->filter);
+	walk_start(&s->open_files_walk, s->tracker.top_dir_fd, "", s->ctx->filter);
 	loop_timer_set(&s->open_files_timer, 0);
 }
 
@@ -671,21 +671,21 @@ static void on_watcher_readable(int fd, short events, void *data)
  * Watches the current directory and then serves it, so that no change is missed. When the watcher's
  * initial scan ends, the targets are told to run a full comparison.
  */
-static int source_open(struct source *s, struct fault *fault)
+static int start_watcher_and_server(struct source *s, struct fault *fault)
 {
 	const struct rsyncd_ops ops = {.ready = s->ops->on_serving, .failed = s->ops->on_failure};
 	const struct rsync_config *config = s->ctx->config;
 	int r = guard_create_private_dirs(config->directory, fault);
 
 	if (!r)
-		r = trusted_path_open(config->directory, &s->inventory.top_dir_fd, fault);
+		r = trusted_path_open(config->directory, &s->tracker.top_dir_fd, fault);
 	if (!r)
 		r = guard_inspect_directory(config, NULL, &s->served_dir, fault);
 	if (r)
 		return r;
 	if (!s->refilling)
 		s->generation = s->served_dir.generation;
-	inventory_init_replaced_files(&s->inventory, !s->refilling);
+	tracker_init_replaced_files(&s->tracker, !s->refilling);
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
@@ -710,7 +710,7 @@ static int source_switch_directory(struct source *s, struct fault *fault)
 		source_begin_refilling(s);
 	rsyncd_stop(&s->rsyncd);
 	r = guard_init_dir_for_generation(s->ctx->config->directory, s->generation, fault);
-	return r ? r : source_open(s, fault);
+	return r ? r : start_watcher_and_server(s, fault);
 }
 
 int source_start(const struct daemon_context *ctx, const struct inet *address,
@@ -726,20 +726,20 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .address = *address,
 			     .ops = ops,
 			     .callback_data = data,
-			     .inventory = {.ctx = ctx,
-					   .on_changes_found = ops->on_scan_found_changes,
-					   .callback_data = data,
-					   .top_dir_fd = -1,
-					   .receipts_fd = -1},
+			     .tracker = {.ctx = ctx,
+					 .on_changes_found = ops->on_scan_found_changes,
+					 .callback_data = data,
+					 .top_dir_fd = -1,
+					 .receipts_fd = -1},
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
 	loop_timer_init(&s->watcher_step_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->open_files_timer, ctx->loop, source_open_files_scan_step, s);
 	loop_timer_init(&s->generation_token_timer, ctx->loop, restore_generation_token, s);
 	loop_timer_init(&s->refill_timer, ctx->loop, source_on_refill_timer, s);
-	loop_timer_init(&s->inventory.scan_timer, ctx->loop, inventory_scan_step, &s->inventory);
+	loop_timer_init(&s->tracker.scan_timer, ctx->loop, tracker_scan_step, &s->tracker);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
-	r = source_open(s, fault);
+	r = start_watcher_and_server(s, fault);
 	if (!r)
 		*ret_source = TAKE_PTR(s);
 	return r;
@@ -751,11 +751,11 @@ void source_stop(struct source **source)
 
 	if (!s)
 		return;
-	source_close(s);
+	stop_watcher_and_server(s);
 	changes_clear(&s->changes);
 	unreplicated_scan_set_role(s->ctx->unreplicated_scan, false);
-	path_times_release(&s->inventory.new_directories);
-	changes_clear(&s->inventory.replaced_files.paths);
+	path_times_release(&s->tracker.new_directories);
+	changes_clear(&s->tracker.replaced_files.paths);
 	free(s);
 }
 

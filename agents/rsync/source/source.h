@@ -44,7 +44,7 @@ struct source_ops {
 	 * Called when source_status.dir_emptied, .dir_refilling or .dir_refilled has changed, while a
 	 * deployment empties the directory and fills it again.
 	 */
-	void (*on_refill_state_change)(void *data);
+	void (*on_dir_refill_change)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
 	void (*on_directory_lost)(const struct fault *fault, void *data);

@@ -30,7 +30,7 @@ bool changes_is_valid_path(const char *path)
 static bool changes_grow(struct changes *changes)
 {
 	const size_t capacity = changes->capacity ? changes->capacity * 2 :
-						    HASH_INDEX_MIN_ITEMS - 1;
+						    HASH_INDEX_THRESHOLD - 1;
 	struct change *items = reallocarray(changes->items, capacity, sizeof(*items));
 
 	if (!items)
@@ -111,7 +111,7 @@ static const struct change *changes_find_changed_parent(const struct changes *ch
 	return NULL;
 }
 
-const struct change *changes_find_topmost_ancestor(const struct changes *changes, const char *path)
+const struct change *changes_find_topmost_covering(const struct changes *changes, const char *path)
 {
 	const struct change *parent = changes_find_changed_parent(changes, path, true);
 

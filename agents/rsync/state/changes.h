@@ -54,7 +54,7 @@ const struct change *changes_find(const struct changes *changes, const char *pat
 bool changes_has(const struct changes *changes, enum change_kind kind, const char *path);
 
 /* Returns the topmost change at or above the path, or NULL. */
-const struct change *changes_find_topmost_ancestor(const struct changes *changes, const char *path);
+const struct change *changes_find_topmost_covering(const struct changes *changes, const char *path);
 
 /* Returns the topmost parent of the path that was deleted or is no longer a directory, or NULL. */
 const struct change *changes_find_removed_parent(const struct changes *changes, const char *path);

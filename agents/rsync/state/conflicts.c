@@ -119,12 +119,12 @@ time_t conflict_set_creation_time(const char *name)
 	return strptime(name, CONFLICTS_DATE_FORMAT, &day) ? timegm(&day) : 0;
 }
 
-uint64_t conflicts_entry_bytes(const struct fs_entry *e)
+uint64_t conflicts_entry_quota_bytes(const struct fs_entry *e)
 {
-	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_CHARGED_BYTES);
+	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_ACCOUNTED_BYTES);
 }
 
-uint64_t conflicts_total_bytes(int store)
+uint64_t conflicts_total_quota_bytes(int store)
 {
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	uint64_t bytes = 0;
@@ -133,7 +133,7 @@ uint64_t conflicts_total_bytes(int store)
 		if (!strchr(walk.entry.path, '/'))
 			walk.descend = !fnmatch(CONFLICTS_SET_NAME_GLOB, walk.entry.name, 0);
 		else if (!entry_is_directory(&walk.entry))
-			bytes += conflicts_entry_bytes(&walk.entry);
+			bytes += conflicts_entry_quota_bytes(&walk.entry);
 	return bytes;
 }
 

@@ -23,7 +23,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define GENERATION_TOKEN_SIZE_MAX 64
-#define DELETIONS_EXEMPT_FROM_PERCENT 10 /* this many are allowed at any percentage */
+#define PERCENT_LIMIT_EXEMPT_COUNT 10 /* this many are allowed at any percentage */
 
 bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 {
@@ -180,8 +180,7 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 			"%zu paths would be deleted, max_delete is %zu: quorate-rsync allow confirms them",
 			deletions, limit);
 	if ((deletions >= paths && paths > 1) ||
-	    (paths && deletions > DELETIONS_EXEMPT_FROM_PERCENT &&
-	     deletions * 100 > percent * paths))
+	    (paths && deletions > PERCENT_LIMIT_EXEMPT_COUNT && deletions * 100 > percent * paths))
 		return fault_set(
 			fault, FAULT_GENERIC, -EDQUOT,
 			"%zu of %zu paths would be deleted, max_delete_percent is %zu: quorate-rsync allow confirms them",

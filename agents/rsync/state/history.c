@@ -14,9 +14,9 @@
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->path_arrival_times);
-	path_times_release(&history->cutover_grace_starts);
+	path_times_release(&history->grace_period_start_times);
 	changes_clear(&history->held_deletion_paths);
-	changes_clear(&history->approved_deletions);
+	changes_clear(&history->deferred_deletions);
 	changes_clear(&history->unverified_files);
 	blocking_job_abandon(&history->trash.sweep_job);
 }
@@ -41,7 +41,7 @@ size_t history_count_recent_arrivals(const struct pass_history *history)
 				      clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S);
 }
 
-size_t history_track_path_count_drop(struct pass_history *history, size_t before, size_t after)
+size_t history_track_net_deletions(struct pass_history *history, size_t before, size_t after)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	size_t reference;

@@ -21,18 +21,18 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times path_arrival_times;	/* in monotonic seconds */
-	struct path_times cutover_grace_starts; /* of links and deletions, in monotonic ns */
-	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
+	struct path_times path_arrival_times;	    /* in monotonic seconds */
+	struct path_times grace_period_start_times; /* of links and deletions, in monotonic ns */
+	struct changes held_deletion_paths;	    /* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
-	struct changes approved_deletions;
+	struct changes deferred_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t path_count_before_hold;
-	long long deletions_held_since;	  /* in monotonic seconds */
-	long long legacy_source_until_ns; /* copy of state_file.legacy_source_until_ns */
-	bool source_refilled;		  /* the source was emptied and has new content */
+	long long deletions_held_since; /* in monotonic seconds */
+	long long legacy_demoted_at_ns; /* copy of state_file.legacy_demoted_at_ns */
+	bool source_refilled;		/* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t paths_under_mounts;
 	char newest_conflict_dir[CONFLICTS_PATH_MAX]; /* see conflicts_find_newest_set() */
@@ -53,7 +53,7 @@ size_t history_count_recent_arrivals(const struct pass_history *history);
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */
-size_t history_track_path_count_drop(struct pass_history *history, size_t before, size_t after);
+size_t history_track_net_deletions(struct pass_history *history, size_t before, size_t after);
 
 /* Counts the deletions of the last minute. max_delete limits their sum, across all passes. */
 struct recent_deletions {

@@ -59,7 +59,6 @@ struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence);
 void lineage_push_generation(struct lineage *lineage, uint64_t generation, uint32_t id);
 void lineage_start_generation(struct lineage *lineage, uint64_t generation);
 
-/* Moves to another position of the current generation. */
 void lineage_set_sequence(struct lineage *lineage, uint64_t sequence);
 
 /*

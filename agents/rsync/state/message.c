@@ -11,8 +11,8 @@
 #include "rsync/state/changes.h"
 
 #define MESSAGE_MAGIC 0x51725331U /* "QrS1"; change it when the message layout changes */
-#define MESSAGE_FULL_SYNC 1U
-#define MESSAGE_MORE_FOLLOWS 2U /* earlier releases ignore it */
+#define MESSAGE_FLAG_FULL_SYNC 1U
+#define MESSAGE_FLAG_MORE_FOLLOWS 2U /* earlier releases ignore it */
 
 struct message_header {
 	uint32_t magic;
@@ -45,12 +45,12 @@ int message_encode_changes(uint64_t generation, uint64_t sequence, const struct 
 	struct message_header head = message_header(MESSAGE_CHANGES, generation, sequence);
 	size_t length = sizeof(head), to = *from;
 
-	head.flags = changes->needs_full_sync ? MESSAGE_FULL_SYNC : 0;
+	head.flags = changes->needs_full_sync ? MESSAGE_FLAG_FULL_SYNC : 0;
 	while (to < changes->count &&
 	       length + strlen(changes->items[to].path) + 2 <= MESSAGE_SIZE_MAX)
 		length += strlen(changes->items[to++].path) + 2;
 	if (to < changes->count)
-		head.flags |= MESSAGE_MORE_FOLLOWS;
+		head.flags |= MESSAGE_FLAG_MORE_FOLLOWS;
 	head.path_count = htobe32((uint32_t)(to - *from));
 	buf_add(bytes, &head, sizeof(head));
 	for (size_t i = *from; i < to; i++) {
@@ -170,8 +170,8 @@ int message_decode(const void *bytes, size_t length, struct sync_message *ret_me
 	m.paths = (const char *)bytes + sizeof(head);
 	m.paths_length = length - sizeof(head);
 	m.path_count = be32toh(head.path_count);
-	m.more_follows = head.flags & MESSAGE_MORE_FOLLOWS;
-	m.needs_full_sync = head.flags & MESSAGE_FULL_SYNC;
+	m.more_follows = head.flags & MESSAGE_FLAG_MORE_FOLLOWS;
+	m.needs_full_sync = head.flags & MESSAGE_FLAG_FULL_SYNC;
 	if (m.kind == MESSAGE_CHANGES)
 		r = m.needs_full_sync && m.path_count ?
 			    -EBADMSG :

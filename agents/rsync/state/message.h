@@ -8,7 +8,7 @@
  *		changed.
  *	state	a node's state, sent when it changes and in response to NODE_FLAG_STATE_QUERY.
  *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
- *		with peers_send_extension(), and followed by a state for earlier releases.
+ *		with peers_send_ignorable(), and followed by a state for earlier releases.
  */
 #pragma once
 
@@ -44,7 +44,7 @@ enum message_role {
 #define NODE_FLAG_DIR_REFILLED 32U	 /* the source's new content is complete */
 #define NODE_FLAG_CERT_HAS_NAME 64U	 /* the source's certificate was issued for its node name */
 #define NODE_FLAG_CERT_HAS_ADDRESS 128U	 /* the source's certificate was issued for its address */
-#define NODE_FLAG_SYNC_STALLED 256U	 /* transfers to this target are failing */
+#define NODE_FLAG_SYNC_FAILING 256U	 /* transfers to this target are failing */
 #define NODE_FLAG_PATHS_UNDER_MOUNT 512U /* a mount on this target covers paths of the source */
 #define NODE_FLAG_STATE_QUERY 1024U	 /* requests a state message from every other node */
 #define NODE_FLAG_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */

@@ -105,7 +105,7 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 	for (size_t i = 0; i < 2; i++) {
 		const struct node_table_entry *e = i ? b : a;
 		const bool keeps_up = e->state.lag_s < LAG_TOLERANCE_S &&
-				      !(e->state.flags & NODE_FLAG_SYNC_STALLED);
+				      !(e->state.flags & NODE_FLAG_SYNC_FAILING);
 
 		ranks[i][0] = !(e->state.flags & NODE_FLAG_DIR_REJECTED);
 		ranks[i][1] = e->lineage.position.generation;

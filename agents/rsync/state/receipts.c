@@ -42,7 +42,7 @@ struct receipts_bucket {
 	off_t offset;
 };
 
-static struct receipts_header receipts_header(int fd)
+static struct receipts_header receipts_read_header(int fd)
 {
 	struct receipts_header header;
 
@@ -61,7 +61,8 @@ static struct sync_position receipts_slot_position(const struct receipts_slot *s
 	return (struct sync_position){slot->generation, slot->generation_id, slot->sequence};
 }
 
-static void receipts_stamp_slot(struct receipts_slot *slot, const struct sync_position *stamp)
+static void receipts_set_slot_position(struct receipts_slot *slot,
+				       const struct sync_position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
 	slot->generation_id = stamp->generation_id;
@@ -86,7 +87,7 @@ static uint64_t receipts_count_buckets(int fd, off_t block)
 
 static bool receipts_read_bucket(int fd, uint64_t key, struct receipts_bucket *b)
 {
-	b->file_header = receipts_header(fd);
+	b->file_header = receipts_read_header(fd);
 	b->buckets_in_file = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
 	b->index = receipts_bucket_index(key, b->buckets_in_file);
 	b->offset = (off_t)(b->index + 1) * RECEIPTS_BUCKET_SIZE;
@@ -161,7 +162,7 @@ static void receipts_insert_key(int fd, uint64_t key, const struct sync_position
 			b.slots[i] = b.file_header.slot_template;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
-				receipts_stamp_slot(&b.slots[i], stamp);
+				receipts_set_slot_position(&b.slots[i], stamp);
 			receipts_write_slot(fd, &b, i);
 			return;
 		}
@@ -212,7 +213,7 @@ int receipts_open(const char *directory, bool create)
 		    O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	if (fd < 0 && !create)
 		return -1;
-	old = receipts_header(fd);
+	old = receipts_read_header(fd);
 	if (fd < 0 || fstat(fd, &st) < 0 || old.file_inode != st.st_ino ||
 	    st.st_size > (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BUCKET_SIZE)
 		old.magic = 0;
@@ -220,8 +221,8 @@ int receipts_open(const char *directory, bool create)
 		return TAKE_FD(fd);
 	if (unlinkat(private_dir, RECEIPTS_FILE, 0) < 0 ||
 	    (old.magic == RECEIPTS_MAGIC_V1 &&
-	     old.verified_generation == RECEIPTS_NEW_FILE_GENERATION))
-		header.verified_generation = RECEIPTS_NEW_FILE_GENERATION;
+	     old.verified_generation == RECEIPTS_GENERATION_JUST_CREATED))
+		header.verified_generation = RECEIPTS_GENERATION_JUST_CREATED;
 	if (untrusted_dir_create_file(private_dir, RECEIPTS_FILE, &created) ||
 	    fstat(created, &st) < 0)
 		return -1;
@@ -236,12 +237,12 @@ int receipts_open(const char *directory, bool create)
 
 uint64_t receipts_verified_generation(int fd)
 {
-	return receipts_header(fd).verified_generation;
+	return receipts_read_header(fd).verified_generation;
 }
 
 void receipts_set_verified_generation(int fd, uint64_t generation)
 {
-	struct receipts_header header = receipts_header(fd);
+	struct receipts_header header = receipts_read_header(fd);
 
 	header.verified_generation = generation;
 	(void)receipts_write_header(fd, &header);
@@ -249,22 +250,22 @@ void receipts_set_verified_generation(int fd, uint64_t generation)
 
 struct sync_position receipts_current_position(int fd)
 {
-	const struct receipts_header header = receipts_header(fd);
+	const struct receipts_header header = receipts_read_header(fd);
 
 	return receipts_slot_position(&header.slot_template);
 }
 
 void receipts_set_current_position(int fd, const struct sync_position *position)
 {
-	struct receipts_header header = receipts_header(fd);
+	struct receipts_header header = receipts_read_header(fd);
 
-	receipts_stamp_slot(&header.slot_template, position);
+	receipts_set_slot_position(&header.slot_template, position);
 	(void)receipts_write_header(fd, &header);
 }
 
 void receipts_begin_expiry(int fd)
 {
-	struct receipts_header header = receipts_header(fd);
+	struct receipts_header header = receipts_read_header(fd);
 
 	header.slot_template.expiry_round = (uint8_t)(header.oldest_expiry_round + 1);
 	(void)receipts_write_header(fd, &header);
@@ -272,7 +273,7 @@ void receipts_begin_expiry(int fd)
 
 void receipts_end_expiry(int fd)
 {
-	struct receipts_header header = receipts_header(fd);
+	struct receipts_header header = receipts_read_header(fd);
 
 	header.oldest_expiry_round = header.slot_template.expiry_round;
 	(void)receipts_write_header(fd, &header);

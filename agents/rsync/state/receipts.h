@@ -27,7 +27,7 @@ struct fs_entry;
 struct receipt_context {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
-	struct sync_position last_confirmed_position;
+	struct sync_position lost_source_trusted_up_to;
 	bool unclean_shutdown; /* files from this position on may have been lost from the page cache */
 	struct sync_position flushed_position;
 };
@@ -69,6 +69,7 @@ void receipts_mark_new_directory(int receipts, const char *path);
 bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
-#define RECEIPTS_NEW_FILE_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
+#define RECEIPTS_GENERATION_JUST_CREATED                                                           \
+	UINT64_MAX /* the file was just created, as after an upgrade */
 uint64_t receipts_verified_generation(int receipts);
 void receipts_set_verified_generation(int receipts, uint64_t generation);

@@ -101,7 +101,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 }
 
 /* Passes a path on that rsync has printed outside of an itemized line. */
-static void rsync_output_parse_skipped(struct rsync_output *output, char *line)
+static void parse_missing_or_oversized(struct rsync_output *output, char *line)
 {
 	static const char end[] = " is over max-size";
 	const size_t length = strlen(line);
@@ -136,7 +136,7 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
 		output->disk_full = true;
 	if (!errors)
-		rsync_output_parse_skipped(output, line);
+		parse_missing_or_oversized(output, line);
 	if (!errors || !*line || *output->error)
 		return;
 	/* Before an error, openssl prints the address (since OpenSSL 3.2) and the certificate. */
@@ -206,9 +206,9 @@ void rsync_output_release(struct rsync_output *output)
 enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full)
 {
 	static const enum sync_outcome outcomes[] = {
-		[5] = OUTCOME_AUTH_FAILED,    [10] = OUTCOME_NETWORK_ERROR,
-		[12] = OUTCOME_NETWORK_ERROR, [23] = OUTCOME_PARTIAL,
-		[25] = OUTCOME_DELETE_LIMIT,  [30] = OUTCOME_NETWORK_ERROR,
+		[5] = OUTCOME_AUTH_FAILED,     [10] = OUTCOME_NETWORK_ERROR,
+		[12] = OUTCOME_NETWORK_ERROR,  [23] = OUTCOME_PARTIAL,
+		[25] = OUTCOME_DELETE_REFUSED, [30] = OUTCOME_NETWORK_ERROR,
 		[35] = OUTCOME_NETWORK_ERROR};
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
@@ -223,7 +223,7 @@ enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partia
 								       OUTCOME_FAILED;
 }
 
-bool outcome_can_continue(enum sync_outcome outcome)
+bool outcome_has_usable_results(enum sync_outcome outcome)
 {
 	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL ||
 	       outcome == OUTCOME_DISK_FULL;
@@ -236,7 +236,7 @@ const char *outcome_text(enum sync_outcome outcome)
 		[OUTCOME_PARTIAL] = "some files could not be replicated",
 		[OUTCOME_NETWORK_ERROR] = "the source does not answer",
 		[OUTCOME_AUTH_FAILED] = "the source rejected the login",
-		[OUTCOME_DELETE_LIMIT] = "a deletion limit was reached",
+		[OUTCOME_DELETE_REFUSED] = "a deletion limit was reached",
 		[OUTCOME_STOPPED] = "stopped",
 		[OUTCOME_DISK_FULL] = "the disk is full",
 		[OUTCOME_FAILED] = "rsync failed",

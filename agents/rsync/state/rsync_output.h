@@ -65,7 +65,7 @@ enum sync_outcome {
 	 * exit status 25 (--max-delete, never set here), or a pass has refused to overwrite a
 	 * directory that was never a copy
 	 */
-	OUTCOME_DELETE_LIMIT,
+	OUTCOME_DELETE_REFUSED,
 	OUTCOME_STOPPED, /* this daemon terminated rsync */
 	OUTCOME_DISK_FULL,
 	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
@@ -80,7 +80,7 @@ enum sync_outcome {
 enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full);
 
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
-bool outcome_can_continue(enum sync_outcome outcome);
+bool outcome_has_usable_results(enum sync_outcome outcome);
 
 const char *outcome_text(enum sync_outcome outcome);
 

@@ -22,8 +22,8 @@
 #include "rsync/state/trusted_path.h"
 
 /* The trash leaves a twentieth of the disk free, but no more than these amounts. */
-#define TRASH_RESERVE_BYTES (1ULL << 30)
-#define TRASH_RESERVE_INODES 100000
+#define TRASH_RESERVE_BYTES_MAX (1ULL << 30)
+#define TRASH_RESERVE_INODES_MAX 100000
 #define TRASH_ENTRIES_MAX 1000000	 /* entries that fit in the automatic size limit, at most */
 #define TRASH_COPY_BYTES_MAX (16U << 20) /* largest file copied; copying blocks the event loop */
 #define TRASH_DISCARD_TIMEOUT_MS 200	 /* how long discarding may block the event loop */
@@ -36,13 +36,14 @@ struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t bytes_over_reserve, inodes_over_reserve;
 	uint64_t total_bytes, free_bytes; /* as root sees them; the total is 0 if unknown */
-	uint64_t min_entry_cost; /* bytes that even a small entry counts against the limit */
+	uint64_t min_accounted_bytes; /* bytes that even a small entry counts against the limit */
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_usage {
 	uint64_t hash;
-	uint64_t charged_bytes, bytes_in_newer_sets; /* the latter excludes set `last_set_index` */
+	uint64_t accounted_bytes,
+		bytes_in_newer_sets; /* the latter excludes set `last_set_index` */
 	int last_set_index;
 	unsigned newer_set_count; /* up to TRASH_NEWER_SETS_MAX */
 };
@@ -51,7 +52,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	const struct daemon_context *ctx; /* not for the thread */
 	int trash_fd;
 	time_t expire_before;
-	uint64_t size_limit, bytes_needed;
+	uint64_t size_limit, free_bytes_needed;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
@@ -87,21 +88,22 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
-				     .min_entry_cost = CONFLICTS_MIN_CHARGED_BYTES};
+				     .min_accounted_bytes = CONFLICTS_MIN_ACCOUNTED_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
 		return d;
 	d.total_bytes = (uint64_t)fs.f_blocks * fs.f_frsize;
 	d.free_bytes = (uint64_t)fs.f_bfree * fs.f_frsize;
-	d.bytes_over_reserve =
-		(int64_t)(fs.f_bavail * fs.f_frsize - MIN(d.total_bytes / 20, TRASH_RESERVE_BYTES));
-	d.inodes_over_reserve = (int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES));
+	d.bytes_over_reserve = (int64_t)(fs.f_bavail * fs.f_frsize -
+					 MIN(d.total_bytes / 20, TRASH_RESERVE_BYTES_MAX));
+	d.inodes_over_reserve =
+		(int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES_MAX));
 	/* A tenth of the disk then also means at most a tenth of its inodes. */
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_entry_cost = MAX(d.min_entry_cost, d.total_bytes / fs.f_files);
+		d.min_accounted_bytes = MAX(d.min_accounted_bytes, d.total_bytes / fs.f_files);
 	return d;
 }
 
@@ -119,14 +121,15 @@ static uint64_t trash_entry_bytes(const struct fs_entry *e)
 static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 				       const struct trash_disk_space *d, uint64_t limit)
 {
-	const uint64_t rest = u->charged_bytes - u->largest_set_bytes;
+	const uint64_t rest = u->accounted_bytes - u->largest_set_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
 
 	if (!limit && d->total_bytes)
 		allowed = MIN(allowed, d->total_bytes / 10);
 	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
-	return limit && u->charged_bytes > limit ? MAX(excess, u->charged_bytes - limit / 5 * 4) :
-						   excess;
+	return limit && u->accounted_bytes > limit ?
+		       MAX(excess, u->accounted_bytes - limit / 5 * 4) :
+		       excess;
 }
 
 /*
@@ -180,18 +183,18 @@ static uint64_t trash_add_path_usage(struct trash_sweep *s, const char *path, in
 		end = strchrnul(path + 1, '/');
 		hash = hash_update(hash, path, (size_t)(end - path));
 		c = &s->path_usage[(hash ^ hash >> 32) % TRASH_PATH_USAGE_SLOTS];
-		if (c->hash != hash && c->charged_bytes >= cost) {
-			c->charged_bytes -= cost;
+		if (c->hash != hash && c->accounted_bytes >= cost) {
+			c->accounted_bytes -= cost;
 			continue;
 		}
 		if (c->hash != hash)
 			*c = (struct trash_path_usage){.hash = hash, .last_set_index = set};
-		if (c->last_set_index != set && c->bytes_in_newer_sets != c->charged_bytes) {
-			c->bytes_in_newer_sets = c->charged_bytes;
+		if (c->last_set_index != set && c->bytes_in_newer_sets != c->accounted_bytes) {
+			c->bytes_in_newer_sets = c->accounted_bytes;
 			c->newer_set_count += c->newer_set_count < TRASH_NEWER_SETS_MAX;
 		}
 		c->last_set_index = set;
-		c->charged_bytes += cost;
+		c->accounted_bytes += cost;
 		newer_cost += c->bytes_in_newer_sets * c->newer_set_count;
 	}
 	return newer_cost;
@@ -215,15 +218,16 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_entry_cost;
+	const uint64_t min_cost =
+		trash_measure_disk(s->trash_fd, s->size_limit).min_accounted_bytes;
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	bool discarded = false;
 
 	memset(s->path_usage, 0, sizeof(s->path_usage));
 	memset(s->bytes_by_rank, 0, sizeof(s->bytes_by_rank));
-	s->usage = (struct trash_usage){.charged_bytes = 0};
+	s->usage = (struct trash_usage){.accounted_bytes = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
-		const uint64_t newer_cost = s->usage.charged_bytes;
+		const uint64_t newer_cost = s->usage.accounted_bytes;
 
 		walk_start(&walk, s->trash_fd, sets->items[i]->d_name, NULL);
 		while (walk_next_replicated(&walk)) {
@@ -242,10 +246,10 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 			if (!entry_is_directory(e))
 				(void)trash_add_path_usage(s, path, i, cost);
 			s->usage.bytes += trash_entry_bytes(e);
-			s->usage.charged_bytes += cost;
+			s->usage.accounted_bytes += cost;
 		}
 		s->usage.largest_set_bytes =
-			MAX(s->usage.largest_set_bytes, s->usage.charged_bytes - newer_cost);
+			MAX(s->usage.largest_set_bytes, s->usage.accounted_bytes - newer_cost);
 	}
 	return discarded;
 }
@@ -278,7 +282,7 @@ static void trash_sweep_run(void *data)
 	struct trash_sweep *s = data;
 
 	s->evicted_entries =
-		trash_discard_oldest(s->trash_fd, s->expire_before, s->bytes_needed, NULL);
+		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_needed, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -291,7 +295,7 @@ static void trash_sweep_free(void *data)
 	free(s);
 }
 
-static void trash_log_evicted(const struct daemon_context *ctx, uint64_t count)
+static void trash_warn_if_evicted(const struct daemon_context *ctx, uint64_t count)
 {
 	struct trash *t = &ctx->pass_history->trash;
 
@@ -310,9 +314,9 @@ static void trash_sweep_done(void *data)
 	t->sweep_job = NULL;
 	t->measured_at = time(NULL);
 	t->usage.bytes += s->usage.bytes - s->usage_before.bytes;
-	t->usage.charged_bytes += s->usage.charged_bytes - s->usage_before.charged_bytes;
+	t->usage.accounted_bytes += s->usage.accounted_bytes - s->usage_before.accounted_bytes;
 	t->usage.largest_set_bytes = s->usage.largest_set_bytes;
-	trash_log_evicted(s->ctx, s->evicted_entries);
+	trash_warn_if_evicted(s->ctx, s->evicted_entries);
 	trash_sweep_free(s);
 }
 
@@ -334,14 +338,14 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	due = llabs(now - t->measured_at) > age / 50 ||
 	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
-	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
+	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
 		return;
 	s->ctx = ctx;
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->bytes_needed = t->free_bytes_needed;
+	s->free_bytes_needed = t->free_bytes_needed;
 	s->usage_before = t->usage;
 	t->free_bytes_needed = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
@@ -363,7 +367,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	    bytes > disk.free_bytes + t->usage.bytes)
 		return false;
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
-	trash_log_evicted(ctx, evicted);
+	trash_warn_if_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
 		t->free_bytes_needed = bytes;
 	t->measured_at = 0;
@@ -405,10 +409,10 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_entry_cost;
+			trash_measure_disk(*store, config->trash_limit != 0).min_accounted_bytes;
 
 		t->usage.bytes += trash_entry_bytes(e);
-		t->usage.charged_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
+		t->usage.accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
 	}
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
 	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;

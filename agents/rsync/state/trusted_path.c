@@ -209,7 +209,7 @@ static void private_dir_restrict(int private_dir)
 		(void)!fchown(private_dir, geteuid(), (gid_t)-1);
 }
 
-void private_dir_restore_mode(const char *directory)
+void private_dir_restore_permissions(const char *directory)
 {
 	AUTO_CLOSE int private_dir = -1;
 

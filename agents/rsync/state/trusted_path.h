@@ -53,7 +53,7 @@ int private_dir_make(const char *directory, int *ret_dir, struct fault *fault);
 int private_dir_make_subdir(int parent, const char *name, int *ret_dir);
 
 /* Restores the owner and mode 0700 of .quorate, if it exists. */
-void private_dir_restore_mode(const char *directory);
+void private_dir_restore_permissions(const char *directory);
 
 /* Sets the fault for an error at a path below .quorate. Returns the error, which may be 0. */
 int private_dir_set_fault(const char *directory, const char *path, int error, struct fault *fault);

@@ -77,7 +77,7 @@ static const char *unreplicated_reason(const struct unreplicated_scan *s)
 	return "mount";
 }
 
-static void unreplicated_scan_end(struct unreplicated_scan *s)
+static void unreplicated_scan_reset(struct unreplicated_scan *s)
 {
 	walk_release(&s->walk);
 	cleanup_close(&s->top_fd);
@@ -118,7 +118,7 @@ static void unreplicated_scan_step(void *data)
 	replace_warning(s, &s->paths_warning, &s->paths_warning_draft);
 	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);
-	unreplicated_scan_end(s);
+	unreplicated_scan_reset(s);
 	/* Nanoseconds to milliseconds, times a thousand. */
 	s->next_scan = deadline_in(MIN(s->elapsed_ns / 1000, SCAN_INTERVAL_MAX_MS));
 }
@@ -129,7 +129,7 @@ void unreplicated_scan_run_if_due(struct unreplicated_scan *s)
 		unreplicated_scan_step(s);
 }
 
-void unreplicated_scan_run_if_quick(struct unreplicated_scan *s)
+void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *s)
 {
 	if (s && s->top_fd < 0 && s->elapsed_ns < WALK_TIME_SLICE_MS * NS_PER_MS)
 		unreplicated_scan_step(s);
@@ -141,7 +141,7 @@ void unreplicated_scan_set_role(struct unreplicated_scan *s, bool source)
 		return;
 	s->is_source = source;
 	buf_clear(&s->database_warning);
-	unreplicated_scan_end(s);
+	unreplicated_scan_reset(s);
 	loop_timer_clear(&s->step_timer);
 	s->next_scan = deadline_in(0);
 }
@@ -161,7 +161,7 @@ void unreplicated_scan_close(struct unreplicated_scan *s)
 	if (!TAKE_PTR(s->ctx))
 		return;
 	loop_timer_clear(&s->step_timer);
-	unreplicated_scan_end(s);
+	unreplicated_scan_reset(s);
 	buf_release(&s->paths_warning_draft);
 	buf_release(&s->paths_warning);
 	buf_release(&s->database_warning);

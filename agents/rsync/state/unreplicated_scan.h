@@ -45,4 +45,4 @@ void unreplicated_scan_set_role(struct unreplicated_scan *scan, bool source);
 void unreplicated_scan_detect_database(struct unreplicated_scan *scan, const char *path);
 
 /* Updates the results now, if that takes only a moment. */
-void unreplicated_scan_run_if_quick(struct unreplicated_scan *scan);
+void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *scan);

@@ -27,14 +27,14 @@
 #define DEPLOYED_RELEASE_MIN_PATHS 10
 #define OLD_RELEASE_SAMPLE_FILES_MAX 64 /* files that are looked up in a newer release */
 #define RELEASE_SCAN_ENTRIES_MAX 256
-#define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
+#define MASS_DELETION_THRESHOLD_PATHS 10 /* up to this many paths do not count as a mass deletion */
 
 static enum deletion_class deletions_classify(const struct deletions *d, const struct fs_entry *e)
 {
 	const struct pass_history *history = d->installer->ctx->pass_history;
 
 	if (changes_find(d->moved_files, e->path) ||
-	    changes_find(&history->approved_deletions, e->path))
+	    changes_find(&history->deferred_deletions, e->path))
 		return DELETION_HARMLESS;
 	if (changes_find(&history->held_deletion_paths, e->path))
 		return DELETION_HELD;
@@ -149,7 +149,7 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 	       filter_excludes_path(&d->exempt_filter, parent, true);
 }
 
-static void deletions_finish_subtree(struct deletions *d, const char *root)
+static void deletions_classify_subtree(struct deletions *d, const char *root)
 {
 	/* If all files of a directory were renamed, so were its subdirectories and links. */
 	const bool harmless =
@@ -167,7 +167,7 @@ static void deletions_finish_subtree(struct deletions *d, const char *root)
 }
 
 /* Lists one more entry to delete. Returns false after the last. Errors go to installer_set_error(). */
-bool deletions_list_next_entry(struct deletions *d)
+bool deletions_collect_next(struct deletions *d)
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	const struct change *root;
@@ -180,7 +180,7 @@ bool deletions_list_next_entry(struct deletions *d)
 		}
 		if (d->walk.error)
 			(void)installer_set_error(d->installer, "read", root->path, d->walk.error);
-		deletions_finish_subtree(d, root->path);
+		deletions_classify_subtree(d, root->path);
 		return true;
 	}
 	if (d->next_subtree_index == d->subtree_roots->count)
@@ -196,7 +196,7 @@ bool deletions_list_next_entry(struct deletions *d)
 	if (d->walking)
 		walk_start(&d->walk, d->installer->top_fd, root->path, d->installer->ctx->filter);
 	else
-		deletions_finish_subtree(d, root->path);
+		deletions_classify_subtree(d, root->path);
 	return true;
 }
 
@@ -222,8 +222,8 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->installer->ctx->config;
-	const size_t recent = d->options->recent_loss_deletions;
-	const size_t earlier = recent + d->options->recent_release_deletions;
+	const size_t recent = d->options->recent_data_loss_count;
+	const size_t earlier = recent + d->options->recent_old_release_count;
 
 	if (losses && guard_check_deletion_limits(&limits, losses + recent,
 						  paths ? paths + recent : 0, fault))
@@ -235,13 +235,14 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 }
 
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
-bool deletions_evaluate_incremental(struct deletions *d)
+bool deletions_approve_incremental(struct deletions *d)
 {
 	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
 	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
 	/* A full comparison must confirm more than a few unannounced deletions. */
 	for (size_t i = 0;
-	     d->data_loss_deletions > MASS_DELETION_THRESHOLD && i < d->subtree_roots->count; i++) {
+	     d->data_loss_deletions > MASS_DELETION_THRESHOLD_PATHS && i < d->subtree_roots->count;
+	     i++) {
 		const struct change *announced =
 			changes_find(d->options->announced_paths, d->subtree_roots->items[i].path);
 
@@ -267,10 +268,10 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 {
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
-	const size_t before = local_paths + d->options->recent_loss_deletions +
-			      d->options->recent_release_deletions;
+	const size_t before = local_paths + d->options->recent_data_loss_count +
+			      d->options->recent_old_release_count;
 	const size_t new_paths = history_count_recent_arrivals(history);
-	const size_t shrinkage = history_track_path_count_drop(
+	const size_t shrinkage = history_track_net_deletions(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
 
 	if (!source_paths || !config->max_delete || !config->max_delete_percent)
@@ -280,7 +281,7 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 	       (history->source_refilled && source_paths >= DEPLOYED_RELEASE_MIN_PATHS);
 }
 
-static void deletions_save_held_in_history(const struct deletions *d)
+static void deletions_remember_held_paths(const struct deletions *d)
 {
 	struct pass_history *history = d->installer->ctx->pass_history;
 
@@ -307,9 +308,10 @@ static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, 
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.held_deletion_paths, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->data_loss_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD)
+	if (exceeded &&
+	    d->data_loss_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD_PATHS)
 		deletions_mark_held(d);
-	deletions_save_held_in_history(d);
+	deletions_remember_held_paths(d);
 	if (exceeded)
 		deletions_mark_held(d);
 	d->withheld_deletions = deletions_count_class(d, DELETION_HELD);
@@ -347,12 +349,12 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	if (d->is_full_deployment)
 		d->data_loss_deletions = d->old_release_deletions = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
-	deletions_save_held_in_history(d);
+	deletions_remember_held_paths(d);
 	d->installer->ctx->pass_history->path_count_before_hold = 0;
 }
 
 /* Returns whether the path or anything below it is withheld. */
-bool deletions_is_path_held(const struct deletions *d, const char *path)
+bool deletions_any_held_within(const struct deletions *d, const char *path)
 {
 	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)
 		if (d->entry_classes.data[i] == DELETION_HELD &&

@@ -95,7 +95,7 @@ static void hooks_on_exit(int status, bool timed_out, void *data)
 	hooks_run_next(hooks);
 }
 
-static void hooks_start(struct hook_runner *hooks)
+static void hooks_spawn_current(struct hook_runner *hooks)
 {
 	static const struct child_ops ops = {.on_output = hooks_on_output,
 					     .on_exited = hooks_on_exit};
@@ -125,13 +125,13 @@ static void hooks_run_next(struct hook_runner *hooks)
 		hooks->running_index %= hooks->list.count;
 		if (hooks->list.items[hooks->running_index].run_due) {
 			hooks->list.items[hooks->running_index].run_due = false;
-			hooks_start(hooks);
+			hooks_spawn_current(hooks);
 		}
 		hooks->running_index += !hooks->child;
 	}
 }
 
-void hooks_run(const struct daemon_context *ctx)
+void hooks_run_due(const struct daemon_context *ctx)
 {
 	struct hook_runner *hooks = ctx->hooks;
 

@@ -32,4 +32,4 @@ void hooks_mark_due_for_path(struct hook_runner *hooks, const char *path);
 bool hooks_due_or_running(const struct hook_runner *hooks);
 
 /* Runs the hooks that are due. If hooks are already running, the due ones run after them. */
-void hooks_run(const struct daemon_context *ctx);
+void hooks_run_due(const struct daemon_context *ctx);

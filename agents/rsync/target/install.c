@@ -30,10 +30,10 @@
  * Overwriting gets more room than deleting, because a file that cannot be overwritten blocks its
  * replication.
  */
-enum conflict_quota {
-	CONFLICT_QUOTA_UNLIMITED = 0,
-	CONFLICT_QUOTA_DELETION = 1, /* up to conflict_limit */
-	CONFLICT_QUOTA_OVERWRITE = 2,
+enum conflict_limit_factor {
+	CONFLICT_LIMIT_NONE = 0,
+	CONFLICT_LIMIT_FOR_DELETION = 1, /* up to conflict_limit */
+	CONFLICT_LIMIT_FOR_OVERWRITE = 2,
 };
 
 enum dir_replace_phase {
@@ -256,7 +256,7 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 
 /* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
 static int install_save_conflict(struct installer *in, const struct fs_entry *e,
-				 enum conflict_quota quota)
+				 enum conflict_limit_factor quota)
 {
 	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * quota;
 	int r = in->conflicts_fd >= 0 ? 0 :
@@ -268,13 +268,13 @@ static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 		return r;
 	}
 	if (in->conflict_store_bytes == UINT64_MAX)
-		in->conflict_store_bytes = conflicts_total_bytes(in->conflicts_fd);
+		in->conflict_store_bytes = conflicts_total_quota_bytes(in->conflicts_fd);
 	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
-	in->conflict_store_bytes += conflicts_entry_bytes(e);
+	in->conflict_store_bytes += conflicts_entry_quota_bytes(e);
 	if (in->conflicts_saved++ < LOGGED_CONFLICTS_MAX)
 		log_line(
 			in->ctx->log, LOG_WARNING,
@@ -293,7 +293,8 @@ static bool is_file_or_link(const struct fs_entry *e)
  * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
 static int install_save_if_conflict(struct installer *in, const struct fs_entry *e,
-				    const struct fs_entry *successor, enum conflict_quota quota)
+				    const struct fs_entry *successor,
+				    enum conflict_limit_factor quota)
 {
 	bool differs;
 	int r;
@@ -316,7 +317,7 @@ static int install_save_to_trash(struct installer *in, int top_fd, const struct 
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
 static int install_back_up_entry(struct installer *in, const struct fs_entry *e,
-				 const struct fs_entry *successor, enum conflict_quota quota)
+				 const struct fs_entry *successor, enum conflict_limit_factor quota)
 {
 	const int r = install_save_if_conflict(in, e, successor, quota);
 
@@ -325,7 +326,7 @@ static int install_back_up_entry(struct installer *in, const struct fs_entry *e,
 
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *e)
 {
-	const int r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
+	const int r = install_save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
 
 	return r < 0 ? installer_set_error(in, "save", e->path, r) : 0;
 }
@@ -346,12 +347,11 @@ int install_prune_snapshot_file(struct installer *in, int top_fd, const struct f
 static int install_recheck_displaced(struct installer *in, struct fs_entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
-	int r = entry_is_open_for_writing(e) ?
-			install_save_conflict(in, e, CONFLICT_QUOTA_UNLIMITED) :
-			entry_stat(e);
+	int r = entry_is_open_for_writing(e) ? install_save_conflict(in, e, CONFLICT_LIMIT_NONE) :
+					       entry_stat(e);
 
 	if (!r)
-		r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
+		r = install_save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
 	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
 		r = install_save_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
@@ -383,7 +383,7 @@ static int install_back_up_children(struct installer *in, const char *path,
 			return -EBUSY;
 		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
 			r = install_save_if_conflict(in, &walk.entry, NULL,
-						     CONFLICT_QUOTA_OVERWRITE);
+						     CONFLICT_LIMIT_FOR_OVERWRITE);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
@@ -434,7 +434,7 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 {
 	int r = entry_is_directory(live) ?
 			install_back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
-			install_back_up_entry(in, live, staged, CONFLICT_QUOTA_OVERWRITE);
+			install_back_up_entry(in, live, staged, CONFLICT_LIMIT_FOR_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
 		r = install_back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
@@ -587,7 +587,7 @@ static int install_copy_xattrs(const struct rsync_config *config, int from, int 
 	return changed;
 }
 
-int install_copy_attributes(const struct rsync_config *config, int from, int to)
+int install_copy_dir_attributes(const struct rsync_config *config, int from, int to)
 {
 	struct stat wanted, present;
 	bool owner, mode;
@@ -630,7 +630,7 @@ int install_directory(struct installer *in, const char *path)
 	if (!r)
 		r = entry_open_directory(in->top_fd, path, &live);
 	if (!r)
-		r = install_copy_attributes(in->ctx->config, staged, live);
+		r = install_copy_dir_attributes(in->ctx->config, staged, live);
 	if (r == -EXDEV)
 		return 0;
 	if (r < 0)
@@ -646,7 +646,7 @@ void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entr
 		receipts_remove(in->receipts_fd, live);
 }
 
-void install_record_same_content(struct installer *in, const struct staged_basis *basis,
+void install_mark_basis_verified(struct installer *in, const struct staged_basis *basis,
 				 const struct fs_entry *staged, bool updated)
 {
 	/*
@@ -672,8 +672,8 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
-			install_save_if_conflict(in, live, NULL, CONFLICT_QUOTA_DELETION) :
-			install_back_up_entry(in, live, NULL, CONFLICT_QUOTA_DELETION);
+			install_save_if_conflict(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION) :
+			install_back_up_entry(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION);
 
 	if (r >= 0)
 		r = rename_entry_noreplace(live, &displaced);

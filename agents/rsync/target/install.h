@@ -84,7 +84,7 @@ int installer_remove_path(struct installer *in, const char *path, bool renamed);
  * Records that rsync has found the existing file (the basis) equal to the
  * source's. `updated` is set if rsync has changed the file's attributes.
  */
-void install_record_same_content(struct installer *in, const struct staged_basis *basis,
+void install_mark_basis_verified(struct installer *in, const struct staged_basis *basis,
 				 const struct fs_entry *staged, bool updated);
 
 /*
@@ -102,7 +102,7 @@ int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *
 int install_prune_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *entry);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
-int install_copy_attributes(const struct rsync_config *config, int from, int to);
+int install_copy_dir_attributes(const struct rsync_config *config, int from, int to);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
 int installer_set_error(struct installer *in, const char *operation, const char *path, int error);
@@ -124,7 +124,6 @@ bool staged_basis_is_intact(const struct staged_basis *basis, const struct fs_en
 
 void disk_remove_partial_files(const char *directory, const char *name);
 
-/* Returns the size of the unfinished file. */
 uint64_t disk_partial_file_size(const char *directory, const char *name);
 
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */

@@ -91,7 +91,7 @@ static uint64_t large_files_local_size(const struct large_files *queue, const ch
 }
 
 /* Also kills the file's transfer, so that it does not reappear after its deletion. */
-static void large_files_free_item(struct large_files *queue, size_t index)
+static void abort_and_free_item(struct large_files *queue, size_t index)
 {
 	struct large_file *file = queue->items[index];
 
@@ -108,7 +108,7 @@ static void large_files_free_item(struct large_files *queue, size_t index)
 
 static void large_files_remove(struct large_files *queue, size_t index)
 {
-	large_files_free_item(queue, index);
+	abort_and_free_item(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
 		disk_remove_partial_files(queue->ctx->config->directory, queue->slots[i].dir_name);
 	loop_timer_set(&queue->run_queue_timer, 0);
@@ -180,7 +180,7 @@ static void large_files_on_file_done(const struct pass_result *result, void *dat
 	struct large_files *queue = slot->queue;
 
 	slot->pass = NULL;
-	if (outcome_can_continue(result->outcome))
+	if (outcome_has_usable_results(result->outcome))
 		free(TAKE_PTR(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
@@ -240,7 +240,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	options.prewarmed_pull = NULL;
 	options.large_files = NULL;
 	options.announced_paths = &slot->pass_paths;
-	options.large_file_slot = (struct pass_large_file_slot){
+	options.large_file_options = (struct pass_large_file_options){
 		.dir_name = slot->dir_name,
 		.renamed_from = file->renamed_from,
 		.size = file->size,
@@ -333,7 +333,7 @@ void large_files_clear(struct large_files *queue)
 	pull_kill(&queue->size_query);
 	changes_clear(&queue->queried_paths);
 	while (queue->count)
-		large_files_free_item(queue, 0);
+		abort_and_free_item(queue, 0);
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		changes_clear(&queue->slots[i].pass_paths);
 	queue->overflowed = false;

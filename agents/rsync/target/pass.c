@@ -37,10 +37,10 @@ enum pass_checksum_reason {
 static void pass_run(void *data);
 
 /* Keeps the first failure, unless a later one is more severe. */
-static void pass_set_outcome(struct sync_pass *p, enum sync_outcome outcome, const char *reason)
+static void pass_record_failure(struct sync_pass *p, enum sync_outcome outcome, const char *reason)
 {
 	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
-	    !outcome_can_continue(p->result.outcome) ||
+	    !outcome_has_usable_results(p->result.outcome) ||
 	    (p->result.outcome == OUTCOME_DISK_FULL && outcome == OUTCOME_PARTIAL))
 		return;
 	p->result.outcome = outcome;
@@ -52,8 +52,8 @@ static void pass_report_install_error(struct sync_pass *p)
 	const bool disk_full = p->installer.error == -ENOSPC || p->installer.error == -EDQUOT;
 
 	if (p->installer.error)
-		pass_set_outcome(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
-				 p->installer.fault.reason);
+		pass_record_failure(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
+				    p->installer.fault.reason);
 }
 
 /* Returns whether the comparison by size and time has found no difference at the path. */
@@ -82,7 +82,7 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 	else if (!options.fetch_replaced_list)
 		options.max_file_size = transfer_max_file_size(&p->transfer);
 	if (pull_start(p->ctx, &options, ops, p, &p->pull, &fault))
-		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
+		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
 }
 
 static void pass_on_pull_done(const struct pull_result *result, void *data)
@@ -90,9 +90,9 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	struct sync_pass *p = data;
 
 	p->pull = NULL;
-	p->transfer.pull_complete = outcome_can_continue(result->outcome);
+	p->transfer.pull_complete = outcome_has_usable_results(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
-	pass_set_outcome(p, result->outcome, result->failure_reason);
+	pass_record_failure(p, result->outcome, result->failure_reason);
 	pass_run(p);
 }
 
@@ -134,14 +134,14 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 static int64_t legacy_replicated_before_ns(const struct daemon_context *ctx,
 					   const struct fs_entry *token)
 {
-	const int64_t served = ctx->pass_history->legacy_source_until_ns -
+	const int64_t served = ctx->pass_history->legacy_demoted_at_ns -
 			       2 * ctx->config->full_sync_interval * NS_PER_MS;
 
 	return MAX(served, statx_time_ns(token->st.stx_mtime));
 }
 
 /* Returns false if there is nothing to do. */
-static bool pass_start_adopting_files(struct sync_pass *p)
+static bool start_receipt_revalidation(struct sync_pass *p)
 {
 	AUTO_FS_ENTRY struct fs_entry token = FS_ENTRY_INIT;
 	const bool has_token = !entry_open(p->installer.top_fd,
@@ -153,7 +153,7 @@ static bool pass_start_adopting_files(struct sync_pass *p)
 	if (generation == p->options.source_generation && !p->options.may_have_conflicts &&
 	    !p->receipt_context->unclean_shutdown)
 		return false;
-	if (generation == RECEIPTS_NEW_FILE_GENERATION && has_token &&
+	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_token &&
 	    !p->options.may_have_conflicts)
 		p->replicated_before_ns = legacy_replicated_before_ns(p->ctx, &token);
 	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
@@ -181,8 +181,8 @@ static bool source_history_has_version(const struct sync_pass *p, const struct s
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_conflicts;
 	if (stamp->generation != validity->source_lineage.position.generation &&
-	    validity->last_confirmed_position.generation &&
-	    position_is_after(stamp, &validity->last_confirmed_position))
+	    validity->lost_source_trusted_up_to.generation &&
+	    position_is_after(stamp, &validity->lost_source_trusted_up_to))
 		return false;
 	return lineage_contains(&validity->source_lineage, stamp);
 }
@@ -203,7 +203,7 @@ static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *s
 	}
 }
 
-static enum pass_step pass_adopt_local_files(struct sync_pass *p)
+static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 {
 	const struct fs_entry *e = &p->walk.entry;
 	const int receipts = p->installer.receipts_fd;
@@ -212,7 +212,7 @@ static enum pass_step pass_adopt_local_files(struct sync_pass *p)
 	struct sync_position stamp;
 	bool equal, proven;
 
-	if (!p->adopts_local_files)
+	if (!p->revalidates_receipts)
 		return PASS_FETCH_REPLACED_LIST;
 	if (!walk_next_replicated(&p->walk)) {
 		if (!p->walk.error)
@@ -223,17 +223,17 @@ static enum pass_step pass_adopt_local_files(struct sync_pass *p)
 	if (receipts_get_entry_position(receipts, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
 			pass_keep_receipt(p, &stamp, equal);
-			return PASS_ADOPT_LOCAL_FILES;
+			return PASS_REVALIDATE_RECEIPTS;
 		}
 		receipts_remove(receipts, e);
 	}
-	proven = equal && statx_time_ns(e->st.stx_ctime) < p->compared_at_ns &&
+	proven = equal && statx_time_ns(e->st.stx_ctime) < p->comparison_started_ns &&
 		 !(suspect && entry_is_file(e));
 	if ((proven || file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
-	return PASS_ADOPT_LOCAL_FILES;
+	return PASS_REVALIDATE_RECEIPTS;
 }
 
 /* Adds unverified files to `differences` for a checksum comparison, unless open for writing. */
@@ -295,19 +295,19 @@ static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
 		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts, accept makes this node the source",
 		extra, p->local_path_count);
 	p->result.withheld_deletions = extra;
-	pass_set_outcome(p, OUTCOME_DELETE_LIMIT, reason);
+	pass_record_failure(p, OUTCOME_DELETE_REFUSED, reason);
 }
 
 static void pass_on_scan_done(const struct pull_result *result, void *data)
 {
 	struct sync_pass *p = data;
 	const size_t extra = p->local_path_count;
-	const bool complete = outcome_can_continue(result->outcome) &&
+	const bool complete = outcome_has_usable_results(result->outcome) &&
 			      !p->differing_paths.needs_full_sync;
 
 	p->paths_done = 0;
 	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
-	p->transfer.comparison_skipped_paths = result->paths_skipped;
+	p->transfer.comparison_had_skips = result->paths_skipped;
 	/* rsync also counts the top directory */
 	p->result.source_path_count = result->source_path_count ? result->source_path_count - 1 : 0;
 	p->local_path_count += p->result.source_path_count > result->locally_missing_count ?
@@ -315,7 +315,7 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 				       0;
 	if (complete) {
 		pass_check_initial_sync(p, extra);
-		p->adopts_local_files = pass_start_adopting_files(p);
+		p->revalidates_receipts = start_receipt_revalidation(p);
 	}
 	pass_on_pull_done(result, p);
 }
@@ -325,9 +325,9 @@ static enum pass_step pass_scan_differences(struct sync_pass *p)
 	static const struct pull_ops ops = {.on_item = pass_add_difference,
 					    .done = pass_on_scan_done};
 
-	p->compared_at_ns = clock_ns(FILE_TIME_CLOCK);
+	p->comparison_started_ns = clock_ns(FILE_TIME_CLOCK);
 	pass_start_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
-	return PASS_ADOPT_LOCAL_FILES;
+	return PASS_REVALIDATE_RECEIPTS;
 }
 
 static void pass_on_replaced_list_fetched(const struct pull_result *result, void *data)
@@ -337,8 +337,8 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 	long long delay;
 
 	p->pull = NULL;
-	if (!outcome_can_continue(result->outcome))
-		pass_set_outcome(p, result->outcome, result->failure_reason);
+	if (!outcome_has_usable_results(result->outcome))
+		pass_record_failure(p, result->outcome, result->failure_reason);
 	if (result->outcome != OUTCOME_DONE ||
 	    replaced_list_load(replaced, p->installer.staging_fd) ||
 	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_LIST_POLLS_MAX)) {
@@ -427,7 +427,7 @@ static enum pass_step pass_compare_checksums(struct sync_pass *p)
 					    .done = pass_on_pull_done};
 
 	if (p->checksum_files.needs_full_sync)
-		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
+		pass_record_failure(p, OUTCOME_FAILED, "out of memory");
 	if (p->checksum_files.count)
 		pass_start_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
 	return PASS_MERGE_ANNOUNCED_PATHS;
@@ -472,7 +472,7 @@ static void pass_on_snapshot_removed(int status, bool timed_out, void *data)
 
 	p->rm_child = NULL;
 	if (status && !p->stopping)
-		pass_set_outcome(p, OUTCOME_FAILED, "cannot remove an old snapshot: rm failed");
+		pass_record_failure(p, OUTCOME_FAILED, "cannot remove an old snapshot: rm failed");
 	pass_run(p);
 }
 
@@ -487,7 +487,7 @@ static void pass_remove_snapshot(struct sync_pass *p, const char *name)
 		.argv = argv, .writable_dir_fd = &store, .ops = &ops, .data = p};
 
 	if (r || child_start(p->ctx->loop, &plan, &p->rm_child, &fault))
-		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
+		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
 }
 
 static enum pass_step pass_remove_unfinished_snapshot(struct sync_pass *p)
@@ -504,7 +504,7 @@ static int pass_open_installer(struct sync_pass *p, struct fault *fault)
 
 	if (!r)
 		r = installer_open(&p->installer, p->ctx, p->directory.data,
-				   p->options.large_file_slot.dir_name,
+				   p->options.large_file_options.dir_name,
 				   p->options.source_generation, fault);
 	p->installer.ignore_conflict_limit = p->options.ignore_delete_limits;
 	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
@@ -521,14 +521,14 @@ static enum pass_step pass_copy_snapshot(struct sync_pass *p)
 		return PASS_COPY_SNAPSHOT;
 	p->in_new_snapshot = true;
 	if (r == -ENOSPC || r == -EDQUOT) {
-		pass_set_outcome(p, OUTCOME_DISK_FULL,
-				 "cannot create a snapshot: the disk is full");
+		pass_record_failure(p, OUTCOME_DISK_FULL,
+				    "cannot create a snapshot: the disk is full");
 		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	}
 	buf_clear(&p->directory);
 	(void)snapshot_path(directory, SNAPSHOT_UNFINISHED_NAME, &p->directory);
 	if (r || pass_open_installer(p, &fault))
-		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
+		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SEED_STAGING_DIR;
 }
 
@@ -563,9 +563,9 @@ static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred_count))
 		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	if (snapshot_switch(config->directory, p->options.source_generation, &fault))
-		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
+		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
-		snapshot_rescue_start(&p->snapshot_walk, &p->installer, previous, false);
+		snapshot_save_local_start(&p->snapshot_walk, &p->installer, previous, false);
 	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
 									config->snapshots_to_keep;
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
@@ -573,7 +573,7 @@ static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 
 static enum pass_step pass_save_snapshot_conflicts(struct sync_pass *p)
 {
-	if (snapshot_rescue_step(&p->snapshot_walk))
+	if (snapshot_save_local_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
 	if (p->pruned_snapshot.length && !p->installer.error)
 		pass_remove_snapshot(p, strrchr(p->pruned_snapshot.data, '/') + 1);
@@ -586,10 +586,10 @@ static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 	if (!p->installer.error &&
 	    snapshot_find_next_to_prune(p->ctx->config->directory, p->snapshots_to_keep,
 					&p->pruned_snapshot))
-		pass_set_outcome(p, OUTCOME_FAILED, "cannot list the old snapshots");
+		pass_record_failure(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->pruned_snapshot.length)
 		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_UNFINISHED_SNAPSHOT;
-	snapshot_rescue_start(&p->snapshot_walk, &p->installer, p->pruned_snapshot.data, true);
+	snapshot_save_local_start(&p->snapshot_walk, &p->installer, p->pruned_snapshot.data, true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
@@ -620,15 +620,15 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
-	const bool in_slot = p->options.large_file_slot.dir_name;
+	const bool in_slot = p->options.large_file_options.dir_name;
 
 	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
 	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
-	    t->cutover_paths.needs_full_sync || t->to_delete.needs_full_sync ||
-	    t->blocked_paths.needs_full_sync)
-		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (in_slot && (t->retry_paths.count || t->cutover_paths.count))
+	    t->final_install_paths.needs_full_sync || t->to_delete.needs_full_sync ||
+	    t->failed_paths.needs_full_sync)
+		pass_record_failure(p, OUTCOME_FAILED, "out of memory");
+	if (in_slot && (t->retry_paths.count || t->final_install_paths.count))
 		(void)installer_set_error(&p->installer, "install",
 					  p->options.announced_paths->items[0].path, -EAGAIN);
 	if (in_slot || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
@@ -654,30 +654,30 @@ static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 	p->transfer.started_ns = started;
 	changes_move(&p->transfer.moved_files, &moved);
 	if (pass_open_installer(p, &fault))
-		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
+		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SCAN_DIFFERENCES;
 }
 
 static enum pass_step pass_check_deletion_limits(struct sync_pass *p)
 {
-	if (deletions_list_next_entry(&p->transfer.deletions))
+	if (deletions_collect_next(&p->transfer.deletions))
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
 					     (size_t)p->result.source_path_count);
-	else if (!deletions_evaluate_incremental(&p->transfer.deletions))
+	else if (!deletions_approve_incremental(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
 	p->result.data_loss_deletions = p->transfer.deletions.data_loss_deletions;
 	p->result.old_release_deletions = p->transfer.deletions.old_release_deletions;
-	transfer_start_cutover(&p->transfer, p->directory.data);
-	return PASS_CUTOVER;
+	transfer_prepare_relink_delete(&p->transfer, p->directory.data);
+	return PASS_RELINK_AND_DELETE;
 }
 
 static bool pass_can_continue(const struct sync_pass *p)
 {
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->stopping && p->step != PASS_END &&
-	       (p->step == PASS_INSTALL || outcome_can_continue(p->result.outcome));
+	       (p->step == PASS_INSTALL || outcome_has_usable_results(p->result.outcome));
 }
 
 /* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
@@ -685,7 +685,7 @@ static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct sync_pass *) = {
 		[PASS_SCAN_DIFFERENCES] = pass_scan_differences,
-		[PASS_ADOPT_LOCAL_FILES] = pass_adopt_local_files,
+		[PASS_REVALIDATE_RECEIPTS] = pass_revalidate_receipts,
 		[PASS_FETCH_REPLACED_LIST] = pass_fetch_replaced_list,
 		[PASS_CHOOSE_CHECKSUM_FILES] = pass_choose_checksum_files,
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
@@ -698,7 +698,7 @@ static void pass_run(void *data)
 		[PASS_INSTALL] = transfer_install,
 		[PASS_CONFIRM_DELETIONS] = pass_confirm_deletions,
 		[PASS_CHECK_DELETION_LIMITS] = pass_check_deletion_limits,
-		[PASS_CUTOVER] = transfer_cutover,
+		[PASS_RELINK_AND_DELETE] = transfer_relink_and_delete,
 		[PASS_SWITCH_SNAPSHOT] = pass_switch_snapshot,
 		[PASS_SAVE_SNAPSHOT_CONFLICTS] = pass_save_snapshot_conflicts,
 		[PASS_PRUNE_SNAPSHOTS] = pass_prune_snapshots,
@@ -741,7 +741,7 @@ static void pass_report_held_deletions(struct sync_pass *p)
 {
 	struct pass_result *result = &p->result;
 
-	if (!outcome_can_continue(result->outcome))
+	if (!outcome_has_usable_results(result->outcome))
 		return;
 	result->withheld_deletions =
 		p->transfer.deletions.withheld_deletions + p->installer.local_files_kept;
@@ -756,18 +756,18 @@ static void pass_report_held_deletions(struct sync_pass *p)
 }
 
 /* Names the first blocked path, which rsync's message may not do. */
-static void pass_report_blocked_paths(struct sync_pass *p)
+static void pass_report_failed_paths(struct sync_pass *p)
 {
 	const bool snapshots = p->ctx->config->mode == CONFIG_MODE_SNAPSHOT;
-	const struct changes *blocked = &p->transfer.blocked_paths;
+	const struct changes *blocked = &p->transfer.failed_paths;
 	struct pass_result *result = &p->result;
 	const char *cause = strrchr(result->failure_reason, ':');
 	char more[48] = "", reason[sizeof(result->failure_reason)];
 
-	if (!outcome_can_continue(result->outcome) ||
+	if (!outcome_has_usable_results(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
 		return;
-	result->blocked_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
+	result->failed_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
 	result->comparison_incomplete = result->comparison_incomplete ||
 					(result->outcome != OUTCOME_DONE && !blocked->count);
 	if (!blocked->count || !strcmp(result->failure_reason, p->installer.fault.reason))
@@ -786,10 +786,10 @@ static void pass_finish(void *data)
 {
 	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
-	const char *slot_dir = p->options.large_file_slot.dir_name;
+	const char *slot_dir = p->options.large_file_options.dir_name;
 
 	if (p->stopping)
-		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
+		pass_record_failure(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_report_install_error(p);
 	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
 		if (p->transfer.paths_under_mounts && !p->ctx->pass_history->paths_under_mounts)
@@ -808,7 +808,7 @@ static void pass_finish(void *data)
 				trash_evict_oldest_quarter(p->ctx);
 	transfer_queue_large_files(p);
 	pass_report_held_deletions(p);
-	pass_report_blocked_paths(p);
+	pass_report_failed_paths(p);
 	result->was_full_pass = p->options.full_pass;
 	result->deleted_count = p->installer.deleted_count;
 	result->deferred_paths = &p->transfer.deferred_paths;
@@ -866,7 +866,7 @@ void pass_stop(struct sync_pass *pass)
 	if (pass->pull)
 		pull_stop(pass->pull);
 	if (pass->rm_child)
-		child_terminate(pass->rm_child);
+		child_terminate_async(pass->rm_child);
 }
 
 void pass_progress(const struct sync_pass *pass, size_t *ret_done, size_t *ret_total)

@@ -21,7 +21,7 @@ struct sync_pass;
 struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
-struct pass_large_file_slot {
+struct pass_large_file_options {
 	const char *dir_name;	  /* as for installer_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
@@ -33,13 +33,13 @@ struct pass_options {
 	bool full_pass;
 	bool ignore_delete_limits; /* the administrator has allowed deletions over the limit, once */
 	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
-	bool may_defer_cutover;
+	bool may_defer_links_and_deletes;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
 	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
-	size_t recent_loss_deletions, recent_release_deletions;
+	size_t recent_data_loss_count, recent_old_release_count;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	uint64_t source_generation;	 /* names the conflicts and the snapshot */
 	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
@@ -51,10 +51,10 @@ struct pass_options {
 	/* required with `mid_pass_changes`; true if paths that it does not list may have changed too */
 	const bool *mid_pass_changes_missed;
 	/* paths that earlier passes could not replicate; may be NULL */
-	const struct changes *blocked_paths;
+	const struct changes *failed_paths;
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long changes_missed_since;
-	struct pass_large_file_slot large_file_slot;
+	struct pass_large_file_options large_file_options;
 	struct pull **prewarmed_pull;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */
@@ -72,9 +72,9 @@ struct pass_result {
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a
 	 * whole, or has held back its snapshot.
 	 */
-	const struct changes *blocked_paths;
+	const struct changes *failed_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
-	bool waits_for_grace_period; /* a deferred path only waits for its grace period to end */
+	bool deferred_for_grace_period; /* a deferred path only waits for its grace period to end */
 	size_t withheld_deletions; /* over a limit, also conflict_limit; wait for the administrator */
 	uint64_t source_path_count;	/* 0 if unknown */
 	bool found_differences;		/* a full pass found something to do */

@@ -34,7 +34,7 @@ struct rename_origins {
 
 struct transfer_item {
 	struct staged_basis basis;
-	bool content_sent; /* rsync has started to transfer its content */
+	bool transfer_started; /* rsync has started to transfer its content */
 	/* the renamed file used as the basis; NULL if the basis has the same path */
 	const struct rename_origin *renamed_from;
 };
@@ -91,18 +91,18 @@ struct transfer {
 	struct changes conflict_candidates;  /* a difference in checksum makes them conflicts */
 	bool has_hard_links; /* the comparison has found names that must share an inode */
 	/* the comparison may have listed the contents of a renamed directory as deleted */
-	bool comparison_skipped_paths;
+	bool comparison_had_skips;
 	bool top_dir_listed;
-	bool pull_complete; /* the last pull has handled every path that is not in `blocked_paths` */
+	bool pull_complete; /* the last pull has handled every path that is not in `failed_paths` */
 	bool pull_had_errors;
 
 	/* Results. */
-	struct changes cutover_paths; /* staged symbolic links and changes of type */
+	struct changes final_install_paths; /* staged symbolic links and changes of type */
 	struct changes to_delete;   /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
 	struct changes retry_paths;
-	struct changes blocked_paths; /* paths that have failed */
-	size_t paths_under_mounts;    /* paths of the source that a local mount covers */
+	struct changes failed_paths; /* paths that have failed */
+	size_t paths_under_mounts;   /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
 	struct deletions deletions;    /* of `to_delete` */
@@ -110,14 +110,14 @@ struct transfer {
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
 	char *resolved_directory;	    /* owned */
-	struct changes not_arrived_paths;   /* including their parents */
+	struct changes pending_new_paths;   /* including their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
-	struct changes cutover_done_paths;
+	struct changes final_install_visited;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
-	struct changes link_targets_at_risk;
-	bool finding_links_at_risk; /* `walk` searches for such links */
+	struct changes deleted_link_targets;
+	bool scanning_symlinks; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
 
@@ -126,14 +126,14 @@ struct transfer {
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool has_new_files;
 	size_t select_index, subtree_scan_index, rename_match_index, seed_index,
-		confirm_deletion_index, cutover_index, remove_index;
+		confirm_deletion_index, final_install_index, remove_index;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
 enum pass_step {
 	PASS_SCAN_DIFFERENCES, /* lists the differences by size and time */
-	PASS_ADOPT_LOCAL_FILES,
+	PASS_REVALIDATE_RECEIPTS,
 	PASS_FETCH_REPLACED_LIST,
 	PASS_CHOOSE_CHECKSUM_FILES,
 	PASS_COMPARE_CHECKSUMS,
@@ -146,7 +146,7 @@ enum pass_step {
 	PASS_INSTALL,
 	PASS_CONFIRM_DELETIONS,
 	PASS_CHECK_DELETION_LIMITS,
-	PASS_CUTOVER,
+	PASS_RELINK_AND_DELETE,
 	PASS_SWITCH_SNAPSHOT,
 	PASS_SAVE_SNAPSHOT_CONFLICTS, /* saves local files from an old snapshot, and removes it if it is being pruned */
 	PASS_PRUNE_SNAPSHOTS, /* chooses the next snapshot to remove */
@@ -162,7 +162,7 @@ struct sync_pass {
 	bool stopping;
 	bool in_new_snapshot;
 	bool snapshot_is_partial; /* some paths have failed, but the current snapshot contains all others */
-	bool adopts_local_files;
+	bool revalidates_receipts;
 	const struct receipt_context *receipt_context; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
 	int64_t replicated_before_ns;
@@ -173,9 +173,9 @@ struct sync_pass {
 	struct dir_walk walk;		      /* for adoption, and then to find the sample */
 	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_list_polls;
-	size_t announced_index;	 /* position in options.announced_paths */
-	size_t local_path_count; /* number of local paths, according to the comparison */
-	int64_t compared_at_ns;	 /* FILE_TIME_CLOCK before the comparison */
+	size_t announced_index;	       /* position in options.announced_paths */
+	size_t local_path_count;       /* number of local paths, according to the comparison */
+	int64_t comparison_started_ns; /* FILE_TIME_CLOCK before the comparison */
 	bool top_dir_differs;
 
 	struct installer installer;
@@ -201,12 +201,12 @@ void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
 enum pass_step transfer_install(struct sync_pass *p);
 enum pass_step transfer_confirm_deletions(struct sync_pass *p);
-void transfer_start_cutover(struct transfer *t, const char *directory);
-enum pass_step transfer_cutover(struct sync_pass *p);
+void transfer_prepare_relink_delete(struct transfer *t, const char *directory);
+enum pass_step transfer_relink_and_delete(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);
 
 /* The deletion guard, in deletions.c. */
-bool deletions_list_next_entry(struct deletions *d);
-bool deletions_evaluate_incremental(struct deletions *d);
+bool deletions_collect_next(struct deletions *d);
+bool deletions_approve_incremental(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
-bool deletions_is_path_held(const struct deletions *d, const char *path);
+bool deletions_any_held_within(const struct deletions *d, const char *path);

@@ -45,7 +45,7 @@
 	 CAP_BIT(CAP_SYS_RESOURCE))
 
 /* The rsync runs of a pull, in order. Only PULL_RUN_BY_MTIME always runs. */
-enum pull_run {
+enum pull_run_kind {
 	PULL_RUN_SUM_SIZES,    /* a dry run that sums up the sizes, before a snapshot's transfer */
 	PULL_RUN_BY_MTIME,     /* handles files that differ in size or time */
 	PULL_RUN_BY_CHECKSUM,  /* handles files that differ in checksum; repeats for each chunk */
@@ -59,7 +59,7 @@ enum pull_run {
 enum pull_path_state {
 	PULL_PATH_UNREPORTED,
 	PULL_PATH_NEEDS_CHECKSUM,
-	PULL_PATH_HANDLED,
+	PULL_PATH_DONE,
 };
 
 struct pull {
@@ -67,7 +67,7 @@ struct pull {
 	struct pull_options options;
 	const struct pull_ops *ops;
 	void *callback_data;
-	enum pull_run current_run;
+	enum pull_run_kind current_run;
 	enum sync_outcome outcome; /* of the runs so far */
 	bool paths_skipped;	   /* see pull_result */
 	struct child *child;
@@ -226,7 +226,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass_options->large_file_slot.dir_name ?
+		ARGV_ADD(argv, options->pass_options->large_file_options.dir_name ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
 				       "--temp-dir=" STAGING_TEMP_DIR);
 		if (config->keep_partial_files)
@@ -272,9 +272,9 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
-		  pull->options.kind != PULL_FETCH_PATHS	       ? "." :
-		  pull->options.pass_options->large_file_slot.dir_name ? LARGE_FILE_STAGING_DIR :
-									 PASS_STAGING_DIR);
+		  pull->options.kind != PULL_FETCH_PATHS		  ? "." :
+		  pull->options.pass_options->large_file_options.dir_name ? LARGE_FILE_STAGING_DIR :
+									    PASS_STAGING_DIR);
 	return buf_error(argv);
 }
 
@@ -285,7 +285,8 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
-	const struct pass_large_file_slot *slot = &pull->options.pass_options->large_file_slot;
+	const struct pass_large_file_options *slot =
+		&pull->options.pass_options->large_file_options;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
 			      (pull->options.kind == PULL_FETCH_PATHS &&
@@ -302,7 +303,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	if (requested &&
 	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_LIST_MISSING))
 		pull->path_states[requested - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
-									PULL_PATH_HANDLED;
+									PULL_PATH_DONE;
 	pull->checksums_pending = pull->checksums_pending || compare;
 	if (pull->ops->on_item && pull->current_run != PULL_RUN_LIST_MISSING)
 		pull->ops->on_item(item, pull->callback_data);
@@ -402,7 +403,7 @@ static uint64_t pull_add_checksum_chunk(struct pull *pull)
 		if (pull->path_states[pull->next_checksum_index] != PULL_PATH_NEEDS_CHECKSUM)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
-			pull->path_states[pull->next_checksum_index] = PULL_PATH_HANDLED;
+			pull->path_states[pull->next_checksum_index] = PULL_PATH_DONE;
 		} else if (pull->options.max_file_size &&
 			   e.st.stx_size > pull->options.max_file_size) {
 			pull_on_item(&(struct rsync_output_item){.kind = CHANGE_FILE,
@@ -420,7 +421,7 @@ static uint64_t pull_add_checksum_chunk(struct pull *pull)
 }
 
 /* Refuses a snapshot that would not fit on the disk, before anything is transferred. */
-static bool pull_fits_on_disk(struct pull *pull)
+static bool pull_make_room(struct pull *pull)
 {
 	uint64_t free_bytes;
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
@@ -442,7 +443,8 @@ static int pull_prepare_next_run(struct pull *pull)
 {
 	uint64_t bytes = PULL_ASSUMED_FILE_BYTES;
 
-	if (!outcome_can_continue(pull->outcome) || pull->current_run == PULL_RUN_LIST_MISSING)
+	if (!outcome_has_usable_results(pull->outcome) ||
+	    pull->current_run == PULL_RUN_LIST_MISSING)
 		return 0;
 	buf_clear(&pull->file_list);
 	if (pull->current_run == PULL_RUN_SUM_SIZES) {
@@ -450,7 +452,7 @@ static int pull_prepare_next_run(struct pull *pull)
 		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
 		pull_add_unreported_paths(pull);
-		if (!pull_fits_on_disk(pull))
+		if (!pull_make_room(pull))
 			pull->current_run = PULL_RUN_LIST_MISSING;
 	} else if ((bytes = pull_add_checksum_chunk(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
@@ -469,7 +471,7 @@ static void pull_report_failed_paths(const struct pull *pull)
 
 	/* A full disk ends rsync before it has set the final attributes of directories. */
 	for (size_t i = 0; i < paths->count; i++)
-		if (pull->path_states[i] != PULL_PATH_HANDLED ||
+		if (pull->path_states[i] != PULL_PATH_DONE ||
 		    (pull->outcome == OUTCOME_DISK_FULL &&
 		     paths->items[i].kind == CHANGE_DIRECTORY))
 			pull->ops->on_path_failed(&paths->items[i], pull->callback_data);
@@ -496,7 +498,7 @@ static void pull_finish(struct pull *pull)
 	if (result.outcome != OUTCOME_DONE)
 		(void)snprintf(result.failure_reason, sizeof(result.failure_reason), "%s%s%s%s",
 			       outcome_text(result.outcome), port, *cause ? ": " : "", cause);
-	if (result.outcome != OUTCOME_DONE && outcome_can_continue(result.outcome) &&
+	if (result.outcome != OUTCOME_DONE && outcome_has_usable_results(result.outcome) &&
 	    ops->on_path_failed)
 		pull_report_failed_paths(pull);
 	pull_kill(&pull);
@@ -528,7 +530,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		pull_reset_output(pull);
 	} else {
 		/* The exit status for failed paths takes precedence over that for vanished ones. */
-		if (status && outcome_can_continue(outcome))
+		if (status && outcome_has_usable_results(outcome))
 			pull->paths_skipped = true;
 		if (outcome != OUTCOME_DONE)
 			pull->outcome = outcome;
@@ -551,7 +553,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 
 static void pull_on_prewarmed_exit(int status, bool timed_out, void *data);
 
-static void pull_start_prewarmed(struct pull *idle)
+static void pull_spawn_idle_rsync(struct pull *idle)
 {
 	static const struct child_ops ops = {.on_exited = pull_on_prewarmed_exit};
 
@@ -567,7 +569,7 @@ static void pull_on_prewarmed_exit(int status, bool timed_out, void *data)
 	idle->child = NULL;
 	loop_timer_clear(&idle->idle_restart_timer);
 	if (!idle->prewarmed)
-		pull_start_prewarmed(idle);
+		pull_spawn_idle_rsync(idle);
 }
 
 /* Ends the prewarmed rsync with an empty list, since killing it would log an error on the source. */
@@ -576,7 +578,7 @@ static void pull_restart_prewarmed(void *data)
 	struct pull *idle = data;
 
 	idle->prewarmed = false;
-	if (child_write_input(idle->child, "", 0))
+	if (child_write_and_close_stdin(idle->child, "", 0))
 		child_kill(&idle->child);
 }
 
@@ -589,7 +591,7 @@ static void pull_on_response_timeout(void *data)
 	struct pull *pull = data;
 
 	pull->unresponsive = true;
-	child_terminate(pull->child);
+	child_terminate_async(pull->child);
 }
 
 static bool pull_can_reuse_prewarmed(const struct pull *idle, const struct pull *pull)
@@ -612,7 +614,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	const bool snapshot = stages && !options->fetch_replaced_list &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
-	const uint64_t size = options->pass_options->large_file_slot.size;
+	const uint64_t size = options->pass_options->large_file_options.size;
 	const struct inet *source = &options->pass_options->source_address;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
@@ -672,7 +674,8 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 		pull->child = TAKE_PTR(idle->child);
 		child_set_callbacks(pull->child, &pull_child_ops, pull);
 		loop_timer_set(&pull->response_timer, PULL_CONNECT_TIMEOUT_S * 1000LL);
-		r = child_write_input(pull->child, pull->file_list.data, pull->file_list.length);
+		r = child_write_and_close_stdin(pull->child, pull->file_list.data,
+						pull->file_list.length);
 	} else {
 		r = pull_spawn(pull, &pull_child_ops, fault);
 	}
@@ -689,7 +692,7 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_prewarmed(*prewarmed, pull))
 		return;
 	pull_kill(prewarmed);
-	pull_start_prewarmed(pull);
+	pull_spawn_idle_rsync(pull);
 	*prewarmed = TAKE_PTR(pull);
 }
 
@@ -697,7 +700,7 @@ void pull_stop(struct pull *pull)
 {
 	loop_timer_clear(&pull->response_timer);
 	pull->unresponsive = false;
-	child_terminate(pull->child);
+	child_terminate_async(pull->child);
 }
 
 void pull_pause(const struct pull *pull, bool pause)

@@ -211,7 +211,7 @@ static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *p
 	if (!r)
 		r = entry_open_directory(s->next_snapshot_fd, path, &to);
 	if (!r)
-		r = install_copy_attributes(&all, from, to);
+		r = install_copy_dir_attributes(&all, from, to);
 	if (r >= 0 && !fstat(from, &st))
 		(void)futimens(to, (const struct timespec[]){st.st_atim, st.st_mtim});
 	return r < 0 ? r : 0;
@@ -276,12 +276,12 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 }
 
 /*
- * Returns the value for min_birth_time_ns. The modification time of a snapshot's .quorate records when
+ * Returns the value for conflict_min_btime_ns. The modification time of a snapshot's .quorate records when
  * the snapshot was first searched. If this node may have been the source since then, applications
  * have legitimately written to inodes that the snapshot shares. In that case only files that were
  * created later count as local.
  */
-static int64_t snapshot_min_birth_time_ns(const struct snapshot_walk *s, const char *snapshot)
+static int64_t get_conflict_min_btime_ns(const struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_FS_ENTRY struct fs_entry private_dir = FS_ENTRY_INIT;
 
@@ -309,8 +309,8 @@ static void snapshot_open_successor(struct snapshot_walk *s, const char *snapsho
 							&s->next_snapshot_fd);
 }
 
-void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
-			   bool pruning)
+void snapshot_save_local_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
+			       bool pruning)
 {
 	AUTO_FS_ENTRY struct fs_entry receipts = FS_ENTRY_INIT;
 	int r;
@@ -329,14 +329,14 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const 
 	 */
 	else if (entry_open(s->top_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) != -ENOENT)
 		walk_start(&s->walk, s->top_fd, "", NULL);
-	s->min_birth_time_ns = r ? 0 : snapshot_min_birth_time_ns(s, snapshot);
+	s->conflict_min_btime_ns = r ? 0 : get_conflict_min_btime_ns(s, snapshot);
 }
 
 /*
  * An excluded file that was created in the old snapshot after it had been copied is linked into the
  * current snapshot.
  */
-static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct fs_entry *old)
+static void link_excluded_into_current(const struct snapshot_walk *s, const struct fs_entry *old)
 {
 	AUTO_FS_ENTRY struct fs_entry current = FS_ENTRY_INIT;
 
@@ -356,17 +356,17 @@ static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)
 	       entry_same_inode(e, &counterpart);
 }
 
-static void snapshot_rescue_file(const struct snapshot_walk *s, struct fs_entry *old)
+static void save_and_prune_old_file(const struct snapshot_walk *s, struct fs_entry *old)
 {
 	struct installer *in = s->installer;
 
 	if (filter_excludes_path(in->ctx->filter, old->path, false)) {
-		snapshot_rescue_excluded(s, old);
+		link_excluded_into_current(s, old);
 		return;
 	}
 	if (snapshot_shares_inode(in->top_fd, old))
 		return;
-	if (statx_time_ns(old->st.stx_btime) >= s->min_birth_time_ns)
+	if (statx_time_ns(old->st.stx_btime) >= s->conflict_min_btime_ns)
 		(void)install_save_snapshot_conflict(in, old);
 	/*
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
@@ -378,7 +378,7 @@ static void snapshot_rescue_file(const struct snapshot_walk *s, struct fs_entry 
 		receipts_remove(in->receipts_fd, old);
 }
 
-bool snapshot_rescue_step(struct snapshot_walk *s)
+bool snapshot_save_local_step(struct snapshot_walk *s)
 {
 	struct fs_entry *old = &s->walk.entry;
 
@@ -395,6 +395,6 @@ bool snapshot_rescue_step(struct snapshot_walk *s)
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))
 		s->walk.descend = false;
 	else if (!entry_is_directory(old))
-		snapshot_rescue_file(s, old);
+		save_and_prune_old_file(s, old);
 	return true;
 }

@@ -47,7 +47,7 @@ struct snapshot_walk {
 	bool hard_links_created; /* the copy has all entries, and its directories now get their attributes */
 	struct installer *installer; /* of the current snapshot; receives the errors */
 	bool pruning;
-	int64_t min_birth_time_ns; /* files created before this time are skipped; 0 skips none */
+	int64_t conflict_min_btime_ns; /* files created before this time are skipped; 0 skips none */
 };
 
 #define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .next_snapshot_fd = -1})
@@ -63,7 +63,7 @@ int snapshot_copy_step(struct snapshot_walk *walk, const char *directory, struct
  * its successor is being prepared, and later through directories that they hold open. Each snapshot
  * is searched when it stops being the current one, and again before it is pruned.
  */
-void snapshot_rescue_start(struct snapshot_walk *walk, struct installer *in, const char *snapshot,
-			   bool pruning);
-bool snapshot_rescue_step(struct snapshot_walk *walk); /* handles one entry; false at the end */
+void snapshot_save_local_start(struct snapshot_walk *walk, struct installer *in,
+			       const char *snapshot, bool pruning);
+bool snapshot_save_local_step(struct snapshot_walk *walk); /* handles one entry; false at the end */
 void snapshot_walk_release(struct snapshot_walk *walk);

@@ -47,7 +47,7 @@ enum target_copy_state {
 /* Reasons for a pass besides the pending paths. */
 enum target_due_work {
 	TARGET_DUE_DEFERRED_PATHS = 1,
-	TARGET_DUE_BLOCKED_PATHS = 2,
+	TARGET_DUE_FAILED_PATHS = 2,
 	TARGET_DUE_VERIFY = 4, /* a full pass, although nothing is known to be missing */
 	TARGET_DUE_FULL_PASS = 8,
 };
@@ -81,7 +81,7 @@ struct sync_target {
 	struct changes pending_paths; /* announced, but not yet part of a pass */
 	struct changes paths_in_pass;
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
-	struct changes blocked_paths;  /* paths that could not be replicated */
+	struct changes failed_paths;   /* paths that could not be replicated */
 	bool has_missed_changes; /* paths that `pending_paths` does not list may have changed too */
 	long long changes_missed_since; /* for the next full pass */
 	uint64_t latest_sequence;	/* sequence number of the latest change message */
@@ -96,7 +96,7 @@ struct sync_target {
 	bool disk_was_full; /* paths are blocked, or the pass has failed, for lack of space */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
-	unsigned failed_passes, blocked_path_passes, deferring_passes, unconverged_passes;
+	unsigned failed_passes, path_failure_passes, passes_with_deferrals, unconverged_passes;
 	uint64_t source_path_count;
 	unsigned checksum_sample_round;
 	struct recent_deletions data_loss_deletions, old_release_deletions;
@@ -106,20 +106,20 @@ struct sync_target {
 	struct loop_timer retry_timer, verify_timer, defer_timer;
 	long long out_of_sync_since; /* in monotonic seconds; 0: in sync */
 	long long last_in_sync_at;   /* in seconds since the epoch */
-	char failure_reason[256], blocked_reason[256], deletion_hold_reason[256];
+	char failure_reason[256], path_failure_reason[256], deletion_hold_reason[256];
 };
 
 /* Returns whether finished passes have left paths for later, other than large files. */
-static bool target_has_postponed_paths(const struct sync_target *t)
+static bool has_failed_or_deferred_paths(const struct sync_target *t)
 {
-	return t->blocked_path_passes || changes_has_any(&t->deferred_paths);
+	return t->path_failure_passes || changes_has_any(&t->deferred_paths);
 }
 
 static bool target_in_sync(const struct sync_target *t)
 {
 	return t->copy_state != TARGET_COPY_UNCOMPARED &&
 	       t->applied_sequence == t->latest_sequence && !changes_has_any(&t->pending_paths) &&
-	       !target_has_postponed_paths(t) && !large_files_pending_count(t->large_files) &&
+	       !has_failed_or_deferred_paths(t) && !large_files_pending_count(t->large_files) &&
 	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->unconverged_passes &&
 	       !t->failed_passes && !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
 	       (!t->pass || t->pass_options.full_pass);
@@ -161,7 +161,7 @@ static void target_answer_manual_sync(struct sync_target *t, int error, const ch
 /* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
 static void target_advance_manual_sync(struct sync_target *t, const struct target_status *status)
 {
-	const bool outstanding = target_has_postponed_paths(t) ||
+	const bool outstanding = has_failed_or_deferred_paths(t) ||
 				 large_files_pending_count(t->large_files);
 
 	if (t->manual_sync.stage != MANUAL_SYNC_FINISHING)
@@ -205,26 +205,27 @@ struct target_status target_get_status(const struct sync_target *t)
 	const bool rejected = t->state == TARGET_DIR_REJECTED;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
-			     t->blocked_path_passes > 1 ||
-			     (t->blocked_path_passes && t->disk_was_full);
+			     t->path_failure_passes > 1 ||
+			     (t->path_failure_passes && t->disk_was_full);
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
 		.copy_complete = !large.pending_count && (t->copy_state == TARGET_COPY_COMPLETE ||
 							  (t->copy_state == TARGET_COPY_COMPARED &&
-							   !target_has_postponed_paths(t))),
+							   !has_failed_or_deferred_paths(t))),
 		.in_sync = target_in_sync(t),
 		.deletions_held = t->deletions_held,
 		.dir_rejected = rejected,
 		.failing = failing || large.failing,
-		.stalled = t->failed_passes > 1 || (t->blocked_path_passes && t->disk_was_full) ||
-			   large.start_failed,
-		.only_blocked_paths_left = t->blocked_path_passes > 1 && !t->failed_passes &&
-					   !t->disk_was_full && !large.pending_count,
+		.failing_completely = t->failed_passes > 1 ||
+				      (t->path_failure_passes && t->disk_was_full) ||
+				      large.start_failed,
+		.only_failed_paths_left = t->path_failure_passes > 1 && !t->failed_passes &&
+					  !t->disk_was_full && !large.pending_count,
 		.applied_sequence = t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
 				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
-				 t->blocked_paths.count + large.pending_count +
+				 t->failed_paths.count + large.pending_count +
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete),
 		.lag_s = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since :
@@ -237,7 +238,7 @@ struct target_status target_get_status(const struct sync_target *t)
 		pass_progress(t->pass, &status.paths_done, &status.paths_total);
 	(void)snprintf(status.error, sizeof(status.error), "%s",
 		       t->failed_passes || rejected ? t->failure_reason :
-		       *t->blocked_reason	    ? t->blocked_reason :
+		       *t->path_failure_reason	    ? t->path_failure_reason :
 		       t->deletions_held	    ? t->deletion_hold_reason :
 						      large.progress_or_error);
 	return status;
@@ -273,13 +274,13 @@ static void target_on_pass_failed(struct sync_target *t)
 }
 
 /* Replaces the blocked paths that the pass has tried with those that have failed in it. */
-static void target_update_blocked_paths(struct sync_target *t, const struct pass_result *result)
+static void target_update_failed_paths(struct sync_target *t, const struct pass_result *result)
 {
 	struct changes blocked = CHANGES_INIT(0);
 	bool again = t->comparison_incomplete && result->comparison_incomplete;
 
-	for (size_t i = 0; !t->pass_options.full_pass && i < t->blocked_paths.count; i++) {
-		const struct change *c = &t->blocked_paths.items[i];
+	for (size_t i = 0; !t->pass_options.full_pass && i < t->failed_paths.count; i++) {
+		const struct change *c = &t->failed_paths.items[i];
 
 		if (!changes_find(&t->paths_in_pass, c->path) &&
 		    !changes_find_removed_parent(&t->paths_in_pass, c->path))
@@ -288,44 +289,44 @@ static void target_update_blocked_paths(struct sync_target *t, const struct pass
 	if (t->pass_options.full_pass || result->was_full_pass || result->comparison_incomplete)
 		t->comparison_incomplete = result->comparison_incomplete;
 	if (!blocked.count && !t->comparison_incomplete)
-		*t->blocked_reason = '\0';
-	for (size_t i = 0; result->blocked_paths && i < result->blocked_paths->count; i++) {
-		const struct change *c = &result->blocked_paths->items[i];
+		*t->path_failure_reason = '\0';
+	for (size_t i = 0; result->failed_paths && i < result->failed_paths->count; i++) {
+		const struct change *c = &result->failed_paths->items[i];
 
-		again = again || changes_find(&t->blocked_paths, c->path);
+		again = again || changes_find(&t->failed_paths, c->path);
 		changes_add(&blocked, c->kind, c->path);
 	}
-	changes_move(&t->blocked_paths, &blocked);
+	changes_move(&t->failed_paths, &blocked);
 	if (result->outcome != OUTCOME_DONE)
-		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s",
+		(void)snprintf(t->path_failure_reason, sizeof(t->path_failure_reason), "%s",
 			       result->failure_reason);
-	if (!changes_has_any(&t->blocked_paths) && !t->comparison_incomplete)
-		t->blocked_path_passes = 0;
-	else if (again || !t->blocked_path_passes)
-		t->blocked_path_passes++;
+	if (!changes_has_any(&t->failed_paths) && !t->comparison_incomplete)
+		t->path_failure_passes = 0;
+	else if (again || !t->path_failure_passes)
+		t->path_failure_passes++;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
-	if (t->blocked_path_passes && !t->retry_timer.is_armed &&
-	    (t->blocked_paths.count || t->blocked_path_passes <= FAILURES_BEFORE_FULL_PASS))
-		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_path_passes));
+	if (t->path_failure_passes && !t->retry_timer.is_armed &&
+	    (t->failed_paths.count || t->path_failure_passes <= FAILURES_BEFORE_FULL_PASS))
+		loop_timer_set(&t->retry_timer, retry_delay_ms(t->path_failure_passes));
 	/* The deletions or the trash may have made room. */
-	if (t->blocked_path_passes && (result->deleted_count || result->trash_evicted) &&
+	if (t->path_failure_passes && (result->deleted_count || result->trash_evicted) &&
 	    t->disk_was_full)
-		t->due_work |= TARGET_DUE_BLOCKED_PATHS;
+		t->due_work |= TARGET_DUE_FAILED_PATHS;
 }
 
 static void target_on_pass_succeeded(struct sync_target *t, const struct pass_result *result)
 {
 	t->failed_passes = 0;
-	target_update_blocked_paths(t, result);
+	target_update_failed_paths(t, result);
 	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
-	if (changes_has_any(&t->deferred_paths) && t->deferring_passes < TARGET_DEFERRALS_MAX)
-		t->deferring_passes++;
+	if (changes_has_any(&t->deferred_paths) && t->passes_with_deferrals < TARGET_DEFERRALS_MAX)
+		t->passes_with_deferrals++;
 	else
-		t->deferring_passes = 0;
-	if (!target_has_postponed_paths(t))
+		t->passes_with_deferrals = 0;
+	if (!has_failed_or_deferred_paths(t))
 		t->applied_sequence = t->sequence_at_pass_start;
 	if (result->was_full_pass)
 		t->source_path_count = result->source_path_count;
@@ -372,15 +373,15 @@ static void target_start_next_pass(struct sync_target *t);
 
 static void target_on_pass_done(const struct pass_result *result, void *data)
 {
-	const bool applied = result->outcome == OUTCOME_DONE || result->blocked_paths;
+	const bool applied = result->outcome == OUTCOME_DONE || result->failed_paths;
 	struct sync_target *t = data;
 	long long now;
 
 	t->pass = NULL;
 	t->last_result = *result;
 	t->disk_was_full = result->outcome == OUTCOME_DISK_FULL ||
-			   (t->disk_was_full && t->blocked_path_passes);
-	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
+			   (t->disk_was_full && t->path_failure_passes);
+	t->last_result.deferred_paths = t->last_result.failed_paths = NULL;
 	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
 	now = clock_sec(CLOCK_MONOTONIC);
 	recent_deletions_add(&t->data_loss_deletions, now, result->data_loss_deletions);
@@ -412,15 +413,15 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.full_pass = full,
 		.ignore_delete_limits = t->manual_sync.stage == MANUAL_SYNC_WAITING &&
 					t->manual_sync.ignore_delete_limits,
-		.may_defer_cutover = t->failed_passes < FAILURES_BEFORE_FULL_PASS &&
-				     t->deferring_passes < TARGET_DEFERRALS_MAX,
+		.may_defer_links_and_deletes = t->failed_passes < FAILURES_BEFORE_FULL_PASS &&
+					       t->passes_with_deferrals < TARGET_DEFERRALS_MAX,
 		.break_hard_links = t->unconverged_passes != 0,
 		.allow_partial_snapshot =
-			t->blocked_path_passes ||
+			t->path_failure_passes ||
 			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
 		.disk_was_full = t->disk_was_full,
-		.recent_loss_deletions = recent_deletions_sum(&t->data_loss_deletions, now),
-		.recent_release_deletions = recent_deletions_sum(&t->old_release_deletions, now),
+		.recent_data_loss_count = recent_deletions_sum(&t->data_loss_deletions, now),
+		.recent_old_release_count = recent_deletions_sum(&t->old_release_deletions, now),
 		.may_have_conflicts = t->local_state.may_have_conflicts,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
@@ -430,7 +431,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.announced_paths = &t->paths_in_pass,
 		.mid_pass_changes = &t->pending_paths,
 		.mid_pass_changes_missed = &t->has_missed_changes,
-		.blocked_paths = &t->blocked_paths,
+		.failed_paths = &t->failed_paths,
 		.changes_missed_since = full ? t->changes_missed_since : 0,
 		.prewarmed_pull = &t->prewarmed_pull,
 		.large_files = t->large_files,
@@ -443,8 +444,8 @@ static void target_start_pass(struct sync_target *t, bool full)
 	struct fault fault = FAULT_INIT;
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
-	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_path_passes == 1)
-		changes_add_all(&t->paths_in_pass, &t->blocked_paths);
+	if (full || t->due_work & TARGET_DUE_FAILED_PATHS || t->path_failure_passes == 1)
+		changes_add_all(&t->paths_in_pass, &t->failed_paths);
 	changes_add_all(&t->paths_in_pass, &t->deferred_paths);
 	changes_add_all(&t->paths_in_pass, &t->pending_paths);
 	changes_clear(&t->pending_paths);
@@ -487,15 +488,15 @@ static void target_start_next_pass(struct sync_target *t)
 		return;
 	}
 	if (full || changes_has_any(&t->pending_paths) ||
-	    (t->due_work & TARGET_DUE_BLOCKED_PATHS && t->blocked_paths.count) ||
+	    (t->due_work & TARGET_DUE_FAILED_PATHS && t->failed_paths.count) ||
 	    (t->due_work & TARGET_DUE_DEFERRED_PATHS && t->deferred_paths.count)) {
 		target_start_pass(t, full);
 	} else {
 		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
 		if (t->deferred_paths.count && !t->defer_timer.is_armed &&
-		    (t->deferring_passes || t->last_result.waits_for_grace_period ||
-		     !(t->blocked_paths.count || large_files_pending_count(t->large_files))))
+		    (t->passes_with_deferrals || t->last_result.deferred_for_grace_period ||
+		     !(t->failed_paths.count || large_files_pending_count(t->large_files))))
 			loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
 		target_set_pass_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->pass_options);
@@ -518,8 +519,8 @@ static void target_on_retry_timer(void *data)
 	struct sync_target *t = data;
 
 	target_end_backoff(t);
-	t->due_work |= TARGET_DUE_BLOCKED_PATHS;
-	if (t->comparison_incomplete && t->blocked_path_passes <= FAILURES_BEFORE_FULL_PASS)
+	t->due_work |= TARGET_DUE_FAILED_PATHS;
+	if (t->comparison_incomplete && t->path_failure_passes <= FAILURES_BEFORE_FULL_PASS)
 		t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
 }
@@ -607,7 +608,7 @@ void target_stop(struct sync_target **target)
 	changes_clear(&t->pending_paths);
 	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
-	changes_clear(&t->blocked_paths);
+	changes_clear(&t->failed_paths);
 	free(t);
 }
 
@@ -628,14 +629,14 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 	if (!same) {
 		changes_clear(&t->pending_paths);
 		changes_clear(&t->deferred_paths);
-		changes_clear(&t->blocked_paths);
+		changes_clear(&t->failed_paths);
 		t->local_state = *local;
 		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
 						       TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
-		t->failed_passes = t->blocked_path_passes = t->unconverged_passes = 0;
+		t->failed_passes = t->path_failure_passes = t->unconverged_passes = 0;
 		t->comparison_incomplete = false;
-		*t->blocked_reason = '\0';
+		*t->path_failure_reason = '\0';
 	}
 	t->source = *source;
 	if (t->state == TARGET_NO_SOURCE)

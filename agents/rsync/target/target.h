@@ -38,8 +38,8 @@ struct target_status {
 	bool deletions_held; /* deletions wait for the administrator */
 	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
-	bool stalled; /* passes fail as a whole, or the disk is full; not just single paths */
-	bool only_blocked_paths_left; /* the last pass has applied everything except paths that keep failing */
+	bool failing_completely; /* passes fail as a whole, or the disk is full; not just single paths */
+	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
 	size_t pending_paths;	   /* a full pass that is due counts as one */
 	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */

@@ -33,7 +33,7 @@
 #define TRANSFER_CHUNK_PATHS 2500
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define REPAIR_MIN_FILE_AGE_NS 60000000000LL
-#define CUTOVER_GRACE_PERIOD_MS 2000
+#define RELINK_DELETE_GRACE_MS 2000
 #define RENAME_CANDIDATES_MAX 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAME_MATCH_ANY_NAME_MIN_BYTES (1U << 20)
@@ -64,18 +64,18 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->attribute_only_paths);
 	changes_clear(&t->skipped_large_files);
-	changes_clear(&t->cutover_paths);
+	changes_clear(&t->final_install_paths);
 	changes_clear(&t->to_delete);
 	changes_clear(&t->moved_files);
 	changes_clear(&t->retry_paths);
 	changes_clear(&t->conflict_candidates);
-	changes_clear(&t->blocked_paths);
+	changes_clear(&t->failed_paths);
 	changes_clear(&t->deferred_paths);
-	changes_clear(&t->not_arrived_paths);
+	changes_clear(&t->pending_new_paths);
 	changes_clear(&t->link_targets_in_use);
-	changes_clear(&t->cutover_done_paths);
+	changes_clear(&t->final_install_visited);
 	changes_clear(&t->unannounced_deletions);
-	changes_clear(&t->link_targets_at_risk);
+	changes_clear(&t->deleted_link_targets);
 	changes_clear(&t->deletions.entries);
 	buf_release(&t->deletions.entry_classes);
 	filter_release(&t->deletions.exempt_filter);
@@ -190,7 +190,7 @@ static const struct rename_origin *renames_claim_origin(struct rename_origins *r
 static void transfer_select_path(struct transfer *t, const struct change *c)
 {
 	const struct filter *filter = t->ctx->filter;
-	const char *origin = t->options->large_file_slot.renamed_from;
+	const char *origin = t->options->large_file_options.renamed_from;
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const bool gone = c->kind == CHANGE_DELETED;
 	int r;
@@ -353,7 +353,7 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 
 	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
 	if (item->kind == CHANGE_DELETED ||
-	    (t->options->large_file_slot.dir_name && item->kind != CHANGE_FILE))
+	    (t->options->large_file_options.dir_name && item->kind != CHANGE_FILE))
 		return;
 	t->top_dir_listed = t->top_dir_listed || !*item->path;
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
@@ -363,7 +363,7 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 	if (item->attributes_only)
 		changes_add(&t->attribute_only_paths, item->kind, item->path);
 	if (wanted && item->needs_transfer)
-		t->items[wanted - t->requested_paths.items].content_sent = true;
+		t->items[wanted - t->requested_paths.items].transfer_started = true;
 }
 
 void transfer_on_path_failed(const struct change *c, void *data)
@@ -376,7 +376,7 @@ void transfer_on_path_failed(const struct change *c, void *data)
 		c->kind == CHANGE_DELETED && !changes_find(t->options->announced_paths, c->path) &&
 		!entry_open(t->installer->top_fd, c->path, &live) && entry_is_directory(&live);
 
-	changes_add(&t->blocked_paths, directory ? CHANGE_DIRECTORY : c->kind, c->path);
+	changes_add(&t->failed_paths, directory ? CHANGE_DIRECTORY : c->kind, c->path);
 }
 
 /* 4. Install ----------------------------------------------------------------------------------- */
@@ -391,7 +391,7 @@ static const struct transfer_item *transfer_find_item(const struct transfer *t, 
 
 static bool transfer_source_lacks(const struct transfer *t, const char *path)
 {
-	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->blocked_paths, path);
+	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->failed_paths, path);
 }
 
 /* Returns the deleted local file that a path was probably renamed from, or NULL. */
@@ -412,11 +412,12 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 				   const struct fs_entry *live, int result)
 {
 	if (result < 0)
-		changes_add(&t->blocked_paths, kind, live->path);
+		changes_add(&t->failed_paths, kind, live->path);
 	if (result <= 0)
 		return;
 	t->result->transferred_count++;
-	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.dir_name)
+	if (!live->st.stx_mode && !t->options->full_pass &&
+	    !t->options->large_file_options.dir_name)
 		history_record_path_arrival(t->history, live->path);
 }
 
@@ -430,7 +431,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 		 * symbolic links on the source. Only a requested directory changes the type.
 		 */
 		if (changes_has(&t->requested_paths, CHANGE_DIRECTORY, live->path))
-			changes_add(&t->cutover_paths, CHANGE_DIRECTORY, live->path);
+			changes_add(&t->final_install_paths, CHANGE_DIRECTORY, live->path);
 		return;
 	}
 	r = install_directory(t->installer, live->path);
@@ -438,7 +439,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
-static void transfer_prepare_large_file(struct transfer *t, const struct fs_entry *live)
+static void note_large_file_deletions(struct transfer *t, const struct fs_entry *live)
 {
 	const char *origin = transfer_rename_origin(t, live->path);
 
@@ -457,13 +458,13 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 	const char *origin = transfer_rename_origin(t, live->path);
 	int r;
 
-	if (t->pull_had_errors && item->content_sent) {
-		changes_add(&t->blocked_paths, CHANGE_FILE, live->path);
+	if (t->pull_had_errors && item->transfer_started) {
+		changes_add(&t->failed_paths, CHANGE_FILE, live->path);
 	} else if (!item->renamed_from) {
 		const bool updated = changes_find(&t->attribute_only_paths, live->path);
 
 		if (t->pull_complete || item->basis.had_receipt)
-			install_record_same_content(t->installer, &item->basis, staged, updated);
+			install_mark_basis_verified(t->installer, &item->basis, staged, updated);
 		t->result->transferred_count += updated;
 		t->result->repaired_entries += updated;
 		(void)unlinkat(staged->parent_fd, staged->name, 0);
@@ -471,7 +472,7 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 		r = install_entry(t->installer, live->path);
 		t->result->transferred_count += r > 0;
 		if (r)
-			changes_add(r > 0 ? &t->moved_files : &t->blocked_paths, CHANGE_FILE,
+			changes_add(r > 0 ? &t->moved_files : &t->failed_paths, CHANGE_FILE,
 				    r > 0 ? origin : live->path);
 	} else {
 		changes_add(&t->retry_paths, CHANGE_FILE, live->path);
@@ -498,13 +499,13 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 	if (staged->st.stx_ino == transfer_find_item(t, live->path)->basis.inode) {
 		transfer_install_unchanged_basis(t, staged, live);
 	} else if (link_or_special_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->history->cutover_grace_starts, live->path);
+		path_times_drop(&t->history->grace_period_start_times, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
-		changes_add(&t->cutover_paths, CHANGE_FILE, live->path);
+		changes_add(&t->final_install_paths, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
 			changes_add(&t->to_delete, CHANGE_FILE, live->path);
 	} else {
-		if (t->options->large_file_slot.change_unannounced ||
+		if (t->options->large_file_options.change_unannounced ||
 		    changes_find(&t->conflict_candidates, live->path))
 			install_revoke_ambiguous_receipt(t->installer, staged, live);
 		t->result->repaired_entries +=
@@ -527,15 +528,15 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 
 	if (overwrite != (item->basis.inode && !item->renamed_from && !directory) ||
 	    filter_excludes_path(in->ctx->filter, c->path, directory) ||
-	    (!directory && changes_find(&t->blocked_paths, c->path)))
+	    (!directory && changes_find(&t->failed_paths, c->path)))
 		return;
 	r = entry_open(in->staging_fd, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large_files, c->path))
-		transfer_prepare_large_file(t, &live);
+		note_large_file_deletions(t, &live);
 	else if ((r && t->pull_complete) ||
-		 (found == -ENOTDIR && t->options->large_file_slot.dir_name))
-		changes_add(t->pull_had_errors ? &t->blocked_paths : &t->retry_paths, c->kind,
+		 (found == -ENOTDIR && t->options->large_file_options.dir_name))
+		changes_add(t->pull_had_errors ? &t->failed_paths : &t->retry_paths, c->kind,
 			    c->path);
 	else if (r)
 		return;
@@ -574,7 +575,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.missing_receipt_is_loss = p->adopts_local_files &&
+	t->deletions.missing_receipt_is_loss = p->revalidates_receipts &&
 					       !p->options.may_have_conflicts;
 	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
@@ -608,14 +609,14 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
  *  - the deletion of a large file while large files are in transit, since it may have been renamed
  *  - any deletion while the source has changes that it has not announced yet, for the same reason
  *
- * Waiting for announcements is bounded by pass_options.may_defer_cutover, since a busy source always has
+ * Waiting for announcements is bounded by pass_options.may_defer_links_and_deletes, since a busy source always has
  * unannounced changes. A pass does not see the source at one instant, so three more rules apply
  * regardless of that bound:
  *
  *  - An unannounced deletion that may break a link waits for one more pass, because the source may
  *    have switched the link meanwhile. After a full pass, that pass reads the link again.
  *  - A working link whose change is found by a full pass, or past that bound, has a grace period. It
- *    is not switched for CUTOVER_GRACE_PERIOD_MS, so that the announcements of its new destination can arrive.
+ *    is not switched for RELINK_DELETE_GRACE_MS, so that the announcements of its new destination can arrive.
  *  - So has the deletion of a path that vanished before it could be pulled, since a parent may have been
  *    renamed. If paths vanished or failed during a comparison, this applies to all unannounced deletions:
  *    rsync takes a directory that vanishes before it is read for an empty one.
@@ -625,11 +626,11 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
  * Entries are installed in these phases, so that a symbolic link is installed after the links that
  * it points to or through.
  */
-enum cutover_phase {
-	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
-	CUTOVER_NEW_SYMLINKS,
-	CUTOVER_REMAINING_PATHS,
-	CUTOVER_PHASE_COUNT,
+enum final_install_phase {
+	FINAL_INSTALL_DIRECTORIES, /* directories that replace a file or a link */
+	FINAL_INSTALL_NEW_SYMLINKS,
+	FINAL_INSTALL_REMAINING,
+	FINAL_INSTALL_PHASE_COUNT,
 };
 
 static void add_parent_paths(struct changes *set, const char *path)
@@ -644,21 +645,21 @@ static void add_parent_paths(struct changes *set, const char *path)
 }
 
 /* Marks the path and its parents, unless some version of it exists here. */
-static void cutover_mark_not_arrived(struct transfer *t, const char *path)
+static void add_pending_new_path(struct transfer *t, const char *path)
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
 	if (!entry_open(t->installer->top_fd, path, &live))
 		return;
-	changes_add(&t->not_arrived_paths, CHANGE_FILE, path);
-	add_parent_paths(&t->not_arrived_paths, path);
+	changes_add(&t->pending_new_paths, CHANGE_FILE, path);
+	add_parent_paths(&t->pending_new_paths, path);
 }
 
-static void cutover_mark_all_not_arrived(struct transfer *t, const struct changes *changes)
+static void add_pending_new_paths(struct transfer *t, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		if (changes->items[i].kind != CHANGE_DELETED)
-			cutover_mark_not_arrived(t, changes->items[i].path);
+			add_pending_new_path(t, changes->items[i].path);
 }
 
 /*
@@ -666,8 +667,8 @@ static void cutover_mark_all_not_arrived(struct transfer *t, const struct change
  * path is cut after the first missing component. Returns that path relative to the top, which the
  * caller frees, or NULL if it is outside the replicated directory.
  */
-static char *cutover_link_destination(const struct transfer *t, const struct fs_entry *link,
-				      bool *ret_dangling)
+static char *resolve_symlink_target(const struct transfer *t, const struct fs_entry *link,
+				    bool *ret_dangling)
 {
 	const char *directory = t->ctx->config->directory;
 	AUTO_BUF struct buf path = BUF_INIT, resolved = BUF_INIT;
@@ -706,22 +707,22 @@ static char *cutover_link_destination(const struct transfer *t, const struct fs_
  * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
  * Returns NULL if the entry is not a working link into the replicated directory.
  */
-static char *cutover_path_needed_by_link(const struct transfer *t, const struct fs_entry *live)
+static char *symlink_target_to_keep(const struct transfer *t, const struct fs_entry *live)
 {
 	bool dangling = false;
-	AUTO_FREE char *destination = cutover_link_destination(t, live, &dangling);
+	AUTO_FREE char *destination = resolve_symlink_target(t, live, &dangling);
 	const struct change *root;
 
 	if (!destination || dangling)
 		return NULL;
-	root = changes_find_topmost_ancestor(&t->to_delete, destination);
+	root = changes_find_topmost_covering(&t->to_delete, destination);
 	return root ? strdup(root->path) : TAKE_PTR(destination);
 }
 
 /* Defers the deletions that would break the installed entry, if it is a symbolic link. */
-static void cutover_keep_link_target(struct transfer *t, const struct fs_entry *live)
+static void protect_symlink_target(struct transfer *t, const struct fs_entry *live)
 {
-	AUTO_FREE char *needed = cutover_path_needed_by_link(t, live);
+	AUTO_FREE char *needed = symlink_target_to_keep(t, live);
 
 	if (needed)
 		changes_add(&t->link_targets_in_use, CHANGE_DIRECTORY, needed);
@@ -745,19 +746,19 @@ static void find_unannounced_deletions(struct transfer *t)
 		if (roots->items[i].kind != CHANGE_DELETED ||
 		    changes_has(t->options->announced_paths, CHANGE_DELETED, path) ||
 		    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, path) ||
-		    changes_find(&t->history->approved_deletions, path) ||
+		    changes_find(&t->history->deferred_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
 			continue;
 		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
 		add_parent_paths(&t->unannounced_deletions, path);
 	}
-	t->finding_links_at_risk = t->options->full_pass && t->unannounced_deletions.count;
-	if (t->finding_links_at_risk)
+	t->scanning_symlinks = t->options->full_pass && t->unannounced_deletions.count;
+	if (t->scanning_symlinks)
 		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 }
 
-/* The cutover replaces history.approved_deletions with the deletions that it defers. */
-void transfer_start_cutover(struct transfer *t, const char *directory)
+/* The cutover replaces history.deferred_deletions with the deletions that it defers. */
+void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
 	const struct changes *newer = options->mid_pass_changes;
@@ -766,28 +767,28 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	const char *path;
 
 	find_unannounced_deletions(t);
-	changes_clear(&t->history->approved_deletions);
+	changes_clear(&t->history->deferred_deletions);
 	changes_add_all(&t->deferred_paths, &t->retry_paths);
-	if (!t->cutover_paths.count && !t->deletions.entries.count)
+	if (!t->final_install_paths.count && !t->deletions.entries.count)
 		return;
 	t->resolved_directory = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
 	for (size_t i = 0; newer && i < newer->count; i++)
 		if (!entry_open(t->installer->top_fd, newer->items[i].path, &live))
-			cutover_keep_link_target(t, &live);
-	if (options->may_defer_cutover && newer)
-		cutover_mark_all_not_arrived(t, newer);
-	cutover_mark_all_not_arrived(t, &t->retry_paths);
+			protect_symlink_target(t, &live);
+	if (options->may_defer_links_and_deletes && newer)
+		add_pending_new_paths(t, newer);
+	add_pending_new_paths(t, &t->retry_paths);
 	t->expects_more_files =
-		options->may_defer_cutover && !t->deletions.is_full_deployment &&
-		(t->path_vanished || t->not_arrived_paths.count ||
+		options->may_defer_links_and_deletes && !t->deletions.is_full_deployment &&
+		(t->path_vanished || t->pending_new_paths.count ||
 		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
-	cutover_mark_all_not_arrived(t, &t->skipped_large_files);
-	cutover_mark_all_not_arrived(t, &t->blocked_paths);
-	if (options->blocked_paths)
-		cutover_mark_all_not_arrived(t, options->blocked_paths);
+	add_pending_new_paths(t, &t->skipped_large_files);
+	add_pending_new_paths(t, &t->failed_paths);
+	if (options->failed_paths)
+		add_pending_new_paths(t, options->failed_paths);
 	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
-		cutover_mark_not_arrived(t, path);
+		add_pending_new_path(t, path);
 	large = large_files_get_status(options->large_files);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
 	t->large_files_outstanding = (large.pending_count || t->skipped_large_files.count) &&
@@ -795,112 +796,112 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 }
 
 /* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
-static void cutover_start_grace_period(const struct transfer *t, const char *path)
+static void start_grace_period(const struct transfer *t, const char *path)
 {
 	const struct changes *paths = t->options->announced_paths;
 
-	if (!path_times_get(&t->history->cutover_grace_starts, path) ||
+	if (!path_times_get(&t->history->grace_period_start_times, path) ||
 	    !(paths->needs_full_sync || changes_find(paths, path)))
-		path_times_set(&t->history->cutover_grace_starts, path, clock_ns(CLOCK_MONOTONIC),
-			       clock_ns(CLOCK_MONOTONIC) -
-				       DEPLOYMENT_REFILL_TIMEOUT_S * NS_PER_SEC);
+		path_times_set(
+			&t->history->grace_period_start_times, path, clock_ns(CLOCK_MONOTONIC),
+			clock_ns(CLOCK_MONOTONIC) - DEPLOYMENT_REFILL_TIMEOUT_S * NS_PER_SEC);
 }
 
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
-static bool cutover_grace_period_active(const struct transfer *t, const char *path)
+static bool path_in_grace_period(const struct transfer *t, const char *path)
 {
-	const long long start = path_times_get(&t->history->cutover_grace_starts, path);
-	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * NS_PER_MS;
+	const long long start = path_times_get(&t->history->grace_period_start_times, path);
+	const bool lasts = start && t->started_ns < start + RELINK_DELETE_GRACE_MS * NS_PER_MS;
 
-	t->result->waits_for_grace_period = t->result->waits_for_grace_period || lasts;
+	t->result->deferred_for_grace_period = t->result->deferred_for_grace_period || lasts;
 	return lasts;
 }
 
 /*
- * Returns whether a working link keeps its old destination for now. A batch with may_defer_cutover needs no grace
+ * Returns whether a working link keeps its old destination for now. A batch with may_defer_links_and_deletes needs no grace
  * period for an announced link, because the source announces a release before the link to it.
  */
-static bool cutover_link_in_grace_period(const struct transfer *t, const struct fs_entry *live,
-					 const char *destination)
+static bool symlink_in_grace_period(const struct transfer *t, const struct fs_entry *live,
+				    const char *destination)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
-	AUTO_FREE char *current = cutover_link_destination(t, live, &dangling);
+	AUTO_FREE char *current = resolve_symlink_target(t, live, &dangling);
 
 	if (!options->mid_pass_changes || !current || dangling || !strcmp(current, destination))
 		return false;
-	if (options->full_pass || !options->may_defer_cutover)
-		cutover_start_grace_period(t, live->path);
-	return cutover_grace_period_active(t, live->path);
+	if (options->full_pass || !options->may_defer_links_and_deletes)
+		start_grace_period(t, live->path);
+	return path_in_grace_period(t, live->path);
 }
 
-static bool cutover_install_must_wait(struct transfer *t, const struct fs_entry *staged,
-				      const struct fs_entry *live)
+static bool install_must_wait(struct transfer *t, const struct fs_entry *staged,
+			      const struct fs_entry *live)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
-	AUTO_FREE char *destination = cutover_link_destination(t, staged, &dangling);
+	AUTO_FREE char *destination = resolve_symlink_target(t, staged, &dangling);
 
 	if (entry_is_directory(live) && t->expects_more_files)
 		return true;
 	if (!destination)
 		return false;
-	if (cutover_link_in_grace_period(t, live, destination))
+	if (symlink_in_grace_period(t, live, destination))
 		return true;
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	return changes_find(&t->not_arrived_paths, destination) ||
-	       (options->may_defer_cutover && live->st.stx_mode &&
+	return changes_find(&t->pending_new_paths, destination) ||
+	       (options->may_defer_links_and_deletes && live->st.stx_mode &&
 		(dangling || options->full_pass || t->expects_more_files));
 }
 
-static void cutover_install_or_defer(struct transfer *t, const struct change *change,
-				     enum cutover_phase phase)
+static void final_install_or_defer(struct transfer *t, const struct change *change,
+				   enum final_install_phase phase)
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	bool exists;
 	int r;
 
-	if (changes_find(&t->cutover_done_paths, change->path) ||
-	    (phase == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
+	if (changes_find(&t->final_install_visited, change->path) ||
+	    (phase == FINAL_INSTALL_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
 	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
-	if (phase == CUTOVER_NEW_SYMLINKS && exists)
+	if (phase == FINAL_INSTALL_NEW_SYMLINKS && exists)
 		return;
-	changes_add(&t->cutover_done_paths, change->kind, change->path);
-	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
+	changes_add(&t->final_install_visited, change->kind, change->path);
+	if (entry_is_directory(&live) && deletions_any_held_within(&t->deletions, change->path))
 		return;
 	if (!entry_open(t->installer->staging_fd, change->path, &staged) &&
-	    cutover_install_must_wait(t, &staged, &live)) {
+	    install_must_wait(t, &staged, &live)) {
 		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
-		cutover_mark_not_arrived(t, change->path);
-		cutover_keep_link_target(t, &live);
+		add_pending_new_path(t, change->path);
+		protect_symlink_target(t, &live);
 		return;
 	}
 	r = install_entry(t->installer, change->path);
 	transfer_record_result(t, change->kind, &live, r);
 	if (r < 0) {
-		cutover_mark_not_arrived(t, change->path);
-		cutover_keep_link_target(t, &live);
+		add_pending_new_path(t, change->path);
+		protect_symlink_target(t, &live);
 	} else if (r) {
-		path_times_drop(&t->history->cutover_grace_starts, change->path);
+		path_times_drop(&t->history->grace_period_start_times, change->path);
 	}
 }
 
 /* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
-static void cutover_defer_link_at_risk(struct transfer *t, const struct fs_entry *live)
+static void defer_link_if_target_deleted(struct transfer *t, const struct fs_entry *live)
 {
 	AUTO_FREE char *needed = NULL;
 
-	if (!entry_is_symlink(live) || changes_find_topmost_ancestor(&t->to_delete, live->path))
+	if (!entry_is_symlink(live) || changes_find_topmost_covering(&t->to_delete, live->path))
 		return;
-	needed = cutover_path_needed_by_link(t, live);
+	needed = symlink_target_to_keep(t, live);
 	if (!needed || !changes_find(&t->unannounced_deletions, needed))
 		return;
-	cutover_start_grace_period(t, live->path);
-	changes_add(&t->link_targets_at_risk, CHANGE_DIRECTORY, needed);
+	start_grace_period(t, live->path);
+	changes_add(&t->deleted_link_targets, CHANGE_DIRECTORY, needed);
 	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
 }
 
@@ -908,27 +909,27 @@ static void cutover_defer_link_at_risk(struct transfer *t, const struct fs_entry
  * Returns whether the deletion is unannounced and a link may point to it. A batch assumes such a link,
  * because searching the whole directory would cost too much.
  */
-static bool cutover_may_break_link(const struct transfer *t, const char *root)
+static bool deletion_may_break_symlink(const struct transfer *t, const char *root)
 {
 	return changes_has(&t->unannounced_deletions, CHANGE_DELETED, root) &&
 	       (!t->options->full_pass ||
-		changes_find_topmost_ancestor(&t->link_targets_at_risk, root));
+		changes_find_topmost_covering(&t->deleted_link_targets, root));
 }
 
-static bool cutover_deletion_may_be_rename(const struct transfer *t, const char *root)
+static bool deletion_may_be_rename(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
 	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
 	    t->deletions.is_full_deployment || changes_find(&t->skipped_large_files, root))
 		return false;
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
-	    (t->comparison_skipped_paths &&
+	    (t->comparison_had_skips &&
 	     changes_has(&t->unannounced_deletions, CHANGE_DELETED, root)))
-		cutover_start_grace_period(t, root);
-	return cutover_grace_period_active(t, root);
+		start_grace_period(t, root);
+	return path_in_grace_period(t, root);
 }
 
-static bool cutover_is_large_file(const struct transfer *t, const char *path)
+static bool is_large_local_file(const struct transfer *t, const char *path)
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
@@ -936,55 +937,56 @@ static bool cutover_is_large_file(const struct transfer *t, const char *path)
 	       live.st.stx_size > large_files_size_threshold(t->options->large_files);
 }
 
-static void cutover_remove_or_defer(struct transfer *t, const char *path)
+static void remove_path_or_defer(struct transfer *t, const char *path)
 {
 	struct installer *in = t->installer;
-	const struct change *root = changes_find_topmost_ancestor(&t->to_delete, path);
+	const struct change *root = changes_find_topmost_covering(&t->to_delete, path);
 	int r;
 
 	if (!root)
 		return;
 	if (root->kind == CHANGE_DELETED) {
-		if (cutover_deletion_may_be_rename(t, root->path) || t->expects_more_files ||
-		    changes_find_topmost_ancestor(&t->link_targets_in_use, path) ||
-		    cutover_may_break_link(t, root->path) ||
+		if (deletion_may_be_rename(t, root->path) || t->expects_more_files ||
+		    changes_find_topmost_covering(&t->link_targets_in_use, path) ||
+		    deletion_may_break_symlink(t, root->path) ||
 		    (t->large_files_outstanding &&
 		     !changes_find(&t->skipped_large_files, root->path) &&
-		     cutover_is_large_file(t, path)))
+		     is_large_local_file(t, path)))
 			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
 		else if ((r = installer_remove_path(in, path,
 						    changes_find(&t->moved_files, path))) > 0)
 			path_times_drop(&t->history->path_arrival_times, path);
 		else if (r)
-			changes_add(&t->blocked_paths, CHANGE_DELETED, root->path);
+			changes_add(&t->failed_paths, CHANGE_DELETED, root->path);
 	}
 	if (changes_find(&t->deferred_paths, root->path))
-		changes_add(&t->history->approved_deletions, CHANGE_DELETED, path);
+		changes_add(&t->history->deferred_deletions, CHANGE_DELETED, path);
 }
 
-enum pass_step transfer_cutover(struct sync_pass *p)
+enum pass_step transfer_relink_and_delete(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
-	const size_t count = t->cutover_paths.count;
+	const size_t count = t->final_install_paths.count;
 	const struct deletions *d = &t->deletions;
 
-	if (count && t->cutover_index < CUTOVER_PHASE_COUNT * count) {
-		cutover_install_or_defer(t, &t->cutover_paths.items[t->cutover_index % count],
-					 (enum cutover_phase)(t->cutover_index / count));
-		t->cutover_index++;
-	} else if (t->finding_links_at_risk) {
-		t->finding_links_at_risk = walk_next_replicated(&t->walk);
-		if (t->finding_links_at_risk)
-			cutover_defer_link_at_risk(t, &t->walk.entry);
+	if (count && t->final_install_index < FINAL_INSTALL_PHASE_COUNT * count) {
+		final_install_or_defer(
+			t, &t->final_install_paths.items[t->final_install_index % count],
+			(enum final_install_phase)(t->final_install_index / count));
+		t->final_install_index++;
+	} else if (t->scanning_symlinks) {
+		t->scanning_symlinks = walk_next_replicated(&t->walk);
+		if (t->scanning_symlinks)
+			defer_link_if_target_deleted(t, &t->walk.entry);
 	} else if (t->remove_index < d->entries.count) {
 		const size_t i = d->entries.count - ++t->remove_index;
 
 		if (d->entry_classes.data[i] != DELETION_HELD)
-			cutover_remove_or_defer(t, d->entries.items[i].path);
+			remove_path_or_defer(t, d->entries.items[i].path);
 	} else {
 		return PASS_SWITCH_SNAPSHOT;
 	}
-	return PASS_CUTOVER;
+	return PASS_RELINK_AND_DELETE;
 }
 
 /* Queues the skipped large files. Called last, so that their parent directories exist. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "vip/host_routes.h"
+#include "vip/prereq_routes.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -16,21 +16,20 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define START_ONLY_ROUTE_KEY_PREFIX "start." /* precedes a key that only a start checks */
-#define HOST_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
-#define HOST_ROUTES_MAX 8				    /* each costs the monitor one request */
-#define HOST_ROUTES_PATH_MAX 520
+#define START_CHECK_KEY_PREFIX "start." /* precedes a key that only a start checks */
+#define PREREQ_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
+#define PREREQ_ROUTES_MAX 8 /* each costs the monitor one request */
+#define ROUTES_FILE_PATH_MAX 520
 #define REQUIRED_ROUTES_FILE_SUFFIX ".lost"
-#define WAIVED_ROUTES_FILE_SUFFIX ".waived"
+#define OPTIONAL_ROUTES_FILE_SUFFIX ".waived"
 
 /* Leaves *routes empty if the file is missing or has another version. */
-static void host_routes_load_file(const struct call *call, const char *suffix,
-				  struct record *routes)
+static void load_routes_file(const struct call *call, const char *suffix, struct record *routes)
 {
-	char path[HOST_ROUTES_PATH_MAX];
+	char path[ROUTES_FILE_PATH_MAX];
 
 	(void)STR_CONCAT(path, call->record_path, suffix);
-	if (record_load(routes, path) || !record_has_version(routes, HOST_ROUTES_FORMAT_VERSION))
+	if (record_load(routes, path) || !record_has_version(routes, PREREQ_ROUTES_FORMAT_VERSION))
 		record_release(routes);
 }
 
@@ -38,13 +37,13 @@ static void host_routes_load_file(const struct call *call, const char *suffix,
  * Looks up the default route, or the connected route of a network, in the VRF of an interface, which may be
  * NULL. Returns whether it exists.
  */
-static bool lookup_kernel_route(struct net_snapshot *snapshot, const struct inet *network,
-				const struct link *link, struct route *ret_route)
+static bool find_default_or_subnet_route(struct net_snapshot *snapshot, const struct inet *network,
+					 const struct link *link, struct route *ret_route)
 {
 	const int vrf = link ? link->vrf_index : 0;
 
 	/* A lookup that fails in a VRF continues in the main table. */
-	return !route_lookup_on_link(&snapshot->netlink, network, vrf, ret_route) &&
+	return !route_lookup_with_oif(&snapshot->netlink, network, vrf, ret_route) &&
 	       ret_route->type == RTN_UNICAST && (!vrf || ret_route->table != RT_TABLE_MAIN) &&
 	       (!network->prefix || (ret_route->to.prefix && !ret_route->gateway.family));
 }
@@ -67,23 +66,23 @@ static bool route_is_in_main_table(struct net_snapshot *snapshot, const struct i
 }
 
 /* Returns whether a key of the record names a route, and sets *ret_network if so. */
-static bool host_routes_parse_key(const struct record *record, const char *key,
-				  struct inet *ret_network)
+static bool parse_route_record_key(const struct record *record, const char *key,
+				   struct inet *ret_network)
 {
 	const size_t length = strlen(ROUTE_KEY_PREFIX);
 
 	return !strncmp(key, ROUTE_KEY_PREFIX, length) &&
-	       record_has_version(record, HOST_ROUTES_FORMAT_VERSION) &&
+	       record_has_version(record, PREREQ_ROUTES_FORMAT_VERSION) &&
 	       !inet_parse(key + length, ret_network);
 }
 
-static bool host_routes_is_missing(struct net_snapshot *snapshot, const struct inet *network,
-				   const char *name)
+static bool route_is_missing(struct net_snapshot *snapshot, const struct inet *network,
+			     const char *name)
 {
 	const struct link *link = net_snapshot_link_by_name(snapshot, name);
 	struct route route;
 
-	return !lookup_kernel_route(snapshot, network, link, &route) &&
+	return !find_default_or_subnet_route(snapshot, network, link, &route) &&
 	       !(link && route_is_in_main_table(snapshot, network, link));
 }
 
@@ -91,25 +90,24 @@ static bool host_routes_is_missing(struct net_snapshot *snapshot, const struct i
  * Finds the next missing route of a record, starting at entry *next, and advances *next. Returns the name of
  * its interface and sets *ret_network, or returns NULL if there is none.
  */
-static const char *host_routes_next_missing(const struct record *record,
-					    struct net_snapshot *snapshot, size_t *next,
-					    struct inet *ret_network)
+static const char *next_missing_route(const struct record *record, struct net_snapshot *snapshot,
+				      size_t *next, struct inet *ret_network)
 {
 	while (*next < record->count) {
 		const size_t i = (*next)++;
 
-		if (host_routes_parse_key(record, record->entries[i].key, ret_network) &&
-		    host_routes_is_missing(snapshot, ret_network, record->entries[i].value))
+		if (parse_route_record_key(record, record->entries[i].key, ret_network) &&
+		    route_is_missing(snapshot, ret_network, record->entries[i].value))
 			return record->entries[i].value;
 	}
 	return NULL;
 }
 
-static int host_routes_report_lost(struct call *call, const struct inet *network, const char *link)
+static int set_route_lost_fault(struct call *call, const struct inet *network, const char *link)
 {
 	char text[INET_TEXT_MAX];
 
-	return fault_set(&call->fault, FAULT_GENERIC, HOST_ROUTES_LOST,
+	return fault_set(&call->fault, FAULT_GENERIC, PREREQ_ROUTE_LOST,
 			 "%s has lost its route to %s", link, inet_text(network, text));
 }
 
@@ -127,8 +125,8 @@ static bool network_is_vip_subnet(const struct vip_config *config, const struct 
 }
 
 /* Returns whether the stop of a vip resource may remove the route, directly or with an address. */
-static bool vip_stop_may_remove_route(struct call *call, const struct vip_config *config,
-				      const struct route *route)
+static bool stop_could_remove_route(struct call *call, const struct vip_config *config,
+				    const struct route *route)
 {
 	/* The start's snapshot must remain unchanged. */
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
@@ -143,7 +141,8 @@ static bool vip_stop_may_remove_route(struct call *call, const struct vip_config
 	for (size_t i = 0; i < others.count; i++) {
 		const struct vip_config *other = others.items[i].config_at_start;
 
-		if ((added && other->routes) || inet_list_find(&other->ip, &route->source))
+		if ((added && other->routes) ||
+		    inet_list_find(&other->ip, &route->preferred_source))
 			return true;
 	}
 	return false;
@@ -160,13 +159,13 @@ static bool route_uses_link(struct net_snapshot *snapshot, const struct route *r
 	if (route->ifindex == index)
 		return true;
 	return !route->to.prefix &&
-	       !route_lookup_on_link(&snapshot->netlink, &route->to, index, &bound) &&
+	       !route_lookup_with_oif(&snapshot->netlink, &route->to, index, &bound) &&
 	       !bound.to.prefix && bound.table == route->table && bound.metric == route->metric;
 }
 
 /* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
-static bool host_routes_record_route(struct call *call, struct net_snapshot *snapshot,
-				     const struct addr *addr, int bits)
+static bool record_prereq_route(struct call *call, struct net_snapshot *snapshot,
+				const struct addr *addr, int bits)
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
@@ -177,9 +176,9 @@ static bool host_routes_record_route(struct call *call, struct net_snapshot *sna
 		return false;
 	(void)STR_CONCAT(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
 	return !record_get(&call->run_record, key) &&
-	       lookup_kernel_route(snapshot, &network, link, &route) && route.to.prefix == bits &&
-	       route_uses_link(snapshot, &route, link->index) &&
-	       !vip_stop_may_remove_route(call, snapshot->config, &route) &&
+	       find_default_or_subnet_route(snapshot, &network, link, &route) &&
+	       route.to.prefix == bits && route_uses_link(snapshot, &route, link->index) &&
+	       !stop_could_remove_route(call, snapshot->config, &route) &&
 	       !record_set(&call->run_record, key, link->name);
 }
 
@@ -208,68 +207,66 @@ static void record_ipv6_subnet_route(struct call *call, struct net_snapshot *sna
 				     const struct addr *host)
 {
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
-				    .source = host->inet};
+				    .preferred_source = host->inet};
 	const struct link *link = net_snapshot_link(snapshot, host->ifindex);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
-	(void)STR_CONCAT(key, START_ONLY_ROUTE_KEY_PREFIX ROUTE_KEY_PREFIX,
-			 inet_text(&route.to, text));
+	(void)STR_CONCAT(key, START_CHECK_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
-	    !vip_stop_may_remove_route(call, snapshot->config, &route))
+	    !stop_could_remove_route(call, snapshot->config, &route))
 		(void)record_set(&call->run_record, key, link->name);
 }
 
-void host_routes_record_current(struct call *call, struct net_snapshot *snapshot,
-				const struct wanted_addr_list *wanted)
+void prereq_routes_record_current(struct call *call, struct net_snapshot *snapshot,
+				  const struct wanted_addr_list *wanted)
 {
 	size_t count = 0;
 
-	(void)record_set(&call->run_record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
+	(void)record_set(&call->run_record, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_ONLY_ROUTE_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_CHECK_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
 
 		while (wanted->items[first].inet.family != addr->inet.family)
 			first = wanted_addr_next_on_link(wanted, first);
-		if (first != i || count >= HOST_ROUTES_MAX)
+		if (first != i || count >= PREREQ_ROUTES_MAX)
 			continue;
-		count += host_routes_record_route(call, snapshot, addr, 0);
+		count += record_prereq_route(call, snapshot, addr, 0);
 		if (snapshot->config->noprefixroute)
 			continue;
 		provider = find_addr_providing_subnet(snapshot, addr);
 		if (addr->inet.family == AF_INET)
-			count += host_routes_record_route(call, snapshot, addr,
-							  provider->inet.prefix);
+			count += record_prereq_route(call, snapshot, addr, provider->inet.prefix);
 		else if (provider != addr)
 			record_ipv6_subnet_route(call, snapshot, provider);
 	}
 }
 
-void host_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
-				 const struct wanted_addr_list *wanted)
+void prereq_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
+				   const struct wanted_addr_list *wanted)
 {
 	const struct fault fault = call->fault;
-	char path[HOST_ROUTES_PATH_MAX];
+	char path[ROUTES_FILE_PATH_MAX];
 
-	if (host_routes_verify_required(call, snapshot->config, snapshot))
-		host_routes_set_waived(call, true);
+	if (prereq_routes_verify_for_start(call, snapshot->config, snapshot))
+		prereq_routes_set_optional(call, true);
 	call->fault = fault;
 	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
 	file_remove(path);
-	host_routes_record_current(call, snapshot, wanted);
+	prereq_routes_record_current(call, snapshot, wanted);
 }
 
-int host_routes_verify(struct call *call, struct net_snapshot *snapshot)
+int prereq_routes_verify_running(struct call *call, struct net_snapshot *snapshot)
 {
 	struct inet network;
 	const char *name = NULL;
 	size_t next = 0;
 
 	if (snapshot->config->check_link_status)
-		name = host_routes_next_missing(&call->run_record, snapshot, &next, &network);
-	return name ? host_routes_report_lost(call, &network, name) : 0;
+		name = next_missing_route(&call->run_record, snapshot, &next, &network);
+	return name ? set_route_lost_fault(call, &network, name) : 0;
 }
 
 /*
@@ -283,30 +280,30 @@ static bool route_needed_for_start(const struct call *call, const struct vip_con
 	       (!network->prefix || (!call->promotable && !network_is_vip_subnet(config, network)));
 }
 
-void host_routes_save_at_stop(struct call *call, struct net_snapshot *snapshot)
+void prereq_routes_save_for_start(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
-	char path[HOST_ROUTES_PATH_MAX];
+	char path[ROUTES_FILE_PATH_MAX];
 	struct inet network;
 
-	host_routes_load_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
+	load_routes_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
-		if (!strncmp(key, START_ONLY_ROUTE_KEY_PREFIX, strlen(START_ONLY_ROUTE_KEY_PREFIX)))
-			key += strlen(START_ONLY_ROUTE_KEY_PREFIX);
-		if (host_routes_parse_key(&call->run_record, key, &network) &&
+		if (!strncmp(key, START_CHECK_KEY_PREFIX, strlen(START_CHECK_KEY_PREFIX)))
+			key += strlen(START_CHECK_KEY_PREFIX);
+		if (parse_route_record_key(&call->run_record, key, &network) &&
 		    (route_needed_for_start(call, snapshot->config, &network) ||
-		     host_routes_is_missing(snapshot, &network, entry->value)))
+		     route_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
 	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
-	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
+	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_ONLY_ROUTE_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_CHECK_KEY_PREFIX);
 }
 
 /*
@@ -327,8 +324,8 @@ static bool start_creates_subnet_route(const struct vip_config *config,
 	return network_is_vip_subnet(config, network);
 }
 
-int host_routes_verify_required(struct call *call, const struct vip_config *config,
-				struct net_snapshot *snapshot)
+int prereq_routes_verify_for_start(struct call *call, const struct vip_config *config,
+				   struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
@@ -336,9 +333,8 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 	int r = 0;
 
 	if (config->check_link_status)
-		host_routes_load_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
-	for (size_t next = 0;
-	     (name = host_routes_next_missing(&lost, snapshot, &next, &network));) {
+		load_routes_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
+	for (size_t next = 0; (name = next_missing_route(&lost, snapshot, &next, &network));) {
 		const struct link *link = net_snapshot_link_by_name(snapshot, name);
 		const bool down = link && !link_is_up(link);
 
@@ -348,31 +344,31 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
 		if (down ? call_local_node_name() != NULL :
 			   !start_creates_subnet_route(config, snapshot, &network))
-			r = host_routes_report_lost(call, &network, name);
+			r = set_route_lost_fault(call, &network, name);
 	}
 	return r;
 }
 
-void host_routes_set_waived(struct call *call, bool waived)
+void prereq_routes_set_optional(struct call *call, bool waived)
 {
-	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
+	char required[ROUTES_FILE_PATH_MAX], optional[ROUTES_FILE_PATH_MAX];
 
 	(void)STR_CONCAT(required, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
-	(void)STR_CONCAT(optional, call->record_path, WAIVED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(optional, call->record_path, OPTIONAL_ROUTES_FILE_SUFFIX);
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
-bool host_routes_any_waived_missing(struct call *call, const struct vip_config *config)
+bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_RECORD struct record waived = RECORD_INIT;
 	struct inet network;
 
 	if (config->check_link_status)
-		host_routes_load_file(call, WAIVED_ROUTES_FILE_SUFFIX, &waived);
+		load_routes_file(call, OPTIONAL_ROUTES_FILE_SUFFIX, &waived);
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
-	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)
+	for (size_t next = 0; next_missing_route(&waived, &snapshot, &next, &network);)
 		if (!network_is_vip_subnet(config, &network))
 			return true;
 	return false;

@@ -20,31 +20,31 @@ struct net_snapshot;
 struct vip_config;
 struct wanted_addr_list;
 
-#define HOST_ROUTES_LOST 1 /* the call's fault names the route */
+#define PREREQ_ROUTE_LOST 1 /* the call's fault names the route */
 
 /* Stores the routes in the in-memory run record, and forgets the lost ones. Call it before a start. */
-void host_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
-				 const struct wanted_addr_list *wanted);
+void prereq_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
+				   const struct wanted_addr_list *wanted);
 
-/* Checks the routes of a running resource. Returns 0 or HOST_ROUTES_LOST. */
-int host_routes_verify(struct call *call, struct net_snapshot *snapshot);
+/* Checks the routes of a running resource. Returns 0 or PREREQ_ROUTE_LOST. */
+int prereq_routes_verify_running(struct call *call, struct net_snapshot *snapshot);
 
 /* Lists the routes that the next start requires, and removes all from the in-memory run record. For a stop or probe. */
-void host_routes_save_at_stop(struct call *call, struct net_snapshot *snapshot);
+void prereq_routes_save_for_start(struct call *call, struct net_snapshot *snapshot);
 
 /* Replaces the routes in the in-memory run record with the present ones. */
-void host_routes_record_current(struct call *call, struct net_snapshot *snapshot,
-				const struct wanted_addr_list *wanted);
+void prereq_routes_record_current(struct call *call, struct net_snapshot *snapshot,
+				  const struct wanted_addr_list *wanted);
 
 /*
- * Checks the routes that a start requires. Returns 0, HOST_ROUTES_LOST, or -ENETDOWN if the interface of a
+ * Checks the routes that a start requires. Returns 0, PREREQ_ROUTE_LOST, or -ENETDOWN if the interface of a
  * default route is down: bringing it up would not restore that route.
  */
-int host_routes_verify_required(struct call *call, const struct vip_config *config,
-				struct net_snapshot *snapshot);
+int prereq_routes_verify_for_start(struct call *call, const struct vip_config *config,
+				   struct net_snapshot *snapshot);
 
 /* Allows the resource to run without the lost routes, or requires them again. */
-void host_routes_set_waived(struct call *call, bool waived);
+void prereq_routes_set_optional(struct call *call, bool waived);
 
 /* Returns whether a waived route is still missing, other than one that the addresses create. */
-bool host_routes_any_waived_missing(struct call *call, const struct vip_config *config);
+bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config);
