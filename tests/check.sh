@@ -94,7 +94,7 @@ count_of() {
 		((check_passed += BASH_REMATCH[1], check_failed += BASH_REMATCH[2], check_skipped += BASH_REMATCH[3]))
 		((status != 0 && BASH_REMATCH[2] == 0)) || return 0
 	fi
-	check_not_ok "$1 passes (exit status $status)"
+	check_not_ok "the nested test $1 passes (exit status $status)"
 }
 
 label_of() {

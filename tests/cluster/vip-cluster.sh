@@ -61,7 +61,7 @@ cluster_up()
 	"${1:-:}"
 	check "a cluster of three nodes starts" lab up 3
 	[[ -d /run/quorate-lab/$LAB ]] || exit 1
-	check "a default resource-stickiness is set" \
+	check "setup: a default resource-stickiness is set" \
 		at crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 }
 

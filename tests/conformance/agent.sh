@@ -43,7 +43,7 @@ agent_load() {
 	scene() { :; }
 	state() { :; }
 	if [[ ! -e $TABLES/$NAME.conf ]]; then
-		check_not_ok "$NAME: there is a table tests/conformance/$NAME.conf"
+		check_not_ok "$NAME: the agent's test settings exist in tests/conformance/$NAME.conf"
 		return 1
 	fi
 	# shellcheck disable=SC1090

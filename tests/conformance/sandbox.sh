@@ -86,7 +86,7 @@ sandbox_count() {
 		check_failed=$((check_failed + failed))
 		check_skipped=$((check_skipped + skipped))
 	else
-		check_not_ok "$2: the test ended early"
+		check_not_ok "agent $2: the sandboxed test runs to completion and prints its summary"
 	fi
 }
 

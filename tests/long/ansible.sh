@@ -33,12 +33,12 @@ END
 
 set_variable()
 {
-	edit_inventory vars "$@" || need "the variable $1 is set in the Ansible inventory" false
+	edit_inventory vars "$@" || need "setup: the variable $1 is set in the Ansible inventory" false
 }
 
 set_host()
 {
-	edit_inventory hosts "$@" || need "the variable $1 is set in the Ansible inventory" false
+	edit_inventory hosts "$@" || need "setup: the variable $1 is set in the Ansible inventory" false
 }
 
 # Moves the fence device's credentials from the nodes to the controller.
@@ -67,12 +67,12 @@ controller_up()
 {
 	inventory=$work/inventory.yml
 	if [[ -z ${PLAYBOOKS:-} ]]; then
-		need "the playbooks are unpacked" dpkg-deb --extract "$LAB_PACKAGES"/quorate-ansible_*.deb "$work"
+		need "setup: playbooks are unpacked" dpkg-deb --extract "$LAB_PACKAGES"/quorate-ansible_*.deb "$work"
 		PLAYBOOKS=$work/usr/share/quorate/ansible
 	fi
-	need "the Ansible controller's ssh key is installed on the nodes" prepare_controller
-	need "the ipvs agent is replaced by a stub" replace_program /usr/lib/ocf/resource.d/quorate/ipvs "$(ipvs_stand_in_with_socket)"
-	need "quorate-ipvs is replaced by a stub" replace_program /usr/libexec/quorate/quorate-ipvs \
+	need "setup: the Ansible controller's ssh key is installed on the nodes" prepare_controller
+	need "setup: the ipvs agent is replaced by a stub" replace_program /usr/lib/ocf/resource.d/quorate/ipvs "$(ipvs_stand_in_with_socket)"
+	need "setup: quorate-ipvs is replaced by a stub" replace_program /usr/libexec/quorate/quorate-ipvs \
 		$'#!/bin/sh\necho \'{"services": []}\''
 	cp "$PLAYBOOKS/inventory.yml" "$inventory"
 	# The nodes share this machine's clock and kernel.
@@ -138,7 +138,7 @@ check_idempotent()
 		check "a repeated site.yml with $option succeeds" playbook site.yml --diff "$option"
 		check_is "a repeated site.yml with $option reports no change" "$(changed_tasks | tr ' ' '\n' | sort -u)" 0
 	done
-	check_unchanged "after both runs"
+	check_unchanged "site.yml repeated with --check and with -vvv"
 }
 
 check_no_secret_in_output()
@@ -146,6 +146,6 @@ check_no_secret_in_output()
 	# shellcheck disable=SC2016 # expanded on the node
 	on n1 sh -c 'for file in /etc/quorate/*.secret /etc/corosync/authkey; do
 		grep -aoE "[[:alnum:]-]{12}" "$file"; head -c 12 "$file" | base64; done' >"$work/secrets"
-	check "the secret files on n1 are collected to search the playbooks' output for them" test "$(wc -l <"$work/secrets")" -ge 6
+	check "setup: the secrets on n1 are collected to search the playbooks' output" test "$(wc -l <"$work/secrets")" -ge 6
 	check_is "the playbooks' output contains no secret" "$(grep -cFf "$work/secrets" "$work/all-output")" 0
 }

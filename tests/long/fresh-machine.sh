@@ -143,7 +143,7 @@ ours()
 }
 
 check_is "the fresh machine has no Quorate file before the installation" "$(ours)" ""
-check "Pacemaker is installed" install_pacemaker
+check "setup: Pacemaker is installed" install_pacemaker
 check "the README's command installs the packages" readme_block 'apt install ./quorate'
 check "the packages pull in mariadb-backup and rsync" hash mariadb-backup rsync
 check_is "installing the Quorate packages pulls in no compiler, server or emulator" "$(test_only_packages; command -v gcc mariadbd nginx)" ""
@@ -154,12 +154,12 @@ check_is "no operation fails after the README's commands" "$("${node[@]}" crm_mo
 check_is "Pacemaker logs no fatal assertion after reading the agents' metadata" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
 check_is "a package upgrade prints no warning about running resources" "$(warnings dpkg --install ./quorate_*.deb)" ""
 check "the virtual IP stays up during a package upgrade" has_address
-check "maintenance mode is enabled" maintenance true
+check "setup: maintenance mode is enabled" maintenance true
 check_is "removing the package warns about the running resource" "$(warnings dpkg --remove quorate)" web-ip
 check "the package is reinstalled after its removal in maintenance mode" dpkg --install ./quorate_*.deb
-check "maintenance mode ends" maintenance false
+check "setup: maintenance mode is disabled" maintenance false
 install -D -m 600 /dev/null /etc/quorate/cloud.token
-check "the virtual IP resource is deleted" remove_address
+check "setup: the virtual IP resource is deleted" remove_address
 check_is "removing the package without resources prints no warning" "$(warnings dpkg --remove quorate)" ""
 check "the package is reinstalled after its removal without resources" dpkg --install ./quorate_*.deb
 stop_cluster

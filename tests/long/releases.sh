@@ -24,7 +24,7 @@ need_conda() {
 	fi
 	rm -rf "$prefix"
 	if ! micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "$1"; then
-		check_not_ok "$1 is installed"
+		check_not_ok "setup: the conda package $1 is installed"
 		check_done
 	fi
 	touch "$prefix/.complete"

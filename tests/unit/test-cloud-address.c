@@ -175,7 +175,7 @@ static void test_assigns_and_releases_aws_private_address(void **state)
 	TABLE("{\"destinationCidrBlock\":\"10.9.0.7/32\",\"networkInterfaceId\":\"" nic "\"}")
 #define CHECKED(flag) NICS("{\"item\":[{\"sourceDestCheck\":\"" flag "\"}]}")
 
-static void test_aws_route_is_created_or_replaced(void **state)
+static void test_aws_assign_creates_missing_route_and_replaces_existing_route(void **state)
 {
 	const struct cloud_config config = {.ip_id = "rtb-1, rtb-2"};
 	struct cloud cloud = with(&cloud_aws, cloud_aws.route_api, &config, "10.9.0.7");
@@ -402,7 +402,7 @@ static void test_detects_more_specific_aws_route(void **state)
 	}
 }
 
-static void test_derives_address_range_from_prefix(void **state)
+static void test_prefix_gives_range_only_for_network_address_otherwise_32(void **state)
 {
 	const struct {
 		const char *ip, *range;
@@ -425,14 +425,14 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_assigns_and_releases_aws_private_address),
-		cmocka_unit_test(test_aws_route_is_created_or_replaced),
+		cmocka_unit_test(test_aws_assign_creates_missing_route_and_replaces_existing_route),
 		cmocka_unit_test(test_moves_gcp_route_to_this_instance),
 		cmocka_unit_test(test_finds_owner_among_competing_gcp_routes),
 		cmocka_unit_test(test_detects_owner_of_azure_address),
 		cmocka_unit_test(test_releases_gcp_alias_address),
 		cmocka_unit_test(test_linode_address_can_be_assigned_but_not_released),
 		cmocka_unit_test(test_detects_more_specific_aws_route),
-		cmocka_unit_test(test_derives_address_range_from_prefix),
+		cmocka_unit_test(test_prefix_gives_range_only_for_network_address_otherwise_32),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

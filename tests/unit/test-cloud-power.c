@@ -372,7 +372,7 @@ static void test_lists_instances_of_all_aws_reservations(void **state)
 	assert_int_equal(n, 0);
 }
 
-static void test_tracks_progress_of_power_request(void **state)
+static void test_power_request_progress_is_reported_as_running_failed_or_unknown(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
 	struct fault fault = FAULT_INIT;
@@ -557,7 +557,8 @@ int main(void)
 		cmocka_unit_test(test_server_id_is_missing_only_if_server_list_also_lacks_it),
 		cmocka_unit_test(test_server_list_follows_pagination),
 		cmocka_unit_test(test_lists_instances_of_all_aws_reservations),
-		cmocka_unit_test(test_tracks_progress_of_power_request),
+		cmocka_unit_test(
+			test_power_request_progress_is_reported_as_running_failed_or_unknown),
 		cmocka_unit_test(test_power_cycle_is_refused_where_unsupported),
 		cmocka_unit_test(test_recognizes_server_id_formats),
 		cmocka_unit_test(test_every_provider_sets_required_table_fields),

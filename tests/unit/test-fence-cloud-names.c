@@ -47,7 +47,7 @@ static void test_fence_cloud_accepts_newly_registered_provider(void **state)
 		"zone must be given for New Cloud");
 }
 
-static void test_new_provider_table_defines_its_own_fence_agent(void **state)
+static void test_newly_registered_provider_gets_its_own_fence_agent(void **state)
 {
 	struct agent_variant variant;
 
@@ -66,7 +66,7 @@ static void test_new_provider_table_defines_its_own_fence_agent(void **state)
 }
 
 /* Its parameters are those that its table requires. */
-static void test_agent_parameters_are_derived_from_provider_table(void **state)
+static void test_provider_fence_agent_has_only_parameters_its_provider_uses(void **state)
 {
 	static const char *const last[] = {"missing_as_off", "token_file", "token",
 					   "zone",	     "region",	   "api_url",
@@ -91,8 +91,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_fence_cloud_accepts_newly_registered_provider),
-		cmocka_unit_test(test_new_provider_table_defines_its_own_fence_agent),
-		cmocka_unit_test(test_agent_parameters_are_derived_from_provider_table),
+		cmocka_unit_test(test_newly_registered_provider_gets_its_own_fence_agent),
+		cmocka_unit_test(test_provider_fence_agent_has_only_parameters_its_provider_uses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

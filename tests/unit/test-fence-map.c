@@ -153,7 +153,7 @@ static void test_finds_own_fence_device_in_cib(void **state)
 	has_claims(xml.data, "action=monitor\nzone=c\n", "");
 }
 
-static void test_devices_with_the_same_ip_share_plug_names(void **state)
+static void test_plug_identifies_same_machine_on_devices_with_same_ip(void **state)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	AUTO_BUF struct buf xml = BUF_INIT;
@@ -177,7 +177,7 @@ int main(void)
 		cmocka_unit_test(test_infers_targets_of_device_without_host_list),
 		cmocka_unit_test(test_detects_rule_based_placement_of_fence_device),
 		cmocka_unit_test(test_finds_own_fence_device_in_cib),
-		cmocka_unit_test(test_devices_with_the_same_ip_share_plug_names),
+		cmocka_unit_test(test_plug_identifies_same_machine_on_devices_with_same_ip),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

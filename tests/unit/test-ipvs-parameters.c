@@ -46,7 +46,7 @@ static void expect_url(const struct lb_config *lb_config, size_t server, const c
 	assert_string_equal(check->urls[0].status_codes, "401");
 }
 
-static void test_per_server_request_inherits_expected_status(void **state)
+static void test_server_with_own_check_request_inherits_service_check_status(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 
@@ -56,7 +56,7 @@ static void test_per_server_request_inherits_expected_status(void **state)
 	expect_url(&lb_config, 1, "/all");
 }
 
-static void test_per_server_check_type_inherits_matching_settings(void **state)
+static void test_server_with_own_https_check_inherits_service_request_and_status(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 
@@ -69,8 +69,9 @@ static void test_per_server_check_type_inherits_matching_settings(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_per_server_request_inherits_expected_status),
-		cmocka_unit_test(test_per_server_check_type_inherits_matching_settings),
+		cmocka_unit_test(test_server_with_own_check_request_inherits_service_check_status),
+		cmocka_unit_test(
+			test_server_with_own_https_check_inherits_service_request_and_status),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

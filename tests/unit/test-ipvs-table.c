@@ -228,7 +228,7 @@ static void test_ipvs_table_is_reread_after_kernel_error(void **state)
 	end(&table);
 }
 
-static void test_failed_write_of_owned_services_is_repeated(void **state)
+static void test_table_update_succeeds_on_retry_after_state_file_write_error(void **state)
 {
 	struct table_manager table;
 	size_t changes;
@@ -264,8 +264,9 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ipvs_table_is_reread_after_kernel_error,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_failed_write_of_owned_services_is_repeated,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_table_update_succeeds_on_retry_after_state_file_write_error,
+			scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ipvs_services_of_killed_daemon_are_removed,
 						scratch_setup, scratch_teardown),
 	};

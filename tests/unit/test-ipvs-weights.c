@@ -324,7 +324,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 /*
  * The weights do not change without traffic, for a server that is down, or when a counter resets.
  */
-static void test_traffic_based_weights_are_stable(void **state)
+static void test_traffic_weight_of_only_active_server_survives_counter_reset(void **state)
 {
 	struct bytraffic_state balances[3] = {{0}};
 	uint64_t counter = 0;
@@ -358,7 +358,7 @@ int main(void)
 		cmocka_unit_test(test_stores_and_finds_drain_and_maintenance_overrides),
 		cmocka_unit_test(test_damaged_overrides_file_keeps_valid_lines),
 		cmocka_unit_test(test_traffic_converges_to_configured_ratio),
-		cmocka_unit_test(test_traffic_based_weights_are_stable),
+		cmocka_unit_test(test_traffic_weight_of_only_active_server_survives_counter_reset),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

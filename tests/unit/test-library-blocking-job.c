@@ -121,7 +121,7 @@ static void test_abandoned_worker_job_reports_no_result(void **state)
 }
 
 /* A job that is abandoned around its completion, before the loop is notified, is released once. */
-static void test_worker_job_can_be_abandoned_as_it_finishes(void **state)
+static void test_job_abandoned_as_it_finishes_is_released_once_without_result(void **state)
 {
 	for (int i = 0; i < 200; i++) {
 		struct blocking_job *job;
@@ -146,7 +146,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_event_loop_runs_while_worker_job_blocks),
 		cmocka_unit_test(test_abandoned_worker_job_reports_no_result),
-		cmocka_unit_test(test_worker_job_can_be_abandoned_as_it_finishes),
+		cmocka_unit_test(test_job_abandoned_as_it_finishes_is_released_once_without_result),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

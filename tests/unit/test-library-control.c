@@ -250,7 +250,7 @@ static void test_control_server_rejects_empty_and_oversized_requests(void **stat
 	end(pid);
 }
 
-static void test_control_server_closes_inherited_socket_without_file(void **state)
+static void test_control_server_replaces_inherited_socket_if_its_file_was_deleted(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	struct reexec_state handover = REEXEC_STATE_INIT;
@@ -313,7 +313,7 @@ int main(void)
 		TEST(test_control_server_serves_clients_up_to_the_limit),
 		TEST(test_control_server_survives_client_disconnect),
 		TEST(test_control_server_rejects_empty_and_oversized_requests),
-		TEST(test_control_server_closes_inherited_socket_without_file),
+		TEST(test_control_server_replaces_inherited_socket_if_its_file_was_deleted),
 		cmocka_unit_test(test_parses_control_socket_requests_and_responses),
 	};
 

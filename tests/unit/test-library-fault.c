@@ -26,7 +26,7 @@ static void test_fault_set_stores_kind_and_reason(void **state)
 	assert_int_equal(fault_set(NULL, FAULT_ARGS, -EIO, "no such device"), -EIO);
 }
 
-static void test_fault_set_joined_concatenates_reason(void **state)
+static void test_fault_set_concat_joins_strings_into_one_line_reason(void **state)
 {
 	const char *const pieces[] = {"192.0.2.1", " is not\n", "here", NULL};
 	struct fault fault = FAULT_INIT;
@@ -102,7 +102,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_fault_errno_appends_error_text_unless_zero),
 		cmocka_unit_test(test_fault_set_stores_kind_and_reason),
-		cmocka_unit_test(test_fault_set_joined_concatenates_reason),
+		cmocka_unit_test(test_fault_set_concat_joins_strings_into_one_line_reason),
 		cmocka_unit_test(test_fault_reason_is_sanitized_to_one_line),
 		cmocka_unit_test(test_long_fault_reason_is_cut_between_characters),
 		cmocka_unit_test(test_fault_prefix_is_prepended_to_reason),

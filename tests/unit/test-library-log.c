@@ -146,7 +146,7 @@ static void test_log_tag_is_truncated_and_sanitized(void **state)
 }
 
 /* Messages go to the terminal if there is one, whatever the cluster's log settings are. */
-static void test_terminal_shows_all_but_quiet_messages(void **state)
+static void test_terminal_shows_log_messages_except_those_marked_no_stderr(void **state)
 {
 	AUTO_CLOSE int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
 	AUTO_CLOSE int saved = dup(STDERR_FILENO);
@@ -179,7 +179,7 @@ int main(void)
 		TEST(test_unusable_log_file_is_skipped_silently),
 		TEST(test_log_message_is_one_bounded_line),
 		TEST(test_log_tag_is_truncated_and_sanitized),
-		TEST(test_terminal_shows_all_but_quiet_messages),
+		TEST(test_terminal_shows_log_messages_except_those_marked_no_stderr),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -64,14 +64,14 @@ static void expect(const char *const *values, const char *where, long size, long
 	params_release(&agent_of_things, config);
 }
 
-static void test_valid_parameter_subset_keeps_all_valid_parameters(void **state)
+static void test_lenient_parameter_parsing_keeps_all_valid_values(void **state)
 {
 	expect(VALUES("which", "192.0.2.1"), "", 7, 0);
 	expect(VALUES("size", "9", "what", "192.0.2.1", "where", "here", "least", "9"), "here", 9,
 	       9);
 }
 
-static void test_valid_parameter_subset_drops_invalid_optional_ones(void **state)
+static void test_lenient_parameter_parsing_drops_invalid_optional_values(void **state)
 {
 	expect(VALUES("which", "192.0.2.1", "size", "many", "where", "here"), "here", 7, 0);
 	expect(VALUES("which", "192.0.2.1", "refused", "1", "where", "here", "least", "-1"), "here",
@@ -81,7 +81,7 @@ static void test_valid_parameter_subset_drops_invalid_optional_ones(void **state
 	expect(VALUES("which", "192.0.2.1", "least", "50", "size", "60"), "", 60, 50);
 }
 
-static void test_valid_parameter_subset_fails_without_required_parameter(void **state)
+static void test_lenient_parsing_fails_on_missing_or_invalid_required_parameter(void **state)
 {
 	const char *const *const cases[] = {
 		VALUES(NULL),
@@ -102,9 +102,10 @@ static void test_valid_parameter_subset_fails_without_required_parameter(void **
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_valid_parameter_subset_keeps_all_valid_parameters),
-		cmocka_unit_test(test_valid_parameter_subset_drops_invalid_optional_ones),
-		cmocka_unit_test(test_valid_parameter_subset_fails_without_required_parameter),
+		cmocka_unit_test(test_lenient_parameter_parsing_keeps_all_valid_values),
+		cmocka_unit_test(test_lenient_parameter_parsing_drops_invalid_optional_values),
+		cmocka_unit_test(
+			test_lenient_parsing_fails_on_missing_or_invalid_required_parameter),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -57,7 +57,7 @@ static const struct {
 	{full, {"b 0-1-6", "c 0-1-6 frozen !"}, -EALREADY, NULL},
 };
 
-static void test_forced_election_plans_next_state_or_refuses(void **state)
+static void test_force_election_computes_new_replication_state_or_refuses(void **state)
 {
 	for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
 		struct peer_report reports[REPORTS_MAX];
@@ -85,7 +85,7 @@ static void test_forced_election_plans_next_state_or_refuses(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_forced_election_plans_next_state_or_refuses),
+		cmocka_unit_test(test_force_election_computes_new_replication_state_or_refuses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -147,7 +147,7 @@ static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_stalled_primary_may_shrink_sync_set_if_a_node_reaches_it(void **state)
+static void test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later(void **state)
 {
 	struct scene s;
 
@@ -190,7 +190,7 @@ static void test_unreachable_primary_keeps_replicas_in_sync_set(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, true, false);
 }
 
-static void test_unreachable_primary_stays_while_commits_succeed(void **state)
+static void test_unreachable_primary_is_not_demoted_while_commits_succeed(void **state)
 {
 	struct scene s;
 
@@ -261,7 +261,7 @@ static void test_peer_without_health_report_causes_no_failover(void **state)
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_peer_report_includes_health_field_only_when_needed(void **state)
+static void test_peer_report_omits_empty_health_field_and_round_trips_a_set_one(void **state)
 {
 	struct peer_report sent = {.vote.node = "b"};
 	AUTO_PEER_REPORT struct peer_report read = {.lag_s = 0};
@@ -288,14 +288,16 @@ int main(void)
 		cmocka_unit_test(test_failed_storage_causes_failover_after_timeout),
 		cmocka_unit_test(test_failed_storage_demotes_one_of_two_primaries),
 		cmocka_unit_test(test_lock_waits_and_slow_commits_cause_no_failover),
-		cmocka_unit_test(test_stalled_primary_may_shrink_sync_set_if_a_node_reaches_it),
+		cmocka_unit_test(
+			test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later),
 		cmocka_unit_test(test_stalled_primary_freezes_sync_set_if_storage_is_suspect),
 		cmocka_unit_test(test_unreachable_primary_keeps_replicas_in_sync_set),
-		cmocka_unit_test(test_unreachable_primary_stays_while_commits_succeed),
+		cmocka_unit_test(test_unreachable_primary_is_not_demoted_while_commits_succeed),
 		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),
 		cmocka_unit_test(test_health_failover_needs_all_voters_to_be_available),
 		cmocka_unit_test(test_peer_without_health_report_causes_no_failover),
-		cmocka_unit_test(test_peer_report_includes_health_field_only_when_needed),
+		cmocka_unit_test(
+			test_peer_report_omits_empty_health_field_and_round_trips_a_set_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -289,7 +289,7 @@ static long long headroom_step(struct max_connections_override *headroom, long l
 	return next ? next : limit;
 }
 
-static void test_max_connections_is_raised_and_restored(void **state)
+static void test_max_connections_is_raised_while_cluster_needs_a_slot_then_reset(void **state)
 {
 	struct max_connections_override headroom = {.needed_by_cluster = false};
 	long long limit = 20;
@@ -309,7 +309,8 @@ static void test_max_connections_is_raised_and_restored(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_max_connections_is_raised_and_restored),
+		cmocka_unit_test(
+			test_max_connections_is_raised_while_cluster_needs_a_slot_then_reset),
 		cmocka_unit_test(test_write_fence_spares_healthy_or_read_only_server),
 		cmocka_unit_test(test_write_fence_triggers_on_quorum_loss_or_new_primary),
 		cmocka_unit_test(test_write_fence_kills_server_after_timeout),

@@ -272,7 +272,7 @@ static void test_replication_state_with_another_primary_stops_writes(void **stat
 	assert_stops_writes(SCORE_UNPROMOTABLE);
 }
 
-static void test_fenced_primary_is_reported_failed_once_on_quorum_return(void **state)
+static void test_write_fenced_primary_is_reported_failed_once_when_quorum_returns(void **state)
 {
 	lose_quorum();
 	end_job(0);
@@ -299,7 +299,7 @@ static void test_write_fence_does_not_restart_stopped_resource(void **state)
 	assert_null(simulated_job());
 }
 
-static void test_write_fence_imminent_from_quorum_expiry_until_writes_stop(void **state)
+static void test_write_fence_is_reported_pending_from_quorum_expiry_to_write_stop(void **state)
 {
 	assert_false(write_fence_is_imminent(w));
 	world.quorum.expired = true;
@@ -328,10 +328,10 @@ int main(void)
 		TEST(test_exit_of_corosync_stops_writes),
 		TEST(test_peer_report_with_newer_epoch_stops_writes),
 		TEST(test_replication_state_with_another_primary_stops_writes),
-		TEST(test_fenced_primary_is_reported_failed_once_on_quorum_return),
+		TEST(test_write_fenced_primary_is_reported_failed_once_when_quorum_returns),
 		TEST(test_write_fence_restarts_killed_server),
 		TEST(test_write_fence_does_not_restart_stopped_resource),
-		TEST(test_write_fence_imminent_from_quorum_expiry_until_writes_stop),
+		TEST(test_write_fence_is_reported_pending_from_quorum_expiry_to_write_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

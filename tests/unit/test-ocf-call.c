@@ -40,7 +40,7 @@ static void file_of(struct fake *fake, const char *instance, char name[512])
 	call_release(&call);
 }
 
-static void test_instance_name_falls_back_to_parameter_or_agent(void **state)
+static void test_instance_name_defaults_to_identifying_parameter_then_agent_name(void **state)
 {
 	struct fake *fake = *state;
 	struct call call = begin(fake, "start");
@@ -310,7 +310,7 @@ static void test_run_directory_defaults_to_run_quorate(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_instance_name_falls_back_to_parameter_or_agent),
+		TEST(test_instance_name_defaults_to_identifying_parameter_then_agent_name),
 		TEST(test_instance_file_names_are_percent_encoded),
 		TEST(test_long_instance_names_get_distinct_short_file_names),
 		TEST(test_long_instance_name_is_cut_between_characters),

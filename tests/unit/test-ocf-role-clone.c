@@ -96,7 +96,7 @@ static void live(struct fake *fake)
 	expect_told(fake, "");
 }
 
-static void test_clone_lifecycle_works_with_standby_process(void **state)
+static void test_clone_lifecycle_succeeds_if_agent_can_detect_unpromoted_state(void **state)
 {
 	struct fake *fake = *state;
 
@@ -105,7 +105,7 @@ static void test_clone_lifecycle_works_with_standby_process(void **state)
 	expect(fake, "monitor", OCF_NOT_RUNNING, "a is not here");
 }
 
-static void test_clone_lifecycle_works_without_standby_process(void **state)
+static void test_clone_lifecycle_succeeds_if_agent_cannot_detect_unpromoted_state(void **state)
 {
 	struct fake *fake = *state;
 
@@ -183,7 +183,7 @@ static void test_lagging_standby_sets_degraded_attribute(void **state)
 	expect_told(fake, "web-degraded=a lags web-degraded=- web=- ");
 }
 
-static void test_promoted_warning_sets_degraded_attribute(void **state)
+static void test_warning_on_promoted_instance_sets_degraded_attribute(void **state)
 {
 	struct fake *fake = *state;
 
@@ -331,7 +331,7 @@ static void test_failed_promotion_score_update_is_retried(void **state)
 }
 
 /* A monitor without the lock does not overwrite the changes of a concurrent action. */
-static void test_monitor_does_not_write_record_while_locked(void **state)
+static void test_monitor_leaves_run_record_unchanged_while_resource_is_locked(void **state)
 {
 	struct deadline soon = deadline_in(1000);
 	struct fake *fake = *state;
@@ -445,18 +445,18 @@ static void test_master_max_marks_clone_as_promotable(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_clone_lifecycle_works_with_standby_process),
-		TEST(test_clone_lifecycle_works_without_standby_process),
+		TEST(test_clone_lifecycle_succeeds_if_agent_can_detect_unpromoted_state),
+		TEST(test_clone_lifecycle_succeeds_if_agent_cannot_detect_unpromoted_state),
 		TEST(test_monitor_maps_role_and_state_to_exit_code),
 		TEST(test_lagging_standby_sets_degraded_attribute),
-		TEST(test_promoted_warning_sets_degraded_attribute),
+		TEST(test_warning_on_promoted_instance_sets_degraded_attribute),
 		TEST(test_clears_node_attributes_set_by_an_earlier_release),
 		TEST(test_monitor_repairs_broken_instance),
 		TEST(test_monitor_skips_repair_while_locked),
 		TEST(test_clone_actions_succeed_from_every_state),
 		TEST(test_promotion_score_is_sent_only_on_change_or_probe),
 		TEST(test_failed_promotion_score_update_is_retried),
-		TEST(test_monitor_does_not_write_record_while_locked),
+		TEST(test_monitor_leaves_run_record_unchanged_while_resource_is_locked),
 		TEST(test_failed_start_is_rolled_back),
 		TEST(test_failed_promote_returns_to_standby),
 		TEST(test_failed_demote_keeps_active_role),

@@ -134,7 +134,7 @@ static void test_failed_state_query_fails_every_action(void **state)
 }
 
 /* The network namespace in which the service could run is gone, or cannot be entered. */
-static void test_namespace_error_maps_to_exit_code_per_action(void **state)
+static void test_missing_netns_counts_as_stopped_and_fails_other_actions(void **state)
 {
 	struct fake *fake = *state;
 
@@ -307,7 +307,7 @@ int main(void)
 		TEST(test_failed_stop_keeps_run_record),
 		TEST(test_stop_fails_if_resource_still_runs),
 		TEST(test_failed_state_query_fails_every_action),
-		TEST(test_namespace_error_maps_to_exit_code_per_action),
+		TEST(test_missing_netns_counts_as_stopped_and_fails_other_actions),
 		TEST(test_unusable_secret_file_fails_start_but_not_monitor_or_stop),
 		TEST(test_start_creates_missing_run_directory),
 		TEST(test_unwritable_run_record_fails_start_but_not_monitor_or_stop),

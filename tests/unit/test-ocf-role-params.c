@@ -55,7 +55,7 @@ static void test_invalid_parameters_fail_start_but_not_stop(void **state)
 }
 
 /* A running instance is identified by its record. */
-static void test_invalid_parameter_change_falls_back_to_run_record(void **state)
+static void test_monitor_and_stop_use_start_parameters_if_new_ones_are_invalid(void **state)
 {
 	struct fake *fake = *state;
 
@@ -216,7 +216,7 @@ static void test_stop_stops_instances_with_old_and_new_parameters(void **state)
 }
 
 /* Both are stopped. If either remains, the stop fails with that one's reason. */
-static void test_stop_tries_both_instances_if_one_fails(void **state)
+static void test_stop_tries_old_and_new_instance_and_fails_if_either_remains(void **state)
 {
 	static const char *const names[] = {"a", "b"};
 	struct fake *fake = *state;
@@ -322,7 +322,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_invalid_parameters_fail_start_but_not_stop),
-		TEST(test_invalid_parameter_change_falls_back_to_run_record),
+		TEST(test_monitor_and_stop_use_start_parameters_if_new_ones_are_invalid),
 		TEST(test_stop_fails_if_record_and_parameters_are_invalid),
 		TEST(test_monitor_accepts_record_of_a_later_release),
 		TEST(test_stop_uses_only_valid_parameters),
@@ -331,7 +331,7 @@ int main(void)
 		TEST(test_start_fails_if_old_instance_keeps_running),
 		TEST(test_failed_start_leaves_old_instance_stopped),
 		TEST(test_stop_stops_instances_with_old_and_new_parameters),
-		TEST(test_stop_tries_both_instances_if_one_fails),
+		TEST(test_stop_tries_old_and_new_instance_and_fails_if_either_remains),
 		TEST(test_demote_with_new_parameters_stops_old_instance),
 		TEST(test_monitor_reloads_parameters_after_demote),
 		TEST(test_demote_fails_if_old_instance_keeps_running),

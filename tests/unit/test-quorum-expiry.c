@@ -83,12 +83,12 @@ static int teardown(void **state)
 	return 0;
 }
 
-static void test_quorum_lasts_two_ring_timeouts_if_corosync_responds(void **state)
+static void test_quorum_lasts_twice_token_plus_consensus_if_corosync_responds(void **state)
 {
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
-static void test_quorum_expires_after_one_ring_timeout_if_corosync_hangs(void **state)
+static void test_quorum_expires_after_token_plus_consensus_if_corosync_hangs(void **state)
 {
 	world.corosync = COROSYNC_FROZEN;
 	assert_expires_at(RING_MS);
@@ -100,7 +100,7 @@ static void test_refused_corosync_connection_counts_as_no_response(void **state)
 	assert_expires_at(RING_MS);
 }
 
-static void test_failure_to_start_query_thread_counts_as_no_response(void **state)
+static void test_quorum_expires_as_if_corosync_hung_if_query_thread_cannot_start(void **state)
 {
 	simulated_refuse_jobs(true);
 	assert_expires_at(RING_MS);
@@ -151,10 +151,10 @@ static void test_quorum_confirmation_resets_expiry_timer(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_quorum_lasts_two_ring_timeouts_if_corosync_responds),
-		TEST(test_quorum_expires_after_one_ring_timeout_if_corosync_hangs),
+		TEST(test_quorum_lasts_twice_token_plus_consensus_if_corosync_responds),
+		TEST(test_quorum_expires_after_token_plus_consensus_if_corosync_hangs),
 		TEST(test_refused_corosync_connection_counts_as_no_response),
-		TEST(test_failure_to_start_query_thread_counts_as_no_response),
+		TEST(test_quorum_expires_as_if_corosync_hung_if_query_thread_cannot_start),
 		TEST(test_late_corosync_response_does_not_delay_quorum_expiry),
 		TEST(test_restarting_running_timer_does_not_delay_quorum_expiry),
 		TEST(test_quorum_expires_one_grace_period_after_long_stall),

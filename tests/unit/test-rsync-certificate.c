@@ -47,7 +47,7 @@ static struct inet address_of(const char *text)
 	return address;
 }
 
-static void test_identity_is_read_from_certificate(void **state)
+static void test_detects_whether_certificate_contains_node_name_or_address(void **state)
 {
 	static const struct {
 		const char *certificate, *name, *address;
@@ -107,8 +107,9 @@ static void test_openssl_verify_option_matches_certificate_identity(void **state
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_identity_is_read_from_certificate,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_detects_whether_certificate_contains_node_name_or_address,
+			scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_openssl_verify_option_matches_certificate_identity),
 	};
 

@@ -178,7 +178,7 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 }
 
 /* Nothing is read or written through a symbolic link that replaces .quorate. */
-static void test_refuses_symlink_in_place_of_private_directory(void **state)
+static void test_refuses_symlink_in_place_of_dot_quorate_directory(void **state)
 {
 	struct scratch *scratch = *state;
 	char tree[SCRATCH_PATH_MAX];
@@ -197,7 +197,7 @@ static void test_refuses_symlink_in_place_of_private_directory(void **state)
 }
 
 /* A site outranks a default page, and any number of excluded files. */
-static void test_directory_ranking_ignores_excluded_files(void **state)
+static void test_directory_content_size_ignores_excluded_files(void **state)
 {
 	const struct rsync_config config = {.exclude = "*.local /cache/"};
 	struct scratch *scratch = *state;
@@ -296,9 +296,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_directory_inspection_reports_generation_and_mount_state, scratch_setup,
 			scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_refuses_symlink_in_place_of_private_directory,
-						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_directory_ranking_ignores_excluded_files,
+		cmocka_unit_test_setup_teardown(
+			test_refuses_symlink_in_place_of_dot_quorate_directory, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_directory_content_size_ignores_excluded_files,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_saves_and_loads_rsync_state_file,
 						scratch_setup, scratch_teardown),

@@ -58,7 +58,7 @@ static void test_tracks_recently_received_files(void **state)
 }
 
 /* The limit uses the directory's size before the deletions were held, not later additions. */
-static void test_net_shrinkage_uses_path_count_before_held_deletions(void **state)
+static void test_path_count_drop_is_measured_from_before_deletions_were_held(void **state)
 {
 	struct pass_history history = {.legacy_demoted_at_ns = 0};
 
@@ -77,7 +77,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_stores_and_expires_timestamps_per_path),
 		cmocka_unit_test(test_tracks_recently_received_files),
-		cmocka_unit_test(test_net_shrinkage_uses_path_count_before_held_deletions),
+		cmocka_unit_test(test_path_count_drop_is_measured_from_before_deletions_were_held),
 	};
 
 	return cmocka_run_group_tests_name("rsync-history", tests, NULL, NULL);

@@ -93,7 +93,7 @@ struct model_copy {
 };
 
 /* Nodes are promoted, written to and copied at random. A history must order them as their events do. */
-static void test_history_includes_another_only_if_it_has_all_its_writes(void **state)
+static void test_history_comparison_tells_if_one_copy_has_all_writes_of_another(void **state)
 {
 	for (unsigned seed = 1; seed <= 300; seed++) {
 		struct model_copy copies[4] = {{.events = 0}};
@@ -182,7 +182,8 @@ int main(void)
 		cmocka_unit_test(test_classifies_copies_as_older_newer_or_diverged),
 		cmocka_unit_test(test_rejects_malformed_generation_history),
 		cmocka_unit_test(test_copy_older_than_retained_history_counts_as_diverged),
-		cmocka_unit_test(test_history_includes_another_only_if_it_has_all_its_writes),
+		cmocka_unit_test(
+			test_history_comparison_tells_if_one_copy_has_all_writes_of_another),
 		cmocka_unit_test_setup_teardown(test_received_file_stays_recorded_across_promotions,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(

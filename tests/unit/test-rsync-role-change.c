@@ -120,7 +120,7 @@ static void test_promotion_writes_generation_token_before_state_file(void **stat
 	assert_int_equal(token(w), 6);
 }
 
-static void test_promotion_waits_for_quorum_old_source_and_running_sync(void **state)
+static void test_promotion_waits_for_quorum_old_source_demotion_and_running_sync(void **state)
 {
 	struct world *w = *state;
 
@@ -245,7 +245,7 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	be_source(w);
 }
 
-static void test_demotion_cancels_starting_source(void **state)
+static void test_demotion_cancels_promotion_before_source_is_serving(void **state)
 {
 	struct world *w = *state;
 
@@ -482,14 +482,14 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_promotion_starts_source_with_highest_generation),
 		WITH_WORLD(test_promotion_writes_generation_token_before_state_file),
-		WITH_WORLD(test_promotion_waits_for_quorum_old_source_and_running_sync),
+		WITH_WORLD(test_promotion_waits_for_quorum_old_source_demotion_and_running_sync),
 		WITH_WORLD(test_promotion_times_out_without_quorum_or_with_old_source),
 		WITH_WORLD(test_unmounted_empty_or_older_copy_is_not_promoted),
 		WITH_WORLD(test_promotion_records_parent_generation),
 		WITH_WORLD(test_promoting_copy_with_paths_under_a_mount_resets_history),
 		WITH_WORLD(test_copy_that_missed_a_change_is_not_promoted),
 		WITH_WORLD(test_promotion_fails_if_rsync_server_cannot_start),
-		WITH_WORLD(test_demotion_cancels_starting_source),
+		WITH_WORLD(test_demotion_cancels_promotion_before_source_is_serving),
 		WITH_WORLD(test_change_announcements_advance_sequence_number),
 		WITH_WORLD(test_demotion_waits_for_targets_to_catch_up),
 		WITH_WORLD(test_demotion_stops_waiting_for_lagging_target_at_timeout),

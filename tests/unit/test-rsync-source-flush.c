@@ -88,7 +88,7 @@ static char *map_file(const char *path)
 }
 
 /* A write through a mapping causes no event, and a full comparison may see the same size and time. */
-static void test_source_flush_announces_files_open_for_writing(void **state)
+static void test_source_announces_files_open_for_writing_before_demotion(void **state)
 {
 	static const struct source_ops ops = {.announce = announce,
 					      .on_scan_found_changes = ignore};
@@ -130,7 +130,7 @@ static void test_source_flush_announces_files_open_for_writing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_source_flush_announces_files_open_for_writing),
+		TEST(test_source_announces_files_open_for_writing_before_demotion),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -642,7 +642,7 @@ static void assert_recent_deletions(size_t losses, size_t pruned)
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */
-static void test_deletion_limit_counts_syncs_of_the_last_minute(void **state)
+static void test_deletion_limit_counts_deletions_of_all_syncs_in_last_minute(void **state)
 {
 	struct world *w = *state;
 
@@ -684,7 +684,7 @@ int main(void)
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),
 		WITH_WORLD(test_missed_changes_are_rechecked_until_full_sync_succeeds),
 		WITH_WORLD(test_new_changes_do_not_reset_retry_backoff),
-		WITH_WORLD(test_deletion_limit_counts_syncs_of_the_last_minute),
+		WITH_WORLD(test_deletion_limit_counts_deletions_of_all_syncs_in_last_minute),
 	};
 
 	return cmocka_run_group_tests_name("rsync-target", tests, NULL, NULL);

@@ -293,7 +293,7 @@ static void test_only_ipv4_address_gets_a_label(void **state)
 	assert_string_equal(choose(&scene, config).label, "eth0:web");
 }
 
-static void test_existing_address_must_match_all_attributes(void **state)
+static void test_address_matches_only_with_same_nic_prefix_label_and_finished_dad(void **state)
 {
 	const struct addr wanted = vip_addr(2, "192.0.2.10/24", "eth0:web");
 	struct addr there = wanted;
@@ -342,7 +342,8 @@ int main(void)
 		cmocka_unit_test(test_applies_broadcast_and_noprefixroute),
 		cmocka_unit_test(test_address_on_lo_has_host_scope_and_no_broadcast),
 		cmocka_unit_test(test_only_ipv4_address_gets_a_label),
-		cmocka_unit_test(test_existing_address_must_match_all_attributes),
+		cmocka_unit_test(
+			test_address_matches_only_with_same_nic_prefix_label_and_finished_dad),
 		cmocka_unit_test(test_selects_interface_for_each_address),
 		cmocka_unit_test(test_loopback_address_selects_lo_without_a_route),
 		cmocka_unit_test(test_compares_address_lifetime_with_preferred_lft),
