@@ -37,7 +37,7 @@ int daemon_status_read(enum agent_with_daemon agent, const char *resource, struc
 /* Returns the first element of the status's "nodes" with that name, or NULL. */
 const json_t *node_status_by_name(const json_t *status, const char *node);
 
-/* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
+/* Returns the status of the mysql primary or the rsync source, or NULL if there is none. */
 const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *status);
 
 /*

@@ -22,16 +22,16 @@ static void exposition_add_labels(const char *const labels[], struct buf *series
 	}
 }
 
-void exposition_add(json_t *exposition, const char *name, const char *const labels[], double value,
+void exposition_add(json_t *families, const char *name, const char *const labels[], double value,
 		    const char *help)
 {
 	const char *suffix = strrchr(name, '_');
-	json_t *family = json_object_get(exposition, name);
+	json_t *family = json_object_get(families, name);
 	AUTO_BUF struct buf series = BUF_INIT, line = BUF_INIT;
 
 	if (!family) {
 		family = json_object();
-		json_put(exposition, name, family);
+		json_put(families, name, family);
 		buf_addf(&line, "# HELP quorate_%s %s\n# TYPE quorate_%s %s\n", name, help, name,
 			 suffix && !strcmp(suffix, "_total") ? "counter" : "gauge");
 	}
@@ -42,10 +42,10 @@ void exposition_add(json_t *exposition, const char *name, const char *const labe
 		json_put(family, series.data, json_string_nocheck(buf_text_or_exit(&line)));
 }
 
-void exposition_print(json_t *exposition, struct buf *text)
+void exposition_print(json_t *families, struct buf *text)
 {
-	for (void *metric = json_object_iter(exposition); metric;
-	     metric = json_object_iter_next(exposition, metric)) {
+	for (void *metric = json_object_iter(families); metric;
+	     metric = json_object_iter_next(families, metric)) {
 		json_t *family = json_object_iter_value(metric);
 
 		for (void *line = json_object_iter(family); line;
@@ -56,7 +56,7 @@ void exposition_print(json_t *exposition, struct buf *text)
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct daemon_sample_context {
-	json_t *exposition;
+	json_t *families;
 	enum agent_with_daemon agent;
 	const char *resource;
 	const json_t *status;
@@ -146,7 +146,7 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 static void add_daemon_sample(const struct daemon_sample_context *s, const char *name, double value,
 			      const char *help)
 {
-	exposition_add(s->exposition, name, METRIC_LABELS("resource", s->resource), value, help);
+	exposition_add(s->families, name, METRIC_LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
@@ -273,13 +273,13 @@ static bool add_ipvs_server_samples(const struct daemon_sample_context *s, const
 						  "fallback", fallback ? "true" : "false");
 	const bool up = json_member_equals(server, "state", "alive");
 
-	exposition_add(s->exposition, "ipvs_server_up", labels, up,
+	exposition_add(s->families, "ipvs_server_up", labels, up,
 		       "Whether the real server passes its health checks.");
-	exposition_add(s->exposition, "ipvs_server_drained", labels,
+	exposition_add(s->families, "ipvs_server_drained", labels,
 		       real_server_in_drain_or_maint(server),
 		       "Whether the real server is drained or in maintenance.");
 	if (connections)
-		exposition_add(s->exposition, "ipvs_server_active_connections", labels,
+		exposition_add(s->families, "ipvs_server_active_connections", labels,
 			       json_get_number(connections, "active"),
 			       "Active connections of the real server.");
 	return real_server_is_available(server);
@@ -294,7 +294,7 @@ static void add_ipvs_samples(const struct daemon_sample_context *s)
 		JSON_EACH(server, json_object_get(service, "servers"))
 			available += add_ipvs_server_samples(s, name, server);
 		exposition_add(
-			s->exposition, "ipvs_available_servers",
+			s->families, "ipvs_available_servers",
 			METRIC_LABELS("resource", s->resource, "service", name), (double)available,
 			"Real servers, other than fallbacks, that can receive new connections.");
 	}

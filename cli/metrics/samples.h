@@ -3,7 +3,7 @@
  * Translates Pacemaker's state and the daemons' status into samples in the Prometheus text format, version
  * 0.0.4. No I/O. A value that is not known is omitted, never reported as 0.
  *
- * Samples may be added in any order; the output groups them by metric, as the format requires. An exposition
+ * Samples may be added in any order; the output groups them by metric, as the format requires. `families`
  * is a JSON object, initially empty, that holds the lines of the output by metric and by series.
  */
 #pragma once
@@ -19,10 +19,10 @@
  * the same name and labels is dropped, because a collector would reject it. The name lacks the prefix
  * "quorate_", and ends in "_total" for a counter.
  */
-void exposition_add(json_t *exposition, const char *name, const char *const labels[], double value,
+void exposition_add(json_t *families, const char *name, const char *const labels[], double value,
 		    const char *help);
 
-void exposition_print(json_t *exposition, struct buf *text);
+void exposition_print(json_t *families, struct buf *text);
 
 void samples_add_cluster(json_t *out, const struct cluster_state *state);
 

@@ -249,7 +249,7 @@ static void add_local_host_addresses(json_t *hosts)
 			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
-/* Maps each address of the resource to its top resource, unless an earlier resource manages it. */
+/* Maps each address of the resource to its top-level resource, unless an earlier resource manages it. */
 static void index_address_owners(const struct plan_resource *resource, json_t *owners)
 {
 	AUTO_INET_LIST struct inet_list list = plan_vip_addresses(resource);

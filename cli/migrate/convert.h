@@ -44,14 +44,14 @@ void ha_cf_apply_to_groups(struct plan *plan);
 
 /*
  * stock.c converts the stock agents in a CIB. It appends a shell script to text, unless nothing can be
- * converted. Adds a warning to the plan for each parameter that is not carried over, and a problem for each
+ * converted. Adds a warning to the plan for each parameter that is not carried over, and an error for each
  * resource that is left unchanged. Loads the agents' metadata into `catalog`. Returns 0, -E2BIG or -ENOMEM.
  */
 int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
 			 struct agent_catalog *catalog, bool crm, struct buf *text);
 
 /*
- * validate.c: returns whether ocf:quorate:TYPE accepts the parameters. Otherwise adds a problem to the plan.
+ * validate.c: returns whether ocf:quorate:TYPE accepts the parameters. Otherwise adds an error to the plan.
  * `config_from_copy` means that the file that `config` names was already parsed, from a copy.
  */
 bool validate_parameters(struct plan *plan, const char *id, const char *type, json_t *params,

@@ -237,7 +237,7 @@ void plan_record_warning(struct plan *plan, const char *position, const char *te
 
 void plan_record_error(struct plan *plan, const char *message)
 {
-	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
+	/* A later warning with the same text is dropped, but an earlier one must not hide an error. */
 	(void)plan_mark_if_unseen(plan, "message", message);
 	if (plan_mark_if_unseen(plan, "problem", message))
 		ARRAY_PUSH(plan->errors, plan->error_count, message);

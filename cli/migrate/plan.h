@@ -3,8 +3,8 @@
  * The result of `quorate migrate`: resources and constraints, and warnings about what is not carried
  * over. The readers fill it and commands.c prints it.
  *
- * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->error; further ones
- * are discarded. A position is the text "FILE:LINE".
+ * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->overflow_error;
+ * further ones are discarded. A position is the text "FILE:LINE".
  */
 #pragma once
 
@@ -39,7 +39,7 @@ struct plan_resource {
 	size_t param_count;
 };
 
-/* A top resource is what constraints refer to: a group, or a primitive outside any group. */
+/* Constraints refer to a top-level resource: a group, or a primitive outside any group. */
 struct plan_toplevel_rsc {
 	const char *id, *original_name; /* its id in the cluster, and its name in the input file */
 	const char *file_position;
@@ -83,7 +83,7 @@ struct plan {
 	struct plan_ipvs_service *ipvs_services;
 	json_t *units_to_disable;	 /* set of the systemd units that the cluster replaces */
 	json_t *ha_cf_nodes;		 /* set of the nodes in ha.cf */
-	const char **warnings, **errors; /* messages; a problem makes the result incomplete */
+	const char **warnings, **errors; /* messages; an error makes the result incomplete */
 	size_t resource_count, toplevel_rsc_count, constraint_count, ipvs_service_count,
 		warning_count, error_count;
 	int token_timeout_ms;	       /* derived from deadtime in ha.cf, or 0 */

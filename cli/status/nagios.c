@@ -27,7 +27,7 @@ static void nagios_add_problem(struct nagios_report *n, enum nagios_state state,
 		buf_addf(&n->problems[state], "%s: %s. ", name, text);
 }
 
-/* This and the other nagios_state_of_*() functions also add the problems that they find to the report. */
+/* This and the other nagios_check_*() functions also add the problems that they find to the report. */
 static enum nagios_state nagios_check_balancer(struct nagios_report *n, const char *id,
 					       const json_t *status)
 {

@@ -56,12 +56,12 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 	return state_node_attr(state, node, name);
 }
 
-int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_placement)
+int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_snapshot)
 {
 	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
-	const int r = cib_load(NULL, &deadline, fault, &ret_placement->cib, NULL);
+	const int r = cib_load(NULL, &deadline, fault, &ret_snapshot->cib, NULL);
 
-	return r ? r : state_read(&ret_placement->cib, &deadline, fault, &ret_placement->state);
+	return r ? r : state_read(&ret_snapshot->cib, &deadline, fault, &ret_snapshot->state);
 }
 
 static void set_cib_promotion_score(struct cib *cib, const char *primitive, const char *node,
@@ -129,7 +129,7 @@ static int print_simulation_cib(const struct cib *cib, const char *added_xml,
 
 int cib_snapshot_simulate(const struct cib_snapshot *from, const char *added_xml,
 			  const char *const omitted_ids[], struct fault *fault,
-			  struct cib_snapshot *ret_placement)
+			  struct cib_snapshot *ret_snapshot)
 {
 	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	AUTO_BUF struct buf text = BUF_INIT, result = BUF_INIT;
@@ -151,18 +151,18 @@ int cib_snapshot_simulate(const struct cib_snapshot *from, const char *added_xml
 	r = temp_file_read(output, &result);
 	if (r)
 		return fault_set_errno(fault, r, "cannot read the result of crm_simulate");
-	r = cib_parse(result.data, result.length, fault, &ret_placement->cib);
+	r = cib_parse(result.data, result.length, fault, &ret_snapshot->cib);
 	if (!r)
-		r = state_read(&ret_placement->cib, &deadline, fault, &ret_placement->state);
+		r = state_read(&ret_snapshot->cib, &deadline, fault, &ret_snapshot->state);
 	if (!r)
-		swap_promotion_scores(&from->state, ret_placement);
+		swap_promotion_scores(&from->state, ret_snapshot);
 	return r;
 }
 
-void cib_snapshot_release(struct cib_snapshot *placement)
+void cib_snapshot_release(struct cib_snapshot *snapshot)
 {
-	state_release(&placement->state);
-	cib_release(&placement->cib);
+	state_release(&snapshot->state);
+	cib_release(&snapshot->cib);
 }
 
 bool move_includes_primitive(const struct move *move, const struct cib_primitive *primitive)

@@ -20,7 +20,7 @@ struct cib_snapshot {
 #define CIB_SNAPSHOT_INIT ((struct cib_snapshot){CIB_INIT, CLUSTER_STATE_INIT})
 
 /* The functions that return an int return 0, or -errno with the fault set. */
-int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_placement);
+int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_snapshot);
 
 /*
  * Runs Pacemaker's scheduler on a changed copy of the CIB, and returns the result of the transition. If the
@@ -30,9 +30,9 @@ int cib_snapshot_read(struct fault *fault, struct cib_snapshot *ret_placement);
  */
 int cib_snapshot_simulate(const struct cib_snapshot *from, const char *added_xml,
 			  const char *const omitted_ids[], struct fault *fault,
-			  struct cib_snapshot *ret_placement);
+			  struct cib_snapshot *ret_snapshot);
 
-void cib_snapshot_release(struct cib_snapshot *placement);
+void cib_snapshot_release(struct cib_snapshot *snapshot);
 
 #define AUTO_CIB_SNAPSHOT CLEANUP(cib_snapshot_release)
 

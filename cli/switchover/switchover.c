@@ -103,13 +103,13 @@ static void report_plan(struct switchover *s)
 	(void)fflush(stdout);
 }
 
-static const char *instance_role(const struct cib_snapshot *placement, const char *id,
+static const char *instance_role(const struct cib_snapshot *snapshot, const char *id,
 				 const char *node)
 {
-	const xmlNode *state = xml_find_child(placement->cib.status, "node_state", "uname", node);
+	const xmlNode *state = xml_find_child(snapshot->cib.status, "node_state", "uname", node);
 	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
 
-	STATE_EACH_INSTANCE(instance, state_find_resource(&placement->state, id))
+	STATE_EACH_INSTANCE(instance, state_find_resource(&snapshot->state, id))
 		if (instance->node && !strcmp(instance->node, node))
 			return instance->failed ? "FAILED" : instance->role;
 	/* Pacemaker 2.1 can report a resource as stopped while it is being demoted or stopped. */
