@@ -50,7 +50,7 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 {
 	const long sysctls[] = {config->ip_forward, config->expire_nodest_conn,
 				config->expire_quiescent_template, config->conn_reuse_mode};
-	struct kernel_needs claim = {
+	struct kernel_needs needs = {
 		.role_is_active = active,
 		.ignores_quorum = config->no_quorum != 0,
 		.sync_daemon = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
@@ -62,31 +62,31 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sysctls); i++)
-		claim.required_settings[i] = sysctls[i] == PARAM_UNSET ? SETTING_ANY_VALUE :
+		needs.required_settings[i] = sysctls[i] == PARAM_UNSET ? SETTING_ANY_VALUE :
 									 sysctls[i];
 	read_configured_ipvs_timeouts(config, record,
-				      &claim.required_settings[SETTING_TCP_TIMEOUT]);
+				      &needs.required_settings[SETTING_TCP_TIMEOUT]);
 	if (config->sync_interface)
-		(void)STR_CONCAT(claim.sync_daemon.interface, config->sync_interface);
-	return claim;
+		(void)STR_CONCAT(needs.sync_daemon.interface, config->sync_interface);
+	return needs;
 }
 
-int kernel_needs_store(const struct kernel_needs *claim, struct record *record)
+int kernel_needs_store(const struct kernel_needs *needs, struct record *record)
 {
-	const char *role = !claim ? NULL : claim->role_is_active ? "active" : "standby";
+	const char *role = !needs ? NULL : needs->role_is_active ? "active" : "standby";
 	char timeouts[72];
 	int r = record_set(record, RECORD_KEY_IPVS_ROLE, role);
 
-	if (claim)
+	if (needs)
 		(void)snprintf(timeouts, sizeof(timeouts), "%ld %ld %ld",
-			       claim->required_settings[SETTING_TCP_TIMEOUT],
-			       claim->required_settings[SETTING_FIN_TIMEOUT],
-			       claim->required_settings[SETTING_UDP_TIMEOUT]);
+			       needs->required_settings[SETTING_TCP_TIMEOUT],
+			       needs->required_settings[SETTING_FIN_TIMEOUT],
+			       needs->required_settings[SETTING_UDP_TIMEOUT]);
 	if (!r)
-		r = record_set(record, RECORD_KEY_IPVS_TIMEOUTS, claim ? timeouts : NULL);
+		r = record_set(record, RECORD_KEY_IPVS_TIMEOUTS, needs ? timeouts : NULL);
 	return r ? r :
 		   record_set(record, RECORD_KEY_USES_SYNC_DAEMON,
-			      claim && claim->sync_daemon.interface[0] ? "yes" : NULL);
+			      needs && needs->sync_daemon.interface[0] ? "yes" : NULL);
 }
 
 int kernel_state_lock(const char *path, const struct deadline *deadline, int *ret_fd,
@@ -115,46 +115,46 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-static void append_needs_of_resource(struct kernel_needs_list *claims, const struct agent *agent,
+static void append_needs_of_resource(struct kernel_needs_list *list, const struct agent *agent,
 				     const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = record_load(&record, sibling->file_path) ?
 				   NULL :
 				   record_get(&record, RECORD_KEY_IPVS_ROLE);
-	struct kernel_needs *claim = &claims->items[claims->count];
+	struct kernel_needs *needs = &list->items[list->count];
 	void *config = NULL;
 
 	if (!role || (params_read(agent, lookup_recorded_param, &record, &config, NULL) &&
 		      params_read_valid_subset(agent, lookup_recorded_param, &record, &config)))
 		return;
-	*claim = kernel_needs_from_params(config, &record, !strcmp(role, "active"));
-	(void)STR_CONCAT(claim->resource_name, sibling->name);
-	claims->count++;
+	*needs = kernel_needs_from_params(config, &record, !strcmp(role, "active"));
+	(void)STR_CONCAT(needs->resource_name, sibling->name);
+	list->count++;
 	params_release(agent, config);
 }
 
 int kernel_needs_read_others(const struct agent *agent, const char *record_path,
-			     struct kernel_needs_list *ret_claims, struct fault *fault)
+			     struct kernel_needs_list *ret_list, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const int r = sibling_files_list(record_path, &records, fault);
 
-	*ret_claims = KERNEL_NEEDS_LIST_INIT;
+	*ret_list = KERNEL_NEEDS_LIST_INIT;
 	if (r || !records.count)
 		return r;
-	ret_claims->items = calloc(records.count, sizeof(*ret_claims->items));
-	if (!ret_claims->items)
+	ret_list->items = calloc(records.count, sizeof(*ret_list->items));
+	if (!ret_list->items)
 		return fault_no_memory(fault);
 	for (size_t i = 0; i < records.count; i++)
-		append_needs_of_resource(ret_claims, agent, &records.items[i]);
+		append_needs_of_resource(ret_list, agent, &records.items[i]);
 	return 0;
 }
 
-void kernel_needs_list_release(struct kernel_needs_list *claims)
+void kernel_needs_list_release(struct kernel_needs_list *list)
 {
-	free(claims->items);
-	*claims = KERNEL_NEEDS_LIST_INIT;
+	free(list->items);
+	*list = KERNEL_NEEDS_LIST_INIT;
 }
 
 int check_service_conflicts(const char *table_path, const struct ipvs_table *needed,

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Claims: the host-wide kernel state that each ipvs resource on this node depends on.
+ * Kernel needs: the host-wide kernel state that each ipvs resource on this node depends on.
  *
- * Claims are read from the files that every resource keeps in the run directory: its run record
+ * The needs are read from the files that every resource keeps in the run directory: its run record
  * (ipvs-NAME.state) and its list of virtual services (ipvs-NAME.table). There is no separate
- * counter that could get out of sync. Hold kernel_state_lock() while changing a claim or the state that
- * it covers.
+ * counter that could get out of sync. Hold kernel_state_lock() while changing the needs or the state
+ * that they cover.
  */
 #pragma once
 
@@ -21,7 +21,7 @@ struct fault;
 struct ipvs_config;
 struct record;
 
-/* Keys in the resource's run record. A resource has a claim while RECORD_KEY_IPVS_ROLE is set. */
+/* Keys in the resource's run record. Its needs apply while RECORD_KEY_IPVS_ROLE is set. */
 
 /* "active" or "standby"; a demote updates this key before the record's "role" key */
 #define RECORD_KEY_IPVS_ROLE "side"
@@ -65,14 +65,14 @@ struct kernel_needs_list {
 #define KERNEL_NEEDS_LIST_INIT ((struct kernel_needs_list){.items = NULL})
 
 /*
- * Builds a claim from a resource's parameters. The timeouts come from the run record if `record` is
+ * Derives a resource's needs from its parameters. The timeouts come from the run record if `record` is
  * not NULL and contains them, and otherwise from the parameters and the configuration file.
  */
 struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 					     const struct record *record, bool active);
 
-/* Removes the claim from the run record if `claim` is NULL. Returns 0 or -ENOMEM. */
-int kernel_needs_store(const struct kernel_needs *claim, struct record *record);
+/* Removes the needs from the run record if `needs` is NULL. Returns 0 or -ENOMEM. */
+int kernel_needs_store(const struct kernel_needs *needs, struct record *record);
 
 /*
  * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
@@ -81,10 +81,10 @@ int kernel_needs_store(const struct kernel_needs *claim, struct record *record);
 int kernel_state_lock(const char *path, const struct deadline *deadline, int *ret_fd,
 		      struct fault *fault);
 
-/* Reads the claims of all other resources. Returns 0, or -errno with the fault set. */
+/* Reads the needs of all other resources. Returns 0, or -errno with the fault set. */
 int kernel_needs_read_others(const struct agent *agent, const char *record_path,
-			     struct kernel_needs_list *ret_claims, struct fault *fault);
-void kernel_needs_list_release(struct kernel_needs_list *claims);
+			     struct kernel_needs_list *ret_list, struct fault *fault);
+void kernel_needs_list_release(struct kernel_needs_list *list);
 
 /*
  * Appends the virtual services of the other resources to `foreign`, unless that is NULL. Returns 0,

@@ -49,13 +49,13 @@ struct health_inputs {
  * Returns whether a monitor has to restart the daemon: it is dead or unresponsive, and its services
  * are still in the kernel.
  */
-bool health_should_restart_daemon(const struct health_inputs *facts);
+bool health_should_restart_daemon(const struct health_inputs *health);
 
-bool health_should_restart_sync(const struct health_inputs *facts);
+bool health_should_restart_sync(const struct health_inputs *health);
 
-bool health_should_restore_setting(const struct health_inputs *facts);
+bool health_should_restore_setting(const struct health_inputs *health);
 
-bool health_needs_repair(const struct health_inputs *facts);
+bool health_needs_repair(const struct health_inputs *health);
 
 /* Returns the resource's state. The fault is set if there is a problem to report. */
-enum role_state health_decide_role_state(const struct health_inputs *facts, struct fault *fault);
+enum role_state health_decide_role_state(const struct health_inputs *health, struct fault *fault);

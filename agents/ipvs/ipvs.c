@@ -138,7 +138,7 @@ static int ipvs_plan_service_removal(struct call *call, struct ipvs_socket *ipvs
 
 /* Reads the daemon's answer to "monitor" (ipvs/director/director.h). */
 static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
-			     struct health_inputs *facts, struct buf *answer)
+			     struct health_inputs *health, struct buf *answer)
 {
 	char *line, *next;
 	int r;
@@ -148,19 +148,21 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
 			  &call->fault);
 	next = answer->data;
 	while (!r && (line = strsep(&next, "\n"))) {
-		(void)sscanf(line, "dead %ld %ld", &facts->down_server_count, &facts->server_count);
+		(void)sscanf(line, "dead %ld %ld", &health->down_server_count,
+			     &health->server_count);
 		if (!strncmp(line, "below ", 6))
-			facts->down_service = facts->down_service ? facts->down_service : line + 6;
+			health->down_service = health->down_service ? health->down_service :
+								      line + 6;
 		else if (!strncmp(line, "few ", 4))
-			facts->service_below_quorum = line + 4;
+			health->service_below_quorum = line + 4;
 		else if (!strncmp(line, "fallback ", 9))
-			facts->service_on_fallback = line + 9;
+			health->service_on_fallback = line + 9;
 		else if (!strncmp(line, "cut ", 4))
-			facts->quorum_loss_reason = line + 4;
+			health->quorum_loss_reason = line + 4;
 		else if (!strncmp(line, "nameless ", 9))
-			facts->unresolved_name = line + 9;
+			health->unresolved_name = line + 9;
 		else if (!strncmp(line, "certificate ", 12))
-			facts->certificate_error = line + 12;
+			health->certificate_error = line + 12;
 	}
 	return r;
 }
@@ -171,7 +173,7 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
  * so that a real server that hangs cannot make the monitor time out.
  */
 static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths,
-			       struct health_inputs *facts, struct buf *answer)
+			       struct health_inputs *health, struct buf *answer)
 {
 	const struct deadline limit =
 		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
@@ -197,7 +199,7 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 		buf_clear(answer);
 		buf_add(answer, line, strcspn(line, "\n"));
 	}
-	facts->unresponsive_service =
+	health->unresponsive_service =
 		answer->length ? answer->data :
 				 "a virtual service: no response within the monitor's timeout";
 	return 0;
@@ -243,8 +245,8 @@ static int observe_with_daemon(struct call *call, const void *config, struct ipv
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, want = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	struct health_inputs *facts = &findings->health;
-	int r = ipvs_query_health(call, paths, facts, &findings->daemon_reply);
+	struct health_inputs *health = &findings->health;
+	int r = ipvs_query_health(call, paths, health, &findings->daemon_reply);
 
 	/*
 	 * Skip the comparison during reload-agent, which applies the new configuration to the
@@ -257,9 +259,9 @@ static int observe_with_daemon(struct call *call, const void *config, struct ipv
 		r = ipvs_dump(ipvs, &call->fault, &have);
 	if (!r)
 		r = ipvs_table_diff(&have, &want, NULL, &changes);
-	facts->table_diff_count = changes.count;
+	health->table_diff_count = changes.count;
 	if (changes.count)
-		facts->first_table_diff =
+		health->first_table_diff =
 			ipvs_mismatch_text(&changes.items[0], findings->first_table_diff);
 	if (!r)
 		r = shared_kernel_state_check(call, ipvs, config, findings->conn_sync_problem,
@@ -269,40 +271,40 @@ static int observe_with_daemon(struct call *call, const void *config, struct ipv
 	/* This takes precedence over a conflict between resources, which may last. */
 	nat_forwarding_check(&want, &call->deadline, &findings->kernel_setting_diff);
 	if (findings->conn_sync_problem[0])
-		facts->conn_sync_problem = findings->conn_sync_problem;
+		health->conn_sync_problem = findings->conn_sync_problem;
 	if (findings->kernel_setting_diff.kind)
-		facts->kernel_setting_diff = findings->kernel_setting_diff.reason;
+		health->kernel_setting_diff = findings->kernel_setting_diff.reason;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
 	 */
-	if (facts->role_is_active && !facts->down_service &&
+	if (health->role_is_active && !health->down_service &&
 	    call->check_level >= IPVS_SERVICE_PROBE_CHECK_LEVEL &&
-	    (findings->repairs.repair_attempted || !health_needs_repair(facts)))
-		r = ipvs_probe_services(call, paths, facts, &findings->unresponsive_service);
+	    (findings->repairs.repair_attempted || !health_needs_repair(health)))
+		r = ipvs_probe_services(call, paths, health, &findings->unresponsive_service);
 	return r;
 }
 
-static void add_repairs_to_health(struct health_inputs *facts, const struct ipvs_repairs *repairs)
+static void add_repairs_to_health(struct health_inputs *health, const struct ipvs_repairs *repairs)
 {
-	facts->daemon_restarted = repairs->daemon_restarted;
+	health->daemon_restarted = repairs->daemon_restarted;
 	if (repairs->daemon_restart_error.kind)
-		facts->daemon_restart_error = repairs->daemon_restart_error.reason;
+		health->daemon_restart_error = repairs->daemon_restart_error.reason;
 	if (repairs->table_diff_count) {
-		facts->table_diff_count = repairs->table_diff_count;
-		facts->first_table_diff = repairs->first_table_diff;
-		facts->table_repaired = repairs->table_repaired;
-		facts->table_repair_failed = !repairs->table_repaired;
+		health->table_diff_count = repairs->table_diff_count;
+		health->first_table_diff = repairs->first_table_diff;
+		health->table_repaired = repairs->table_repaired;
+		health->table_repair_failed = !repairs->table_repaired;
 	}
-	if (repairs->kernel_setting_diff.kind && !facts->kernel_setting_diff) {
-		facts->kernel_setting_diff = repairs->kernel_setting_diff.reason;
-		facts->setting_restored = true;
+	if (repairs->kernel_setting_diff.kind && !health->kernel_setting_diff) {
+		health->kernel_setting_diff = repairs->kernel_setting_diff.reason;
+		health->setting_restored = true;
 	}
 	if (repairs->conn_sync_problem[0]) {
-		facts->conn_sync_problem = repairs->conn_sync_problem;
-		facts->conn_sync_restarted = repairs->conn_sync_restarted;
+		health->conn_sync_problem = repairs->conn_sync_problem;
+		health->conn_sync_restarted = repairs->conn_sync_restarted;
 		if (!repairs->conn_sync_restarted)
-			facts->conn_sync_restart_error = repairs->conn_sync_restart_error.reason;
+			health->conn_sync_restart_error = repairs->conn_sync_restart_error.reason;
 	}
 }
 
@@ -310,12 +312,12 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 {
 	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
 	struct ipvs_observation *findings = observation;
-	struct health_inputs *facts = &findings->health;
+	struct health_inputs *health = &findings->health;
 	/*
 	 * Wait for a quarter of the remaining time, or a sixteenth if this daemon process has
 	 * already failed to answer during this action.
 	 */
-	const bool hung = facts->daemon_state == DAEMON_UNRESPONSIVE &&
+	const bool hung = health->daemon_state == DAEMON_UNRESPONSIVE &&
 			  !findings->repairs.daemon_restarted;
 	const struct deadline timeout = deadline_capped(
 		&call->deadline, deadline_left_ms(&call->deadline) / (hung ? 16 : 4));
@@ -329,44 +331,45 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		return r;
 	ipvs_release_observation(findings);
 	findings->conn_sync_problem[0] = '\0';
-	*facts = (struct health_inputs){.daemon_state = daemon_ctl_ping(&paths.daemon_ctl, &timeout,
-									&fault),
-					.daemon_down_reason = findings->daemon_fault.reason,
-					.seconds_since_restart = DAEMON_NEVER_RESTARTED,
-					.is_probe_action = call->is_probe,
-					.resource_started = record_get(&call->run_record, "role"),
-					.role_is_active = recorded_role_is_active(call)};
+	*health = (struct health_inputs){.daemon_state = daemon_ctl_ping(&paths.daemon_ctl,
+									 &timeout, &fault),
+					 .daemon_down_reason = findings->daemon_fault.reason,
+					 .seconds_since_restart = DAEMON_NEVER_RESTARTED,
+					 .is_probe_action = call->is_probe,
+					 .resource_started = record_get(&call->run_record, "role"),
+					 .role_is_active = recorded_role_is_active(call)};
 	if (!record_get_number(&call->run_record, RECORD_KEY_RESTARTED_AT, 0, now, &restarted_at))
-		facts->seconds_since_restart = now - restarted_at;
+		health->seconds_since_restart = now - restarted_at;
 	if (!findings->daemon_fault.kind)
 		findings->daemon_fault = fault;
 	r = ipvs_open(&ipvs, &call->deadline, &call->fault);
-	if (r && facts->daemon_state == DAEMON_NOT_RUNNING) {
+	if (r && health->daemon_state == DAEMON_NOT_RUNNING) {
 		/* A kernel without IPVS has no services. */
 		call->fault = FAULT_INIT;
 		return 0;
 	}
-	if (!r && facts->daemon_state != DAEMON_RESPONSIVE) {
+	if (!r && health->daemon_state != DAEMON_RESPONSIVE) {
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
 		r = ipvs_plan_service_removal(call, &ipvs, config, paths.owned_services_file, &have,
 					      &removals);
-		facts->services_in_kernel = removals.count;
+		health->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = observe_with_daemon(call, config, &ipvs, &paths, findings);
 	}
-	add_repairs_to_health(facts, &findings->repairs);
+	add_repairs_to_health(health, &findings->repairs);
 	return r;
 }
 
 static struct state_decision ipvs_decide_state(const void *config, const void *observation,
 					       struct fault *fault)
 {
-	const struct health_inputs *facts = &((const struct ipvs_observation *)observation)->health;
+	const struct health_inputs *health =
+		&((const struct ipvs_observation *)observation)->health;
 
-	return (struct state_decision){.state = health_decide_role_state(facts, fault),
-				       .needs_repair = health_needs_repair(facts)};
+	return (struct state_decision){.state = health_decide_role_state(health, fault),
+				       .needs_repair = health_needs_repair(health)};
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
@@ -438,19 +441,19 @@ static int ipvs_repair(struct call *call, const void *config, void *observation)
 {
 	struct ipvs_observation *findings = observation;
 	struct ipvs_repairs *repairs = &findings->repairs;
-	const struct health_inputs *facts = &findings->health;
+	const struct health_inputs *health = &findings->health;
 	struct ipvs_paths paths;
 	int r = ipvs_make_paths(call, &paths);
 
-	if (!r && health_should_restart_daemon(facts))
+	if (!r && health_should_restart_daemon(health))
 		r = ipvs_restart_daemon(call, config, &paths, findings);
-	if (!r && facts->table_diff_count) {
-		repairs->table_diff_count = facts->table_diff_count;
+	if (!r && health->table_diff_count) {
+		repairs->table_diff_count = health->table_diff_count;
 		memcpy(repairs->first_table_diff, findings->first_table_diff,
 		       sizeof(repairs->first_table_diff));
 		repairs->table_repaired = ipvs_repair_table(call, &paths);
 	}
-	if (!r && (health_should_restart_sync(facts) || health_should_restore_setting(facts)))
+	if (!r && (health_should_restart_sync(health) || health_should_restore_setting(health)))
 		r = ipvs_repair_settings_and_sync(call, config, &paths, findings);
 	repairs->repair_attempted = true;
 	return r;
@@ -535,8 +538,8 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 }
 
 /*
- * Removes the resource's virtual services and its claim on shared kernel state (ipvs/claims.h).
- * Continues even if the claims lock cannot be taken, because a failed stop would get the node
+ * Removes the resource's virtual services and its recorded kernel needs (ipvs/claims.h).
+ * Continues even if kernel_state_lock() fails, because a failed stop would get the node
  * fenced.
  */
 static int ipvs_clean_up_kernel(struct call *call, struct ipvs_socket *ipvs,

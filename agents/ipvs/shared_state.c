@@ -119,19 +119,19 @@ static int kernel_settings_check_conflict(const struct kernel_needs *own,
 	return 0;
 }
 
-static bool setting_value_is_claimed(const struct kernel_needs_list *claims, size_t id, long value)
+static bool value_is_needed(const struct kernel_needs_list *list, size_t id, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
 	if (id == SETTING_IP_FORWARD && !value)
 		return false;
-	for (size_t i = 0; i < claims->count; i++)
-		if (claims->items[i].required_settings[id] == value)
+	for (size_t i = 0; i < list->count; i++)
+		if (list->items[i].required_settings[id] == value)
 			return true;
 	return false;
 }
 
 /*
- * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
+ * Sets the sysctls and timeouts that `own` requires, except where another resource
  * requires the current value. Returns 0, or -errno with the fault set.
  */
 static int kernel_settings_apply(struct ipvs_socket *ipvs, const struct kernel_needs *own,
@@ -145,15 +145,14 @@ static int kernel_settings_apply(struct ipvs_socket *ipvs, const struct kernel_n
 		if (own->required_settings[i] == SETTING_ANY_VALUE)
 			continue;
 		r = kernel_setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->required_settings[i] &&
-		    !setting_value_is_claimed(others, i, value))
+		if (!r && value != own->required_settings[i] && !value_is_needed(others, i, value))
 			r = kernel_setting_write(ipvs, i, own->required_settings[i], fault);
 	}
 	return r;
 }
 
 /*
- * Compares the kernel's sysctls and timeouts with those that the claim requires. Returns 0 if they
+ * Compares the kernel's sysctls and timeouts with those that `own` requires. Returns 0 if they
  * match, 1 with the fault describing the first difference, or -errno with the fault set.
  */
 static int kernel_settings_check_drift(struct ipvs_socket *ipvs, const struct kernel_needs *own,
@@ -191,7 +190,7 @@ bool ipvs_sysctl_enabled(const char *name)
  * connections, and a standby needs the backup daemon, which receives them.
  *
  * A network namespace has at most one of each, and they carry the connections of all virtual services.
- * Resources therefore share them, and a daemon runs as long as a claim (ipvs/claims.h) requires it.
+ * Resources therefore share them, and a daemon runs as long as a resource (ipvs/claims.h) needs it.
  *
  * The kernel binds a daemon's sockets once, but reports only the interface's name. A daemon whose
  * interface was recreated or renumbered therefore looks healthy and transfers nothing. To detect
@@ -271,20 +270,20 @@ static int sync_daemon_start_or_replace(struct ipvs_socket *ipvs,
 	return r;
 }
 
-static bool sync_daemon_meets_claim(const struct ipvs_sync_daemon *running,
-				    const struct kernel_needs *claim)
+static bool sync_meets_needs(const struct ipvs_sync_daemon *running,
+			     const struct kernel_needs *needs)
 {
-	return claim->sync_daemon.interface[0] &&
-	       ipvs_sync_matches_config(running, &claim->sync_daemon);
+	return needs->sync_daemon.interface[0] &&
+	       ipvs_sync_matches_config(running, &needs->sync_daemon);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
-static const struct kernel_needs *find_claim_on_sync_daemon(const struct ipvs_sync_daemon *running,
-							    const struct kernel_needs_list *claims)
+static const struct kernel_needs *find_sync_daemon_user(const struct ipvs_sync_daemon *running,
+							const struct kernel_needs_list *list)
 {
-	for (size_t i = 0; i < claims->count; i++)
-		if (sync_daemon_meets_claim(running, &claims->items[i]))
-			return &claims->items[i];
+	for (size_t i = 0; i < list->count; i++)
+		if (sync_meets_needs(running, &list->items[i]))
+			return &list->items[i];
 	return NULL;
 }
 
@@ -331,7 +330,7 @@ static int resolve_backup_only_conflict(struct ipvs_socket *ipvs, const struct k
 	r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
 	if (r || !backup.interface[0])
 		return r;
-	if (find_claim_on_sync_daemon(&backup, others))
+	if (find_sync_daemon_user(&backup, others))
 		return sync_daemon_stop(ipvs, IPVS_SYNC_BACKUP, fault);
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
@@ -339,7 +338,7 @@ static int resolve_backup_only_conflict(struct ipvs_socket *ipvs, const struct k
 }
 
 /*
- * Starts the sync daemon that the claim requires. Fails with -EBUSY rather than disturb another
+ * Starts the sync daemon that `own` requires. Fails with -EBUSY rather than disturb another
  * resource. For an active resource it also stops a backup daemon that disables IPVS
  * (net.ipv4.vs.backup_only).
  */
@@ -355,11 +354,11 @@ static int sync_daemon_ensure_running(struct ipvs_socket *ipvs, const struct ker
 	r = ipvs_sync_read_settings(ipvs, own->sync_daemon.role, &running, fault);
 	if (r)
 		return r;
-	if (sync_daemon_meets_claim(&running, own))
+	if (sync_meets_needs(&running, own))
 		return sync_interface_has_changed(&running) ?
 			       sync_daemon_start_or_replace(ipvs, &own->sync_daemon, fault) :
 			       0;
-	user = find_claim_on_sync_daemon(&running, others);
+	user = find_sync_daemon_user(&running, others);
 	return user ? sync_params_conflict_error(user, fault) :
 		      sync_daemon_start_or_replace(ipvs, &own->sync_daemon, fault);
 }
@@ -381,11 +380,10 @@ static int sync_daemon_stop_if_unused(struct ipvs_socket *ipvs, const struct ker
 		return 0;
 	in_role.sync_daemon.role = role;
 	r = ipvs_sync_read_settings(ipvs, role, &running, fault);
-	if (r || !running.interface[0] || find_claim_on_sync_daemon(&running, others))
+	if (r || !running.interface[0] || find_sync_daemon_user(&running, others))
 		return r;
-	return used || sync_daemon_meets_claim(&running, &in_role) ?
-		       sync_daemon_stop(ipvs, role, fault) :
-		       0;
+	return used || sync_meets_needs(&running, &in_role) ? sync_daemon_stop(ipvs, role, fault) :
+							      0;
 }
 
 /* Stops the master daemon after a loss of quorum, unless a resource with no_quorum=ignore needs it. */
@@ -395,11 +393,10 @@ static int stop_master_on_quorum_loss(struct ipvs_socket *ipvs, const struct ker
 	struct ipvs_sync_daemon master;
 	const int r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_MASTER, &master, fault);
 
-	if (r || !sync_daemon_meets_claim(&master, own))
+	if (r || !sync_meets_needs(&master, own))
 		return r;
 	for (size_t i = 0; i < others->count; i++)
-		if (others->items[i].ignores_quorum &&
-		    sync_daemon_meets_claim(&master, &others->items[i]))
+		if (others->items[i].ignores_quorum && sync_meets_needs(&master, &others->items[i]))
 			return 0;
 	return sync_daemon_stop(ipvs, IPVS_SYNC_MASTER, fault);
 }
@@ -424,7 +421,7 @@ static int sync_daemon_check(struct ipvs_socket *ipvs, const struct kernel_needs
 	if (r || text[0] || !wanted->interface[0])
 		return r;
 	r = ipvs_sync_read_settings(ipvs, wanted->role, &running, fault);
-	if (!r && !sync_daemon_meets_claim(&running, own))
+	if (!r && !sync_meets_needs(&running, own))
 		(void)snprintf(text, IPVS_MISMATCH_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
 			       ipvs_sync_role_text(wanted->role), wanted->interface,
@@ -464,8 +461,8 @@ static int sync_daemons_release(struct call *call, struct ipvs_socket *ipvs,
 	return r;
 }
 
-static int claims_lock_and_read_others(const struct call *call, int *ret_lock,
-				       struct kernel_needs_list *ret_others, struct fault *fault)
+static int lock_and_read_others(const struct call *call, int *ret_lock,
+				struct kernel_needs_list *ret_others, struct fault *fault)
 {
 	const int r = kernel_state_lock(call->record_path, &call->deadline, ret_lock, fault);
 
@@ -479,7 +476,7 @@ int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
 	struct fault conflict = FAULT_INIT;
 	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = claims_lock_and_read_others(call, &lock, &others, &call->fault);
+	int r = lock_and_read_others(call, &lock, &others, &call->fault);
 
 	/*
 	 * A conflict is only logged, because the resource can work with the other's values and a
@@ -511,7 +508,7 @@ int kernel_settings_reapply(struct call *call, struct ipvs_socket *ipvs,
 		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
 	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = claims_lock_and_read_others(call, &lock, &others, fault);
+	int r = lock_and_read_others(call, &lock, &others, fault);
 
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
@@ -524,7 +521,7 @@ int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
 	AUTO_CLOSE int lock = -1;
 	const char *role;
 	struct kernel_needs own;
-	int r = claims_lock_and_read_others(call, &lock, &others, fault);
+	int r = lock_and_read_others(call, &lock, &others, fault);
 
 	if (r)
 		return r;

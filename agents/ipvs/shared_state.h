@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The agent's operations on the kernel state that all ipvs resources of a node share: settings and sync
- * daemons. Each operation holds the claims lock while it updates this resource's claim and the kernel.
+ * daemons. Each operation holds kernel_state_lock() while it updates this resource's needs and the kernel.
  *
  * Functions return 0, or -errno with the fault set (call->fault, unless the function takes a
  * `fault` argument).
@@ -43,8 +43,8 @@ int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
 			      const struct ipvs_config *config, bool paused, struct fault *fault);
 
 /*
- * Removes the resource's claim (ipvs/claims.h) and stops unused sync daemons. The caller holds the
- * claims lock if it can.
+ * Removes the resource's needs (ipvs/claims.h) and stops unused sync daemons. The caller holds
+ * kernel_state_lock() if it can.
  */
 int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,
 				const struct ipvs_config *config);

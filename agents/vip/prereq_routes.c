@@ -349,26 +349,28 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 	return r;
 }
 
-void prereq_routes_set_optional(struct call *call, bool waived)
+void prereq_routes_set_optional(struct call *call, bool optional)
 {
-	char required[ROUTES_FILE_PATH_MAX], optional[ROUTES_FILE_PATH_MAX];
+	char required_path[ROUTES_FILE_PATH_MAX], optional_path[ROUTES_FILE_PATH_MAX];
 
-	(void)STR_CONCAT(required, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
-	(void)STR_CONCAT(optional, call->record_path, OPTIONAL_ROUTES_FILE_SUFFIX);
-	(void)(waived ? rename(required, optional) : rename(optional, required));
+	(void)STR_CONCAT(required_path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(optional_path, call->record_path, OPTIONAL_ROUTES_FILE_SUFFIX);
+	(void)(optional ? rename(required_path, optional_path) :
+			  rename(optional_path, required_path));
 }
 
 bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	AUTO_RECORD struct record waived = RECORD_INIT;
+	AUTO_RECORD struct record optional = RECORD_INIT;
 	struct inet network;
 
 	if (config->check_link_status)
-		load_routes_file(call, OPTIONAL_ROUTES_FILE_SUFFIX, &waived);
-	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
+		load_routes_file(call, OPTIONAL_ROUTES_FILE_SUFFIX, &optional);
+	if (!optional.count ||
+	    netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
-	for (size_t next = 0; next_missing_route(&waived, &snapshot, &next, &network);)
+	for (size_t next = 0; next_missing_route(&optional, &snapshot, &next, &network);)
 		if (!network_is_vip_subnet(config, &network))
 			return true;
 	return false;

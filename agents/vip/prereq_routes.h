@@ -44,7 +44,7 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 				   struct net_snapshot *snapshot);
 
 /* Allows the resource to run without the lost routes, or requires them again. */
-void prereq_routes_set_optional(struct call *call, bool waived);
+void prereq_routes_set_optional(struct call *call, bool optional);
 
-/* Returns whether a waived route is still missing, other than one that the addresses create. */
+/* Returns whether an optional route is still missing, other than one that the addresses create. */
 bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config);

@@ -362,7 +362,7 @@ static uint64_t director_hash_file_stats(const char *const *paths)
 
 int director_reload(struct director *d, struct fault *fault)
 {
-	struct lb_config pending_config = LB_CONFIG_INIT;
+	struct lb_config lb_config = LB_CONFIG_INIT;
 	const struct ipvs_config *config = d->agent_call.config;
 	int r;
 
@@ -372,15 +372,15 @@ int director_reload(struct director *d, struct fault *fault)
 			config = d->agent_call.config_at_start;
 	}
 	d->must_reread_params = true;
-	r = lb_config_from_params(config, &pending_config, fault);
+	r = lb_config_from_params(config, &lb_config, fault);
 	if (r) {
-		lb_config_release(&pending_config);
+		lb_config_release(&lb_config);
 		return r;
 	}
 	if (!d->config_stat_hash) /* record the files' initial state, for autoreload */
-		d->config_stat_hash = director_hash_file_stats(pending_config.autoreload_paths);
+		d->config_stat_hash = director_hash_file_stats(lb_config.autoreload_paths);
 	lb_config_release(&d->config_awaiting_dns);
-	d->config_awaiting_dns = pending_config;
+	d->config_awaiting_dns = lb_config;
 	d->has_config_awaiting_dns = true;
 	return director_prepare_next_config(d, true, fault);
 }

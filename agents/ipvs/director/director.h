@@ -39,12 +39,11 @@ struct director {
 	struct control_server *control_server;
 	request_handler *on_control_request;
 	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
-	bool must_reread_params; /* reload-agent updates that record */
+	bool must_reread_params; /* from the run record, which reload-agent updates */
 	bool start_succeeded, start_failed;
 
 	/* A configuration moves from `config_awaiting_dns` through `next_generation` to `active_generation`. */
-	struct lb_config
-		config_awaiting_dns; /* if `has_config_awaiting_dns`: waits for name resolution */
+	struct lb_config config_awaiting_dns; /* valid if `has_config_awaiting_dns` */
 	bool has_config_awaiting_dns;
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
 	struct config_generation *active_generation; /* in effect; NULL during the start */
