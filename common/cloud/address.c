@@ -371,9 +371,9 @@ static bool change_was_sent_recently(const struct address_change *change)
 }
 
 /* Returns whether to send the change now: no operation is in progress, and the last request is old enough. */
-static bool address_change_begin_if_due(struct address_change *change, bool locked)
+static bool address_change_begin_if_due(struct address_change *change, bool op_in_progress)
 {
-	if (locked || change_was_sent_recently(change))
+	if (op_in_progress || change_was_sent_recently(change))
 		return false;
 	change->sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	return true;
@@ -601,7 +601,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 			owner = ADDRESS_OURS;
 			r = template_var_set(cloud->variables.owner, cloud->variables.nic);
 		}
-		/* While the address is locked, the operation in progress may be assigning it to this server. */
+		/* An operation in progress may be assigning the address to this server. */
 		if (r || (owner != ADDRESS_OURS && !cloud->address_op_in_progress))
 			return r;
 		/*

@@ -41,7 +41,7 @@ static void credentials_fingerprint(const struct cloud *cloud, char fingerprint[
 	(void)snprintf(fingerprint, 17, "%016" PRIx64, hash);
 }
 
-/* Loads the cached login into session_token and service_catalog. Returns false if there is no usable one. */
+/* Loads login_or_sts_token and service_catalog from the cache. Returns false if it has no usable login. */
 static bool login_cache_load(struct cloud *cloud)
 {
 	AUTO_SECRET struct secret cached = SECRET_INIT, until = SECRET_INIT,

@@ -36,7 +36,7 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 
 /*
  * An OAuth 2.0 login (RFC 6749).
- * Posts the form and wipes it. Returns 0 with cloud->session_token set and cached; -EACCES with the server's
+ * Posts the form and wipes it. Returns 0 with login_or_sts_token set and cached; -EACCES with the server's
  * reason if the login is refused; -EINVAL if the URL is not https; or -errno.
  */
 int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct fault *fault);

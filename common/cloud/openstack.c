@@ -232,8 +232,8 @@ static int keystone_login_once(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Sets session_token and service_catalog. Returns 0, -EACCES if the login is refused, or -errno. No
- * shell runs the file, so a secret may have been written without the escapes that a shell needs.
+ * Sets login_or_sts_token and service_catalog. Returns 0, -EACCES if the login is refused, or -errno.
+ * No shell runs the file, so a secret may have been written without the escapes that a shell needs.
  */
 static int keystone_login(struct cloud *cloud, struct fault *fault)
 {

@@ -458,10 +458,10 @@ static int http_set_fault(struct http_session *http, const struct http_request *
 }
 
 static void http_trace(const struct http_session *http, const struct http_request *request,
-		       long status, const char *error, long long started_at)
+		       long status, const char *error, long long started_at_ns)
 {
 	char line[512];
-	const int elapsed_ms = (int)((clock_ns(CLOCK_MONOTONIC) - started_at) / NS_PER_MS);
+	const int elapsed_ms = (int)((clock_ns(CLOCK_MONOTONIC) - started_at_ns) / NS_PER_MS);
 
 	if (!http->options.trace)
 		return;
@@ -634,7 +634,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 {
 	const uint64_t hash = http_request_hash(request);
 	const bool repeated = drop_stale_and_detect_retry(http, request, hash, deadline);
-	const long long started_at = clock_ns(CLOCK_MONOTONIC);
+	const long long started_at_ns = clock_ns(CLOCK_MONOTONIC);
 	struct http_transfer *t;
 	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
 
@@ -654,7 +654,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 		t = http_wait_for_response(http, t, repeated);
 	}
 	if (!t) {
-		http_trace(http, request, 0, "no response yet", started_at);
+		http_trace(http, request, 0, "no response yet", started_at_ns);
 		return http_set_fault(http, request, CURLE_OPERATION_TIMEDOUT,
 				      "timed out waiting for a response", fault);
 	}

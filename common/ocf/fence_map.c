@@ -36,7 +36,7 @@
 struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
-	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
+	/* Location constraints that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
 	struct buf unevaluated_locations;
 	bool is_opt_in_cluster;		   /* the same applies to all devices */
 	bool host_map_escapes_unsupported; /* see HOST_MAP_NO_ESCAPES_SINCE_VERSION */
@@ -298,8 +298,8 @@ static bool has_unevaluated_location(const struct fencing_constraints *cluster, 
 
 /*
  * Returns whether a node other than the target may use the device. In a two-node cluster, a device
- * without a host list is assumed to be kept from its own node by any placement that is not evaluated
- * here. With more nodes, no placement leaves it a single target.
+ * without a host list is assumed to be kept from its own node by any location constraint that is not
+ * evaluated here. With more nodes, no constraint leaves it a single target.
  */
 static bool location_bans_allow_mapping(const struct fence_map *map,
 					const struct fencing_constraints *cluster,

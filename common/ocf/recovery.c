@@ -54,7 +54,7 @@ struct failure_cleaner {
 	unsigned long long peer_failure_timestamp_sum,
 		peer_recovery_timestamp_sum; /* as last read */
 	bool may_serve_impaired;
-	bool recovery_announced; /* the other nodes know that this node is ready again */
+	bool recovery_announced; /* the other nodes know that this node has recovered */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
 	bool ran_nowhere_at_last_query;
 };

@@ -8,14 +8,14 @@
  * a failed start, the exit codes 0/7/8/9/190/191, the promotion score and the node attribute
  * RESOURCE-degraded.
  *
- * Every action determines the resource's state through the agent's `observe` and `decide`
+ * Every action determines the resource's state through the agent's `observe` and `decide_state`
  * callbacks. Only a monitor (or probe) makes repairs, in this order:
  *
- *	observe, decide
+ *	observe, decide_state
  *	if a repair is needed and the instance lock is free:
- *		observe, decide		another operation may have finished in between
- *		reconcile		if the repair is still needed
- *		observe, decide
+ *		observe, decide_state	another operation may have finished in between
+ *		repair			if the repair is still needed
+ *		observe, decide_state
  *	publish_state
  */
 #pragma once
@@ -37,7 +37,7 @@ enum role_state {
 
 struct state_decision {
 	enum role_state state; /* also what the monitor reports if the repair is skipped */
-	bool needs_repair;     /* call `reconcile`; this is possible in any state */
+	bool needs_repair;     /* call `repair`; this is possible in any state */
 
 	/*
 	 * If set, a DEGRADED state is reported only in the node attribute
@@ -51,8 +51,8 @@ struct state_decision {
 struct role_ops {
 	/*
 	 * Size of the agent's observation, the struct that `observe` fills in. It is zeroed once,
-	 * and the same memory is passed to `observe`, `decide`, `reconcile` and `publish_state`, so it
-	 * can carry a connection or the outcome of `reconcile` into the next `observe`. `release_observation`,
+	 * and the same memory is passed to `observe`, `decide_state`, `repair` and `publish_state`, so
+	 * it can carry a connection or the outcome of `repair` into the next `observe`. `release_observation`,
 	 * which may be NULL, is called at the end, also after an error.
 	 */
 	size_t observation_size;
