@@ -72,7 +72,7 @@ struct daemon {
 	struct source *local_source;	/* while the node is the source and there is quorum */
 	uint32_t certificate_flags;	/* from certificate_identity_flags() */
 	bool checkpoint_on_next_change; /* because the membership has changed */
-	bool source_failing; /* the source has a problem, described in local_copy.error_text */
+	bool source_failing; /* the source has a problem, described in local_copy.source_error */
 	struct loop_timer role_change_timer;
 	long long role_change_deadline; /* in monotonic seconds */
 	long long catch_up_deadline;	/* extends the demotion timeout; in monotonic seconds */

@@ -78,7 +78,7 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 
 /*
  * Records a pass, and ends the outdated state (rsync/daemon/election.c) once the missed change has arrived. A
- * blocked path holds the position back indefinitely, but must not prevent a failover.
+ * path that keeps failing holds the position back indefinitely, but must not prevent a failover.
  */
 static void update_position_after_pass(struct daemon *d, const struct target_status *status)
 {

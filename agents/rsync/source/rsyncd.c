@@ -500,10 +500,10 @@ void rsyncd_stop(struct rsyncd **rsyncd)
 }
 
 /* The generated files stay, because rsync rereads its configuration for each connection. */
-void rsyncd_hand_over(struct rsyncd **rsyncd, struct reexec_state *handover)
+void rsyncd_hand_over(struct rsyncd **rsyncd, struct reexec_state *state)
 {
 	if (!*rsyncd)
 		return;
-	child_pass_to_reexec(&(*rsyncd)->child, handover);
+	child_pass_to_reexec(&(*rsyncd)->child, state);
 	rsyncd_free(TAKE_PTR(*rsyncd));
 }

@@ -43,5 +43,5 @@ void rsyncd_stop(struct rsyncd **rsyncd); /* all connections are closed when it 
  * program's rsyncd_start() adopts it. rsyncd_kill_inherited() stops it if the new program is not the
  * source.
  */
-void rsyncd_hand_over(struct rsyncd **rsyncd, struct reexec_state *handover);
+void rsyncd_hand_over(struct rsyncd **rsyncd, struct reexec_state *state);
 void rsyncd_kill_inherited(struct loop *loop);

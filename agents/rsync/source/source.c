@@ -120,19 +120,19 @@ struct source {
 	int watch_error;	    /* the last reported value of dir_watcher_status.watch_error */
 };
 
-/* The inventory -------------------------------------------------------------------------------- */
+/* The file tracker ----------------------------------------------------------------------------- */
 
-static void tracker_save_replaced_files(struct file_tracker *i)
+static void tracker_save_replaced_files(struct file_tracker *t)
 {
-	i->replaced_list_dirty = !replaced_list_save(&i->replaced_files, i->top_dir_fd);
+	t->replaced_list_dirty = !replaced_list_save(&t->replaced_files, t->top_dir_fd);
 }
 
-static void tracker_add_replaced_path(struct file_tracker *i, const char *path, long long time)
+static void tracker_add_replaced_path(struct file_tracker *t, const char *path, long long time)
 {
-	if (replaced_list_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_SLACK_S)
+	if (replaced_list_latest_time(&t->replaced_files, path) >= time - REPLACED_TIME_SLACK_S)
 		return;
-	replaced_list_add(&i->replaced_files, path, time);
-	i->replaced_list_dirty = true;
+	replaced_list_add(&t->replaced_files, path, time);
+	t->replaced_list_dirty = true;
 }
 
 static bool file_has_preserved_mtime(const struct fs_entry *e, long long arrived)
@@ -141,8 +141,8 @@ static bool file_has_preserved_mtime(const struct fs_entry *e, long long arrived
 				    e->st.stx_mtime.tv_sec > arrived + JUST_WRITTEN_AGE_MAX_S);
 }
 
-/* Records a backdated file under the topmost of its parents that has just appeared, if any. */
-static void tracker_add_replaced_file(struct file_tracker *i, const char *path, long long now)
+/* Records a replaced file under the topmost of its parents that has just appeared, if any. */
+static void tracker_add_replaced_file(struct file_tracker *t, const char *path, long long now)
 {
 	char part[PATH_MAX];
 	size_t length = 0;
@@ -151,11 +151,11 @@ static void tracker_add_replaced_file(struct file_tracker *i, const char *path, 
 		length += strcspn(path + length + 1, "/") + 1;
 		(void)snprintf(part, sizeof(part), "%.*s", (int)length, path);
 	} while (path[length] &&
-		 path_times_get(&i->new_directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
-	tracker_add_replaced_path(i, part, now);
+		 path_times_get(&t->new_directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
+	tracker_add_replaced_path(t, part, now);
 }
 
-static void tracker_detect_replaced_files(struct file_tracker *i, const struct changes *changes)
+static void tracker_detect_replaced_files(struct file_tracker *t, const struct changes *changes)
 {
 	const long long now = time(NULL);
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
@@ -164,147 +164,147 @@ static void tracker_detect_replaced_files(struct file_tracker *i, const struct c
 		const struct change *c = &changes->items[n];
 
 		if (c->kind == CHANGE_DIRECTORY)
-			path_times_set(&i->new_directories, c->path, now,
+			path_times_set(&t->new_directories, c->path, now,
 				       now - NEW_DIRECTORY_AGE_MAX_S);
-		else if (c->kind == CHANGE_FILE && !entry_open(i->top_dir_fd, c->path, &e) &&
+		else if (c->kind == CHANGE_FILE && !entry_open(t->top_dir_fd, c->path, &e) &&
 			 file_has_preserved_mtime(&e, now))
-			tracker_add_replaced_file(i, c->path, now);
+			tracker_add_replaced_file(t, c->path, now);
 	}
 	if (changes->needs_full_sync) {
-		i->replaced_list_dirty = i->replaced_files.scanning = true;
-		i->scan_finds_replaced_files = false;
+		t->replaced_list_dirty = t->replaced_files.scanning = true;
+		t->scan_finds_replaced_files = false;
 	}
 }
 
-static bool should_prune_receipts(const struct file_tracker *i)
+static bool should_prune_receipts(const struct file_tracker *t)
 {
-	return i->receipts_since_expiry > i->entry_count + STALE_RECEIPTS_TOLERATED;
+	return t->receipts_since_expiry > t->entry_count + STALE_RECEIPTS_TOLERATED;
 }
 
-static void tracker_end_scan(struct file_tracker *i)
+static void tracker_end_scan(struct file_tracker *t)
 {
-	loop_timer_clear(&i->scan_timer);
-	walk_release(&i->walk);
-	cleanup_close(&i->receipts_fd);
-	i->receipts_fd = -1;
-	if (i->scan_issued_receipt)
-		i->on_changes_found(i->callback_data);
-	i->rescan_due = i->scan_issued_receipt = false;
+	loop_timer_clear(&t->scan_timer);
+	walk_release(&t->walk);
+	cleanup_close(&t->receipts_fd);
+	t->receipts_fd = -1;
+	if (t->scan_issued_receipt)
+		t->on_changes_found(t->callback_data);
+	t->rescan_due = t->scan_issued_receipt = false;
 }
 
-static void tracker_start_scan(struct file_tracker *i)
+static void tracker_start_scan(struct file_tracker *t)
 {
-	const struct rsync_config *config = i->ctx->config;
+	const struct rsync_config *config = t->ctx->config;
 
-	tracker_end_scan(i);
+	tracker_end_scan(t);
 	/* A deployment may have deleted the receipts; the source restores them with the token. */
-	i->receipts_fd = receipts_open(config->directory, false);
-	if (i->receipts_fd < 0) {
-		loop_timer_set(&i->scan_timer, SCAN_RETRY_DELAY_MS);
+	t->receipts_fd = receipts_open(config->directory, false);
+	if (t->receipts_fd < 0) {
+		loop_timer_set(&t->scan_timer, SCAN_RETRY_DELAY_MS);
 		return;
 	}
-	receipts_set_current_position(i->receipts_fd, &i->ctx->lineage->position);
+	receipts_set_current_position(t->receipts_fd, &t->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
-	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || should_prune_receipts(i);
-	if (i->scan_expires_receipts) {
-		receipts_begin_expiry(i->receipts_fd);
-		i->receipts_since_expiry = 0;
+	t->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || should_prune_receipts(t);
+	if (t->scan_expires_receipts) {
+		receipts_begin_expiry(t->receipts_fd);
+		t->receipts_since_expiry = 0;
 	}
-	i->entry_count = 0;
-	i->scan_finds_replaced_files = i->replaced_files.scanning;
-	walk_start(&i->walk, i->top_dir_fd, "", i->ctx->filter);
-	loop_timer_set(&i->scan_timer, 0);
+	t->entry_count = 0;
+	t->scan_finds_replaced_files = t->replaced_files.scanning;
+	walk_start(&t->walk, t->top_dir_fd, "", t->ctx->filter);
+	loop_timer_set(&t->scan_timer, 0);
 }
 
-static void tracker_scan_entry(struct file_tracker *i, const struct fs_entry *e)
+static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 {
 	struct sync_position stamp;
 
-	i->entry_count++;
+	t->entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
-	if (i->scan_finds_replaced_files &&
+	if (t->scan_finds_replaced_files &&
 	    (entry_is_directory(e) ?
 		     statx_time_ns(e->st.stx_ctime) != statx_time_ns(e->st.stx_mtime) :
 		     file_has_preserved_mtime(e, e->st.stx_ctime.tv_sec)))
-		tracker_add_replaced_path(i, e->path, e->st.stx_ctime.tv_sec);
-	if (receipts_get_entry_position(i->receipts_fd, e, &stamp) && stamp.generation &&
-	    lineage_contains(i->ctx->lineage, &stamp)) {
-		receipts_renew(i->receipts_fd, e, &stamp, i->ctx->lineage);
-	} else if (statx_time_ns(e->st.stx_ctime) <= i->full_announcement_at &&
-		   !(i->demoting && entry_is_open_for_writing(e))) {
-		receipts_add(i->receipts_fd, e);
-		i->scan_issued_receipt = true;
+		tracker_add_replaced_path(t, e->path, e->st.stx_ctime.tv_sec);
+	if (receipts_get_entry_position(t->receipts_fd, e, &stamp) && stamp.generation &&
+	    lineage_contains(t->ctx->lineage, &stamp)) {
+		receipts_renew(t->receipts_fd, e, &stamp, t->ctx->lineage);
+	} else if (statx_time_ns(e->st.stx_ctime) <= t->full_announcement_at &&
+		   !(t->demoting && entry_is_open_for_writing(e))) {
+		receipts_add(t->receipts_fd, e);
+		t->scan_issued_receipt = true;
 	}
 }
 
 static void tracker_scan_step(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
-	struct file_tracker *i = data;
+	struct file_tracker *t = data;
 
-	if (i->receipts_fd < 0) {
-		tracker_start_scan(i);
+	if (t->receipts_fd < 0) {
+		tracker_start_scan(t);
 		return;
 	}
-	while (walk_next_replicated(&i->walk)) {
-		tracker_scan_entry(i, &i->walk.entry);
+	while (walk_next_replicated(&t->walk)) {
+		tracker_scan_entry(t, &t->walk.entry);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&i->scan_timer, 1);
+			loop_timer_set(&t->scan_timer, 1);
 			return;
 		}
 	}
-	if (i->scan_expires_receipts)
-		receipts_end_expiry(i->receipts_fd);
-	if (i->scan_finds_replaced_files) {
-		i->replaced_files.scanning = false;
-		tracker_save_replaced_files(i);
+	if (t->scan_expires_receipts)
+		receipts_end_expiry(t->receipts_fd);
+	if (t->scan_finds_replaced_files) {
+		t->replaced_files.scanning = false;
+		tracker_save_replaced_files(t);
 	}
-	if (i->rescan_due)
-		tracker_start_scan(i);
+	if (t->rescan_due)
+		tracker_start_scan(t);
 	else
-		tracker_end_scan(i);
+		tracker_end_scan(t);
 }
 
-static void tracker_record_announced(struct file_tracker *i, const struct changes *changes)
+static void tracker_record_announced(struct file_tracker *t, const struct changes *changes)
 {
-	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
+	AUTO_CLOSE int receipts = receipts_open(t->ctx->config->directory, false);
 	const bool scan = changes->needs_full_sync || receipts < 0;
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
-	receipts_set_current_position(receipts, &i->ctx->lineage->position);
+	receipts_set_current_position(receipts, &t->ctx->lineage->position);
 	if (scan)
-		i->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
+		t->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
-		    entry_open(i->top_dir_fd, changes->items[n].path, &e))
+		    entry_open(t->top_dir_fd, changes->items[n].path, &e))
 			continue;
-		if (i->demoting && entry_is_open_for_writing(&e))
+		if (t->demoting && entry_is_open_for_writing(&e))
 			receipts_remove(receipts, &e);
 		else
 			receipts_add(receipts, &e);
-		i->receipts_since_expiry++;
+		t->receipts_since_expiry++;
 	}
-	if (i->scan_timer.is_armed)
-		i->rescan_due = i->rescan_due || scan;
-	else if (scan || should_prune_receipts(i))
-		tracker_start_scan(i);
+	if (t->scan_timer.is_armed)
+		t->rescan_due = t->rescan_due || scan;
+	else if (scan || should_prune_receipts(t))
+		tracker_start_scan(t);
 }
 
 /* Starts with the saved record of a directory. Another one than the first has replaced everything. */
-static void tracker_init_replaced_files(struct file_tracker *i, bool first)
+static void tracker_init_replaced_files(struct file_tracker *t, bool first)
 {
 	struct stat st;
 
 	if (first)
-		(void)replaced_list_load(&i->replaced_files, i->top_dir_fd);
+		(void)replaced_list_load(&t->replaced_files, t->top_dir_fd);
 	else
-		i->replaced_files.all_replaced_at = time(NULL);
+		t->replaced_files.all_replaced_at = time(NULL);
 	/* Switching a symbolic link to the directory, as a rollback does, replaces everything. */
-	if (!lstat(i->ctx->config->directory, &st) && S_ISLNK(st.st_mode) &&
-	    st.st_ctime > i->replaced_files.all_replaced_at)
-		i->replaced_files.all_replaced_at = st.st_ctime;
-	i->replaced_files.scanning = true;
-	tracker_save_replaced_files(i);
+	if (!lstat(t->ctx->config->directory, &st) && S_ISLNK(st.st_mode) &&
+	    st.st_ctime > t->replaced_files.all_replaced_at)
+		t->replaced_files.all_replaced_at = st.st_ctime;
+	t->replaced_files.scanning = true;
+	tracker_save_replaced_files(t);
 }
 
 /* The directory -------------------------------------------------------------------------------- */
@@ -759,11 +759,11 @@ void source_stop(struct source **source)
 	free(s);
 }
 
-void source_hand_over(struct source **source, struct reexec_state *handover)
+void source_hand_over(struct source **source, struct reexec_state *state)
 {
 	if (!*source)
 		return;
-	rsyncd_hand_over(&(*source)->rsyncd, handover);
+	rsyncd_hand_over(&(*source)->rsyncd, state);
 	source_stop(source);
 }
 

@@ -89,5 +89,5 @@ void source_prepare_demotion(struct source *source);
 void source_stop(struct source **source);
 
 /* Like source_stop(), but leaves the server running for the daemon's successor (rsyncd_hand_over()). */
-void source_hand_over(struct source **source, struct reexec_state *handover);
+void source_hand_over(struct source **source, struct reexec_state *state);
 struct source_status source_get_status(const struct source *source); /* zero for NULL */

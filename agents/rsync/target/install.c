@@ -254,11 +254,11 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 	return &in->conflict_set;
 }
 
-/* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
+/* Returns 0, -ENOBUFS if the limit is reached, or another -errno. */
 static int install_save_conflict(struct installer *in, const struct fs_entry *e,
-				 enum conflict_limit_factor quota)
+				 enum conflict_limit_factor factor)
 {
-	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * quota;
+	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * factor;
 	int r = in->conflicts_fd >= 0 ? 0 :
 					conflicts_open(in->ctx->config, true, &in->conflicts_fd,
 						       in->error ? NULL : &in->fault);
@@ -294,7 +294,7 @@ static bool is_file_or_link(const struct fs_entry *e)
  */
 static int install_save_if_conflict(struct installer *in, const struct fs_entry *e,
 				    const struct fs_entry *successor,
-				    enum conflict_limit_factor quota)
+				    enum conflict_limit_factor factor)
 {
 	bool differs;
 	int r;
@@ -302,7 +302,7 @@ static int install_save_if_conflict(struct installer *in, const struct fs_entry 
 	if (!is_file_or_link(e) || receipts_has(in->receipts_fd, e))
 		return 0;
 	differs = !successor || !entry_same_content(e, successor);
-	r = differs ? install_save_conflict(in, e, quota) : 0;
+	r = differs ? install_save_conflict(in, e, factor) : 0;
 	if (!r)
 		receipts_add(in->receipts_fd, e);
 	return r ? r : differs;
@@ -317,9 +317,10 @@ static int install_save_to_trash(struct installer *in, int top_fd, const struct 
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
 static int install_back_up_entry(struct installer *in, const struct fs_entry *e,
-				 const struct fs_entry *successor, enum conflict_limit_factor quota)
+				 const struct fs_entry *successor,
+				 enum conflict_limit_factor factor)
 {
-	const int r = install_save_if_conflict(in, e, successor, quota);
+	const int r = install_save_if_conflict(in, e, successor, factor);
 
 	return r < 0 ? r : r ? 0 : install_save_to_trash(in, in->top_fd, e);
 }

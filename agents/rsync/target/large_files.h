@@ -65,7 +65,7 @@ enum large_files_cause {
 	LARGE_FILES_CAUSE_ANNOUNCED, /* it was announced, and may differ only in content */
 	LARGE_FILES_CAUSE_VERIFY, /* a routine checksum comparison; the file does not count as outstanding */
 };
-/* `origin` is copied; see pass_large_file_slot.renamed_from. */
+/* `origin` is copied; see pass_large_file_options.renamed_from. */
 void large_files_add(struct large_files *queue, const char *path, enum large_files_cause cause,
 		     const char *origin);
 

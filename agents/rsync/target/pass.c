@@ -109,10 +109,10 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 		pull_prewarm(ctx, &pull);
 }
 
-/* Adoption ------------------------------------------------------------------------------------- */
+/* Receipt revalidation ------------------------------------------------------------------------- */
 
 /*
- * Adoption checks the receipts (rsync/state/receipts.h) against the history of a new source, after the
+ * Revalidation checks the receipts (rsync/state/receipts.h) against the history of a new source, after the
  * first full comparison with it and before anything is changed:
  *
  *  - A receipt from beyond that history is revoked, since this node may have the only copy.
@@ -120,8 +120,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  *    pre-seeded directory or an ancestor of the source's; otherwise it is compared by checksum.
  *  - After an unclean shutdown, so is every file that may not have reached the disk.
  *
- * A file that is open for writing is not adopted, because a write through a memory mapping need not
- * change its time. Any file that was not adopted is compared by checksum in the first full pass that
+ * A file that is open for writing gets no receipt, because a write through a memory mapping need not
+ * change its time. Any file left without one is compared by checksum in the first full pass that
  * finds it equal and closed.
  */
 
@@ -755,11 +755,11 @@ static void pass_report_held_deletions(struct sync_pass *p)
 			p->installer.local_files_kept);
 }
 
-/* Names the first blocked path, which rsync's message may not do. */
+/* Names the first failed path, which rsync's message may not do. */
 static void pass_report_failed_paths(struct sync_pass *p)
 {
 	const bool snapshots = p->ctx->config->mode == CONFIG_MODE_SNAPSHOT;
-	const struct changes *blocked = &p->transfer.failed_paths;
+	const struct changes *failed = &p->transfer.failed_paths;
 	struct pass_result *result = &p->result;
 	const char *cause = strrchr(result->failure_reason, ':');
 	char more[48] = "", reason[sizeof(result->failure_reason)];
@@ -767,15 +767,15 @@ static void pass_report_failed_paths(struct sync_pass *p)
 	if (!outcome_has_usable_results(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
 		return;
-	result->failed_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
+	result->failed_paths = snapshots && !p->snapshot_is_partial ? NULL : failed;
 	result->comparison_incomplete = result->comparison_incomplete ||
-					(result->outcome != OUTCOME_DONE && !blocked->count);
-	if (!blocked->count || !strcmp(result->failure_reason, p->installer.fault.reason))
+					(result->outcome != OUTCOME_DONE && !failed->count);
+	if (!failed->count || !strcmp(result->failure_reason, p->installer.fault.reason))
 		return;
-	if (blocked->count > 1)
-		(void)snprintf(more, sizeof(more), " and %zu more paths", blocked->count - 1);
+	if (failed->count > 1)
+		(void)snprintf(more, sizeof(more), " and %zu more paths", failed->count - 1);
 	(void)snprintf(reason, sizeof(reason), "cannot replicate %.100s%s%.90s",
-		       blocked->items[0].path, more,
+		       failed->items[0].path, more,
 		       result->outcome == OUTCOME_DISK_FULL ? ": the disk is full" :
 		       cause				    ? cause :
 							      "");

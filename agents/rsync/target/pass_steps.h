@@ -170,7 +170,7 @@ struct sync_pass {
 
 	struct changes differing_paths; /* found by a comparison */
 	struct changes checksum_files;
-	struct dir_walk walk;		      /* for adoption, and then to find the sample */
+	struct dir_walk walk;		      /* for revalidation, then to find the sample */
 	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_list_polls;
 	size_t announced_index;	       /* position in options.announced_paths */

@@ -285,12 +285,12 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
-	const struct pass_large_file_options *slot =
+	const struct pass_large_file_options *large =
 		&pull->options.pass_options->large_file_options;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
 			      (pull->options.kind == PULL_FETCH_PATHS &&
-			       (!slot->dir_name || slot->compare_checksum));
+			       (!large->dir_name || large->compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;

@@ -72,7 +72,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
 /*
- * Keeps an rsync in pass_options.prewarmed that has logged in to the source and waits for its list. A later pull
+ * Keeps an rsync in pass_options.prewarmed_pull that has logged in to the source and waits for its list. A later pull
  * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
  * It holds the directory open on both nodes. End it with pull_kill().
  */

@@ -268,7 +268,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 		snapshot_walk_release(s);
 		return 0;
 	}
-	/* Programs may remove or replace entries meanwhile; the rescue finds what they have written. */
+	/* Programs may remove or replace entries meanwhile; snapshot_save_local_step() finds their writes. */
 	if (!r || (path != directory && (r == -ENOENT || r == -ENOTDIR || r == -EEXIST)))
 		return 1;
 	return fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot: %.150s: %s", path,

@@ -40,7 +40,7 @@ int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *pa
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
 
-/* A walk through a snapshot, either to copy it or to rescue files from it. */
+/* A walk through a snapshot, either to copy it or to save its local files. */
 struct snapshot_walk {
 	int top_fd, next_snapshot_fd; /* the former is -1 if no walk is running */
 	struct dir_walk walk;

@@ -93,9 +93,9 @@ struct sync_target {
 	struct pass_options pass_options; /* of the running or last pass */
 	struct pass_result last_result;	  /* its result, without the sets */
 	bool deletions_held;		  /* deletions wait for the administrator */
-	bool disk_was_full; /* paths are blocked, or the pass has failed, for lack of space */
+	bool disk_was_full; /* single paths or the whole pass have failed for lack of space */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
-	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
+	/* Consecutive passes that failed, failed on the same paths, deferred, or repaired. */
 	unsigned failed_passes, path_failure_passes, passes_with_deferrals, unconverged_passes;
 	uint64_t source_path_count;
 	unsigned checksum_sample_round;
@@ -273,10 +273,10 @@ static void target_on_pass_failed(struct sync_target *t)
 	loop_timer_set(&t->retry_timer, retry_delay_ms(t->failed_passes));
 }
 
-/* Replaces the blocked paths that the pass has tried with those that have failed in it. */
+/* Replaces the failed paths that the pass has retried with those that have failed in it. */
 static void target_update_failed_paths(struct sync_target *t, const struct pass_result *result)
 {
-	struct changes blocked = CHANGES_INIT(0);
+	struct changes failed = CHANGES_INIT(0);
 	bool again = t->comparison_incomplete && result->comparison_incomplete;
 
 	for (size_t i = 0; !t->pass_options.full_pass && i < t->failed_paths.count; i++) {
@@ -284,19 +284,19 @@ static void target_update_failed_paths(struct sync_target *t, const struct pass_
 
 		if (!changes_find(&t->paths_in_pass, c->path) &&
 		    !changes_find_removed_parent(&t->paths_in_pass, c->path))
-			changes_add(&blocked, c->kind, c->path);
+			changes_add(&failed, c->kind, c->path);
 	}
 	if (t->pass_options.full_pass || result->was_full_pass || result->comparison_incomplete)
 		t->comparison_incomplete = result->comparison_incomplete;
-	if (!blocked.count && !t->comparison_incomplete)
+	if (!failed.count && !t->comparison_incomplete)
 		*t->path_failure_reason = '\0';
 	for (size_t i = 0; result->failed_paths && i < result->failed_paths->count; i++) {
 		const struct change *c = &result->failed_paths->items[i];
 
 		again = again || changes_find(&t->failed_paths, c->path);
-		changes_add(&blocked, c->kind, c->path);
+		changes_add(&failed, c->kind, c->path);
 	}
-	changes_move(&t->failed_paths, &blocked);
+	changes_move(&t->failed_paths, &failed);
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->path_failure_reason, sizeof(t->path_failure_reason), "%s",
 			       result->failure_reason);

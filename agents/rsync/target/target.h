@@ -7,9 +7,8 @@
  * anything may have changed, or three consecutive failures also cause a full pass.
  *
  * A pass that fails as a whole is retried after 1, 2, 4 ... 30 s, and no other one starts meanwhile.
- * Single paths that fail are blocked: they are retried with the same delays, while all other changes
- * continue. A target is in sync if nothing is pending or blocked, and a full pass of this generation
- * has succeeded.
+ * Single paths that fail are retried with the same delays, while all other changes continue. A target
+ * is in sync if no path is pending or failing, and a full pass of this generation has succeeded.
  */
 #pragma once
 

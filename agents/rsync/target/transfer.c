@@ -9,7 +9,7 @@
  *  4. Install the directories and files. The displaced version goes to the trash or becomes a conflict.
  *  5. Confirm the deletion of each path that a pull has neither listed nor reported as failed.
  *  6. Guard: approve or hold these deletions (rsync/target/deletions.c).
- *  7. Cut over: switch the symbolic links, and then delete.
+ *  7. Relink and delete: switch the symbolic links, and then delete.
  *
  * Steps 2 to 4 repeat for each chunk of the paths, which bounds both the extra disk space and the
  * work that is lost when a pass is interrupted. A large file is skipped in step 3, and takes steps 1
@@ -598,7 +598,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	return PASS_CONFIRM_DELETIONS;
 }
 
-/* 7. Cut over ---------------------------------------------------------------------------------- */
+/* 7. Relink and delete ------------------------------------------------------------------------- */
 
 /*
  * The last part of a pass, after all additions: first symbolic links and changes of type, then
@@ -757,7 +757,7 @@ static void find_unannounced_deletions(struct transfer *t)
 		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 }
 
-/* The cutover replaces history.deferred_deletions with the deletions that it defers. */
+/* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
 void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
