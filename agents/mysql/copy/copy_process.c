@@ -216,30 +216,30 @@ int repair_replica_via_start(struct copy_process *process)
 	return r;
 }
 
-/* Workers -------------------------------------------------------------------------------------- */
+/* Subprocesses --------------------------------------------------------------------------------- */
 
-int subprocess_start(struct subprocess *worker, const char *const argv[],
+int subprocess_start(struct subprocess *child, const char *const argv[],
 		     enum subprocess_pipe_mode stream, const struct passwd *user,
 		     struct fault *fault)
 {
 	struct launch_options launch = LAUNCH_INIT;
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
-	worker->program = argv[0];
-	worker->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
-	if (worker->stderr_fd < 0 ||
+	child->program = argv[0];
+	child->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
+	if (child->stderr_fd < 0 ||
 	    (stream != SUBPROCESS_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
 	launch.stdin_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[0] : -1;
 	launch.stdout_fd = stream == SUBPROCESS_PIPE_STDOUT ? pipe_fds[1] : -1;
-	launch.stderr_fd = worker->stderr_fd;
+	launch.stderr_fd = child->stderr_fd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
-	worker->pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
+	child->pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
 	if (!r)
-		r = launch_process(&launch, &worker->pid, &pidfd);
+		r = launch_process(&launch, &child->pid, &pidfd);
 	cleanup_close(&pidfd);
 	cleanup_close(&launch.stdin_fd);
 	cleanup_close(&launch.stdout_fd);
@@ -249,13 +249,13 @@ int subprocess_start(struct subprocess *worker, const char *const argv[],
 }
 
 /* Returns the first line at the end of stderr that mentions an error, or else the last line. */
-static const char *subprocess_error_line(const struct subprocess *w,
+static const char *subprocess_error_line(const struct subprocess *child,
 					 char tail[STDERR_TAIL_BYTES + 1])
 {
 	const char *found = "failed without an error message";
 	char *rest = tail, *line;
 
-	read_file_tail(w->stderr_fd, 0, tail, STDERR_TAIL_BYTES + 1);
+	read_file_tail(child->stderr_fd, 0, tail, STDERR_TAIL_BYTES + 1);
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;
@@ -265,31 +265,31 @@ static const char *subprocess_error_line(const struct subprocess *w,
 	return found;
 }
 
-int subprocess_finish(struct subprocess *worker, struct fault *fault)
+int subprocess_finish(struct subprocess *child, struct fault *fault)
 {
 	char tail[STDERR_TAIL_BYTES + 1];
 	int status = 0;
 	pid_t ended;
 
-	cleanup_close(&worker->pipe_fd);
-	worker->pipe_fd = -1;
-	ended = (pid_t)TEMP_FAILURE_RETRY(waitpid(worker->pid, &status, 0));
-	worker->pid = 0;
+	cleanup_close(&child->pipe_fd);
+	child->pipe_fd = -1;
+	ended = (pid_t)TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
+	child->pid = 0;
 	if (ended > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
 		return 0;
 	if (WIFSIGNALED(status))
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s was killed by signal %d",
-				 worker->program, WTERMSIG(status));
-	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", worker->program,
-			 subprocess_error_line(worker, tail));
+				 child->program, WTERMSIG(status));
+	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", child->program,
+			 subprocess_error_line(child, tail));
 }
 
-void subprocess_release(struct subprocess *worker)
+void subprocess_release(struct subprocess *child)
 {
-	if (worker->pid > 0) {
-		(void)kill(-worker->pid, SIGKILL);
-		(void)waitpid(worker->pid, NULL, 0);
+	if (child->pid > 0) {
+		(void)kill(-child->pid, SIGKILL);
+		(void)waitpid(child->pid, NULL, 0);
 	}
-	cleanup_close(&worker->pipe_fd);
-	cleanup_close(&worker->stderr_fd);
+	cleanup_close(&child->pipe_fd);
+	cleanup_close(&child->stderr_fd);
 }

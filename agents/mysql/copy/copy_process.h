@@ -104,16 +104,16 @@ enum subprocess_pipe_mode {
 
 /*
  * Starts the program in a SUBPROCESS_INIT as `user` (NULL: the current user). argv[0] must be absolute
- * and outlive the worker. Returns 0, or -errno with the fault set.
+ * and outlive the child. Returns 0, or -errno with the fault set.
  */
-int subprocess_start(struct subprocess *worker, const char *const argv[],
+int subprocess_start(struct subprocess *child, const char *const argv[],
 		     enum subprocess_pipe_mode stream, const struct passwd *user,
 		     struct fault *fault);
 
 /* Closes the stream and waits for the program to exit. Returns 0, or -EIO with the fault set. */
-int subprocess_finish(struct subprocess *worker, struct fault *fault);
+int subprocess_finish(struct subprocess *child, struct fault *fault);
 
 /* Kills the program if it still runs. */
-void subprocess_release(struct subprocess *worker);
+void subprocess_release(struct subprocess *child);
 
 #define AUTO_SUBPROCESS CLEANUP(subprocess_release)

@@ -27,7 +27,7 @@
  * When stalled commits were released for the second time within SYNC_REJOIN_DELAY_MS; no replica may
  * join for that long afterwards.
  */
-#define RECORD_REJOIN_BLOCKED_SINCE "hold_since"
+#define RECORD_REJOIN_DELAY_SINCE "hold_since"
 
 #define SYNC_REJOIN_DELAY_MS 20000
 #define ACK_TIMEOUT_MARGIN_MS 6000 /* of ack_timeout: to detect a stall and store the state */
@@ -455,7 +455,7 @@ static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set
 	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
 	facts->reconnect_overdue = primary_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
-	facts->rejoin_delay_active = is_within_rejoin_delay(ctx, RECORD_REJOIN_BLOCKED_SINCE);
+	facts->rejoin_delay_active = is_within_rejoin_delay(ctx, RECORD_REJOIN_DELAY_SINCE);
 	return stalled >= 0 && !facts->commits_stalled && ctx->config->ack_timeout;
 }
 
@@ -572,7 +572,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = primary_update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
-		timer_restart_or_clear(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
+		timer_restart_or_clear(ctx->call, RECORD_REJOIN_DELAY_SINCE,
 				       is_within_rejoin_delay(ctx, RECORD_COMMITS_RELEASED_AT));
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_RELEASED_AT, true);
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE, false);

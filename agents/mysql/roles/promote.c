@@ -78,8 +78,8 @@ static const struct peer_report *votes_find_report(const struct votes *votes, co
 }
 
 /*
- * Returns whether the server is quiesced: read-only, with no commit that could wait for a replica. A
- * replica that is still connected to it can receive no further commit to acknowledge.
+ * Returns whether the server is read-only, with no commit that could wait for a replica. A replica
+ * that is still connected to it can receive no further commit to acknowledge.
  */
 static bool voter_stopped_committing(const struct server_status *status)
 {

@@ -111,7 +111,7 @@ static long long parse_node_and_number(struct field_parser *f, const char *key, 
 	return number;
 }
 
-/* The promotion timing is only displayed, and limited to characters that need no quoting. */
+/* The promotion stats are only displayed, and limited to characters that need no quoting. */
 static bool promotion_stats_are_valid(const char *text)
 {
 	for (const char *c = text; *c; c++)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Runs the agent's monitor from the watcher, so that a stalled primary, a changed in-sync set or a
- * blocked applier is handled within seconds instead of at Pacemaker's next interval.
+ * stalled applier is handled within seconds instead of at Pacemaker's next interval.
  *
  * This background monitor is a child process ("quorate-mysql refresh") that takes the instance lock
  * like any monitor. It updates the replication state and the node attributes, and never reports a

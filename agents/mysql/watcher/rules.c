@@ -155,28 +155,28 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	return d;
 }
 
-long long plan_max_connections(struct max_connections_override *h,
+long long plan_max_connections(struct max_connections_override *o,
 			       const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
-	if (h->raised_limit != status->max_connections) {
-		h->configured_limit = status->max_connections;
-		h->raised_limit = 0;
+	if (o->raised_limit != status->max_connections) {
+		o->configured_limit = status->max_connections;
+		o->raised_limit = 0;
 	}
-	if (!h->needed_by_cluster) {
+	if (!o->needed_by_cluster) {
 		/* A limit below the open connections would also lock out the administrator. */
-		const long long lowest = MAX(status->connections, h->configured_limit);
+		const long long lowest = MAX(status->connections, o->configured_limit);
 
-		if (lowest >= h->raised_limit)
+		if (lowest >= o->raised_limit)
 			return 0;
-		h->raised_limit = lowest;
+		o->raised_limit = lowest;
 		return lowest;
 	}
 	if (!status->max_connections_reached || status->connections + EXTRA_CONNECTIONS_STEP >
-							h->configured_limit + EXTRA_CONNECTIONS_MAX)
+							o->configured_limit + EXTRA_CONNECTIONS_MAX)
 		return 0;
-	h->raised_limit = status->connections + EXTRA_CONNECTIONS_STEP;
-	return h->raised_limit;
+	o->raised_limit = status->connections + EXTRA_CONNECTIONS_STEP;
+	return o->raised_limit;
 }
 
 /*

@@ -74,7 +74,7 @@ struct max_connections_override {
  * restores it afterwards: the server reserves only one connection, and none for replicas. Returns the
  * new value, or 0 to leave it unchanged.
  */
-long long plan_max_connections(struct max_connections_override *headroom,
+long long plan_max_connections(struct max_connections_override *override,
 			       const struct server_status *status);
 
 /*
