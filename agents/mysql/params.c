@@ -385,8 +385,7 @@ int config_check(const void *config, struct fault *fault)
 }
 
 /* Parses "NAME=ADDRESS:PORT". An IPv6 address with a port must be in brackets. */
-static int config_parse_node(const struct mysql_config *config, struct config_node *node,
-			     char *entry)
+static int parse_node(const struct mysql_config *config, struct config_node *node, char *entry)
 {
 	char *equals = strchr(entry, '='), *address = equals ? equals + 1 : entry, *colon;
 	long long port = config->replication_port;
@@ -431,7 +430,7 @@ int config_parse_nodes(const struct mysql_config *config, struct config_nodes *n
 		if (nodes->count == NODE_NAMES_MAX)
 			return config_reject(fault, "node_list has more than %d nodes",
 					     NODE_NAMES_MAX);
-		if (config_parse_node(config, &nodes->nodes[nodes->count], entry) ||
+		if (parse_node(config, &nodes->nodes[nodes->count], entry) ||
 		    node_names_add(&nodes->names, nodes->nodes[nodes->count].name))
 			break;
 		nodes->count++;

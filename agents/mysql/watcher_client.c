@@ -18,8 +18,8 @@
 #define FAIL_COUNT_UPDATE_TIMEOUT_MS 3000
 #define STORAGE_QUERY_TIMEOUT_MS 3000 /* longer than a test may take */
 #define WATCHER_RETRY_INTERVAL_MS 5
-#define VOTES_OR_REPAIR_REPLY_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
-#define REPLY_DEADLINE_MARGIN_MS 20	      /* reserved for the reply to arrive */
+#define VOTES_OR_REPAIR_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
+#define REPLY_DEADLINE_MARGIN_MS 20	/* reserved for the reply to arrive */
 
 bool watcher_is_installed(void)
 {
@@ -139,9 +139,9 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 
 int watcher_client_request_replica_repair(const struct call *call)
 {
-	return watcher_client_query(
-		call, "repair", deadline_capped(&call->deadline, VOTES_OR_REPAIR_REPLY_TIMEOUT_MS),
-		NULL, NULL);
+	return watcher_client_query(call, "repair",
+				    deadline_capped(&call->deadline, VOTES_OR_REPAIR_TIMEOUT_MS),
+				    NULL, NULL);
 }
 
 int watcher_client_disable_semisync(struct call *call, const struct deadline *deadline)
@@ -158,8 +158,7 @@ int watcher_client_disable_semisync(struct call *call, const struct deadline *de
 size_t watcher_client_query_votes(const struct context *ctx,
 				  struct peer_report reports[NODE_NAMES_MAX])
 {
-	const struct deadline wait =
-		deadline_capped(&ctx->deadline, VOTES_OR_REPAIR_REPLY_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&ctx->deadline, VOTES_OR_REPAIR_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
 	if (watcher_client_query(ctx->call, "votes", wait, &answer, NULL))

@@ -48,8 +48,7 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault, 
 }
 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
-static int donor_send_stream(struct copy_process *p, struct tls_psk_conn *tls,
-			     struct subprocess *backup)
+static int send_stream(struct copy_process *p, struct tls_psk_conn *tls, struct subprocess *backup)
 {
 	struct pollfd polled = {.fd = backup->pipe_fd, .events = POLLIN};
 	struct fault *fault = p->ctx.fault;
@@ -75,8 +74,7 @@ static int donor_send_stream(struct copy_process *p, struct tls_psk_conn *tls,
  * Creates the target directory, which mariadb-backup needs even when it writes a stream, and which
  * its user must own. Returns 0, or -errno with the fault set.
  */
-static int donor_make_target_dir(struct copy_process *p, const struct passwd *user,
-				 char path[PATH_MAX])
+static int make_target_dir(struct copy_process *p, const struct passwd *user, char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s.donate%s%s", p->call.record_path, user ? "/" : "",
 		       user ? user->pw_name : "");
@@ -108,7 +106,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 				    c->sql_option_file ? NULL : login,
 				    NULL};
 	AUTO_SUBPROCESS struct subprocess backup = SUBPROCESS_INIT;
-	int r = donor_make_target_dir(p, user, target);
+	int r = make_target_dir(p, user, target);
 
 	STR_CONCAT(options,
 		   "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->option_file);
@@ -119,7 +117,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 	if (!r)
 		r = subprocess_start(&backup, argv, SUBPROCESS_PIPE_STDOUT, user, p->ctx.fault);
 	if (!r)
-		r = donor_send_stream(p, tls, &backup);
+		r = send_stream(p, tls, &backup);
 	return r ? r : subprocess_finish(&backup, p->ctx.fault);
 }
 
@@ -208,7 +206,7 @@ int donor_listen_and_serve(struct copy_process *p)
 		.log = &p->call.log,
 	};
 	char target[PATH_MAX];
-	int r = donor_make_target_dir(p, NULL, target);
+	int r = make_target_dir(p, NULL, target);
 
 	if (listener.fd < 0)
 		listener.fd = copy_process_open_socket(NULL, port, true);

@@ -161,8 +161,7 @@ static int joiner_drop_privileges(struct joiner *j)
 }
 
 /* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
-static int joiner_receive_message(struct joiner *j, struct tls_psk_conn *tls,
-				  struct subprocess *unpack)
+static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct subprocess *unpack)
 {
 	struct fault *fault = j->ctx->fault;
 	char message[TLS_PSK_MESSAGE_MAX + 1];
@@ -234,7 +233,7 @@ static int joiner_fetch_backup(struct joiner *j)
 	if (!r)
 		r = tls_psk_send(tls, COPY_MESSAGE_REQUEST, request, strlen(request), fault);
 	while (!r)
-		r = joiner_receive_message(j, tls, &unpack);
+		r = receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
 	if (r > 0)
 		r = subprocess_finish(&unpack, fault);

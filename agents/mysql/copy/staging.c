@@ -91,8 +91,7 @@ static bool entry_is_mount_point(int dir, const char *name)
 }
 
 /* Calls `visit` for the entries of `dir` until it fails. Returns that result, 0 or -errno. */
-static int staging_for_each_entry(int dir, int (*visit)(int dir, const char *name, void *data),
-				  void *data)
+static int for_each_entry(int dir, int (*visit)(int dir, const char *name, void *data), void *data)
 {
 	struct dirent **entries = NULL;
 	const int count = scandirat(dir, ".", &entries, NULL, NULL);
@@ -117,8 +116,7 @@ static int copy_owner_and_mode(int fd, const struct stat *reference)
 }
 
 /* Opens a subdirectory, creating it if necessary, and gives it the owner and mode in `reference`. */
-static int staging_make_directory(int dir, const char *name, const struct stat *reference,
-				  int *ret_fd)
+static int make_directory(int dir, const char *name, const struct stat *reference, int *ret_fd)
 {
 	const int r = untrusted_dir_make_subdir(dir, name, ret_fd);
 
@@ -235,10 +233,9 @@ int staging_check_space(const struct staging *s, long long size)
 int staging_create_dirs(struct staging *s)
 {
 	AUTO_CLOSE int root = -1, data = -1, wanted = -1;
-	int r = s->copy_parent_fd < 0 ?
-			staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR, &s->datadir_stat,
-					       &s->copy_parent_fd) :
-			0;
+	int r = s->copy_parent_fd < 0 ? make_directory(s->datadir_fd, STAGING_HIDDEN_DIR,
+						       &s->datadir_stat, &s->copy_parent_fd) :
+					0;
 
 	staging_discard_incomplete(s);
 	if (!r && mkdirat(s->copy_parent_fd, basename(s->copy_dir), 0700) < 0)
@@ -252,7 +249,7 @@ int staging_create_dirs(struct staging *s)
 	if (!r)
 		r = copy_owner_and_mode(wanted, &s->datadir_stat);
 	if (!r)
-		r = staging_make_directory(root, "data", &s->datadir_stat, &data);
+		r = make_directory(root, "data", &s->datadir_stat, &data);
 	if (!r)
 		r = copy_owner_and_mode(root, &s->datadir_stat);
 	return staging_set_fault(s, s->copy_dir, r);
@@ -347,8 +344,7 @@ static bool entry_belongs_in_relocated_dir(const struct server_file_layout *layo
 }
 
 /* Root moves files there, and the server's user may control the path, so that user must own it. */
-static int staging_open_relocated_dir(struct server_file_layout *layout, size_t i,
-				      const char *value)
+static int open_relocated_dir(struct server_file_layout *layout, size_t i, const char *value)
 {
 	const struct staging *s = layout->staging;
 	struct relocated_file_dir *relocated = &layout->relocated_file_dirs[i];
@@ -414,7 +410,7 @@ static int staging_check_entry_movable(int dir, const char *name, void *data)
 	AUTO_CLOSE int fd = -1;
 
 	if (kept ? untrusted_dir_open_subdir(dir, name, &fd) ||
-			    staging_for_each_entry(fd, entry_is_table_file, NULL) <= 0 :
+			    for_each_entry(fd, entry_is_table_file, NULL) <= 0 :
 		   !entry_is_mount_point(dir, name))
 		return 0;
 	return fault_set(&layout->staging->call->fault, FAULT_ARGS, -EXDEV,
@@ -438,7 +434,7 @@ static int staging_read_layout(struct server_file_layout *layout, const struct s
 
 		layout->relocated_file_dirs[i].dir_fd = -1;
 		if (!r && value)
-			r = staging_open_relocated_dir(layout, i, value);
+			r = open_relocated_dir(layout, i, value);
 	}
 	if (r || buf_error(&layout->kept_entries))
 		return staging_set_fault(s, s->datadir, r ? r : -ENOMEM);
@@ -447,7 +443,7 @@ static int staging_read_layout(struct server_file_layout *layout, const struct s
 		return fault_set(
 			&s->call->fault, FAULT_ARGS, -EXDEV,
 			"a full copy cannot be installed: innodb_data_file_path must list files named ibdata*, without directories");
-	r = staging_for_each_entry(s->datadir_fd, staging_check_entry_movable, layout);
+	r = for_each_entry(s->datadir_fd, staging_check_entry_movable, layout);
 	return staging_set_fault(s, s->datadir, r);
 }
 
@@ -491,10 +487,9 @@ static int staging_move_entry(int from, const char *name, void *data)
 	if (untrusted_dir_open_subdir(from, name, &source)) {
 		r = staging_copy_file(from, name, to);
 	} else {
-		r = fstat(source, &st) < 0 ? -errno :
-					     staging_make_directory(to, name, &st, &target);
+		r = fstat(source, &st) < 0 ? -errno : make_directory(to, name, &st, &target);
 		if (!r)
-			r = staging_for_each_entry(source, staging_move_entry, &target);
+			r = for_each_entry(source, staging_move_entry, &target);
 	}
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
@@ -507,7 +502,7 @@ int staging_move_from_sibling_dir(const struct staging *s, const struct staging 
 	if (!r)
 		r = staging_open_copy_dirs(sibling, &other_root, &other_data);
 	if (!r)
-		r = staging_for_each_entry(other_data, staging_move_entry, &data);
+		r = for_each_entry(other_data, staging_move_entry, &data);
 	return staging_set_fault(s, s->copy_dir, r);
 }
 
@@ -550,8 +545,7 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 }
 
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
-static int staging_save_or_prune_dir(const struct server_file_layout *layout, size_t location,
-				     bool prune)
+static int save_or_prune_dir(const struct server_file_layout *layout, size_t location, bool prune)
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
@@ -559,9 +553,7 @@ static int staging_save_or_prune_dir(const struct server_file_layout *layout, si
 	const char *owner = is_datadir ? s->dir_name_prefix : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
 	struct old_data_backup save = {.layout = layout, .path_option_index = location};
-	int r = is_datadir ?
-			0 :
-			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
+	int r = is_datadir ? 0 : make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
 	const int parent = is_datadir ? s->copy_parent_fd : hidden;
 
 	if (r)
@@ -570,21 +562,21 @@ static int staging_save_or_prune_dir(const struct server_file_layout *layout, si
 		       is_datadir ? NAME_MAX : resource_name_length(owner), owner,
 		       layout->backup_suffix);
 	if (prune)
-		return staging_for_each_entry(parent, staging_prune_old_backup, &save);
-	r = staging_make_directory(parent, save.backup_name, &s->datadir_stat, &saved);
+		return for_each_entry(parent, staging_prune_old_backup, &save);
+	r = make_directory(parent, save.backup_name, &s->datadir_stat, &saved);
 	save.backup_dir_fd = saved;
 	if (!r)
-		r = staging_for_each_entry(dir, back_up_old_entry, &save);
+		r = for_each_entry(dir, back_up_old_entry, &save);
 	return r || !syncfs(dir) ? r : -errno;
 }
 
 static int staging_save_or_prune_old_data(const struct server_file_layout *layout, bool prune)
 {
-	int r = staging_save_or_prune_dir(layout, SIZE_MAX, prune);
+	int r = save_or_prune_dir(layout, SIZE_MAX, prune);
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->relocated_file_dirs); i++)
 		if (layout->relocated_file_dirs[i].dir_fd >= 0)
-			r = staging_save_or_prune_dir(layout, i, prune);
+			r = save_or_prune_dir(layout, i, prune);
 	return r;
 }
 
@@ -623,7 +615,7 @@ int staging_check_installable(const struct staging *s)
 	if (r || staging_open_copy_dirs(s, &root, &data) ||
 	    !entry_exists(data, STAGING_COPY_INFO_FILE))
 		return r;
-	return staging_for_each_entry(data, staging_check_file_fits, &layout);
+	return for_each_entry(data, staging_check_file_fits, &layout);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)
@@ -701,7 +693,7 @@ static int staging_replace_data(struct server_file_layout *layout, int root, int
 	if (!r && !saved)
 		r = staging_write_install_phase(layout, "install");
 	if (!r && entry_exists(data, STAGING_COPY_INFO_FILE)) {
-		r = staging_for_each_entry(data, staging_install_entry, layout);
+		r = for_each_entry(data, staging_install_entry, layout);
 		if (!r && (syncfs(s->datadir_fd) < 0 ||
 			   renameat(data, STAGING_COPY_INFO_FILE, s->datadir_fd,
 				    STAGING_COPY_INFO_FILE) < 0))

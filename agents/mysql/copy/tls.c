@@ -60,8 +60,7 @@ static unsigned tls_psk_server_callback(SSL *ssl, const char *identity, unsigned
 }
 
 /* `result` is that of a failed OpenSSL call. Returns -errno. */
-static int tls_psk_set_fault(struct tls_psk_conn *t, int result, const char *operation,
-			     struct fault *fault)
+static int tls_fault(struct tls_psk_conn *t, int result, const char *operation, struct fault *fault)
 {
 	const int saved = errno;
 
@@ -166,7 +165,7 @@ static int tls_psk_handshake(struct tls_psk_conn *t, struct fault *fault)
 	    !deadline_passed(&t->handshake_deadline))
 		return 1;
 	if (r != 1)
-		return tls_psk_set_fault(t, r, "TLS handshake", fault);
+		return tls_fault(t, r, "TLS handshake", fault);
 	if (t->libssl.SSL_session_reused(t->ssl) != 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EACCES,
@@ -193,14 +192,13 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 	return r;
 }
 
-static int tls_psk_write(struct tls_psk_conn *t, const void *bytes, size_t length,
-			 struct fault *fault)
+static int tls_write(struct tls_psk_conn *t, const void *bytes, size_t length, struct fault *fault)
 {
 	int n;
 
 	errno = 0;
 	n = t->libssl.SSL_write(t->ssl, bytes, (int)length); /* writes all or fails */
-	return n > 0 ? 0 : tls_psk_set_fault(t, n, "TLS write", fault);
+	return n > 0 ? 0 : tls_fault(t, n, "TLS write", fault);
 }
 
 int tls_psk_send(struct tls_psk_conn *tls, enum copy_message_type kind, const void *bytes,
@@ -209,9 +207,9 @@ int tls_psk_send(struct tls_psk_conn *tls, enum copy_message_type kind, const vo
 	const uint8_t header[TLS_PSK_HEADER_SIZE] = {(uint8_t)kind, (uint8_t)(length >> 24),
 						     (uint8_t)(length >> 16),
 						     (uint8_t)(length >> 8), (uint8_t)length};
-	int r = tls_psk_write(tls, header, sizeof(header), fault);
+	int r = tls_write(tls, header, sizeof(header), fault);
 
-	return r || !length ? r : tls_psk_write(tls, bytes, length, fault);
+	return r || !length ? r : tls_write(tls, bytes, length, fault);
 }
 
 int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
@@ -235,7 +233,7 @@ static int tls_psk_read(struct tls_psk_conn *t, void *bytes, size_t length, stru
 		errno = 0;
 		n = t->libssl.SSL_read(t->ssl, (char *)bytes + got, (int)(length - got));
 		if (n <= 0)
-			return tls_psk_set_fault(t, n, "TLS read", fault);
+			return tls_fault(t, n, "TLS read", fault);
 		got += (size_t)n;
 	}
 	return 0;

@@ -85,12 +85,11 @@ static int watermark_save_position(const struct context *ctx, struct gtid_waterm
 				   const struct gtid_set *position, const struct gtid_set *durable,
 				   const struct gtid_watermark *previous)
 {
+	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
-			  strdup(ctx->min_gtid_watermark.position ?
-					 ctx->min_gtid_watermark.durable_position :
-					 "");
+			  strdup(current->position ? current->durable_position : "");
 	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!position_text || !durable_text)
@@ -107,17 +106,16 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *position,
 				       const struct gtid_set *durable)
 {
+	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
-					    .own_gtid_count =
-						    ctx->min_gtid_watermark.position ?
-							    ctx->min_gtid_watermark.own_gtid_count :
-							    ctx->status.own_gtid_count,
+					    .own_gtid_count = current->position ?
+								      current->own_gtid_count :
+								      ctx->status.own_gtid_count,
 					    .datadir_id = exact ? "" : NULL};
 
 	if (context_uses_elections(ctx) && mark.epoch && ctx->status.may_vote &&
 	    eligibility_data_verdict(ctx) == DATA_VERIFIED)
-		(void)watermark_save_position(ctx, mark, position, durable,
-					      exact ? NULL : &ctx->min_gtid_watermark);
+		(void)watermark_save_position(ctx, mark, position, durable, exact ? NULL : current);
 }
 
 /*
@@ -155,12 +153,12 @@ static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 
 int watermark_mark_relay_log_lost(struct context *ctx)
 {
+	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 
-	if (ctx->min_gtid_watermark.position &&
-	    (!*ctx->min_gtid_watermark.datadir_id ||
-	     !strcmp(ctx->min_gtid_watermark.datadir_id, mark.datadir_id)))
+	if (current->position &&
+	    (!*current->datadir_id || !strcmp(current->datadir_id, mark.datadir_id)))
 		return 0;
 	return watermark_replace(ctx, mark, &ctx->status.executed_gtids);
 }

@@ -171,8 +171,7 @@ static int errant_copy_bytes(int fd, int log, uint64_t from, uint64_t to)
 }
 
 /* Saves the binary log files from number `first` onwards as they are, for the reason `why`. */
-static int errant_copy_binlogs(struct errant_job *e, size_t first, const char *suffix,
-			       const char *why)
+static int copy_binlogs(struct errant_job *e, size_t first, const char *suffix, const char *why)
 {
 	char what[200];
 	int r = 0;
@@ -288,7 +287,7 @@ static int errant_save_to_file(struct errant_job *e)
 	int r;
 
 	if (tail->has_unsafe_table_name || tail->encrypted)
-		return errant_copy_binlogs(
+		return copy_binlogs(
 			e, logfile_list_find(&e->binlog_files, tail->tail_start_file), "binlog",
 			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
@@ -320,7 +319,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 		free(entries[i]);
 	}
 	free(entries);
-	return errant_copy_binlogs(e, e->binlog_files.count - 1, CRASH_BINLOG_SUFFIX, why);
+	return copy_binlogs(e, e->binlog_files.count - 1, CRASH_BINLOG_SUFFIX, why);
 }
 
 int errant_save_from_stopped_server(struct context *ctx, const struct binlog_state *theirs)

@@ -347,8 +347,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts
  * Updates the in-sync set, and then turns semi-synchronous replication on or off. Stalled commits are
  * released even without ctx->sql, through the watcher.
  */
-static int primary_update_sync_set(struct context *ctx, struct sync_set_facts facts,
-				   long long timeout_ms)
+static int update_sync_set(struct context *ctx, struct sync_set_facts facts, long long timeout_ms)
 {
 	int r = context_read_repl_state(ctx);
 
@@ -386,7 +385,7 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 		r = dual_primary_follow(ctx);
 	if (facts.nodes_unable_to_ack.count)
 		timeout_ms = NOTIFY_CATCH_UP_TIMEOUT_MS;
-	return r ? r : primary_update_sync_set(ctx, facts, timeout_ms);
+	return r ? r : update_sync_set(ctx, facts, timeout_ms);
 }
 
 static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
@@ -488,7 +487,7 @@ static int primary_create_gtid_gap(struct context *ctx)
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
-	int r = primary_update_sync_set(ctx, (struct sync_set_facts){.commits_stalled = true}, 0);
+	int r = update_sync_set(ctx, (struct sync_set_facts){.commits_stalled = true}, 0);
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
@@ -569,7 +568,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	r = primary_ensure_connected(ctx);
 	if (facts.commits_stalled) {
 		context_log_and_clear_fault(ctx, LOG_INFO);
-		r = primary_update_sync_set(ctx, facts, 0);
+		r = update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
 		timer_restart_or_clear(ctx->call, RECORD_REJOIN_DELAY_SINCE,
@@ -583,7 +582,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (!r)
 		r = dual_primary_follow(ctx);
 	if (!r)
-		r = primary_update_sync_set(ctx, facts, MONITOR_CATCH_UP_TIMEOUT_MS);
+		r = update_sync_set(ctx, facts, MONITOR_CATCH_UP_TIMEOUT_MS);
 	/* An administrator may have changed the settings. A second primary always waits. */
 	if (!r && context_remote_primary(ctx))
 		r = source_set_semisync(ctx, true);

@@ -130,8 +130,7 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
  * acknowledged commits and its position includes all that it has acknowledged (`may_vote` in
  * server/status.h).
  */
-static void votes_query_server(struct context *ctx, const struct config_node *node,
-			       struct votes *votes)
+static void query_voter(struct context *ctx, const struct config_node *node, struct votes *votes)
 {
 	AUTO_STATUS struct server_status status = {.lag_s = 0};
 	const struct peer_report *report = votes_find_report(votes, node->name);
@@ -215,18 +214,18 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 	if (voter_stopped_committing(&ctx->status))
 		(void)node_names_add(&votes->non_committing_nodes, ctx->local_node);
 	if (last && votes_should_query(ctx, last, votes))
-		votes_query_server(ctx, last, votes);
+		query_voter(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
 
 		if (node != last && votes_should_query(ctx, node, votes))
-			votes_query_server(ctx, node, votes);
+			query_voter(ctx, node, votes);
 	}
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
 
 		if (votes_find(votes, node->name) && votes_should_query(ctx, node, votes))
-			votes_query_server(ctx, node, votes);
+			query_voter(ctx, node, votes);
 	}
 }
 

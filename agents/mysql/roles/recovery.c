@@ -165,8 +165,8 @@ static int recovery_spawn_server(struct context *ctx, struct server_start_option
 	const long long half = deadline_left_ms(&ctx->deadline) / 2;
 	int r;
 
-	if (context_uses_elections(
-		    ctx)) /* only an action holds the lock, and the watcher has time */
+	/* Only an action holds the lock, and the watcher has time. */
+	if (context_uses_elections(ctx))
 		plan->ready_timeout_ms =
 			ctx->call->lock_fd < 0 ? half : MIN(half, RECOVERY_START_TIMEOUT_MS);
 	r = process_start(ctx->config, plan, &ctx->deadline, ctx->fault);

@@ -184,8 +184,7 @@ static int follow_query_primary(struct context *ctx, const struct config_node *p
 }
 
 /* Refreshes ctx->status until the condition holds or the time is up. */
-static int follow_wait_until(struct context *ctx, bool (*holds)(const struct context *),
-			     long long ms)
+static int wait_until(struct context *ctx, bool (*holds)(const struct context *), long long ms)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
 	int r = context_read_server_status(ctx);
@@ -225,7 +224,7 @@ static bool follow_catch_up_ended(const struct context *ctx)
 static int follow_await_applier(struct context *ctx)
 {
 	const uint64_t before = gtid_count_transactions(&ctx->status.executed_gtids);
-	int r = follow_wait_until(ctx, follow_applier_is_idle, REPLICATION_THREAD_TIMEOUT_MS);
+	int r = wait_until(ctx, follow_applier_is_idle, REPLICATION_THREAD_TIMEOUT_MS);
 
 	if (r || follow_applier_is_idle(ctx))
 		return r;
@@ -395,12 +394,11 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)
-		r = follow_wait_until(ctx, follow_connect_attempt_ended, FOLLOW_CONNECT_TIMEOUT_MS);
+		r = wait_until(ctx, follow_connect_attempt_ended, FOLLOW_CONNECT_TIMEOUT_MS);
 	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
-		r = follow_wait_until(ctx, follow_receiver_has_stopped,
-				      REPLICATION_THREAD_TIMEOUT_MS);
+		r = wait_until(ctx, follow_receiver_has_stopped, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
-		r = follow_wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
+		r = wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
 		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)

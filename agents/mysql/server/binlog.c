@@ -440,8 +440,7 @@ bool db_creation_search_found_all(const struct db_creation_search *search)
 }
 
 /* The server logs CREATE DATABASE with the new database as the default one. */
-static void binlog_mark_created_database(struct db_creation_search *search,
-					 struct binlog_query *query)
+static void mark_created_database(struct db_creation_search *search, struct binlog_query *query)
 {
 	const size_t size = query->database_length;
 
@@ -474,7 +473,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 			search->files_purged |=
 				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
-			binlog_mark_created_database(search, &query);
+			mark_created_database(search, &query);
 	}
 	if (r && r != -EOPNOTSUPP)
 		return r;
@@ -501,8 +500,7 @@ int db_creation_search_binlogs(struct db_creation_search *search,
 	return r;
 }
 
-static void binlog_gap_check_add_gtid(struct binlog_gap_check *check,
-				      const struct binlog_gtid *gtid)
+static void gap_check_add_gtid(struct binlog_gap_check *check, const struct binlog_gtid *gtid)
 {
 	for (size_t i = 0; i < check->last_gtids->range_count; i++) {
 		struct gtid_range *last = &check->last_gtids->ranges[i];
@@ -524,7 +522,7 @@ int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_read
 
 	for (bool first = true; (r = binlog_reader_next(reader, &event)) > 0; first = false) {
 		if (event.position >= offset && binlog_gtid_parse(&event, &gtid))
-			binlog_gap_check_add_gtid(check, &gtid);
+			gap_check_add_gtid(check, &gtid);
 		if (!first)
 			binlog_reader_skip_to(reader, offset);
 	}

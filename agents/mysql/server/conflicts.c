@@ -76,8 +76,7 @@ static bool row_conflict_reader_open(struct row_conflict_reader *log)
 }
 
 /* Hashes only the rows, because the servers may split them into events differently. */
-static void row_conflict_hash_rows(struct row_conflict_cursor *cursor,
-				   const struct binlog_event *event)
+static void hash_rows(struct row_conflict_cursor *cursor, const struct binlog_event *event)
 {
 	struct transaction_digest *t = &cursor->transaction;
 	const size_t images =
@@ -123,12 +122,11 @@ static void row_conflict_digest_event(struct row_conflict_cursor *cursor,
 	else if (t->gtid_source_hash &&
 		 (event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_DELETE_ROWS_V1 ||
 		  event->type == BINLOG_UPDATE_ROWS || event->type == BINLOG_DELETE_ROWS))
-		row_conflict_hash_rows(cursor, event);
+		hash_rows(cursor, event);
 }
 
 /* Reads until the cursor holds a complete transaction. Returns false if there is none yet. */
-static bool row_conflict_read_transaction(struct row_conflict_reader *log,
-					  const struct deadline *deadline)
+static bool read_transaction(struct row_conflict_reader *log, const struct deadline *deadline)
 {
 	struct row_conflict_cursor *cursor = log->cursor;
 	struct binlog_event event;
@@ -163,8 +161,7 @@ uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
 
 	if (!row_conflict_reader_open(&applied) || !row_conflict_reader_open(&received))
 		return 0;
-	while (row_conflict_read_transaction(&applied, deadline) &&
-	       row_conflict_read_transaction(&received, deadline)) {
+	while (read_transaction(&applied, deadline) && read_transaction(&received, deadline)) {
 		const bool same_source = ours->gtid_source_hash == theirs->gtid_source_hash;
 
 		/* The applier does not log a transaction that changes nothing. */

@@ -308,8 +308,7 @@ static const char *settings_find_rule_value(const struct setting_rule *rule,
 	return scope->flavour == GTID_MARIADB ? rule->mariadb_default : rule->mysql_default;
 }
 
-static bool setting_rule_applies(const struct setting_rule *rule,
-				 const struct settings_check_scope *scope)
+static bool rule_applies(const struct setting_rule *rule, const struct settings_check_scope *scope)
 {
 	/*
 	 * The clone plugin is checked even if only required settings are: the earlier check of the
@@ -347,7 +346,7 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 {
 	for (const struct setting_rule *rule = last ? last + 1 : setting_rules;
 	     rule < setting_rules + ARRAY_SIZE(setting_rules); rule++)
-		if (setting_rule_applies(rule, scope) &&
+		if (rule_applies(rule, scope) &&
 		    !setting_is_valid(rule, settings_find_rule_value(rule, settings, scope)))
 			return rule;
 	return NULL;

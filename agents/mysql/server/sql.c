@@ -128,8 +128,7 @@ struct sql_connection {
  * Waits for the event that the library needs. After the deadline the socket is shut, and the
  * library is told of a timeout, so that its call ends and frees what it holds.
  */
-static int sql_wait_for_socket(struct sql_connection *sql, int wanted,
-			       const struct deadline *deadline)
+static int wait_for_socket(struct sql_connection *sql, int wanted, const struct deadline *deadline)
 {
 	struct pollfd polled = {.fd = sql->libmariadb.mysql_get_socket(sql->mysql)};
 	int ready = 0;
@@ -154,7 +153,7 @@ static int sql_wait_for_socket(struct sql_connection *sql, int wanted,
 	for (int sql_tries = 0; (status) && sql_tries < SQL_ABORT_CALL_TRIES;                      \
 	     sql_tries += (sql)->connection_lost)                                                  \
 	(status) = (sql)->libmariadb.cont((ret_value), (sql)->mysql,                               \
-					  sql_wait_for_socket((sql), (status), (deadline)))
+					  wait_for_socket((sql), (status), (deadline)))
 
 static int sql_set_timeout_fault(struct fault *fault)
 {
@@ -272,7 +271,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 		const struct deadline handshake =
 			deadline_capped(deadline, target->connect_timeout_ms);
 
-		(void)sql_wait_for_socket(sql, status, &handshake);
+		(void)wait_for_socket(sql, status, &handshake);
 		unreachable = sql->connection_lost;
 	}
 	SQL_AWAIT_ASYNC_CALL(sql, deadline, status, mysql_real_connect_cont, &connected);
@@ -405,8 +404,7 @@ void sql_quote_identifier(struct buf *buf, const char *name)
  * Appends the identifier at the start of `text`, in backquotes. An unquoted one ends at a delimiter,
  * without trailing spaces. Returns the text after it.
  */
-static const char *sql_quote_next_identifier(struct buf *buf, const char *text,
-					     const char *delimiters)
+static const char *quote_next_identifier(struct buf *buf, const char *text, const char *delimiters)
 {
 	const char *end = text + strcspn(text, delimiters);
 
@@ -424,7 +422,7 @@ static const char *sql_quote_next_identifier(struct buf *buf, const char *text,
 
 void sql_quote_table(struct buf *buf, const char *text)
 {
-	text = sql_quote_next_identifier(buf, text + strspn(text, " "), ".");
+	text = quote_next_identifier(buf, text + strspn(text, " "), ".");
 	buf_adds(buf, ".");
-	(void)sql_quote_next_identifier(buf, text + strspn(text, " ."), "");
+	(void)quote_next_identifier(buf, text + strspn(text, " ."), "");
 }

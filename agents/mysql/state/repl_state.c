@@ -167,30 +167,28 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	return next;
 }
 
-static bool repl_state_may_edit_node_sets(const struct repl_state *repl, const char *primary,
-					  const char *node)
+static bool may_edit_node_sets(const struct repl_state *repl, const char *primary, const char *node)
 {
 	return repl->epoch && !strcmp(repl->primary, primary) && strcmp(primary, node) != 0;
 }
 
 int repl_state_add_ack_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_node_sets(repl, primary, node))
+	if (!may_edit_node_sets(repl, primary, node))
 		return -EPERM;
 	return node_names_has(&repl->ack_nodes, node) ? 0 : node_names_add(&repl->ack_nodes, node);
 }
 
 int repl_state_add_to_sync_set(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_node_sets(repl, primary, node) ||
-	    !node_names_has(&repl->ack_nodes, node))
+	if (!may_edit_node_sets(repl, primary, node) || !node_names_has(&repl->ack_nodes, node))
 		return -EPERM;
 	return node_names_has(&repl->sync_set, node) ? 0 : node_names_add(&repl->sync_set, node);
 }
 
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_edit_node_sets(repl, primary, node))
+	if (!may_edit_node_sets(repl, primary, node))
 		return -EPERM;
 	node_names_remove(&repl->sync_set, node);
 	node_names_remove(&repl->ack_nodes, node);

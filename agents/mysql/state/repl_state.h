@@ -131,9 +131,8 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 
 /* All known copies of the replication state. Epoch 0 stands for a missing or unreadable one. */
 struct repl_state_copies {
-	struct repl_state attrd_copy; /* the latest copy in pacemaker-attrd's memory */
-	struct repl_state
-		statedir_copy; /* the latest one stored by a node that runs the resource */
+	struct repl_state attrd_copy;	 /* the latest copy in pacemaker-attrd's memory */
+	struct repl_state statedir_copy; /* the latest from a node that runs the resource */
 	struct repl_state cib_option;
 	struct repl_state datadir_copy;		    /* from this node's quorate.state */
 	struct node_names attrd_up_to_date_nodes;   /* nodes that hold the announced version */

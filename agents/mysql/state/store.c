@@ -42,8 +42,7 @@ struct pcmk_tools {
 
 #define AUTO_PCMK_TOOLS CLEANUP(pcmk_tools_release)
 
-static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadline,
-			  struct fault *fault)
+static int await_tool(struct pcmk_tool *tool, const struct deadline *deadline, struct fault *fault)
 {
 	const char *name = tool->name ? tool->name : tool->argv[0];
 	int status = 0, code, r = tool->spawn_error;
@@ -72,8 +71,7 @@ static int pcmk_tool_wait(struct pcmk_tool *tool, const struct deadline *deadlin
  * Runs the tools concurrently. A tool that does not finish within PCMK_TOOL_TIMEOUT_MS is run
  * again until the deadline, so each must be idempotent.
  */
-static int pcmk_tools_run(struct pcmk_tools *tools, const struct deadline *deadline,
-			  struct fault *fault)
+static int run_tools(struct pcmk_tools *tools, const struct deadline *deadline, struct fault *fault)
 {
 	int first = 0;
 
@@ -82,7 +80,7 @@ static int pcmk_tools_run(struct pcmk_tools *tools, const struct deadline *deadl
 		tool->spawn_error = spawn_begin(tool->argv, &tool->spawn);
 	}
 	for (size_t i = 0; i < tools->count; i++) {
-		const int r = pcmk_tool_wait(&tools->list[i], deadline, first ? NULL : fault);
+		const int r = await_tool(&tools->list[i], deadline, first ? NULL : fault);
 
 		first = first ? first : r;
 	}
@@ -131,7 +129,7 @@ static int repl_store_read_attribute(const struct repl_store *store, const char 
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{attribute_query_tool(repl_store_attribute_name(store, kind, name))}, 1};
-	const int r = pcmk_tools_run(&tools, store->deadline, store->fault);
+	const int r = run_tools(&tools, store->deadline, store->fault);
 
 	if (!r)
 		repl_store_parse_attributes(tools.list[0].output.data, copies, add);
@@ -158,7 +156,7 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 	copies->no_local_copy = r == -ENOENT;
 	if (!r)
 		repl_state_copies_add_statedir(copies, store->local_node, &own);
-	r = pcmk_tools_run(&tools, store->deadline, store->fault);
+	r = run_tools(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
@@ -209,7 +207,7 @@ static int repl_store_run_write_tools(const struct repl_store *store, struct pcm
 				      const struct buf *text)
 {
 	return buf_error(text) ? fault_no_memory(store->fault) :
-				 pcmk_tools_run(tools, store->deadline, store->fault);
+				 run_tools(tools, store->deadline, store->fault);
 }
 
 int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
@@ -266,7 +264,7 @@ int query_partition_members(const struct repl_store *store, const struct node_na
 {
 	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_NODE_PATH, "-q"}}, {.argv = {CRM_NODE_PATH, "-p"}}}, 2};
-	const int r = pcmk_tools_run(&tools, store->deadline, store->fault);
+	const int r = run_tools(&tools, store->deadline, store->fault);
 	char *members = tools.list[1].output.data;
 
 	/* Newer versions of crm_node also report a missing quorum by their exit status. */
@@ -290,5 +288,5 @@ bool node_is_down_in_cib(const char *node, const struct deadline *deadline)
 		{{.argv = {CIBADMIN_PATH, "--query", "--no-children", "--xpath", path}}}, 1};
 
 	(void)snprintf(path, sizeof(path), "//node_state[@uname='%s'][@expected='down']", node);
-	return !pcmk_tools_run(&tools, deadline, NULL);
+	return !run_tools(&tools, deadline, NULL);
 }

@@ -39,8 +39,7 @@ static void output_row_release(struct output_row *row)
 	buf_release(&row->errant_position);
 }
 
-static struct output_row output_row_build(const struct cluster_status *s,
-					  const struct peer_entry *entry)
+static struct output_row build_row(const struct cluster_status *s, const struct peer_entry *entry)
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 	/* Without a primary, the in-sync set is shown as the local node has stored it. */
@@ -80,8 +79,7 @@ struct last_failover {
 	char phase_timings[PROMOTION_STATS_TEXT_MAX];
 };
 
-static bool output_parse_last_failover(const struct peer_entry *primary,
-				       struct last_failover *failover)
+static bool parse_last_failover(const struct peer_entry *primary, struct last_failover *failover)
 {
 	return primary &&
 	       sscanf(primary->report.promotion_stats, "%lld@%lld:%199s", &failover->epoch,
@@ -108,7 +106,7 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 {
 	static const char *const semisync_labels[] = {"-", "waits",
 						      "acknowledges"}; /* enum semisync_role */
-	CLEANUP(output_row_release) struct output_row row = output_row_build(s, entry);
+	CLEANUP(output_row_release) struct output_row row = build_row(s, entry);
 	const struct peer_report *r = &entry->report;
 	char lag[24] = "-", problem[PROBLEM_TEXT_MAX];
 
@@ -157,7 +155,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 "IN SYNC", "LAG", "SEMI-SYNC", "ERRANT", "POSITION");
 	for (size_t i = 0; i < s->reports->count; i++)
 		output_print_node(s, &s->reports->entries[i], text);
-	if (output_parse_last_failover(primary, &failover)) {
+	if (parse_last_failover(primary, &failover)) {
 		for (char *c = failover.phase_timings; *c; c++)
 			if (*c == ',' || *c == '=')
 				*c = *c == ',' ? ';' : ' ';
@@ -179,7 +177,7 @@ static json_t *output_json_failover(const struct peer_entry *primary)
 	char *rest = failover.phase_timings;
 	json_t *phases;
 
-	if (!output_parse_last_failover(primary, &failover))
+	if (!parse_last_failover(primary, &failover))
 		return json_null();
 	phases = json_object();
 	for (char *number; (number = strsep(&rest, ","));) {
@@ -197,7 +195,7 @@ static json_t *output_json_failover(const struct peer_entry *primary)
 
 static json_t *output_json_node(const struct cluster_status *s, const struct peer_entry *entry)
 {
-	CLEANUP(output_row_release) struct output_row row = output_row_build(s, entry);
+	CLEANUP(output_row_release) struct output_row row = build_row(s, entry);
 	const struct peer_report *r = &entry->report;
 	char problem[PROBLEM_TEXT_MAX];
 

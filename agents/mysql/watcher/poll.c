@@ -462,16 +462,13 @@ static bool nodes_may_need_sql_connections(const struct watcher *w)
 static void add_cluster_state_to_status(struct watcher *w)
 {
 	struct local_server *s = &w->server;
-	const struct peer_entry *stored_primary = peer_reports_find(&w->reports, s->repl.primary);
+	const struct peer_entry *primary = peer_reports_find(&w->reports, s->repl.primary);
 
-	s->status.primary_reported_unwritable = stored_primary &&
-						stored_primary->report.state != STATE_PRIMARY;
-	s->status.primary_reported_writable = stored_primary &&
-					      !s->status.primary_reported_unwritable;
+	s->status.primary_reported_unwritable = primary && primary->report.state != STATE_PRIMARY;
+	s->status.primary_reported_writable = primary && !s->status.primary_reported_unwritable;
 	s->status.repl_state_stale =
 		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
-		(stored_primary &&
-		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
+		(primary && !node_names_equal(&primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
 	s->poll_results.max_connections_override.needed_by_cluster =

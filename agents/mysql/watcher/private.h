@@ -183,8 +183,7 @@ struct peer_query_round {
 			REPLY_WITH_STATUS_JSON
 		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
-		long long
-			first_round_query_id; /* the first query that was completed for it, or 0 */
+		long long first_round_query_id; /* the first query completed for it, or 0 */
 	} requests[PENDING_REQUESTS_MAX];
 	size_t request_count;
 	long long query_id;	 /* identifies the outstanding query; 0: none */

@@ -104,8 +104,7 @@ static void watcher_on_cpg_state(enum peers_state state, void *data)
 }
 
 /* Rereads the replication state after any event that may have led to another promotion. */
-static void watcher_on_quorum_changed(unsigned events, const struct quorum_status *quorum,
-				      void *data)
+static void on_quorum_changed(unsigned events, const struct quorum_status *quorum, void *data)
 {
 	struct watcher *w = data;
 	char text[128];
@@ -124,7 +123,7 @@ static int watcher_join_cluster(struct watcher *w, struct fault *fault)
 	static const struct peers_ops peers_ops = {.on_message = watcher_on_message,
 						   .on_members_changed = watcher_on_members_changed,
 						   .on_state_changed = watcher_on_cpg_state};
-	static const struct quorum_ops quorum_ops = {.on_changed = watcher_on_quorum_changed};
+	static const struct quorum_ops quorum_ops = {.on_changed = on_quorum_changed};
 	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
