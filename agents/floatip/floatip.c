@@ -148,8 +148,8 @@ static int local_address_remove(struct call *call, const struct floatip_config *
  * Sets *ret_present to whether the address is configured on this host. Without a configured interface
  * it is always true. Returns 0 or -errno.
  */
-static int local_address_is_present(struct call *call, const struct floatip_config *config,
-				    bool *ret_present)
+static int check_local_address(struct call *call, const struct floatip_config *config,
+			       bool *ret_present)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list list = ADDR_LIST_INIT;
@@ -167,8 +167,7 @@ static int local_address_is_present(struct call *call, const struct floatip_conf
 }
 
 /* Names a file next to the run record. Returns false if that is not possible. */
-static bool floatip_state_file_path(const struct call *call, const char *extension,
-				    char path[PATH_MAX])
+static bool state_file_path(const struct call *call, const char *extension, char path[PATH_MAX])
 {
 	const char *dot = strrchr(call->record_path, '.');
 
@@ -191,7 +190,7 @@ static void unassigned_marker_create(const struct call *call, const struct float
 	char path[PATH_MAX], ip[INET_TEXT_MAX];
 
 	(void)inet_text_no_prefix(&config->ip, ip);
-	if (floatip_state_file_path(call, "unassigned", path))
+	if (state_file_path(call, "unassigned", path))
 		(void)file_replace(path, ip, strlen(ip));
 }
 
@@ -200,7 +199,7 @@ static bool unassigned_marker_exists(const struct call *call, const struct float
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[PATH_MAX], ip[INET_TEXT_MAX];
 
-	return floatip_state_file_path(call, "unassigned", path) &&
+	return state_file_path(call, "unassigned", path) &&
 	       !file_read(path, INET_TEXT_MAX, &text) &&
 	       !strcmp(text.data, inet_text_no_prefix(&config->ip, ip));
 }
@@ -213,7 +212,7 @@ static void unassigned_marker_remove(const struct call *call, const struct float
 	 * Keep a marker for another address. If there is no marker, still call file_remove(): a
 	 * killed start may have left the marker's temporary file.
 	 */
-	if (floatip_state_file_path(call, "unassigned", path) &&
+	if (state_file_path(call, "unassigned", path) &&
 	    (access(path, F_OK) < 0 || unassigned_marker_exists(call, config)))
 		file_remove(path);
 }
@@ -299,7 +298,7 @@ static int floatip_session_open(struct floatip_session *f, struct call *call,
 	/* A probe or validate-all of a stopped resource does not cache its login. */
 	if ((record_get(&call->run_record, "role") ||
 	     !action_is_either(call, "monitor", "validate-all")) &&
-	    floatip_state_file_path(call, "login", f->login_cache_path))
+	    state_file_path(call, "login", f->login_cache_path))
 		f->cloud_config.login_cache_path = f->login_cache_path;
 	r = cloud_open(&f->cloud, floatip_provider(config), &f->cloud_config, &f->deadline,
 		       &call->fault);
@@ -332,8 +331,7 @@ static int floatip_resolve_ids(struct floatip_session *f, struct call *call,
 	return r;
 }
 
-static void floatip_save_owner(struct call *call, const struct floatip_config *config,
-			       const char *owner)
+static void save_owner(struct call *call, const struct floatip_config *config, const char *owner)
 {
 	char text[64], key[RECORD_KEY_SIZE];
 
@@ -471,7 +469,7 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_NEEDS_REASSIGN &&
 	    observed->assigned_or_requested)
 		return;
-	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
+	save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
 static enum role_state role_state_of_assigned_ip(const struct cloud *cloud, struct call *call)
@@ -580,7 +578,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	const char *interface = floatip_interface(c);
 	char ip[INET_TEXT_MAX], login[PATH_MAX];
 	bool present, stopped;
-	int r = local_address_is_present(call, c, &present);
+	int r = check_local_address(call, c, &present);
 
 	if (r)
 		return r;
@@ -592,7 +590,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	else
 		r = floatip_observe_cloud(call, c, ret_state);
 	if (!r && *ret_state == ROLE_ABSENT && !strcmp(call->action, "stop") &&
-	    floatip_state_file_path(call, "login", login))
+	    state_file_path(call, "login", login))
 		file_remove(login);
 	if (r || stopped)
 		return r;
@@ -631,7 +629,7 @@ static int floatip_ensure_active(struct call *call, const void *config)
 	if (!r)
 		r = floatip_resolve_ids(&f, call, c);
 	if (!r) {
-		floatip_save_owner(call, c, "asked");
+		save_owner(call, c, "asked");
 		r = address_acquire(&f.cloud, &call->fault);
 		if (r && unassigned && !f.cloud.assign_maybe_accepted) {
 			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_IP_OWNER, key),
@@ -643,7 +641,7 @@ static int floatip_ensure_active(struct call *call, const void *config)
 		r = local_address_add(call, c);
 	if (r)
 		return r;
-	floatip_save_owner(call, c, "ours");
+	save_owner(call, c, "ours");
 	log_line(&call->log, LOG_INFO, "%s is assigned to this server (%s) now",
 		 inet_text_no_prefix(&c->ip, ip), f.cloud.variables.server);
 	return 0;
@@ -657,7 +655,7 @@ static int floatip_unassign(struct floatip_session *f, struct call *call,
 
 	if (r < 0)
 		return r;
-	floatip_save_owner(call, config, "other");
+	save_owner(call, config, "other");
 	if (r == ADDRESS_RELEASE_UNCONFIRMED) {
 		log_line(
 			&call->log, LOG_WARNING,
@@ -687,10 +685,10 @@ static int floatip_stop_instance(struct call *call, const void *config)
 		return r < 0 ? r : 0;
 	if (owner == ADDRESS_OURS || !known_not_assigned_here(call, c)) {
 		if (known_not_assigned_here(call, c))
-			floatip_save_owner(call, c, "ours");
+			save_owner(call, c, "ours");
 		r = floatip_unassign(&f, call, c, owner == ADDRESS_OURS);
 	} else {
-		floatip_save_owner(call, c, "other");
+		save_owner(call, c, "other");
 	}
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
@@ -718,7 +716,7 @@ static int floatip_ensure_standby(struct call *call, const void *config)
 		r = address_query_owner(&f.cloud, &call->fault, &owner);
 	if (r)
 		return r;
-	floatip_save_owner(call, c, owner == ADDRESS_OURS ? "ours" : "other");
+	save_owner(call, c, owner == ADDRESS_OURS ? "ours" : "other");
 	return owner == ADDRESS_OURS && !stop_leaves_ip_assigned(c) ?
 		       floatip_unassign(&f, call, c, true) :
 		       0;

@@ -19,8 +19,8 @@
 
 #define KERNEL_STATE_LOCK_FILE "ipvs.lock"
 
-static void read_configured_ipvs_timeouts(const struct ipvs_config *config,
-					  const struct record *record, long ret_seconds[3])
+static void read_configured_timeouts(const struct ipvs_config *config, const struct record *record,
+				     long ret_seconds[3])
 {
 	const char *stored =
 		record && config->config_file ? record_get(record, RECORD_KEY_IPVS_TIMEOUTS) : NULL;
@@ -64,8 +64,7 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 	for (size_t i = 0; i < ARRAY_SIZE(sysctls); i++)
 		needs.required_settings[i] = sysctls[i] == PARAM_UNSET ? SETTING_ANY_VALUE :
 									 sysctls[i];
-	read_configured_ipvs_timeouts(config, record,
-				      &needs.required_settings[SETTING_TCP_TIMEOUT]);
+	read_configured_timeouts(config, record, &needs.required_settings[SETTING_TCP_TIMEOUT]);
 	if (config->sync_interface)
 		(void)STR_CONCAT(needs.sync_daemon.interface, config->sync_interface);
 	return needs;

@@ -102,9 +102,9 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
  * it reads into `have`. Those are the services in the daemon's file at `path` or in the
  * configuration, except those that another resource owns. Returns 0, or -errno with the fault set.
  */
-static int ipvs_plan_service_removal(struct call *call, struct ipvs_socket *ipvs,
-				     const struct ipvs_config *config, const char *path,
-				     struct ipvs_table *have, struct ipvs_changes *ret_removals)
+static int plan_service_removal(struct call *call, struct ipvs_socket *ipvs,
+				const struct ipvs_config *config, const char *path,
+				struct ipvs_table *have, struct ipvs_changes *ret_removals)
 {
 	AUTO_IPVS_TABLE struct ipvs_table listed = IPVS_TABLE_INIT, foreign = IPVS_TABLE_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
@@ -352,8 +352,8 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
-		r = ipvs_plan_service_removal(call, &ipvs, config, paths.owned_services_file, &have,
-					      &removals);
+		r = plan_service_removal(call, &ipvs, config, paths.owned_services_file, &have,
+					 &removals);
 		health->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = observe_with_daemon(call, config, &ipvs, &paths, findings);
@@ -558,8 +558,7 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs_socket *ipvs,
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
 			fault.reason);
-	r = ipvs_plan_service_removal(call, ipvs, config, paths->owned_services_file, &have,
-				      &removals);
+	r = plan_service_removal(call, ipvs, config, paths->owned_services_file, &have, &removals);
 	if (!r)
 		r = ipvs_apply_changes(ipvs, &removals, &call->fault);
 	if (!r)

@@ -167,8 +167,7 @@ static bool line_ends_with_word(const char *line, const char *name)
  * Returns whether the status line ends with the server's host name. If so, stores the resolved
  * address from that line in `server`.
  */
-static bool status_parse_resolved_address(const char *line, const char *address,
-					  struct lb_server *server)
+static bool parse_resolved_address(const char *line, const char *address, struct lb_server *server)
 {
 	struct inet found;
 	const char *colon = strrchr(address, ':');
@@ -196,7 +195,7 @@ static void status_parse_server(const char *service, struct lb_server *server,
 		if (sscanf(line, " %*c %79s %15s", address, state) != 2)
 			continue;
 		if (strcmp(address, ipvs_server_text(&server->ipvs, text)) &&
-		    !status_parse_resolved_address(line, address, server))
+		    !parse_resolved_address(line, address, server))
 			continue;
 		available->alive = !strcmp(state, "alive");
 		available->omit_from_table = !strcmp(state, "maint");
@@ -248,8 +247,8 @@ static void preview_print_check(const struct lb_check *check, const struct lb_se
 }
 
 /* Prints the servers. Returns whether any of them would receive traffic. */
-static bool preview_print_servers(const struct lb_service *service, const struct lb_server *servers,
-				  size_t count, bool checks, struct buf *text)
+static bool print_servers(const struct lb_service *service, const struct lb_server *servers,
+			  size_t count, bool checks, struct buf *text)
 {
 	bool serves = false;
 
@@ -280,12 +279,11 @@ int preview_table(const struct lb_config *lb_config, bool checks, struct buf *te
 
 		ipvsadm_print_service(&service->ipvs, text);
 		buf_adds(text, "\n");
-		serves = preview_print_servers(service, service->servers, service->server_count,
-					       checks, text);
+		serves = print_servers(service, service->servers, service->server_count, checks,
+				       text);
 		for (size_t n = 0; n < service->fallback_count && (checks || !serves); n++) {
 			buf_adds(text, serves ? "# fallback " : "");
-			(void)preview_print_servers(service, &service->fallbacks[n], 1, false,
-						    text);
+			(void)print_servers(service, &service->fallbacks[n], 1, false, text);
 		}
 	}
 	return buf_error(text);

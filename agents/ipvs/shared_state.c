@@ -65,8 +65,7 @@ static uint32_t *ipvs_timeout_field(struct ipvs_timeouts *timeouts, size_t id)
 	return id == SETTING_FIN_TIMEOUT ? &timeouts->tcp_fin_s : &timeouts->udp_s;
 }
 
-static int kernel_setting_read(struct ipvs_socket *ipvs, size_t id, long *ret_value,
-			       struct fault *fault)
+static int setting_read(struct ipvs_socket *ipvs, size_t id, long *ret_value, struct fault *fault)
 {
 	const char *path = kernel_settings[id].path;
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -81,8 +80,7 @@ static int kernel_setting_read(struct ipvs_socket *ipvs, size_t id, long *ret_va
 	return fault_set_errno(fault, r, "cannot read %s", path);
 }
 
-static int kernel_setting_write(struct ipvs_socket *ipvs, size_t id, long value,
-				struct fault *fault)
+static int setting_write(struct ipvs_socket *ipvs, size_t id, long value, struct fault *fault)
 {
 	const struct kernel_setting *setting = &kernel_settings[id];
 	struct ipvs_timeouts timeouts = {.tcp_s = 0};
@@ -144,9 +142,9 @@ static int kernel_settings_apply(struct ipvs_socket *ipvs, const struct kernel_n
 
 		if (own->required_settings[i] == SETTING_ANY_VALUE)
 			continue;
-		r = kernel_setting_read(ipvs, i, &value, fault);
+		r = setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->required_settings[i] && !value_is_needed(others, i, value))
-			r = kernel_setting_write(ipvs, i, own->required_settings[i], fault);
+			r = setting_write(ipvs, i, own->required_settings[i], fault);
 	}
 	return r;
 }
@@ -165,7 +163,7 @@ static int kernel_settings_check_drift(struct ipvs_socket *ipvs, const struct ke
 
 		if (own->required_settings[i] == SETTING_ANY_VALUE)
 			continue;
-		r = kernel_setting_read(ipvs, i, &value, fault);
+		r = setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->required_settings[i])
 			r = fault_set(fault, FAULT_GENERIC, 1, "%s is %ld and should be %ld",
 				      kernel_settings[i].path ?: kernel_settings[i].parameter,

@@ -132,8 +132,8 @@ static int notify_effective_priority(struct call *call, const struct notify_conf
  * Runs the notification scripts for `state`, unless the run record shows that they have already
  * run. The state is recorded last, so the scripts run again if the agent is interrupted.
  */
-static void notify_enter_state(struct call *call, const struct notify_config *config,
-			       enum notify_state state)
+static void enter_state(struct call *call, const struct notify_config *config,
+			enum notify_state state)
 {
 	const struct notify_script *specific = &config->state_scripts[state];
 	const struct notify_script *any = &config->any_state_script;
@@ -198,8 +198,7 @@ static struct state_decision notify_decide_state(const void *config, const void 
 
 static int notify_repair(struct call *call, const void *config, void *observation)
 {
-	notify_enter_state(call, config,
-			   ((const struct notify_observation *)observation)->wanted_state);
+	enter_state(call, config, ((const struct notify_observation *)observation)->wanted_state);
 	return 0;
 }
 
@@ -207,20 +206,20 @@ static int notify_repair(struct call *call, const void *config, void *observatio
 static int notify_ensure_active(struct call *call, const void *config)
 {
 	if (notify_recorded_state(call) == NOTIFY_FAULT)
-		notify_enter_state(call, config, NOTIFY_BACKUP);
-	notify_enter_state(call, config, NOTIFY_MASTER);
+		enter_state(call, config, NOTIFY_BACKUP);
+	enter_state(call, config, NOTIFY_MASTER);
 	return 0;
 }
 
 static int notify_ensure_standby(struct call *call, const void *config)
 {
-	notify_enter_state(call, config, notify_query_standby_state(call, config, NOTIFY_BACKUP));
+	enter_state(call, config, notify_query_standby_state(call, config, NOTIFY_BACKUP));
 	return 0;
 }
 
 static int notify_stop_instance(struct call *call, const void *config)
 {
-	notify_enter_state(call, config, NOTIFY_STOP);
+	enter_state(call, config, NOTIFY_STOP);
 	return 0;
 }
 

@@ -27,7 +27,7 @@
 /* Part of the operation's timeout that is reserved for ending the script and publishing the result. */
 #define TRACK_DEADLINE_MARGIN_MS 2000
 
-static struct track_health track_recorded_health(const struct call *call)
+static struct track_health recorded_health(const struct call *call)
 {
 	const char *passing = record_get(&call->run_record, TRACK_PASSING_KEY);
 	long long contrary = 0;
@@ -70,7 +70,7 @@ static int track_run_script(const struct call *call, const struct track_config *
 static void track_update_health(struct call *call, const struct track_config *config)
 {
 	struct fault fault = FAULT_INIT;
-	const struct track_health before = track_recorded_health(call);
+	const struct track_health before = recorded_health(call);
 	const struct track_health now =
 		track_health_add_result(config, before, !track_run_script(call, config, &fault));
 	char contrary[24];
@@ -95,8 +95,8 @@ static void track_update_health(struct call *call, const struct track_config *co
  */
 static int track_observe(struct call *call, const void *config, void *observation)
 {
-	*(enum role_state *)observation = track_recorded_health(call).has_result ? ROLE_ACTIVE :
-										   ROLE_ABSENT;
+	*(enum role_state *)observation = recorded_health(call).has_result ? ROLE_ACTIVE :
+									     ROLE_ABSENT;
 	return 0;
 }
 
@@ -113,8 +113,7 @@ static int track_check_and_publish(struct call *call, const void *config, const 
 		return 0;
 	if (!call->is_probe)
 		track_update_health(call, c);
-	(void)cached_attribute_set(call, c->attribute,
-				   track_recorded_health(call).passing ? "1" : "0");
+	(void)cached_attribute_set(call, c->attribute, recorded_health(call).passing ? "1" : "0");
 	return 0;
 }
 

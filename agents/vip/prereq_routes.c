@@ -66,8 +66,7 @@ static bool route_is_in_main_table(struct net_snapshot *snapshot, const struct i
 }
 
 /* Returns whether a key of the record names a route, and sets *ret_network if so. */
-static bool parse_route_record_key(const struct record *record, const char *key,
-				   struct inet *ret_network)
+static bool parse_route_key(const struct record *record, const char *key, struct inet *ret_network)
 {
 	const size_t length = strlen(ROUTE_KEY_PREFIX);
 
@@ -96,7 +95,7 @@ static const char *next_missing_route(const struct record *record, struct net_sn
 	while (*next < record->count) {
 		const size_t i = (*next)++;
 
-		if (parse_route_record_key(record, record->entries[i].key, ret_network) &&
+		if (parse_route_key(record, record->entries[i].key, ret_network) &&
 		    route_is_missing(snapshot, ret_network, record->entries[i].value))
 			return record->entries[i].value;
 	}
@@ -293,7 +292,7 @@ void prereq_routes_save_for_start(struct call *call, struct net_snapshot *snapsh
 
 		if (!strncmp(key, START_CHECK_KEY_PREFIX, strlen(START_CHECK_KEY_PREFIX)))
 			key += strlen(START_CHECK_KEY_PREFIX);
-		if (parse_route_record_key(&call->run_record, key, &network) &&
+		if (parse_route_key(&call->run_record, key, &network) &&
 		    (route_needed_for_start(call, snapshot->config, &network) ||
 		     route_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);

@@ -76,8 +76,7 @@ static const int tickle_delays_ms[] = {600, 600, 1800, 3000, 4000};
  * with a reset. A connection that is still alive on this node is not affected.
  */
 
-static void tickle_ack_set_cmsg(struct msghdr *message, int level, int type, const void *data,
-				size_t size)
+static void set_cmsg(struct msghdr *message, int level, int type, const void *data, size_t size)
 {
 	const struct cmsghdr header = {
 		.cmsg_len = CMSG_LEN(size), .cmsg_level = level, .cmsg_type = type};
@@ -117,13 +116,12 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 	message.msg_namelen = sockaddr_from_inet(&c->remote, 0, &to);
 	if (c->local.family == AF_INET) {
 		memcpy(&source4.ipi_spec_dst, c->local.bytes, sizeof(struct in_addr));
-		tickle_ack_set_cmsg(&message, IPPROTO_IP, IP_PKTINFO, &source4, sizeof(source4));
+		set_cmsg(&message, IPPROTO_IP, IP_PKTINFO, &source4, sizeof(source4));
 	} else {
 		memcpy(&source6.ipi6_addr, c->local.bytes, sizeof(struct in6_addr));
 		if (inet_is_ipv6_link_local(&c->local) || inet_is_ipv6_link_local(&c->remote))
 			source6.ipi6_ifindex = (unsigned int)index;
-		tickle_ack_set_cmsg(&message, IPPROTO_IPV6, IPV6_PKTINFO, &source6,
-				    sizeof(source6));
+		set_cmsg(&message, IPPROTO_IPV6, IPV6_PKTINFO, &source6, sizeof(source6));
 	}
 	segment.th_sum = htons(packet_transport_checksum(&c->local, &c->remote, IPPROTO_TCP,
 							 &segment, sizeof(segment)));

@@ -57,7 +57,7 @@ static int rt_tables_find_name(const char *name, uint32_t *ret_table)
  * keeps the number, so an edit of iproute2's files cannot make a running resource lose track of its
  * routes and rules. Returns 0, or -ENOENT with the call's fault set.
  */
-static int routing_resolve_table(void *data, const char *name, uint32_t *ret_table)
+static int resolve_table(void *data, const char *name, uint32_t *ret_table)
 {
 	char key[sizeof(ROUTING_TABLE_KEY_PREFIX) + ROUTING_TABLE_NAME_MAX];
 	struct call *call = data;
@@ -80,8 +80,8 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 static int parse_and_resolve_tables(struct call *call, const struct vip_config *config,
 				    struct routes_and_rules *list)
 {
-	const struct route_parse_context context = {config->ip.items[0].family,
-						    routing_resolve_table, call};
+	const struct route_parse_context context = {config->ip.items[0].family, resolve_table,
+						    call};
 
 	return routing_parse(config, &context, list, &call->fault);
 }
@@ -134,8 +134,7 @@ static bool route_matches_wanted(const struct route *wanted, const struct route 
 	       (!wanted->metric || wanted->metric == existing->metric);
 }
 
-static const struct route *routing_find_route(const struct route_list *list,
-					      const struct route *wanted)
+static const struct route *find_route(const struct route_list *list, const struct route *wanted)
 {
 	for (size_t i = 0; i < list->count; i++)
 		if (route_matches_wanted(wanted, &list->items[i]))
@@ -148,8 +147,8 @@ static const struct route *routing_find_route(const struct route_list *list,
  * first: a route lookup, then a dump filtered by protocol and interface, and only then one filtered by
  * interface. Returns 0, ROUTING_MISSING or -errno.
  */
-static int routing_verify_route(struct call *call, struct net_snapshot *snapshot,
-				const struct route *wanted)
+static int verify_route(struct call *call, struct net_snapshot *snapshot,
+			const struct route *wanted)
 {
 	struct route pattern = {.to = wanted->to,
 				.ifindex = wanted->ifindex,
@@ -166,7 +165,7 @@ static int routing_verify_route(struct call *call, struct net_snapshot *snapshot
 		const int r =
 			route_list_matching(&snapshot->netlink, &pattern, &call->fault, &list);
 
-		if (r || routing_find_route(&list, wanted))
+		if (r || find_route(&list, wanted))
 			return r;
 		pattern.protocol = 0;
 	}
@@ -280,10 +279,10 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 	char text[INET_TEXT_MAX];
 	int r = route_list(&snapshot->netlink, any.to.family, RT_TABLE_MAIN, &call->fault, &list);
 
-	if (r || routing_find_route(&list, &wanted->route))
+	if (r || find_route(&list, &wanted->route))
 		return r;
 	any.preferred_source.family = 0;
-	existing = routing_find_route(&list, &any); /* NULL: deleted with its source address */
+	existing = find_route(&list, &any); /* NULL: deleted with its source address */
 	if (existing) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
 		if (!r)
@@ -319,7 +318,7 @@ int routing_set_prefsrc_exclusive(struct call *call, struct net_snapshot *snapsh
 		     !r && !routing_parse_src_param(others.items[i].config_at_start, k, &theirs);
 		     k++)
 			if (routes_collide(&wanted.route, &theirs.route) &&
-			    !routing_verify_route(call, snapshot, &theirs.route))
+			    !verify_route(call, snapshot, &theirs.route))
 				r = fault_set(
 					&call->fault, FAULT_GENERIC, -EBUSY,
 					"src: cannot set the source address of the route to %s: resource %.100s already sets it on this node",
@@ -344,7 +343,7 @@ static int routing_add_route(struct call *call, struct net_snapshot *snapshot,
 	r = route_add(&snapshot->netlink, &wanted->route, &call->fault);
 	if (r != ROUTE_EXISTS)
 		return r;
-	r = routing_verify_route(call, snapshot, &wanted->route);
+	r = verify_route(call, snapshot, &wanted->route);
 	if (r != ROUTING_MISSING)
 		return r;
 	return fault_set(
@@ -390,7 +389,7 @@ static int restore_original_route(struct call *call, struct net_snapshot *snapsh
 
 	if (r)
 		return r;
-	existing = routing_find_route(&list, &wanted->route);
+	existing = find_route(&list, &wanted->route);
 	if (!existing && original != ORIGINAL_ROUTE_VALID)
 		return 0;
 	if (!original) {
@@ -515,7 +514,7 @@ static int remove_unshared_route(struct call *call, struct net_snapshot *snapsho
 	if (shared &&
 	    (!ours->preferred_source.family ||
 	     inet_same_address(&ours->preferred_source, &theirs.preferred_source)) &&
-	    !routing_verify_route(call, snapshot, &theirs))
+	    !verify_route(call, snapshot, &theirs))
 		return 0;
 	r = delete_exact_route(call, snapshot, ours);
 	if (r >= 0 && shared)
@@ -598,7 +597,7 @@ int routing_verify(struct call *call, struct net_snapshot *snapshot)
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);
 		if (!r)
-			r = routing_verify_route(call, snapshot, &list.routes[i].route);
+			r = verify_route(call, snapshot, &list.routes[i].route);
 		if (r == ROUTING_MISSING) {
 			routing_print_route(&list.routes[i], &text);
 			return fault_set(&call->fault, FAULT_GENERIC, r,
@@ -616,7 +615,7 @@ int routing_verify(struct call *call, struct net_snapshot *snapshot)
 		}
 	}
 	for (size_t n = 0; !r && !routing_parse_src_param(config, n, &source); n++) {
-		r = routing_verify_route(call, snapshot, &source.route);
+		r = verify_route(call, snapshot, &source.route);
 		if (r == ROUTING_MISSING)
 			(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 					"src: no route to %s has the source address %s",

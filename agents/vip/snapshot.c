@@ -150,8 +150,8 @@ static uint64_t subnet_and_link_hash(const struct addr *addr)
 }
 
 /* Returns whether this primary address has secondaries that must remain. */
-static bool has_remaining_secondary_addrs(const struct addr_list *addrs, const bool *selected,
-					  const struct hash_index *subnets, const struct addr *addr)
+static bool has_remaining_secondaries(const struct addr_list *addrs, const bool *selected,
+				      const struct hash_index *subnets, const struct addr *addr)
 {
 	size_t i = hash_index_first(subnets, subnet_and_link_hash(addr));
 
@@ -214,8 +214,7 @@ int delete_selected_addrs(struct net_snapshot *snapshot, const bool *selected, s
 
 			if (!selected[i] || primary != primaries)
 				continue;
-			if (primary &&
-			    has_remaining_secondary_addrs(addrs, selected, &subnets, addr))
+			if (primary && has_remaining_secondaries(addrs, selected, &subnets, addr))
 				r = delete_primary_addr(snapshot, addr, fault);
 			else
 				r = addr_delete(&snapshot->netlink, addr, fault);

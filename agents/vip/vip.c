@@ -125,8 +125,7 @@ static enum vipd_health vipd_query_health(const struct call *call, struct fault 
  * Adds the interfaces that the health check needs to the snapshot: those that hold an address, their
  * parent devices, and the recorded interface of the first missing address.
  */
-static void monitor_query_links(struct net_snapshot *snapshot,
-				const struct addr_placement *placements)
+static void query_links(struct net_snapshot *snapshot, const struct addr_placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
 	bool skip_missing = snapshot->nic_index || !placements;
@@ -247,7 +246,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 		return r;
 	for (size_t i = 0; placements && i < config->ip.count; i++)
 		placements[i] = placement_of_address(&call->run_record, &config->ip.items[i]);
-	monitor_query_links(snapshot, placements);
+	query_links(snapshot, placements);
 	input.nic_index = snapshot->nic_index;
 	state = health_of_resource(config, &input, &call->fault);
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&

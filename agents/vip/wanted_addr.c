@@ -178,7 +178,7 @@ void wanted_addr_list_release(struct wanted_addr_list *list)
 	*list = WANTED_ADDR_LIST_INIT;
 }
 
-static size_t wanted_addr_find_on_link(const struct wanted_addr_list *list, int index, size_t from)
+static size_t find_on_link(const struct wanted_addr_list *list, int index, size_t from)
 {
 	while (from < list->count && list->items[from].ifindex != index)
 		from = hash_index_next(&list->by_link, from);
@@ -189,14 +189,12 @@ size_t wanted_addr_first_on_link(const struct wanted_addr_list *list, size_t i)
 {
 	const int index = list->items[i].ifindex;
 
-	return wanted_addr_find_on_link(list, index,
-					hash_index_first(&list->by_link, (uint64_t)index));
+	return find_on_link(list, index, hash_index_first(&list->by_link, (uint64_t)index));
 }
 
 size_t wanted_addr_next_on_link(const struct wanted_addr_list *list, size_t i)
 {
-	return wanted_addr_find_on_link(list, list->items[i].ifindex,
-					hash_index_next(&list->by_link, i));
+	return find_on_link(list, list->items[i].ifindex, hash_index_next(&list->by_link, i));
 }
 
 bool wanted_addr_lifetime_ok(const struct vip_config *config, const struct addr *existing)

@@ -85,8 +85,8 @@ static int http_parse_status(const char *bytes, size_t length)
 	return status;
 }
 
-static bool http_header_value(const char *line, size_t length, const char *name,
-			      const char **ret_value, size_t *ret_length)
+static bool header_value(const char *line, size_t length, const char *name, const char **ret_value,
+			 size_t *ret_length)
 {
 	const size_t n = strlen(name);
 
@@ -125,14 +125,13 @@ static int http_parse_framing_header(struct http_framing *framing, const char *l
 	const char *value;
 	size_t n;
 
-	if (http_header_value(line, length, "transfer-encoding", &value, &n)) {
+	if (header_value(line, length, "transfer-encoding", &value, &n)) {
 		if (n < 7 || strncasecmp(value + n - 7, "chunked", 7))
 			return -EBADMSG;
 		framing->chunked = true;
 		framing->ends_at_close = false;
 		framing->bytes_left = 0;
-	} else if (!framing->chunked &&
-		   http_header_value(line, length, "content-length", &value, &n)) {
+	} else if (!framing->chunked && header_value(line, length, "content-length", &value, &n)) {
 		framing->ends_at_close = false;
 		return n && http_parse_number(value, n, 10, &framing->bytes_left) == n ? 0 :
 											 -EBADMSG;
@@ -309,15 +308,14 @@ static enum exchange_progress http_check_begin(struct exchange *exchange)
 }
 
 /* Copies the first word of the Location header. Returns false if it is missing or too long. */
-static bool http_parse_location(const struct exchange *exchange, size_t head, char *url,
-				size_t size)
+static bool parse_location(const struct exchange *exchange, size_t head, char *url, size_t size)
 {
 	size_t line, total, length = 0, n = 0;
 	const char *value = "";
 
 	for (size_t at = 0; at < head && exchange_find_line(exchange, at, &line, &total);
 	     at += total)
-		if (http_header_value(exchange->in.data + at, line, "location", &value, &length))
+		if (header_value(exchange->in.data + at, line, "location", &value, &length))
 			break;
 	while (n < length && (unsigned char)value[n] > ' ')
 		n++;
@@ -358,7 +356,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 	char location[sizeof(state->redirect_path)];
 	const char *path;
 
-	if (!http_parse_location(exchange, head, location, sizeof(location)))
+	if (!parse_location(exchange, head, location, sizeof(location)))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "status %d",
 				       state->framing.status);
 	path = http_redirect_path(exchange->check_target, location);
@@ -397,7 +395,7 @@ static enum exchange_progress http_check_status(struct exchange *exchange, int s
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress http_receive_headers(struct exchange *exchange)
+static enum exchange_progress receive_headers(struct exchange *exchange)
 {
 	struct http_state *state = exchange->private_state;
 
@@ -445,8 +443,7 @@ static enum exchange_progress http_receive_body(struct exchange *exchange, bool 
 
 static enum exchange_progress http_receive(struct exchange *exchange, bool end)
 {
-	if (exchange->stage == HTTP_STAGE_HEADERS &&
-	    http_receive_headers(exchange) == EXCHANGE_DONE)
+	if (exchange->stage == HTTP_STAGE_HEADERS && receive_headers(exchange) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	return exchange->stage == HTTP_STAGE_BODY ? http_receive_body(exchange, end) :
 						    EXCHANGE_IN_PROGRESS;

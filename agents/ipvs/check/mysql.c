@@ -62,7 +62,7 @@ static const uint8_t *mysql_read_bytes(struct mysql_reader *reader, uint64_t cou
 	return reader->bytes - count;
 }
 
-static bool mysql_read_lenenc_int(struct mysql_reader *reader, uint64_t *ret_value)
+static bool read_lenenc_int(struct mysql_reader *reader, uint64_t *ret_value)
 {
 	static const size_t sizes[] = {2, 3, 8}; /* after the first byte 0xfc, 0xfd and 0xfe */
 	const uint8_t *first = mysql_read_bytes(reader, 1), *bytes;
@@ -81,8 +81,8 @@ static bool mysql_read_lenenc_int(struct mysql_reader *reader, uint64_t *ret_val
 }
 
 /* Reads a length-encoded string. *ret_text is NULL for SQL's NULL. */
-static bool mysql_read_lenenc_string(struct mysql_reader *reader, const char **ret_text,
-				     size_t *ret_length)
+static bool read_lenenc_string(struct mysql_reader *reader, const char **ret_text,
+			       size_t *ret_length)
 {
 	uint64_t length;
 
@@ -90,7 +90,7 @@ static bool mysql_read_lenenc_string(struct mysql_reader *reader, const char **r
 	*ret_length = 0;
 	if (reader->bytes_left && *reader->bytes == 0xfb)
 		return mysql_read_bytes(reader, 1) != NULL;
-	if (!mysql_read_lenenc_int(reader, &length))
+	if (!read_lenenc_int(reader, &length))
 		return false;
 	*ret_text = (const char *)mysql_read_bytes(reader, length);
 	*ret_length = (size_t)length;
@@ -183,8 +183,7 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 
 	if (packet->bytes[0] == 0x00)
 		return PARSE_COMPLETE;
-	if (!mysql_read_lenenc_int(&reader, &columns) || reader.bytes_left ||
-	    columns > MYSQL_COLUMNS_MAX)
+	if (!read_lenenc_int(&reader, &columns) || reader.bytes_left || columns > MYSQL_COLUMNS_MAX)
 		return -EBADMSG;
 	result->column_count = (size_t)columns;
 	result->lag_column = result->column_count + 1;
@@ -192,8 +191,7 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 	return PARSE_PARTIAL;
 }
 
-static int mysql_parse_column_definition(struct mysql_result *result,
-					 const struct mysql_packet *packet)
+static int parse_column_definition(struct mysql_result *result, const struct mysql_packet *packet)
 {
 	struct mysql_reader reader = {packet->bytes, packet->length};
 	const char *text = NULL;
@@ -205,7 +203,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	}
 	/* catalog, schema, table alias, table, and then the column name */
 	for (int i = 0; i < 5; i++)
-		if (!mysql_read_lenenc_string(&reader, &text, &length))
+		if (!read_lenenc_string(&reader, &text, &length))
 			return -EBADMSG;
 	if (text && length == 21 &&
 	    (!memcmp(text, "Seconds_Behind_Master", 21) ||
@@ -238,7 +236,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 		const char *text;
 		size_t length;
 
-		if (!mysql_read_lenenc_string(&reader, &text, &length))
+		if (!read_lenenc_string(&reader, &text, &length))
 			return -EBADMSG;
 		if (i == result->lag_column)
 			mysql_parse_lag_column(result, text, length);
@@ -487,7 +485,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 	if (state->result.stage == MYSQL_EXPECT_COLUMN_COUNT)
 		r = mysql_parse_column_count(&state->result, packet);
 	else if (state->result.stage == MYSQL_EXPECT_COLUMN_DEFS)
-		r = mysql_parse_column_definition(&state->result, packet);
+		r = parse_column_definition(&state->result, packet);
 	else
 		r = mysql_parse_row(&state->result, packet, &exchange->content_to_match);
 	if (r < 0)

@@ -125,8 +125,7 @@ static enum exchange_progress radius_check_begin(struct exchange *exchange)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static bool radius_is_signed_reply(const struct exchange *exchange, const uint8_t *bytes,
-				   size_t length)
+static bool is_signed_reply(const struct exchange *exchange, const uint8_t *bytes, size_t length)
 {
 	const uint8_t *header = exchange->private_state;
 	const char *secret = radius_secret(exchange->check_target->check);
@@ -149,7 +148,7 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 {
 	const uint8_t *bytes = (const uint8_t *)exchange->in.data;
 
-	if (!radius_is_signed_reply(exchange, bytes, exchange->in.length)) {
+	if (!is_signed_reply(exchange, bytes, exchange->in.length)) {
 		buf_clear(&exchange->in);
 		return EXCHANGE_IN_PROGRESS;
 	}

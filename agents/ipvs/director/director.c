@@ -448,7 +448,7 @@ static void director_on_tick(void *data)
  * Called when a server name resolves for the first time or to a new address. A configuration that
  * is waiting for its first health checks lacks that address, so it is replaced too.
  */
-static void director_on_name_resolved(void *data)
+static void on_name_resolved(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
@@ -461,7 +461,7 @@ static void director_on_name_resolved(void *data)
 	}
 }
 
-static void director_on_cluster_changed(void *data)
+static void on_cluster_changed(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
@@ -533,10 +533,9 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	if (r)
 		return r;
 	d->notifier = (struct notifier){.loop = d->loop, .log = &d->log};
-	d->resolver =
-		(struct resolver){d->loop, &d->log, director_on_name_resolved, .callback_data = d};
-	d->membership = (struct membership){d->loop, &d->log, director_on_cluster_changed,
-					    .callback_data = d};
+	d->resolver = (struct resolver){d->loop, &d->log, on_name_resolved, .callback_data = d};
+	d->membership =
+		(struct membership){d->loop, &d->log, on_cluster_changed, .callback_data = d};
 	loop_timer_init(&d->next_config_timer, d->loop, on_next_config_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
 	r = membership_open(&d->membership, d->agent_call.instance, fault);

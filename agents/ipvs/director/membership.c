@@ -208,8 +208,7 @@ static void membership_update_quorum(struct membership *m)
 		log_line(m->log, LOG_INFO, "this node has cluster quorum");
 }
 
-static void membership_on_quorum_change(unsigned int events, const struct quorum_status *view,
-					void *data)
+static void on_quorum_change(unsigned int events, const struct quorum_status *view, void *data)
 {
 	struct membership *m = data;
 
@@ -273,8 +272,7 @@ static void membership_forget_health_reports(struct membership *m)
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
-static void membership_on_group_changed(const struct peers_change *changes, size_t change_count,
-					void *data)
+static void on_group_changed(const struct peers_change *changes, size_t change_count, void *data)
 {
 	struct membership *m = data;
 	AUTO_BUF struct buf own = m->sent_health_report;
@@ -295,9 +293,8 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 int membership_open(struct membership *m, const char *instance, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.on_message = membership_on_message,
-						   .on_members_changed =
-							   membership_on_group_changed};
-	static const struct quorum_ops quorum_ops = {.on_changed = membership_on_quorum_change};
+						   .on_members_changed = on_group_changed};
+	static const struct quorum_ops quorum_ops = {.on_changed = on_quorum_change};
 	char group[CPG_GROUP_NAME_MAX];
 	int r;
 

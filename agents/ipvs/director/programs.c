@@ -48,8 +48,7 @@ void external_check_exit_to_outcome(const struct check_target *target, int statu
 		ret_outcome->weight = code - 2;
 }
 
-static void format_ldirectord_arguments(const struct check_target *target,
-					char words[4][INET_TEXT_MAX])
+static void format_ldirectord_args(const struct check_target *target, char words[4][INET_TEXT_MAX])
 {
 	if (target->service_key.fwmark)
 		(void)snprintf(words[0], INET_TEXT_MAX, "%u", target->service_key.fwmark);
@@ -86,7 +85,7 @@ int external_check_build_argv(const struct check_target *target, const char ***r
 	memcpy(argv, setpriv, before * sizeof(*argv));
 	memcpy(argv + before, check->command, count * sizeof(*argv));
 	if (after)
-		format_ldirectord_arguments(target, words);
+		format_ldirectord_args(target, words);
 	for (size_t i = 0; i < after; i++)
 		argv[before + count + i] = words[i];
 	*ret_argv = argv;
@@ -111,8 +110,7 @@ static void external_check_schedule(struct external_check *program)
 	loop_timer_set(&program->next_run_timer, wait < 0 ? 0 : wait / NS_PER_MS);
 }
 
-static void external_check_record_outcome(struct external_check *program,
-					  const struct probe_outcome *outcome)
+static void record_outcome(struct external_check *program, const struct probe_outcome *outcome)
 {
 	struct check_state *state = &program->state;
 	const bool first = !state->result.state_known;
@@ -134,7 +132,7 @@ static void external_check_on_exit(int status, bool timed_out, void *data)
 
 	program->child = NULL;
 	external_check_exit_to_outcome(program->target, status, timed_out, &outcome);
-	external_check_record_outcome(program, &outcome);
+	record_outcome(program, &outcome);
 }
 
 static void external_check_start_program(void *data)
@@ -156,7 +154,7 @@ static void external_check_start_program(void *data)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",
 		    *fault.reason ? fault.reason : strerror(-r));
-	external_check_record_outcome(program, &outcome);
+	record_outcome(program, &outcome);
 }
 
 int external_checks_start(struct external_checks *programs, const struct probe_plan *plan,

@@ -30,8 +30,7 @@ static const char *status_state_name(bool known, bool alive)
 	return !known ? "unknown" : alive ? "alive" : "dead";
 }
 
-static int status_effective_weight(const struct planned_server *server,
-				   const struct server_state *state)
+static int effective_weight(const struct planned_server *server, const struct server_state *state)
 {
 	return state->weight < 0 ? server->config->ipvs.weight : state->weight;
 }
@@ -62,7 +61,7 @@ static void status_print_server(const struct config_generation *g, size_t id,
 		 ipvs_server_text(&server->config->ipvs, name),
 		 state->override ? admin_override_text(state->override) :
 				   status_state_name(state->state_known, state->alive),
-		 status_format_age(state->changed_at, age), status_effective_weight(server, state));
+		 status_format_age(state->changed_at, age), effective_weight(server, state));
 	if (entry)
 		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s",
 			 entry->active_conns, entry->inactive_conns,
@@ -169,8 +168,8 @@ static json_t *status_json_server(const struct config_generation *g, size_t id,
 			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
 			 "code", outcome_code_text(state->check_outcome), "reason",
 			 state->check_reason, "manual", admin_override_text(state->override),
-			 "in_table", entry != NULL, "weight",
-			 status_effective_weight(server, state), "connections",
+			 "in_table", entry != NULL, "weight", effective_weight(server, state),
+			 "connections",
 			 !entry ? NULL :
 				  json_pack("{s:I, s:I, s:I, s:I}", "active",
 					    (json_int_t)entry->active_conns, "inactive",

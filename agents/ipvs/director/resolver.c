@@ -101,8 +101,8 @@ static void resolver_start_query(void *data)
 	}
 }
 
-static struct resolver_entry *resolver_find_or_add(struct resolver *resolver, const char *host,
-						   int family)
+static struct resolver_entry *find_or_add_entry(struct resolver *resolver, const char *host,
+						int family)
 {
 	struct resolver_entry *item;
 
@@ -134,8 +134,7 @@ static bool is_duplicate_server(const struct lb_server *servers, size_t count, s
 	return false;
 }
 
-static bool resolver_fill_server_addresses(struct resolver *resolver, struct lb_server *servers,
-					   size_t count)
+static bool fill_addresses(struct resolver *resolver, struct lb_server *servers, size_t count)
 {
 	bool complete = true;
 
@@ -146,8 +145,7 @@ static bool resolver_fill_server_addresses(struct resolver *resolver, struct lb_
 		if (!server->host_name)
 			continue;
 		server->unresolved = true;
-		item = resolver_find_or_add(resolver, server->host_name,
-					    server->ipvs.address.family);
+		item = find_or_add_entry(resolver, server->host_name, server->ipvs.address.family);
 		if (!item)
 			continue;
 		item->in_config = true;
@@ -180,10 +178,8 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 
-		complete &= resolver_fill_server_addresses(resolver, service->servers,
-							   service->server_count);
-		complete &= resolver_fill_server_addresses(resolver, service->fallbacks,
-							   service->fallback_count);
+		complete &= fill_addresses(resolver, service->servers, service->server_count);
+		complete &= fill_addresses(resolver, service->fallbacks, service->fallback_count);
 	}
 	for (struct resolver_entry **link = &resolver->entries; *link;) {
 		if ((*link)->in_config || (*link)->for_maintenancedir)
@@ -197,7 +193,7 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 bool resolver_lookup(struct resolver *resolver, const char *host, int family,
 		     struct inet *ret_address)
 {
-	struct resolver_entry *item = resolver_find_or_add(resolver, host, family);
+	struct resolver_entry *item = find_or_add_entry(resolver, host, family);
 
 	if (!item)
 		return false;

@@ -128,7 +128,7 @@ static void service_probe_send_reply(void *data)
 	service_probe_release(test);
 }
 
-static void service_probe_on_results(int fd, short events, void *data)
+static void on_results(int fd, short events, void *data)
 {
 	struct service_probe *test = data;
 	struct check_result result;
@@ -152,8 +152,7 @@ static int service_probe_start_prober(struct service_probe *test, struct fault *
 	if (!r)
 		r = prober_start(&test->plan, NULL, &test->prober, fault);
 	if (!r)
-		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN,
-			       service_probe_on_results, test);
+		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN, on_results, test);
 	if (!r)
 		loop_timer_set(&test->timeout_timer,
 			       longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +

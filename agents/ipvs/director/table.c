@@ -133,7 +133,7 @@ static int table_drop_unused_claims(struct table_manager *table, struct fault *f
 	return table_set_owned_services(table, kept, &IPVS_TABLE_INIT, fault);
 }
 
-static int table_open_ipvs_socket(struct table_manager *table, struct fault *fault)
+static int table_open_ipvs(struct table_manager *table, struct fault *fault)
 {
 	table->deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0)
@@ -147,7 +147,7 @@ int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_h
 	int r;
 
 	*ret_have = IPVS_TABLE_INIT;
-	r = table_open_ipvs_socket(table, fault) ?: ipvs_dump(&table->ipvs_socket, fault, ret_have);
+	r = table_open_ipvs(table, fault) ?: ipvs_dump(&table->ipvs_socket, fault, ret_have);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
 	return r;
@@ -171,7 +171,7 @@ static int table_apply_differences(struct table_manager *table, const struct ipv
 		return fault_no_memory(fault);
 	*ret_changes = changes.count;
 	if (changes.count)
-		r = table_open_ipvs_socket(table, fault) ?:
+		r = table_open_ipvs(table, fault) ?:
 			    ipvs_apply_changes(&table->ipvs_socket, &changes, fault);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
@@ -223,8 +223,7 @@ bool table_apply_server_change(struct table_manager *table, const struct ipvs_ke
 			 current ? IPVS_CMD_SET_DEST :
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
-	if (table_open_ipvs_socket(table, NULL) ||
-	    ipvs_apply_changes(&table->ipvs_socket, &changes, NULL))
+	if (table_open_ipvs(table, NULL) || ipvs_apply_changes(&table->ipvs_socket, &changes, NULL))
 		table->kernel_matches_desired = false;
 	else if (!current)
 		table->kernel_matches_desired = ipvs_service_add_server(service, wanted) != NULL;

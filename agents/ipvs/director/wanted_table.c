@@ -73,9 +73,9 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 	return ipvs_service_add_server(to, &added) ? 0 : -ENOMEM;
 }
 
-static int wanted_table_add_service(const struct lb_service *service,
-				    const struct server_availability *available, bool *quorum,
-				    struct ipvs_table *table)
+static int add_wanted_service(const struct lb_service *service,
+			      const struct server_availability *available, bool *quorum,
+			      struct ipvs_table *table)
 {
 	struct ipvs_service *to;
 	bool fallback;
@@ -115,7 +115,6 @@ int wanted_table_build(const struct lb_config *lb_config,
 
 	*ret_table = IPVS_TABLE_INIT;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		r = wanted_table_add_service(&lb_config->services[i], available, &quorum[i],
-					     ret_table);
+		r = add_wanted_service(&lb_config->services[i], available, &quorum[i], ret_table);
 	return r;
 }

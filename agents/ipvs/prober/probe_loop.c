@@ -314,8 +314,7 @@ static enum exchange_progress probe_tls_handshake(struct probe *probe)
 }
 
 /* Sends and receives until the socket is drained or this probe's turn is over. */
-static enum exchange_progress probe_send_and_receive(struct probe *probe, uint32_t events,
-						     bool *ret_more)
+static enum exchange_progress send_and_receive(struct probe *probe, uint32_t events, bool *ret_more)
 {
 	bool more = true;
 
@@ -393,7 +392,7 @@ static enum exchange_progress probe_advance_io(struct probe *probe, uint32_t eve
 			return EXCHANGE_IN_PROGRESS;
 		events |= EPOLLIN; /* the handshake may have buffered data */
 	}
-	if (probe_send_and_receive(probe, events, ret_more) == EXCHANGE_DONE)
+	if (send_and_receive(probe, events, ret_more) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	if (probe->stage == PROBE_TLS_HANDSHAKE)
 		/* the client starts the TLS handshake, so do not wait for input */

@@ -6,8 +6,7 @@
 
 #include "base/buf.h"
 
-static void timer_heap_store_at(struct timer_heap *timers, size_t position,
-				struct timer_heap_entry *entry)
+static void store_at(struct timer_heap *timers, size_t position, struct timer_heap_entry *entry)
 {
 	timers->heap[position - 1] = entry;
 	entry->position = position;
@@ -24,16 +23,16 @@ static void timer_heap_sift(struct timer_heap *timers, struct timer_heap_entry *
 
 	for (; position > 1 && timer_heap_at(timers, position / 2)->due_at > entry->due_at;
 	     position /= 2)
-		timer_heap_store_at(timers, position, timer_heap_at(timers, position / 2));
+		store_at(timers, position, timer_heap_at(timers, position / 2));
 	for (; (child = position * 2) <= timers->count; position = child) {
 		if (child < timers->count &&
 		    timer_heap_at(timers, child + 1)->due_at < timer_heap_at(timers, child)->due_at)
 			child++;
 		if (timer_heap_at(timers, child)->due_at >= entry->due_at)
 			break;
-		timer_heap_store_at(timers, position, timer_heap_at(timers, child));
+		store_at(timers, position, timer_heap_at(timers, child));
 	}
-	timer_heap_store_at(timers, position, entry);
+	store_at(timers, position, entry);
 }
 
 int timer_heap_set(struct timer_heap *timers, struct timer_heap_entry *entry, long long at)
@@ -59,7 +58,7 @@ void timer_heap_remove(struct timer_heap *timers, struct timer_heap_entry *entry
 	entry->position = 0;
 	if (last == entry)
 		return;
-	timer_heap_store_at(timers, position, last);
+	store_at(timers, position, last);
 	timer_heap_sift(timers, last);
 }
 
