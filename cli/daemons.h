@@ -51,7 +51,6 @@ const char *daemon_status_replica_problem(enum agent_with_daemon agent, const js
 bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node);
 
-/* Returns whether an ipvs real server is drained or in maintenance. */
 bool real_server_in_drain_or_maint(const json_t *server);
 
 /* Returns whether an ipvs real server can receive new connections and is not a fallback. */

@@ -35,8 +35,7 @@ static bool host_fact_equals(const struct check_input *input, const char *fact, 
 }
 
 /* Returns the first resource of that agent ("ocf:quorate:ipvs"), or NULL. */
-static const struct cib_primitive *find_resource_by_agent(const struct check_input *input,
-							  const char *agent)
+static const struct cib_primitive *find_by_agent(const struct check_input *input, const char *agent)
 {
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
 		if (resource_has_agent(primitive, agent))
@@ -78,7 +77,7 @@ static void rule_secret_missing_or_exposed(const struct check_input *input,
 
 static void rule_ipvs_module_missing(const struct check_input *input, struct findings *findings)
 {
-	const struct cib_primitive *balancer = find_resource_by_agent(input, "ocf:quorate:ipvs");
+	const struct cib_primitive *balancer = find_by_agent(input, "ocf:quorate:ipvs");
 
 	if (!balancer || !host_fact_equals(input, "module.ip_vs", "missing"))
 		return;
@@ -353,7 +352,7 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 					 "crm cluster stop %s && crm cluster start %s" :
 					 "pcs cluster stop %s && pcs cluster start %s",
 				 node, node);
-	if (find_resource_by_agent(input, "ocf:quorate:mysql") &&
+	if (find_by_agent(input, "ocf:quorate:mysql") &&
 	    report_replaced_daemons(input, "mariadbd", "mysqld", findings))
 		findings_add_fix(findings,
 				 findings->use_crmsh ?

@@ -26,8 +26,8 @@ static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, c
 	return cib_parse_bool(cib_own_instance_attr(cib, node, mode), false);
 }
 
-static void report_standby_or_maintenance(const struct cib *cib, const char *node, const char *mode,
-					  struct findings *findings)
+static void report_node_mode(const struct cib *cib, const char *node, const char *mode,
+			     struct findings *findings)
 {
 	const xmlNode *entry = cib_node(cib, node);
 
@@ -47,8 +47,7 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (node_mode_is_permanent(cib, node, mode))
-			report_standby_or_maintenance(cib, xml_attr_or_empty(node, "uname"), mode,
-						      findings);
+			report_node_mode(cib, xml_attr_or_empty(node, "uname"), mode, findings);
 	XML_EACH(node, state_section(&input->cluster_state, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "name");
 
@@ -56,7 +55,7 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
 			continue;
 		if (!xml_attr_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
-			report_standby_or_maintenance(cib, name, mode, findings);
+			report_node_mode(cib, name, mode, findings);
 			continue;
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",

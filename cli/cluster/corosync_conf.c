@@ -30,12 +30,12 @@ static int corosync_store_setting(struct record *settings, const char *name, con
 }
 
 /* The path of the open sections, such as "nodelist.node.0."; node sections are numbered. */
-struct corosync_section_path {
+struct section_path {
 	char path[COROSYNC_KEY_MAX];
 	int next_node_index;
 };
 
-static void corosync_section_enter(struct corosync_section_path *sections, const char *section)
+static void corosync_section_enter(struct section_path *sections, const char *section)
 {
 	const size_t length = strlen(sections->path);
 	char *end = sections->path + length;
@@ -47,7 +47,7 @@ static void corosync_section_enter(struct corosync_section_path *sections, const
 		(void)snprintf(end, COROSYNC_KEY_MAX - length, "%.60s.", section);
 }
 
-static void corosync_section_leave(struct corosync_section_path *sections)
+static void corosync_section_leave(struct section_path *sections)
 {
 	char *end = sections->path + strlen(sections->path);
 
@@ -60,8 +60,7 @@ static void corosync_section_leave(struct corosync_section_path *sections)
 	}
 }
 
-static int corosync_parse_line(struct corosync_section_path *sections, char *line,
-			       struct record *settings)
+static int corosync_parse_line(struct section_path *sections, char *line, struct record *settings)
 {
 	char name[COROSYNC_KEY_MAX * 2], *colon = strchr(line, ':');
 	const size_t length = strlen(line);
@@ -85,7 +84,7 @@ static int corosync_parse_line(struct corosync_section_path *sections, char *lin
 int corosync_parse_conf(const char *text, struct record *settings)
 {
 	AUTO_FREE char *copy = xstrdup(text);
-	struct corosync_section_path sections = {.next_node_index = 0};
+	struct section_path sections = {.next_node_index = 0};
 	char *rest = copy, *line;
 	int r = 0;
 
@@ -118,8 +117,7 @@ long long corosync_get_number(const struct record *settings, const char *name, l
 }
 
 /* Sums "nodelist.node.N.WHAT" over all nodes. Every node has a ring0_addr. */
-static long long corosync_sum_over_nodes(const struct record *settings, const char *what,
-					 long long fallback)
+static long long sum_over_nodes(const struct record *settings, const char *what, long long fallback)
 {
 	char name[64];
 	long long sum = 0;
@@ -135,12 +133,12 @@ static long long corosync_sum_over_nodes(const struct record *settings, const ch
 
 size_t corosync_node_count(const struct record *settings)
 {
-	return (size_t)corosync_sum_over_nodes(settings, "", 1);
+	return (size_t)sum_over_nodes(settings, "", 1);
 }
 
 long long corosync_total_votes(const struct record *settings)
 {
-	return corosync_sum_over_nodes(settings, "quorum_votes", 1);
+	return sum_over_nodes(settings, "quorum_votes", 1);
 }
 
 /* Each node after the second extends the token timeout. */

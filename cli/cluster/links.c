@@ -107,8 +107,7 @@ static void dependencies_add_set_pair(const struct cib *cib, struct dependencies
 	}
 }
 
-static void dependencies_add_sets(const struct cib *cib, struct dependencies *list,
-				  const xmlNode *source)
+static void add_set_links(const struct cib *cib, struct dependencies *list, const xmlNode *source)
 {
 	const xmlNode *previous = NULL;
 
@@ -130,8 +129,7 @@ static void dependencies_add_sets(const struct cib *cib, struct dependencies *li
 	}
 }
 
-static void dependencies_add_constraint(const struct cib *cib, struct dependencies *list,
-					const xmlNode *source)
+static void add_constraint(const struct cib *cib, struct dependencies *list, const xmlNode *source)
 {
 	const char *action = xml_get_attr(source, "first-action");
 
@@ -149,7 +147,7 @@ static void dependencies_add_constraint(const struct cib *cib, struct dependenci
 							  xml_get_attr(source, "with-rsc-role")});
 	else
 		return;
-	dependencies_add_sets(cib, list, source);
+	add_set_links(cib, list, source);
 }
 
 void dependencies_read(const struct cib *cib, struct dependencies *list)
@@ -166,7 +164,7 @@ void dependencies_read(const struct cib *cib, struct dependencies *list)
 					 (struct constraint_side){member[-1].id, NULL});
 	}
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		dependencies_add_constraint(cib, list, constraint);
+		add_constraint(cib, list, constraint);
 	hash_index_allocate(&list->by_dependent, list->count);
 	for (size_t i = list->count; i--;)
 		hash_index_add(&list->by_dependent, hash_text(list->items[i].dependent), i);

@@ -15,7 +15,7 @@
 /* Every Pacemaker 2 supports this one. Below it, fail counts of individual operations are ignored. */
 #define FALLBACK_FEATURE_SET "3.0.14"
 
-static void set_bool_attribute(const xmlNode *element, const char *name, bool value)
+static void set_bool_attr(const xmlNode *element, const char *name, bool value)
 {
 	xml_set_attr(element, name, value ? "true" : "false");
 }
@@ -31,7 +31,7 @@ static void node_state_time_to_bool_attr(const xmlNode *node, const char *name, 
 }
 
 /* Tries the version on an empty CIB, so that an error in the configuration is not mistaken for new syntax. */
-static bool cib_version_is_supported(const xmlNode *root, const struct deadline *deadline)
+static bool is_supported_version(const xmlNode *root, const struct deadline *deadline)
 {
 	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -62,14 +62,13 @@ void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadli
 	if (!program_is_installed("crm_mon") || !program_is_installed("crm_simulate") ||
 	    !program_is_installed("crm_verify"))
 		return;
-	if (cib_version_is_supported(cib->root, deadline)) {
+	if (is_supported_version(cib->root, deadline)) {
 		cib->tool_support = CIB_TOOLS_COMPATIBLE;
 		return;
 	}
 	xml_set_attr(cib->root, "validate-with", "none");
 	xml_set_attr(cib->root, "crm_feature_set", FALLBACK_FEATURE_SET);
-	if (cib_version_is_supported(cib->root, deadline) &&
-	    !state_read(cib, deadline, NULL, &state))
+	if (is_supported_version(cib->root, deadline) && !state_read(cib, deadline, NULL, &state))
 		cib->tool_support = CIB_NEWER_THAN_TOOLS;
 }
 
@@ -84,7 +83,7 @@ static const xmlNode *synth_crm_mon_instance(const struct cib *cib, const xmlNod
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
 		 *resource->provider ? ":" : "", resource->type);
 	xml_set_attr(instance, "resource_agent", agent.data);
-	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(cib, resource->element));
+	set_bool_attr(instance, "managed", !cib_unmanaged_nvpair(cib, resource->element));
 	return instance;
 }
 
@@ -163,7 +162,7 @@ static void synth_crm_mon_history(const struct cib *cib, const xmlNode *root, co
 				     xml_attr_equals(last, "operation", "promote") ?
 			     "Promoted" :
 			     "Started");
-	set_bool_attribute(instance, "failed", operation_has_failed(last));
+	set_bool_attr(instance, "failed", operation_has_failed(last));
 	(void)xml_add_child(instance, "node", "name", node);
 }
 
@@ -206,11 +205,10 @@ static void synth_crm_mon_node(const struct cib *cib, const xmlNode *root, const
 			     xml_attr_equals(state, "expected", "member");
 
 	xml_set_attr(node, "type", remote ? "remote" : "member");
-	set_bool_attribute(node, "online", online);
-	set_bool_attribute(node, "unclean", unclean);
-	set_bool_attribute(node, "standby", cib_node_attr_nvpair_if_true(cib, name, "standby"));
-	set_bool_attribute(node, "maintenance",
-			   cib_node_attr_nvpair_if_true(cib, name, "maintenance"));
+	set_bool_attr(node, "online", online);
+	set_bool_attr(node, "unclean", unclean);
+	set_bool_attr(node, "standby", cib_node_attr_nvpair_if_true(cib, name, "standby"));
+	set_bool_attr(node, "maintenance", cib_node_attr_nvpair_if_true(cib, name, "maintenance"));
 	synth_crm_mon_attributes(cib, root, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
 		synth_crm_mon_history(cib, root, name, history);
@@ -223,12 +221,12 @@ static void synth_crm_mon_configuration(const struct cib *cib, const xmlNode *ro
 					       cib_option(cib, "no-quorum-policy"));
 	const xmlNode *bans = xml_add_child(root, "bans", NULL, NULL);
 
-	set_bool_attribute(options, "stonith-enabled",
-			   cib_parse_bool(cib_fencing_option(cib, "enabled"), true));
-	set_bool_attribute(options, "maintenance-mode",
-			   cib_parse_bool(cib_option(cib, "maintenance-mode"), false));
-	set_bool_attribute(options, "stop-all-resources",
-			   cib_parse_bool(cib_option(cib, "stop-all-resources"), false));
+	set_bool_attr(options, "stonith-enabled",
+		      cib_parse_bool(cib_fencing_option(cib, "enabled"), true));
+	set_bool_attr(options, "maintenance-mode",
+		      cib_parse_bool(cib_option(cib, "maintenance-mode"), false));
+	set_bool_attr(options, "stop-all-resources",
+		      cib_parse_bool(cib_option(cib, "stop-all-resources"), false));
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		(void)synth_crm_mon_instance(cib, root, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
@@ -240,8 +238,8 @@ static void synth_crm_mon_configuration(const struct cib *cib, const xmlNode *ro
 		xml_set_attr(ban, "resource", xml_get_attr(location, "rsc"));
 		xml_set_attr(ban, "node", xml_get_attr(location, "node"));
 		xml_set_attr(ban, "weight", "-INFINITY");
-		set_bool_attribute(ban, "promoted-only",
-				   role_is_promoted(xml_get_attr(location, "role")));
+		set_bool_attr(ban, "promoted-only",
+			      role_is_promoted(xml_get_attr(location, "role")));
 	}
 }
 

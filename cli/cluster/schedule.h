@@ -15,8 +15,7 @@ struct deadline;
 struct scheduler_result {
 	xmlDoc *simulate_output, *transition_graph;
 	struct xml_resource_index actions, scores; /* <rsc_action> and <node_weight> */
-	const char *
-		*deadlocked_resources; /* resources whose start or promotion never runs; owned */
+	const char **deadlocked_resources;	   /* their start or promotion never runs; owned */
 	size_t deadlocked_count;
 };
 

@@ -45,8 +45,7 @@ static void collect_line_positions(const json_t *line, json_t *positions)
 }
 
 /* A file name may itself contain a colon. */
-static bool message_cites_one_of_lines(struct plan *plan, const json_t *positions,
-				       const char *message)
+static bool message_cites_any_line(struct plan *plan, const json_t *positions, const char *message)
 {
 	for (const char *end = strchr(message, ':'); end; end = strchr(end + 1, ':'))
 		if (json_object_get(positions,
@@ -118,7 +117,7 @@ static void add_ipvs_config_warnings(struct plan *plan, const json_t *lines,
 	for (size_t i = 0; (owned || !blocks) && i < lb_config->warning_count; i++) {
 		const char *remark = plan_intern_sanitized(plan, lb_config->warnings[i]);
 
-		if (!message_cites_one_of_lines(plan, foreign, remark))
+		if (!message_cites_any_line(plan, foreign, remark))
 			plan_record_warning(plan, NULL, remark);
 	}
 }

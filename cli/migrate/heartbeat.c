@@ -230,7 +230,7 @@ static const struct heartbeat_script {
 	{"Xinetd", "ocf:heartbeat:Xinetd", {"service"}},
 };
 
-static void haresource_report_skipped(const struct haresource *resource, const char *reason)
+static void report_skipped(const struct haresource *resource, const char *reason)
 {
 	plan_warn(resource->plan, resource->file_position, "%s is not carried over: %s",
 		  resource->name, reason);
@@ -303,8 +303,7 @@ static void convert_drbddisk(const struct haresource *resource)
 					  find_or_add_drbd(resource->plan, resource->arguments[0]),
 					  0);
 	else
-		haresource_report_skipped(resource,
-					  "ocf:linbit:drbd requires the DRBD resource name");
+		report_skipped(resource, "ocf:linbit:drbd requires the DRBD resource name");
 }
 
 static void convert_ldirectord(const struct haresource *resource)
@@ -388,17 +387,17 @@ static void haresource_convert(struct haresource *resource, char *word)
 		plan_warn(resource->plan, resource->file_position,
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
 	if (!is_valid_host_or_script_name(word))
-		haresource_report_skipped(resource, "invalid script name");
+		report_skipped(resource, "invalid script name");
 	else if (word_is_in(word, "drbddisk datadisk"))
 		convert_drbddisk(resource);
 	else if (!strcmp(word, "ldirectord"))
 		convert_ldirectord(resource);
 	else if (!strcmp(word, "LVSSyncDaemonSwap"))
-		haresource_report_skipped(
+		report_skipped(
 			resource,
 			"set sync_interface on ocf:quorate:ipvs to keep connections across a failover");
 	else if (!strcmp(word, "SendArp"))
-		haresource_report_skipped(resource, "ocf:quorate:vip sends its own announcements");
+		report_skipped(resource, "ocf:quorate:vip sends its own announcements");
 	else
 		haresource_convert_script(resource);
 }

@@ -127,8 +127,7 @@ struct inet_list plan_vip_addresses(const struct plan_resource *resource);
 const char *plan_toplevel_rsc_id(const struct plan_resource *resource);
 void plan_add_toplevel_rsc(struct plan *plan, const char *id, const char *name,
 			   const char *position);
-void plan_set_stickiness_if_unset(struct plan *plan, const char *rsc,
-				  int stickiness); /* unless set */
+void plan_set_stickiness_if_unset(struct plan *plan, const char *rsc, int stickiness);
 
 /* These add a constraint, or return false for a duplicate. Only the second copies the strings. */
 bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constraint);

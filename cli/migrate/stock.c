@@ -108,8 +108,7 @@ static const char *old_agent_parameter(const struct agent_conversion *change, co
 }
 
 /* Sets a parameter, unless the value is NULL or the new agent would use it anyway. */
-static void set_new_agent_parameter(struct agent_conversion *change, const char *name,
-				    const char *value)
+static void set_new_parameter(struct agent_conversion *change, const char *name, const char *value)
 {
 	const xmlNode *node = change->resource->element;
 	const xmlNode *old = cib_find_own_nvpair(change->cib, node, "instance_attributes", name);
@@ -146,8 +145,8 @@ static long long parse_ms(const char *text)
  * than num_parse_duration(), so a timeout that cannot be parsed is reported and kept rather than possibly
  * lowered.
  */
-static bool timeout_is_too_short(const struct agent_conversion *change, const char *name,
-				 const char *timeout, const char *advised)
+static bool timeout_too_short(const struct agent_conversion *change, const char *name,
+			      const char *timeout, const char *advised)
 {
 	long long milliseconds;
 
@@ -161,8 +160,7 @@ static bool timeout_is_too_short(const struct agent_conversion *change, const ch
 }
 
 /* Pacemaker identifies a monitor by its interval, so a new one needs an unused interval. */
-static const char *find_unused_monitor_interval(const struct agent_conversion *change,
-						const char *advised)
+static const char *find_unused_interval(const struct agent_conversion *change, const char *advised)
 {
 	long long seconds = parse_ms(advised) / 1000;
 	bool used = seconds;
@@ -205,16 +203,15 @@ static void raise_timeout_or_add_op(struct agent_conversion *change, const char 
 		    role_is_promoted(xml_get_attr(op, "role")) != !!role)
 			continue;
 		found = true;
-		if (!timeout_is_too_short(change, name, xml_attr_or(op, "timeout", timeout),
-					  advised))
+		if (!timeout_too_short(change, name, xml_attr_or(op, "timeout", timeout), advised))
 			continue;
 		(void)add_op_to_patch(change, xml_get_attr(op, "id"), advised);
 		conversion_warn(change, "the timeout of %s is raised to %s", name, advised);
 	}
-	too_short = !found && timeout_is_too_short(change, name, fallback, advised);
+	too_short = !found && timeout_too_short(change, name, fallback, advised);
 	if (found || (!interval && !too_short))
 		return;
-	interval = find_unused_monitor_interval(change, interval);
+	interval = find_unused_interval(change, interval);
 	added = add_op_to_patch(
 		change, unique_cib_id(change, plan_sprintf(change->plan, "%s-%s", name, interval)),
 		too_short ? advised : fallback);
@@ -276,7 +273,7 @@ static void adjust_vip_parameters(struct agent_conversion *change)
 	    json_object_get(change->new_params, "lvs_ipv6_addrlabel"))
 		return;
 	if (cib_parse_bool(label, true))
-		set_new_agent_parameter(change, "lvs_ipv6_addrlabel", "true");
+		set_new_parameter(change, "lvs_ipv6_addrlabel", "true");
 	if (!label)
 		conversion_warn(
 			change,
@@ -302,9 +299,8 @@ static const char *ipvs_conversion_blocker(const struct agent_conversion *change
 
 static void adjust_ipvs_parameters(struct agent_conversion *change)
 {
-	set_new_agent_parameter(change, "config",
-				old_agent_parameter(change, "configfile") ?:
-					"/etc/ha.d/ldirectord.cf");
+	set_new_parameter(change, "config",
+			  old_agent_parameter(change, "configfile") ?: "/etc/ha.d/ldirectord.cf");
 }
 
 static const char mysql_kept_params[] =
@@ -401,7 +397,7 @@ static void set_mysql_node_list(struct agent_conversion *change)
 	words = xstrdup(names);
 	for (char *rest = words, *name; (name = strtok_r(rest, " \t\n", &rest));)
 		list = plan_append_word(plan, list, format_node_list_entry(change, name));
-	set_new_agent_parameter(change, "node_list", list);
+	set_new_parameter(change, "node_list", list);
 }
 
 static void adjust_mysql_parameters(struct agent_conversion *change)
@@ -418,11 +414,11 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 			"binary is set to %s, because the agent runs the server without mysqld_safe; options in the [mysqld_safe] section no longer apply",
 			binary);
 	}
-	set_new_agent_parameter(change, "binary", binary);
+	set_new_parameter(change, "binary", binary);
 	for (size_t i = 0; i < ARRAY_SIZE(pinned); i++) {
 		const char *value = old_agent_parameter(change, pinned[i]);
 
-		set_new_agent_parameter(change, pinned[i], value);
+		set_new_parameter(change, pinned[i], value);
 		if (!value)
 			conversion_warn(
 				change,
@@ -431,7 +427,7 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	}
 	if (!change->resource->promotable)
 		return;
-	set_new_agent_parameter(change, "replication_user", user ? user : "root");
+	set_new_parameter(change, "replication_user", user ? user : "root");
 	set_mysql_node_list(change);
 }
 
@@ -667,8 +663,7 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 		add_restart_commands(change, script);
 }
 
-static void print_script_step(struct buf *text, int *number, const char *title,
-			      const char *commands)
+static void print_step(struct buf *text, int *number, const char *title, const char *commands)
 {
 	buf_addf(text, "\n# %d. %s\n%s", ++*number, title, commands);
 }
@@ -681,16 +676,15 @@ static void print_conversion_script(const struct conversion_script *script, stru
 	buf_adds(
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
-	print_script_step(text, &number,
-			  "Prepare manually:", "#    - Install Quorate on every node.\n");
+	print_step(text, &number, "Prepare manually:", "#    - Install Quorate on every node.\n");
 	buf_adds(text, script->prepare_step.data);
-	print_script_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-			  script->validate_step.data);
-	print_script_step(
+	print_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
+		   script->validate_step.data);
+	print_step(
 		text, &number, "Save the configuration, which may contain passwords.",
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
 	if (script->verify_stopped_step.length) {
-		print_script_step(
+		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
 			script->stop_step.data);
@@ -699,14 +693,13 @@ static void print_conversion_script(const struct conversion_script *script, stru
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
 			script->verify_stopped_step.data);
 	}
-	print_script_step(
+	print_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
 		script->modify_cib_step.data);
 	buf_adds(text, "crm_resource --wait\n");
 	if (script->start_step.length)
-		print_script_step(text, &number, "Start with the new agents.",
-				  script->start_step.data);
+		print_step(text, &number, "Start with the new agents.", script->start_step.data);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }

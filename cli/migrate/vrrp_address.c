@@ -65,8 +65,7 @@ static struct address_settings settings_of_address(const char *interface, const 
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
-static bool merge_address_settings(struct address_settings *kind,
-				   const struct address_settings *own)
+static bool merge_settings(struct address_settings *kind, const struct address_settings *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
 	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
@@ -231,7 +230,7 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 		const char *subnet = address_subnet_key(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
-				   merge_address_settings(&kind, &own);
+				   merge_settings(&kind, &own);
 
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);

@@ -384,7 +384,7 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 	mark_line_converted(track->line);
 	if (!kind->definition_keyword && !tracker.weight &&
 	    !strcmp(name, block_keyword_value(track->vrrp_block, "interface")))
-		return; /* keepalived ignores the line; see add_implicit_link_trackers() */
+		return; /* keepalived ignores the line; see track_implicit_links() */
 	id = kind->convert(track, name);
 	if (!id) {
 		line_warnf(track->plan, track->line,
@@ -442,8 +442,7 @@ static void track_interface_in_line(const struct track_conversion *instance, con
  * keepalived also tracks an instance's own interface, and those of its routes and rules. ocf:quorate:vip
  * monitors only the links of its addresses, so the others need a check.
  */
-static void add_implicit_link_trackers(const struct vrrp_failover_unit *unit,
-				       struct vrrp_peer *peer)
+static void track_implicit_links(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
 {
 	AUTO_JSON json_t *covered = json_object();
 	struct plan *plan = unit->plan;
@@ -504,7 +503,7 @@ void vrrp_track_convert(struct vrrp_failover_unit *unit)
 		for (size_t i = 0; i < unit->instance_count; i++)
 			convert_track_blocks(unit->plan, peer, peer->instances[i]);
 		convert_track_blocks(unit->plan, peer, peer->sync_group);
-		add_implicit_link_trackers(unit, peer);
+		track_implicit_links(unit, peer);
 	}
 	for (struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		for (size_t i = 0; i < peer->tracker_count; i++)
@@ -551,8 +550,7 @@ static const json_t *find_notify_block(const struct vrrp_failover_unit *unit, si
  * Returns the value of the `track` parameter. Weighted checks are included only if `weights` is
  * set: they affect only the priority, which only the generic `notify` script receives.
  */
-static const char *format_tracker_list(struct plan *plan, const struct vrrp_peer *peer,
-				       bool weights)
+static const char *format_trackers(struct plan *plan, const struct vrrp_peer *peer, bool weights)
 {
 	const char *list = "";
 
@@ -605,7 +603,7 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 	plan_add_parameter(plan, &resource, "name", line_word(owner, 1));
 	plan_add_parameter(plan, &resource, "type", owner == peer->sync_group ? "GROUP" : NULL);
 	plan_add_parameter(plan, &resource, "track",
-			   format_tracker_list(plan, peer, notify_needs_priority(owner)));
+			   format_trackers(plan, peer, notify_needs_priority(owner)));
 	return resource;
 }
 

@@ -490,8 +490,7 @@ static json_t *failure_to_json(const char *id, size_t id_length, const char *nod
 }
 
 /* Lists the node attributes RESOURCE-degraded, which are current problems. */
-static void summary_add_degraded_attrs(const struct cluster_state *state,
-				       struct status_summary *summary)
+static void add_degraded_attrs(const struct cluster_state *state, struct status_summary *summary)
 {
 	static const char suffix[] = "-degraded";
 
@@ -556,7 +555,7 @@ json_t *summary_make(const struct status_input *input)
 			summary_add_resource(&summary, instance);
 	}
 	summary_add_failures(state, &summary);
-	summary_add_degraded_attrs(state, &summary);
+	add_degraded_attrs(state, &summary);
 	add_cluster_notices(state, &summary);
 	add_fencing_notices(input, &summary);
 	add_failcount_and_ping_notices(state, &summary);

@@ -38,8 +38,8 @@ enum simulated_move_result {
  * therefore waits until the target reaches the change sequence number that the source had when the
  * check started.
  */
-static int await_rsync_target_in_sync(const struct move *move, const char *id, const char *node,
-				      const json_t *status, struct fault *fault)
+static int await_rsync_in_sync(const struct move *move, const char *id, const char *node,
+			       const json_t *status, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double wanted =
@@ -89,8 +89,7 @@ static int check_replica_in_sync(const struct move *move, enum agent_with_daemon
 		return candidate_reject(
 			fault, "%s has a replication lag of %.0f s on %s; wait, or raise --max-lag",
 			id, lag, node);
-	return agent == DAEMON_RSYNC ? await_rsync_target_in_sync(move, id, node, status, fault) :
-				       0;
+	return agent == DAEMON_RSYNC ? await_rsync_in_sync(move, id, node, status, fault) : 0;
 }
 
 /*
@@ -154,9 +153,8 @@ static int check_affected_resources(const struct move *move, const struct cluste
 }
 
 /* Simulates adding and then removing the constraint. Returns an enum simulated_move_result, or -errno. */
-static int simulate_move_to_candidate(const struct move *move,
-				      const struct move_constraint *constraint, const char *without,
-				      struct fault *fault, struct cib_snapshot *ret_end)
+static int simulate_move(const struct move *move, const struct move_constraint *constraint,
+			 const char *without, struct fault *fault, struct cib_snapshot *ret_end)
 {
 	const char *const omitted_ids[] = {MOVE_CONSTRAINT_ID, without, NULL};
 	AUTO_CIB_SNAPSHOT struct cib_snapshot moved = CIB_SNAPSHOT_INIT;
@@ -202,8 +200,7 @@ static const char *find_blocking_constraint(const struct move *move,
 			continue;
 		if (tested++ == SUSPECT_CONSTRAINTS_MAX)
 			break;
-		r = simulate_move_to_candidate(move, constraint, xml_get_attr(suspect, "id"), NULL,
-					       &end);
+		r = simulate_move(move, constraint, xml_get_attr(suspect, "id"), NULL, &end);
 		if (r == RESOURCE_STAYS_ON_CANDIDATE ||
 		    (r == RESOURCE_MOVES_AWAY_AGAIN && r != result))
 			return xml_get_attr(suspect, "id");
@@ -251,7 +248,7 @@ int check_switchover_candidate(const struct move *move, struct move_constraint *
 		return r;
 	constraint_build(constraint, move);
 
-	r = simulate_move_to_candidate(move, constraint, NULL, fault, ret_predicted);
+	r = simulate_move(move, constraint, NULL, fault, ret_predicted);
 	if (r > 0)
 		return explain_rejected_move(move, constraint, r, fault);
 	return r ? r : check_affected_resources(move, &ret_predicted->state, fault);

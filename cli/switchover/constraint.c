@@ -209,8 +209,7 @@ static int remove_constraint_after_move(const struct move *move, struct move_con
 }
 
 /* Leaves the terminal, reports that to the command, and waits. One byte from the command cancels it. */
-static int constraint_remover_main(const struct move *move, struct move_constraint *constraint,
-				   int command)
+static int remover_main(const struct move *move, struct move_constraint *constraint, int command)
 {
 	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	char byte;
@@ -235,7 +234,7 @@ static int constraint_remover_fork(struct constraint_remover *remover, const str
 	r = remover->pid < 0 ? -errno : 0;
 	if (!remover->pid) {
 		(void)close(ends[0]);
-		_exit(constraint_remover_main(move, constraint, ends[1]) != 0);
+		_exit(remover_main(move, constraint, ends[1]) != 0);
 	}
 	(void)close(ends[1]);
 	/* Until it answers, a SIGKILL for this process group would end the remover as well. */

@@ -436,8 +436,7 @@ static json_t *switchover_to_json(const struct switchover *s, const char *error)
 }
 
 /* The exit status tells where the resource is, even if the output cannot be written. */
-static int switchover_report_result(const struct command_line *line, const struct switchover *s,
-				    int r)
+static int report_result(const struct command_line *line, const struct switchover *s, int r)
 {
 	const char *error = !r ? NULL : s->fault.kind ? s->fault.reason : strerror(-r);
 	const struct move *move = &s->move;
@@ -491,7 +490,7 @@ static int switchover_run(const struct command_line *line)
 	}
 	s.move.before = &s.initial;
 	(void)on_exit(exit_as_failed_on_oom, NULL);
-	return switchover_report_result(line, &s, plan_and_move(&s, line));
+	return report_result(line, &s, plan_and_move(&s, line));
 }
 
 const struct command switchover_command = {

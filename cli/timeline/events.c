@@ -351,8 +351,7 @@ static const struct local_node_log_pattern {
 };
 
 /* Copies the text up to one of the delimiters. Returns the rest. */
-static const char *copy_until_delimiter(const char *text, const char *delimiters,
-					char to[LOGGED_NAME_MAX])
+static const char *copy_until(const char *text, const char *delimiters, char to[LOGGED_NAME_MAX])
 {
 	const size_t length = strcspn(text, delimiters);
 
@@ -442,14 +441,14 @@ static bool parse_fencing_result(const char *line, struct event *event)
 
 	if (!rest)
 		return false;
-	rest = copy_until_delimiter(rest, " ", event->subject);
+	rest = copy_until(rest, " ", event->subject);
 	by = text_after(rest, ") by ");
 	result = by ? text_after(by, ": ") : NULL;
 	if (!result || !starts_with(rest, " was "))
 		return false;
 	event->kind = starts_with(rest, " was not ") ? EVENT_FENCE_FAILED : EVENT_FENCED;
 	if (event->kind == EVENT_FENCED)
-		(void)copy_until_delimiter(by, ":", event->node_or_reason);
+		(void)copy_until(by, ":", event->node_or_reason);
 	else
 		(void)snprintf(event->node_or_reason, sizeof(event->node_or_reason), "%.*s",
 			       (int)strcspn(result, "|"), result);
@@ -467,8 +466,7 @@ static bool parse_fencing_result(const char *line, struct event *event)
 static bool parse_shutdown_attribute(const char *line, struct event *event)
 {
 	const char *rest = text_after(line, "Setting shutdown[");
-	const char *value =
-		rest ? text_after(copy_until_delimiter(rest, "]", event->subject), "-> ") : NULL;
+	const char *value = rest ? text_after(copy_until(rest, "]", event->subject), "-> ") : NULL;
 
 	event->kind = EVENT_SHUTDOWN_REQUESTED;
 	return value && *value >= '1' && *value <= '9';
@@ -482,11 +480,11 @@ static bool parse_named_node_event(const char *line, struct event *event)
 
 		if (!rest)
 			continue;
-		rest = copy_until_delimiter(rest, " \t\r\n", event->subject);
+		rest = copy_until(rest, " \t\r\n", event->subject);
 		if (strncmp(rest, node_log_patterns[i].suffix, length))
 			continue;
 		event->kind = node_log_patterns[i].kind;
-		(void)copy_until_delimiter(rest + length, "|", event->node_or_reason);
+		(void)copy_until(rest + length, "|", event->node_or_reason);
 		/* A starting daemon marks the nodes that it has never seen as lost. */
 		return event->kind != EVENT_NODE_LOST || !strstr(rest, "previous=unknown");
 	}
@@ -499,7 +497,7 @@ static bool parse_local_node_event(const char *line, struct event *event)
 	for (size_t i = 0; i < ARRAY_SIZE(local_node_log_patterns); i++)
 		if (strstr(line, local_node_log_patterns[i].text)) {
 			event->kind = local_node_log_patterns[i].kind;
-			(void)copy_until_delimiter(line + strspn(line, " "), " ", event->subject);
+			(void)copy_until(line + strspn(line, " "), " ", event->subject);
 			return true;
 		}
 	return false;

@@ -15,8 +15,7 @@
 
 #define SHOWN_FAILOVERS_MAX 5
 
-static int timeline_read_logs(const struct command_line *line, struct events *events,
-			      struct fault *fault)
+static int read_logs(const struct command_line *line, struct events *events, struct fault *fault)
 {
 	const bool journal = command_has_option(line, "journal");
 	int r = 0;
@@ -90,8 +89,7 @@ static void timeline_print(const struct events *events, const struct failovers *
 	buf_adds(text, "\n");
 }
 
-static int timeline_write_svg(const struct failovers *failovers, const char *path,
-			      struct fault *fault)
+static int write_svg(const struct failovers *failovers, const char *path, struct fault *fault)
 {
 	AUTO_BUF struct buf svg = BUF_INIT;
 	int r = chart_draw(failovers, SHOWN_FAILOVERS_MAX, &svg);
@@ -111,12 +109,12 @@ static int timeline_run(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *chart = command_option_value(line, "svg");
 	struct fault fault = FAULT_INIT;
-	int r = timeline_read_logs(line, &events, &fault);
+	int r = read_logs(line, &events, &fault);
 
 	events_sort(&events);
 	failovers_find(&events, &failovers);
 	if (!r && chart && failovers.count)
-		r = timeline_write_svg(&failovers, chart, &fault);
+		r = write_svg(&failovers, chart, &fault);
 	if (r)
 		return fail_cluster_unreadable("quorate", fault.reason);
 	timeline_print(&events, &failovers, command_has_option(line, "json"), &text);

@@ -375,8 +375,7 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 struct queued_dependency {
 	const struct resource_state *resource;
 	const struct resource_state *direct_prerequisite; /* the one that leads to it */
-	const struct dependency
-		*direct_dependency; /* to that one; NULL within a bundle's replica */
+	const struct dependency *direct_dependency;	  /* to it; NULL in a bundle's replica */
 };
 
 struct dependency_search {
@@ -564,8 +563,8 @@ void diagnose_first_cause(const struct diagnosis *diagnosis)
  * Simulates the suggested fix. While the resource stays inactive, appends the next cause and its fix to the
  * last finding, and simulates that too. Returns 0, or -errno with the fault set.
  */
-static int append_remaining_causes(const struct diagnosis *diagnosis, int simulations_left,
-				   struct fault *fault)
+static int append_other_causes(const struct diagnosis *diagnosis, int simulations_left,
+			       struct fault *fault)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
 	CLEANUP(cluster_snapshot_release)
@@ -602,15 +601,14 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 			     next.items->text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &next.items->fixes);
 	after_fix.findings = diagnosis->findings;
-	return blockers.count ? append_remaining_causes(&after_fix, simulations_left - 1, fault) :
-				0;
+	return blockers.count ? append_other_causes(&after_fix, simulations_left - 1, fault) : 0;
 }
 
 void simulate_suggested_fix(const struct diagnosis *diagnosis)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (append_remaining_causes(diagnosis, FIX_SIMULATIONS_MAX, &fault))
+	if (append_other_causes(diagnosis, FIX_SIMULATIONS_MAX, &fault))
 		findings_append_text(diagnosis->findings,
 				     "; cannot determine whether this fix is sufficient: %s",
 				     fault.reason);

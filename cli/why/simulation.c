@@ -34,7 +34,7 @@ static bool is_top_level_cib_object(const xmlNode *element)
  * Returns the disjoint set of the top-level resource, constraint or tag that contains the element.
  * All other elements, and NULL, belong to the set that is always in scope.
  */
-static size_t scope_find_set(const struct simulation_scope *scope, const xmlNode *element)
+static size_t find_set(const struct simulation_scope *scope, const xmlNode *element)
 {
 	size_t set;
 
@@ -48,12 +48,12 @@ static size_t scope_find_set(const struct simulation_scope *scope, const xmlNode
 	return set;
 }
 
-static void scope_merge_sets(const struct simulation_scope *scope, const xmlNode *element,
-			     const xmlNode *other)
+static void merge_sets(const struct simulation_scope *scope, const xmlNode *element,
+		       const xmlNode *other)
 {
-	const size_t set = scope_find_set(scope, element);
+	const size_t set = find_set(scope, element);
 
-	scope->union_find[set] = scope_find_set(scope, other);
+	scope->union_find[set] = find_set(scope, other);
 }
 
 static bool is_always_in_scope(const xmlNode *element)
@@ -73,21 +73,19 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 
 	for (size_t i = 0; i <= cib->id_element_count; i++)
 		scope.union_find[i] = i;
-	scope_merge_sets(&scope, resource, NULL);
+	merge_sets(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
 			if (xml_get_attr(element, references[i]))
-				scope_merge_sets(&scope, element,
-						 cib_element(cib,
-							     xml_get_attr(element, references[i])));
+				merge_sets(&scope, element,
+					   cib_element(cib, xml_get_attr(element, references[i])));
 		if (xml_has_tag(element, "resource_ref") || xml_has_tag(element, "obj_ref"))
-			scope_merge_sets(&scope, element,
-					 cib_element(cib, xml_get_attr(element, "id")));
+			merge_sets(&scope, element, cib_element(cib, xml_get_attr(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
-			scope_merge_sets(&scope, element,
-					 cib_element(cib, xml_get_attr(element, "value")));
+			merge_sets(&scope, element,
+				   cib_element(cib, xml_get_attr(element, "value")));
 		else if (is_always_in_scope(element))
-			scope_merge_sets(&scope, element, NULL);
+			merge_sets(&scope, element, NULL);
 	}
 	return scope;
 }
@@ -114,7 +112,7 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	} else if (!is_top_level_cib_object(element)) {
 		return false;
 	}
-	return scope_find_set(scope, element) != scope_find_set(scope, NULL);
+	return find_set(scope, element) != find_set(scope, NULL);
 }
 
 /* A resource that needs capacity competes with all others, whether or not constraints connect them. */
@@ -159,8 +157,7 @@ struct blocker_search {
 	bool has_ordering_loop;
 };
 
-static bool constraint_names_resource(const struct blocker_search *search,
-				      const xmlNode *constraint)
+static bool names_resource(const struct blocker_search *search, const xmlNode *constraint)
 {
 	const xmlNode *resource = search->diagnosis->rsc_element;
 
@@ -207,8 +204,8 @@ static int rank_suspected_blocker(const struct blocker_search *search, const xml
 			       (int)fix_kind_of_deletion(element) :
 			       BLOCKER_RANK_LOCATION;
 	if (xml_has_tag(element->parent, "constraints"))
-		return constraint_names_resource(search, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
-								    BLOCKER_RANK_OTHER_CONSTRAINT;
+		return names_resource(search, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
+							 BLOCKER_RANK_OTHER_CONSTRAINT;
 	if (xml_has_tag(element, "lrm_resource") && has_unrecovered_failure(search, element))
 		return FIX_CLEAR_FAILURE;
 	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) : BLOCKER_RANK_NONE;

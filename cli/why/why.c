@@ -44,8 +44,7 @@ static const xmlNode *find_stop_causing_outage(const struct diagnosis *diagnosis
 	return stop;
 }
 
-static void explain_active_resource(const struct diagnosis *diagnosis,
-				    struct explanation *explanation)
+static void explain_active(const struct diagnosis *diagnosis, struct explanation *explanation)
 {
 	struct findings *stopping = &explanation->pending_stop_findings;
 	const bool promotable = diagnosis->resource->promotable;
@@ -115,7 +114,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 
 	diagnosis->findings->current_resource = diagnosis->rsc_id;
 	if (resource_is_serving(diagnosis->resource))
-		explain_active_resource(diagnosis, explanation);
+		explain_active(diagnosis, explanation);
 	else
 		explain_inactive_resource(*diagnosis, explanation);
 	explain_instance_problems(*diagnosis, explanation);
