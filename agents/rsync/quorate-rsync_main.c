@@ -120,7 +120,7 @@ static void cli_show_progress(const char *socket)
 }
 
 /* Sends the command's name as a request. On a terminal a child waits for the result, and this process shows the progress. */
-static int cli_send_request(const struct command_line *line)
+static int send_request(const struct command_line *line)
 {
 	const char *request = line->command->name;
 	struct pollfd child = {.events = POLLIN};
@@ -156,7 +156,7 @@ static int cli_send_request(const struct command_line *line)
 /* Conflicts and trash -------------------------------------------------------------------------- */
 
 /* File names come from users and may contain terminal control sequences. */
-static void cli_print_sanitized(FILE *stream, const char *prefix, const char *path)
+static void print_sanitized(FILE *stream, const char *prefix, const char *path)
 {
 	AUTO_FREE char *clean = strdup(path);
 
@@ -197,11 +197,11 @@ static int cli_restore_entry(int store, const struct fs_entry *saved, int destin
 	if (!r)
 		r = conflicts_remove(store, saved);
 	if (!r)
-		cli_print_sanitized(stdout, "restored", path);
+		print_sanitized(stdout, "restored", path);
 	return r;
 }
 
-/* Also matches the sanitized path that cli_print_sanitized() shows. */
+/* Also matches the sanitized path that print_sanitized() shows. */
 static bool cli_path_matches(const char *path, const char *name)
 {
 	AUTO_FREE char *listed = strdup(path);
@@ -212,7 +212,7 @@ static bool cli_path_matches(const char *path, const char *name)
 }
 
 /* Detects a write through another name of the file. A time from the source's clock may be ahead. */
-static bool cli_trash_entry_was_modified(const struct fs_entry *e)
+static bool trash_entry_was_modified(const struct fs_entry *e)
 {
 	return e->st.stx_mtime.tv_sec > conflict_set_creation_time(e->path) + 1 &&
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
@@ -231,13 +231,12 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, const 
 	if ((directory && !(v->use_trash && v->restore_path)) ||
 	    changes_find(&v->restored_paths, path))
 		return;
-	if (v->use_trash && !directory && cli_trash_entry_was_modified(e))
-		cli_print_sanitized(
-			stderr,
-			"warning: modified through a hard link while in the trash:", e->path);
+	if (v->use_trash && !directory && trash_entry_was_modified(e))
+		print_sanitized(stderr, "warning: modified through a hard link while in the trash:",
+				e->path);
 	if (!v->restore_path) {
 		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
-		cli_print_sanitized(stdout, size, e->path);
+		print_sanitized(stdout, size, e->path);
 		return;
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
@@ -406,15 +405,14 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("status", run_daemon_status_command,
 			 "show the role, generation, lag, pending paths and error of each node",
 			 daemon_status_options),
-	RESOURCE_COMMAND("sync", cli_send_request, "run a full pass and wait for it",
-			 ignored_options),
-	RESOURCE_COMMAND("allow", cli_send_request,
+	RESOURCE_COMMAND("sync", send_request, "run a full pass and wait for it", ignored_options),
+	RESOURCE_COMMAND("allow", send_request,
 			 "run one full pass without the deletion and conflict limits",
 			 ignored_options),
-	RESOURCE_COMMAND("accept", cli_send_request,
+	RESOURCE_COMMAND("accept", send_request,
 			 "declare the local directory valid although the guard rejects it",
 			 ignored_options),
-	RESOURCE_COMMAND("rollback", cli_send_request,
+	RESOURCE_COMMAND("rollback", send_request,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 ignored_options),
 	RESOURCE_COMMAND("conflicts", cli_run_conflicts_or_restore,

@@ -61,7 +61,7 @@ static void content_size_job_done(void *data)
 		publish_state_and_score(d);
 }
 
-static void election_measure_content_size(struct daemon *d)
+static void measure_content_size(struct daemon *d)
 {
 	static const struct blocking_job_ops ops = {content_size_job_run, content_size_job_done,
 						    content_size_job_free};
@@ -77,7 +77,7 @@ static void election_measure_content_size(struct daemon *d)
 		content_size_job_free(job);
 }
 
-static bool election_may_have_missed_changes(const struct daemon *d)
+static bool may_have_missed_changes(const struct daemon *d)
 {
 	return !d->local_copy.known_up_to_date && !d->local_copy.accepted_by_admin &&
 	       d->local_copy.state.lineage.position.generation;
@@ -116,8 +116,7 @@ static void on_last_change_attr_query_done(int status, bool timed_out, void *dat
 
 	d->last_change_attr_query = NULL;
 	d->membership_time_at_last_query = d->cluster.membership_changed_at;
-	while (election_may_have_missed_changes(d) &&
-	       node_attribute_parse_next(&output, &name, &value))
+	while (may_have_missed_changes(d) && node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
 			    !node_table_find(&d->cluster.node_table, n->id) &&
@@ -143,11 +142,10 @@ static void query_last_change_attrs(struct daemon *d)
 void election_gather_inputs(struct daemon *d)
 {
 	if (is_first_election(d) && !d->content_size_job)
-		election_measure_content_size(d);
-	if (election_may_have_missed_changes(d) &&
-	    !d->local_copy.state.missed_change_position.generation && !d->last_change_attr_query &&
-	    d->cluster.all_states_received && !node_table_find_source(&d->cluster.node_table) &&
-	    node_attribute_attrd_pid())
+		measure_content_size(d);
+	if (may_have_missed_changes(d) && !d->local_copy.state.missed_change_position.generation &&
+	    !d->last_change_attr_query && d->cluster.all_states_received &&
+	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
 		query_last_change_attrs(d);
 }
 
@@ -164,7 +162,7 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 		missed->generation = 0;
 		local_copy_write_state_or_log(&d->local_copy);
 	}
-	if (election_may_have_missed_changes(d) && !rejected)
+	if (may_have_missed_changes(d) && !rejected)
 		election_record_missed_change(&d->local_copy, entry->node,
 					      &entry->lineage.last_change_position);
 }

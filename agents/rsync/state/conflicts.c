@@ -29,8 +29,7 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
 			trusted_path_open(config->conflict_dir, ret_store, fault);
 }
 
-static int conflicts_save_in_set(int store, const char *set, int top_fd, const struct fs_entry *e,
-				 bool copy)
+static int save_in_set(int store, const char *set, int top_fd, const struct fs_entry *e, bool copy)
 {
 	AUTO_FS_ENTRY struct fs_entry saved = FS_ENTRY_INIT;
 	AUTO_BUF struct buf path = BUF_INIT;
@@ -62,7 +61,7 @@ int conflicts_save(int store, const struct conflict_set_id *set, int top_fd,
 	for (int i = 0; (r == -EEXIST || r == -ENOTDIR) && i < CONFLICTS_SAVE_ATTEMPTS_MAX; i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%.0d-%" PRIu64, date, i ? "." : "", i,
 			       set->generation);
-		r = conflicts_save_in_set(store, name, top_fd, e, copy);
+		r = save_in_set(store, name, top_fd, e, copy);
 	}
 	return r;
 }

@@ -54,7 +54,7 @@ static bool filter_match_one_char(const char **pattern, char c)
 }
 
 /* Backtracks only to the last star of each kind, which bounds the time by the product of both lengths. */
-static bool filter_glob_matches(const char *pattern, const char *text)
+static bool glob_matches(const char *pattern, const char *text)
 {
 	const char *star = NULL, *star_text = NULL, *double_star = NULL, *double_star_text = NULL;
 
@@ -86,8 +86,7 @@ static bool filter_glob_matches(const char *pattern, const char *text)
 /* As in rsync, a backslash is an escape only in a pattern with a wildcard. */
 static bool glob_or_literal_matches(const char *pattern, const char *text)
 {
-	return strpbrk(pattern, "*?[") ? filter_glob_matches(pattern, text) :
-					 !strcmp(pattern, text);
+	return strpbrk(pattern, "*?[") ? glob_matches(pattern, text) : !strcmp(pattern, text);
 }
 
 static bool filter_pattern_matches(const char *pattern, const char *path)
@@ -174,8 +173,7 @@ int filter_add_patterns(struct filter *filter, const char *text, struct fault *f
 }
 
 /* FAULT_ARGS, since each node has its own copy of the file, which may be valid elsewhere. */
-static int filter_add_lines(struct filter *filter, const char *path, const char *text,
-			    struct fault *fault)
+static int add_lines(struct filter *filter, const char *path, const char *text, struct fault *fault)
 {
 	int r = 0;
 
@@ -211,7 +209,7 @@ int filter_load_from_config(const struct rsync_config *config, struct filter *fi
 			return fault_set(fault, FAULT_ARGS, r, "filter_file: %s: %s",
 					 config->filter_file,
 					 file_error_text(r, FILTER_FILE_SIZE_MAX, reason));
-		r = filter_add_lines(filter, config->filter_file, text.data, fault);
+		r = add_lines(filter, config->filter_file, text.data, fault);
 	}
 	return r ? r : filter_add_patterns(filter, config->exclude, fault);
 }

@@ -61,8 +61,7 @@ static struct sync_position receipts_slot_position(const struct receipts_slot *s
 	return (struct sync_position){slot->generation, slot->generation_id, slot->sequence};
 }
 
-static void receipts_set_slot_position(struct receipts_slot *slot,
-				       const struct sync_position *stamp)
+static void set_slot_position(struct receipts_slot *slot, const struct sync_position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
 	slot->generation_id = stamp->generation_id;
@@ -101,7 +100,7 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 	(void)!pwrite(fd, &b->slots[i], size, b->offset + (off_t)(i * size));
 }
 
-static bool receipts_slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
+static bool slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key && receipts_bucket_index(slot->key, b->buckets_in_file) == b->index &&
 	       (slot->expiry_round == b->file_header.slot_template.expiry_round ||
@@ -135,7 +134,7 @@ static bool receipts_lookup_key(int fd, uint64_t key, struct sync_position *ret_
 	if (!receipts_read_bucket(fd, key, &b))
 		return false;
 	for (size_t i = 0; i < RECEIPTS_SLOTS_PER_BUCKET; i++)
-		if (b.slots[i].key == key && receipts_slot_is_live(&b, &b.slots[i])) {
+		if (b.slots[i].key == key && slot_is_live(&b, &b.slots[i])) {
 			if (ret_stamp)
 				*ret_stamp = receipts_slot_position(&b.slots[i]);
 			return true;
@@ -155,14 +154,13 @@ static void receipts_insert_key(int fd, uint64_t key, const struct sync_position
 		while (i < RECEIPTS_SLOTS_PER_BUCKET && b.slots[i].key != key)
 			i++;
 		if (i == RECEIPTS_SLOTS_PER_BUCKET)
-			for (i = 0; i < RECEIPTS_SLOTS_PER_BUCKET &&
-				    receipts_slot_is_live(&b, &b.slots[i]);)
+			for (i = 0; i < RECEIPTS_SLOTS_PER_BUCKET && slot_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
 			b.slots[i] = b.file_header.slot_template;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
-				receipts_set_slot_position(&b.slots[i], stamp);
+				set_slot_position(&b.slots[i], stamp);
 			receipts_write_slot(fd, &b, i);
 			return;
 		}
@@ -259,7 +257,7 @@ void receipts_set_current_position(int fd, const struct sync_position *position)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	receipts_set_slot_position(&header.slot_template, position);
+	set_slot_position(&header.slot_template, position);
 	(void)receipts_write_header(fd, &header);
 }
 

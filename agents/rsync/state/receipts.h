@@ -69,7 +69,6 @@ void receipts_mark_new_directory(int receipts, const char *path);
 bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
-#define RECEIPTS_GENERATION_JUST_CREATED                                                           \
-	UINT64_MAX /* the file was just created, as after an upgrade */
+#define RECEIPTS_GENERATION_JUST_CREATED UINT64_MAX /* a new file, as after an upgrade */
 uint64_t receipts_verified_generation(int receipts);
 void receipts_set_verified_generation(int receipts, uint64_t generation);

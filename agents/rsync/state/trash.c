@@ -42,8 +42,7 @@ struct trash_disk_space {
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_usage {
 	uint64_t hash;
-	uint64_t accounted_bytes,
-		bytes_in_newer_sets; /* the latter excludes set `last_set_index` */
+	uint64_t accounted_bytes, bytes_in_newer_sets; /* the latter without `last_set_index` */
 	int last_set_index;
 	unsigned newer_set_count; /* up to TRASH_NEWER_SETS_MAX */
 };
@@ -85,7 +84,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 	return 0;
 }
 
-static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
+static struct trash_disk_space measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
 				     .min_accounted_bytes = CONFLICTS_MIN_ACCOUNTED_BYTES};
@@ -141,7 +140,7 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
 				     const struct deadline *deadline)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
-	struct trash_disk_space d = trash_measure_disk(store, 0);
+	struct trash_disk_space d = measure_disk(store, 0);
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	uint64_t evicted = 0;
 
@@ -172,8 +171,7 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
  * added to each, times the number of those sets: churn recurs, and an accident does not. Paths that
  * share a counter wear each other down, so the costly one keeps it.
  */
-static uint64_t trash_add_path_usage(struct trash_sweep *s, const char *path, int set,
-				     uint64_t cost)
+static uint64_t add_path_usage(struct trash_sweep *s, const char *path, int set, uint64_t cost)
 {
 	uint64_t newer_cost = 0, hash = HASH_SEED;
 
@@ -218,8 +216,7 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost =
-		trash_measure_disk(s->trash_fd, s->size_limit).min_accounted_bytes;
+	const uint64_t min_cost = measure_disk(s->trash_fd, s->size_limit).min_accounted_bytes;
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	bool discarded = false;
 
@@ -235,8 +232,8 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 			const char *path = strchr(e->path, '/');
 			const uint64_t cost = MAX(trash_entry_bytes(e), min_cost);
 			/* Newer trash elsewhere counts a little, so that age breaks ties. */
-			const unsigned rank = trash_eviction_rank(
-				newer_cost / 16 + trash_add_path_usage(s, path, i, 0));
+			const unsigned rank = trash_eviction_rank(newer_cost / 16 +
+								  add_path_usage(s, path, i, 0));
 
 			s->bytes_by_rank[rank] += cost;
 			if (rank > last || (rank == last && s->bytes_by_rank[rank] > kept)) {
@@ -244,7 +241,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 				continue;
 			}
 			if (!entry_is_directory(e))
-				(void)trash_add_path_usage(s, path, i, cost);
+				(void)add_path_usage(s, path, i, cost);
 			s->usage.bytes += trash_entry_bytes(e);
 			s->usage.accounted_bytes += cost;
 		}
@@ -258,7 +255,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 static bool trash_shrink(struct trash_sweep *s)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
-	const struct trash_disk_space disk = trash_measure_disk(s->trash_fd, s->size_limit);
+	const struct trash_disk_space disk = measure_disk(s->trash_fd, s->size_limit);
 	unsigned last = TRASH_EVICTION_RANKS - 1;
 	struct trash_usage usage;
 	uint64_t excess;
@@ -334,7 +331,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 
 	if (t->sweep_job || trash_open(ctx->config, false, &store, NULL))
 		return;
-	disk = trash_measure_disk(store, limit);
+	disk = measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
 	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
@@ -362,7 +359,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 
 	if (trash_open(ctx->config, false, &store, NULL))
 		return false;
-	disk = trash_measure_disk(store, 0);
+	disk = measure_disk(store, 0);
 	if ((disk.bytes_over_reserve >= (int64_t)bytes && disk.inodes_over_reserve >= 0) ||
 	    bytes > disk.free_bytes + t->usage.bytes)
 		return false;
@@ -381,9 +378,8 @@ bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 	AUTO_CLOSE int store = -1;
 
 	return !trash_open(ctx->config, false, &store, NULL) &&
-	       trash_make_room(ctx,
-			       (uint64_t)MAX(trash_measure_disk(store, 0).bytes_over_reserve, 0) +
-				       t->usage.bytes / 4);
+	       trash_make_room(ctx, (uint64_t)MAX(measure_disk(store, 0).bytes_over_reserve, 0) +
+					    t->usage.bytes / 4);
 }
 
 int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
@@ -409,7 +405,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_accounted_bytes;
+			measure_disk(*store, config->trash_limit != 0).min_accounted_bytes;
 
 		t->usage.bytes += trash_entry_bytes(e);
 		t->usage.accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;

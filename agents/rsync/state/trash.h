@@ -27,9 +27,8 @@ struct fault;
 struct rsync_config;
 
 struct trash_usage {
-	uint64_t bytes; /* disk space */
-	uint64_t
-		accounted_bytes; /* what counts against the size limit; small files are rounded up */
+	uint64_t bytes;		  /* disk space */
+	uint64_t accounted_bytes; /* counted against the size limit; small files are rounded up */
 	uint64_t largest_set_bytes;
 };
 

@@ -81,8 +81,7 @@ static bool dir_resembles_sibling(const struct deletions *d, const char *root, c
 }
 
 /* Appends "/TEXT/" for each symbolic link in the directory, both staged and installed. */
-static void collect_link_targets(const struct installer *in, const char *directory,
-				 struct buf *texts)
+static void add_link_targets(const struct installer *in, const char *directory, struct buf *texts)
 {
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	char text[PATH_MAX];
@@ -102,7 +101,7 @@ static void collect_link_targets(const struct installer *in, const char *directo
 }
 
 /* Returns DELETION_DATA_LOSS unless the deleted directory is a release, as defined above. */
-static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
+static enum deletion_class classify_release(const struct deletions *d, const char *root)
 {
 	const struct installer *in = d->installer;
 	const size_t size = d->entries.count - d->subtree_first_entry;
@@ -117,8 +116,8 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 	if (!limit || !in->ctx->config->max_delete_percent || size < DEPLOYED_RELEASE_MIN_PATHS ||
 	    !grandparent)
 		return class;
-	collect_link_targets(in, parent, &links);
-	collect_link_targets(in, grandparent, &links);
+	add_link_targets(in, parent, &links);
+	add_link_targets(in, grandparent, &links);
 	walk_start(&siblings, in->top_fd, parent, in->ctx->filter);
 	for (size_t i = 0; i < RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&siblings); i++) {
 		siblings.descend = false;
@@ -155,8 +154,7 @@ static void deletions_classify_subtree(struct deletions *d, const char *root)
 	const bool harmless =
 		(d->files_in_subtree && d->renamed_in_subtree == d->files_in_subtree) ||
 		deletions_is_exempt(d, root);
-	const enum deletion_class class = harmless ? DELETION_HARMLESS :
-						     deletions_classify_release(d, root);
+	const enum deletion_class class = harmless ? DELETION_HARMLESS : classify_release(d, root);
 
 	d->walking = false;
 	for (size_t i = d->subtree_first_entry;
@@ -209,8 +207,7 @@ static size_t deletions_count_class(const struct deletions *d, enum deletion_cla
 	return count;
 }
 
-static void deletions_reclassify(struct deletions *d, enum deletion_class from,
-				 enum deletion_class to)
+static void reclassify_all(struct deletions *d, enum deletion_class from, enum deletion_class to)
 {
 	for (size_t i = 0; i < d->entries.count; i++)
 		if (d->entry_classes.data[i] == (char)from)
@@ -263,8 +260,7 @@ bool deletions_approve_incremental(struct deletions *d)
  * or the source has seen it emptied and refilled. Returns false if max_delete or max_delete_percent
  * is 0.
  */
-static bool deletions_is_deployment(const struct deletions *d, size_t local_paths,
-				    size_t source_paths)
+static bool is_deployment(const struct deletions *d, size_t local_paths, size_t source_paths)
 {
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
@@ -294,13 +290,13 @@ static void deletions_remember_held_paths(const struct deletions *d)
 
 static void deletions_mark_held(struct deletions *d)
 {
-	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
-	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
+	reclassify_all(d, DELETION_DATA_LOSS, DELETION_HELD);
+	reclassify_all(d, DELETION_OLD_RELEASE, DELETION_HELD);
 	d->data_loss_deletions = d->old_release_deletions = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
-static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, const char *reason)
+static void hold_if_over_limit(struct deletions *d, size_t remaining, const char *reason)
 {
 	const bool exceeded = deletions_exceed_limits(d, d->data_loss_deletions, remaining, NULL);
 
@@ -328,27 +324,27 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
 	if (!d->options->ignore_delete_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
-		(void)deletions_is_deployment(d, local_paths, source_paths);
-		deletions_reclassify(d, DELETION_HARMLESS, DELETION_HELD);
+		(void)is_deployment(d, local_paths, source_paths);
+		reclassify_all(d, DELETION_HARMLESS, DELETION_HELD);
 		deletions_mark_held(d);
-		deletions_hold_if_over_limit(
+		hold_if_over_limit(
 			d, 0,
 			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
 		return;
 	}
 	if (!d->options->ignore_delete_limits &&
 	    deletions_exceed_limits(d, d->data_loss_deletions + held, local_paths, &fault)) {
-		d->is_full_deployment = deletions_is_deployment(d, local_paths, source_paths);
+		d->is_full_deployment = is_deployment(d, local_paths, source_paths);
 		if (!d->is_full_deployment) {
-			deletions_hold_if_over_limit(d, local_paths > held ? local_paths - held : 1,
-						     fault.reason);
+			hold_if_over_limit(d, local_paths > held ? local_paths - held : 1,
+					   fault.reason);
 			return;
 		}
 	}
 	d->data_loss_deletions += held;
 	if (d->is_full_deployment)
 		d->data_loss_deletions = d->old_release_deletions = 0;
-	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
+	reclassify_all(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_remember_held_paths(d);
 	d->installer->ctx->pass_history->path_count_before_hold = 0;
 }

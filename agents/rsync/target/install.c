@@ -292,9 +292,8 @@ static bool is_file_or_link(const struct fs_entry *e)
  * Saves a local file as a conflict, unless it equals `successor`, the entry that replaces it (may be
  * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
-static int install_save_if_conflict(struct installer *in, const struct fs_entry *e,
-				    const struct fs_entry *successor,
-				    enum conflict_limit_factor factor)
+static int save_if_conflict(struct installer *in, const struct fs_entry *e,
+			    const struct fs_entry *successor, enum conflict_limit_factor factor)
 {
 	bool differs;
 	int r;
@@ -316,18 +315,17 @@ static int install_save_to_trash(struct installer *in, int top_fd, const struct 
 }
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
-static int install_back_up_entry(struct installer *in, const struct fs_entry *e,
-				 const struct fs_entry *successor,
-				 enum conflict_limit_factor factor)
+static int back_up_entry(struct installer *in, const struct fs_entry *e,
+			 const struct fs_entry *successor, enum conflict_limit_factor factor)
 {
-	const int r = install_save_if_conflict(in, e, successor, factor);
+	const int r = save_if_conflict(in, e, successor, factor);
 
 	return r < 0 ? r : r ? 0 : install_save_to_trash(in, in->top_fd, e);
 }
 
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *e)
 {
-	const int r = install_save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
+	const int r = save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
 
 	return r < 0 ? installer_set_error(in, "save", e->path, r) : 0;
 }
@@ -343,7 +341,7 @@ int install_prune_snapshot_file(struct installer *in, int top_fd, const struct f
 
 /*
  * Checks an entry again after it was moved out of the replicated directory: a program may have
- * replaced it or written to it since install_back_up_entry(), or may still write to it.
+ * replaced it or written to it since back_up_entry(), or may still write to it.
  */
 static int install_recheck_displaced(struct installer *in, struct fs_entry *e)
 {
@@ -352,7 +350,7 @@ static int install_recheck_displaced(struct installer *in, struct fs_entry *e)
 					       entry_stat(e);
 
 	if (!r)
-		r = install_save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
+		r = save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
 	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
 		r = install_save_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
@@ -371,8 +369,7 @@ static int install_mark_hooks_due(const struct installer *in, const char *path)
 }
 
 /* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
-static int install_back_up_children(struct installer *in, const char *path,
-				    enum dir_replace_phase phase)
+static int back_up_children(struct installer *in, const char *path, enum dir_replace_phase phase)
 {
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	int r = 0;
@@ -383,8 +380,7 @@ static int install_back_up_children(struct installer *in, const char *path,
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
 		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
-			r = install_save_if_conflict(in, &walk.entry, NULL,
-						     CONFLICT_LIMIT_FOR_OVERWRITE);
+			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_LIMIT_FOR_OVERWRITE);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
@@ -434,18 +430,18 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 			      const struct fs_entry *live)
 {
 	int r = entry_is_directory(live) ?
-			install_back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
-			install_back_up_entry(in, live, staged, CONFLICT_LIMIT_FOR_OVERWRITE);
+			back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
+			back_up_entry(in, live, staged, CONFLICT_LIMIT_FOR_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
-		r = install_back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
+		r = back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
 	if (!r)
 		r = exchange_staged_and_live(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_back_up_children(in, staged->path, DIR_REPLACE_RECHECK);
+		r = back_up_children(in, staged->path, DIR_REPLACE_RECHECK);
 	if (!r)
 		r = install_recheck_displaced(in, staged);
 	if (r)
@@ -673,8 +669,8 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
-			install_save_if_conflict(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION) :
-			install_back_up_entry(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION);
+			save_if_conflict(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION) :
+			back_up_entry(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION);
 
 	if (r >= 0)
 		r = rename_entry_noreplace(live, &displaced);

@@ -114,7 +114,7 @@ static void large_files_remove(struct large_files *queue, size_t index)
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
-static void large_files_on_size(const struct rsync_output_item *item, void *data)
+static void on_size(const struct rsync_output_item *item, void *data)
 {
 	const struct large_files *queue = data;
 	const size_t i = large_files_find(queue, item->path);
@@ -126,7 +126,7 @@ static void large_files_on_size(const struct rsync_output_item *item, void *data
 }
 
 /* An error is left to the file's pass, which reports it. */
-static void large_files_on_size_query_done(const struct pull_result *result, void *data)
+static void on_size_query_done(const struct pull_result *result, void *data)
 {
 	struct large_files *queue = data;
 
@@ -140,8 +140,7 @@ static void large_files_on_size_query_done(const struct pull_result *result, voi
 
 static void large_files_query_sizes(struct large_files *queue)
 {
-	static const struct pull_ops ops = {.on_item = large_files_on_size,
-					    .done = large_files_on_size_query_done};
+	static const struct pull_ops ops = {.on_item = on_size, .done = on_size_query_done};
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
 					     .pass_options = &queue->pass_options,
 					     .directory = queue->ctx->config->directory,
@@ -162,10 +161,10 @@ static void large_files_query_sizes(struct large_files *queue)
 	}
 	if (changes_has_any(&queue->queried_paths) &&
 	    pull_start(queue->ctx, &options, &ops, queue, &queue->size_query, NULL))
-		large_files_on_size_query_done(NULL, queue);
+		on_size_query_done(NULL, queue);
 }
 
-static void large_files_schedule_retry(struct large_file *file, const char *error, bool report)
+static void schedule_retry(struct large_file *file, const char *error, bool report)
 {
 	file->size_state = LARGE_FILE_SIZE_UNKNOWN;
 	file->retry_at = deadline_in(retry_delay_ms(++file->failures));
@@ -173,7 +172,7 @@ static void large_files_schedule_retry(struct large_file *file, const char *erro
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
 }
 
-static void large_files_on_file_done(const struct pass_result *result, void *data)
+static void on_file_done(const struct pass_result *result, void *data)
 {
 	struct large_files_slot *slot = data;
 	struct large_file *file = TAKE_PTR(slot->file);
@@ -184,7 +183,7 @@ static void large_files_on_file_done(const struct pass_result *result, void *dat
 		free(TAKE_PTR(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
-		large_files_schedule_retry(file, result->failure_reason, file->failures);
+		schedule_retry(file, result->failure_reason, file->failures);
 	else if (file->sequence_when_requeued == UINT64_MAX)
 		large_files_remove(queue, large_files_find(queue, file->path));
 	else
@@ -205,8 +204,8 @@ static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
 }
 
 /* The old version stays until the new one is complete, so the whole file must fit. */
-static int large_files_ensure_space(const struct large_files_slot *slot,
-				    const struct large_file *file, struct fault *fault)
+static int ensure_space(const struct large_files_slot *slot, const struct large_file *file,
+			struct fault *fault)
 {
 	const struct large_files *queue = slot->queue;
 	const struct large_files_slot *other = &queue->slots[slot == queue->slots];
@@ -249,10 +248,9 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	changes_clear(&slot->pass_paths);
 	changes_add(&slot->pass_paths, CHANGE_FILE, file->path);
 	file->sequence_when_requeued = UINT64_MAX;
-	if (large_files_ensure_space(slot, file, &fault) ||
-	    pass_start(slot->queue->ctx, &options, large_files_on_file_done, slot, &slot->pass,
-		       &fault)) {
-		large_files_schedule_retry(file, fault.reason, true);
+	if (ensure_space(slot, file, &fault) ||
+	    pass_start(slot->queue->ctx, &options, on_file_done, slot, &slot->pass, &fault)) {
+		schedule_retry(file, fault.reason, true);
 		file->start_failed = true;
 		return;
 	}

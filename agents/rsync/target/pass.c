@@ -28,7 +28,7 @@
 #define REPLACED_LIST_POLLS_MAX 80
 
 /* Why a file that looks equal is compared by content. */
-enum pass_checksum_reason {
+enum checksum_reason {
 	CHECKSUM_NOT_NEEDED,
 	CHECKSUM_MAYBE_OUTDATED, /* the source may have replaced it: a difference is an ordinary update */
 	CHECKSUM_MAYBE_CONFLICT, /* either side may have changed: a difference is a conflict */
@@ -37,7 +37,7 @@ enum pass_checksum_reason {
 static void pass_run(void *data);
 
 /* Keeps the first failure, unless a later one is more severe. */
-static void pass_record_failure(struct sync_pass *p, enum sync_outcome outcome, const char *reason)
+static void record_failure(struct sync_pass *p, enum sync_outcome outcome, const char *reason)
 {
 	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
 	    !outcome_has_usable_results(p->result.outcome) ||
@@ -52,12 +52,12 @@ static void pass_report_install_error(struct sync_pass *p)
 	const bool disk_full = p->installer.error == -ENOSPC || p->installer.error == -EDQUOT;
 
 	if (p->installer.error)
-		pass_record_failure(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
-				    p->installer.fault.reason);
+		record_failure(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
+			       p->installer.fault.reason);
 }
 
 /* Returns whether the comparison by size and time has found no difference at the path. */
-static bool pass_path_matches_source(const struct sync_pass *p, const char *path)
+static bool path_matches_source(const struct sync_pass *p, const char *path)
 {
 	return !changes_find(&p->differing_paths, path) &&
 	       !changes_find_removed_parent(&p->differing_paths, path);
@@ -82,7 +82,7 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 	else if (!options.fetch_replaced_list)
 		options.max_file_size = transfer_max_file_size(&p->transfer);
 	if (pull_start(p->ctx, &options, ops, p, &p->pull, &fault))
-		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
+		record_failure(p, OUTCOME_FAILED, fault.reason);
 }
 
 static void pass_on_pull_done(const struct pull_result *result, void *data)
@@ -92,7 +92,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	p->pull = NULL;
 	p->transfer.pull_complete = outcome_has_usable_results(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
-	pass_record_failure(p, result->outcome, result->failure_reason);
+	record_failure(p, result->outcome, result->failure_reason);
 	pass_run(p);
 }
 
@@ -219,7 +219,7 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 			receipts_set_verified_generation(receipts, p->options.source_generation);
 		return PASS_FETCH_REPLACED_LIST;
 	}
-	equal = pass_path_matches_source(p, e->path);
+	equal = path_matches_source(p, e->path);
 	if (receipts_get_entry_position(receipts, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
 			pass_keep_receipt(p, &stamp, equal);
@@ -246,7 +246,7 @@ static void pass_queue_unverified_files(struct sync_pass *p)
 	changes_move(&files, &history->unverified_files);
 	for (size_t i = 0; i < files.count; i++) {
 		const char *path = files.items[i].path;
-		const bool equal = pass_path_matches_source(p, path);
+		const bool equal = path_matches_source(p, path);
 
 		if (equal && (entry_open(p->installer.top_fd, path, &e) || !entry_is_file(&e) ||
 			      receipts_has(p->installer.receipts_fd, &e)))
@@ -295,7 +295,7 @@ static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
 		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts, accept makes this node the source",
 		extra, p->local_path_count);
 	p->result.withheld_deletions = extra;
-	pass_record_failure(p, OUTCOME_DELETE_REFUSED, reason);
+	record_failure(p, OUTCOME_DELETE_REFUSED, reason);
 }
 
 static void pass_on_scan_done(const struct pull_result *result, void *data)
@@ -338,7 +338,7 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 
 	p->pull = NULL;
 	if (!outcome_has_usable_results(result->outcome))
-		pass_record_failure(p, result->outcome, result->failure_reason);
+		record_failure(p, result->outcome, result->failure_reason);
 	if (result->outcome != OUTCOME_DONE ||
 	    replaced_list_load(replaced, p->installer.staging_fd) ||
 	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_LIST_POLLS_MAX)) {
@@ -364,8 +364,7 @@ static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
-static enum pass_checksum_reason pass_checksum_reason(const struct sync_pass *p,
-						      const struct fs_entry *file)
+static enum checksum_reason checksum_reason(const struct sync_pass *p, const struct fs_entry *file)
 {
 	const uint64_t percent = (uint64_t)p->ctx->config->checksum_percent;
 	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
@@ -388,12 +387,12 @@ static enum pass_checksum_reason pass_checksum_reason(const struct sync_pass *p,
 static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 {
 	const struct fs_entry *e = &p->walk.entry;
-	enum pass_checksum_reason reason;
+	enum checksum_reason reason;
 
 	if (!walk_next_replicated(&p->walk))
 		return PASS_COMPARE_CHECKSUMS;
-	reason = entry_is_file(e) ? pass_checksum_reason(p, e) : CHECKSUM_NOT_NEEDED;
-	if (reason == CHECKSUM_NOT_NEEDED || !pass_path_matches_source(p, e->path) ||
+	reason = entry_is_file(e) ? checksum_reason(p, e) : CHECKSUM_NOT_NEEDED;
+	if (reason == CHECKSUM_NOT_NEEDED || !path_matches_source(p, e->path) ||
 	    changes_find(p->options.announced_paths, e->path))
 		return PASS_CHOOSE_CHECKSUM_FILES;
 	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
@@ -427,7 +426,7 @@ static enum pass_step pass_compare_checksums(struct sync_pass *p)
 					    .done = pass_on_pull_done};
 
 	if (p->checksum_files.needs_full_sync)
-		pass_record_failure(p, OUTCOME_FAILED, "out of memory");
+		record_failure(p, OUTCOME_FAILED, "out of memory");
 	if (p->checksum_files.count)
 		pass_start_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
 	return PASS_MERGE_ANNOUNCED_PATHS;
@@ -457,8 +456,7 @@ static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 		return PASS_SELECT_PATHS;
 	}
 	path = p->options.announced_paths->items[p->announced_index++].path;
-	if (pass_path_matches_source(p, path) &&
-	    !filter_excludes_path(p->ctx->filter, path, false) &&
+	if (path_matches_source(p, path) && !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
 		changes_add(&p->differing_paths, CHANGE_FILE, path);
 	return PASS_MERGE_ANNOUNCED_PATHS;
@@ -472,7 +470,7 @@ static void pass_on_snapshot_removed(int status, bool timed_out, void *data)
 
 	p->rm_child = NULL;
 	if (status && !p->stopping)
-		pass_record_failure(p, OUTCOME_FAILED, "cannot remove an old snapshot: rm failed");
+		record_failure(p, OUTCOME_FAILED, "cannot remove an old snapshot: rm failed");
 	pass_run(p);
 }
 
@@ -487,7 +485,7 @@ static void pass_remove_snapshot(struct sync_pass *p, const char *name)
 		.argv = argv, .writable_dir_fd = &store, .ops = &ops, .data = p};
 
 	if (r || child_start(p->ctx->loop, &plan, &p->rm_child, &fault))
-		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
+		record_failure(p, OUTCOME_FAILED, fault.reason);
 }
 
 static enum pass_step pass_remove_unfinished_snapshot(struct sync_pass *p)
@@ -521,14 +519,13 @@ static enum pass_step pass_copy_snapshot(struct sync_pass *p)
 		return PASS_COPY_SNAPSHOT;
 	p->in_new_snapshot = true;
 	if (r == -ENOSPC || r == -EDQUOT) {
-		pass_record_failure(p, OUTCOME_DISK_FULL,
-				    "cannot create a snapshot: the disk is full");
+		record_failure(p, OUTCOME_DISK_FULL, "cannot create a snapshot: the disk is full");
 		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	}
 	buf_clear(&p->directory);
 	(void)snapshot_path(directory, SNAPSHOT_UNFINISHED_NAME, &p->directory);
 	if (r || pass_open_installer(p, &fault))
-		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
+		record_failure(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SEED_STAGING_DIR;
 }
 
@@ -563,7 +560,7 @@ static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred_count))
 		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	if (snapshot_switch(config->directory, p->options.source_generation, &fault))
-		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
+		record_failure(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
 		snapshot_save_local_start(&p->snapshot_walk, &p->installer, previous, false);
 	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
@@ -586,7 +583,7 @@ static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 	if (!p->installer.error &&
 	    snapshot_find_next_to_prune(p->ctx->config->directory, p->snapshots_to_keep,
 					&p->pruned_snapshot))
-		pass_record_failure(p, OUTCOME_FAILED, "cannot list the old snapshots");
+		record_failure(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->pruned_snapshot.length)
 		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	snapshot_save_local_start(&p->snapshot_walk, &p->installer, p->pruned_snapshot.data, true);
@@ -627,7 +624,7 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
 	    t->final_install_paths.needs_full_sync || t->to_delete.needs_full_sync ||
 	    t->failed_paths.needs_full_sync)
-		pass_record_failure(p, OUTCOME_FAILED, "out of memory");
+		record_failure(p, OUTCOME_FAILED, "out of memory");
 	if (in_slot && (t->retry_paths.count || t->final_install_paths.count))
 		(void)installer_set_error(&p->installer, "install",
 					  p->options.announced_paths->items[0].path, -EAGAIN);
@@ -654,7 +651,7 @@ static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 	p->transfer.started_ns = started;
 	changes_move(&p->transfer.moved_files, &moved);
 	if (pass_open_installer(p, &fault))
-		pass_record_failure(p, OUTCOME_FAILED, fault.reason);
+		record_failure(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SCAN_DIFFERENCES;
 }
 
@@ -789,7 +786,7 @@ static void pass_finish(void *data)
 	const char *slot_dir = p->options.large_file_options.dir_name;
 
 	if (p->stopping)
-		pass_record_failure(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
+		record_failure(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_report_install_error(p);
 	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
 		if (p->transfer.paths_under_mounts && !p->ctx->pass_history->paths_under_mounts)

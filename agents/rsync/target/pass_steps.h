@@ -79,8 +79,7 @@ struct transfer {
 	struct installer *installer;
 	const struct pass_options *options;
 	struct pass_result *result;
-	const struct changes
-		*changed_paths; /* the paths that were announced, or found by a comparison */
+	const struct changes *changed_paths; /* announced, or found by a comparison */
 
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
@@ -101,8 +100,8 @@ struct transfer {
 	struct changes to_delete;   /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
 	struct changes retry_paths;
-	struct changes failed_paths; /* paths that have failed */
-	size_t paths_under_mounts;   /* paths of the source that a local mount covers */
+	struct changes failed_paths;
+	size_t paths_under_mounts; /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
 	struct deletions deletions;    /* of `to_delete` */

@@ -246,7 +246,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 }
 
 /* Builds the command line, which contains no path that another user can change. */
-static int pull_build_argv(struct pull *pull, uint64_t bytes)
+static int build_argv(struct pull *pull, uint64_t bytes)
 {
 	const struct daemon_context *ctx = pull->ctx;
 	struct buf *argv = &pull->argv;
@@ -460,7 +460,7 @@ static int pull_prepare_next_run(struct pull *pull)
 		pull->current_run = PULL_RUN_LIST_MISSING;
 		pull_add_unreported_paths(pull);
 	}
-	if (buf_error(&pull->file_list) || pull_build_argv(pull, bytes))
+	if (buf_error(&pull->file_list) || build_argv(pull, bytes))
 		return -ENOMEM;
 	return pull->file_list.length != 0;
 }
@@ -649,9 +649,8 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	pull_add_unreported_paths(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->file_list) ||
-	    pull_build_argv(pull, stages && !options->max_file_size && !size ?
-					  PULL_ASSUMED_FILE_BYTES :
-					  size))
+	    build_argv(pull,
+		       stages && !options->max_file_size && !size ? PULL_ASSUMED_FILE_BYTES : size))
 		return fault_no_memory(fault);
 	return pull_build_environment(pull, fault);
 }

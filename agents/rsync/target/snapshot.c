@@ -137,7 +137,7 @@ int snapshot_path(const char *directory, const char *name, struct buf *path)
 }
 
 /* Returns the next unused number, so that names sort by age. */
-static long long snapshot_next_number(const struct snapshots *s)
+static long long next_number(const struct snapshots *s)
 {
 	long long next = 0, number;
 
@@ -157,8 +157,7 @@ int snapshot_switch(const char *directory, uint64_t generation, struct fault *fa
 	if (r)
 		return r;
 	(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_NUMBER_DIGITS,
-		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS,
-		       snapshot_next_number(&s));
+		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS, next_number(&s));
 	r = renameat(s.store_fd, SNAPSHOT_UNFINISHED_NAME, s.store_fd, name) < 0 ?
 		    -errno :
 		    snapshot_set_link(&s, name);

@@ -203,10 +203,10 @@ struct target_status target_get_status(const struct sync_target *t)
 		return (struct target_status){.pass_running = false};
 
 	const bool rejected = t->state == TARGET_DIR_REJECTED;
+	const bool disk_full = t->path_failure_passes && t->disk_was_full;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
-			     t->path_failure_passes > 1 ||
-			     (t->path_failure_passes && t->disk_was_full);
+			     t->path_failure_passes > 1 || disk_full;
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
@@ -217,9 +217,7 @@ struct target_status target_get_status(const struct sync_target *t)
 		.deletions_held = t->deletions_held,
 		.dir_rejected = rejected,
 		.failing = failing || large.failing,
-		.failing_completely = t->failed_passes > 1 ||
-				      (t->path_failure_passes && t->disk_was_full) ||
-				      large.start_failed,
+		.failing_completely = t->failed_passes > 1 || disk_full || large.start_failed,
 		.only_failed_paths_left = t->path_failure_passes > 1 && !t->failed_passes &&
 					  !t->disk_was_full && !large.pending_count,
 		.applied_sequence = t->applied_sequence,

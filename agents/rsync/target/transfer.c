@@ -143,9 +143,8 @@ static bool renames_have_same_parent(const char *root, const char *path, const c
 	       strchrnul(path + parent, '/') == key - (*key && key != path);
 }
 
-static const struct rename_origin *renames_claim_origin_by_suffix(struct rename_origins *r,
-								  const char *path, const char *key,
-								  bool in_place)
+static const struct rename_origin *take_origin_by_suffix(struct rename_origins *r, const char *path,
+							 const char *key, bool in_place)
 {
 	const uint64_t hash = hash_text(key);
 	size_t examined = 0;
@@ -166,8 +165,8 @@ static const struct rename_origin *renames_claim_origin_by_suffix(struct rename_
 }
 
 /* Returns each origin at most once. With `in_place`, only renames within one parent match. */
-static const struct rename_origin *renames_claim_origin(struct rename_origins *r, const char *path,
-							bool in_place)
+static const struct rename_origin *take_rename_origin(struct rename_origins *r, const char *path,
+						      bool in_place)
 {
 	if (r->indexed_count != r->count) {
 		hash_index_allocate(&r->by_suffix, r->count);
@@ -176,8 +175,7 @@ static const struct rename_origin *renames_claim_origin(struct rename_origins *r
 		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
-		const struct rename_origin *origin =
-			renames_claim_origin_by_suffix(r, path, key, in_place);
+		const struct rename_origin *origin = take_origin_by_suffix(r, path, key, in_place);
 
 		if (origin || !*key)
 			return origin;
@@ -279,7 +277,7 @@ enum pass_step transfer_select_paths(struct sync_pass *p)
 		if (c->kind == CHANGE_FILE &&
 		    entry_open(t->installer->top_fd, c->path, &live) == -ENOENT)
 			t->items[t->rename_match_index - 1].renamed_from =
-				renames_claim_origin(&t->rename_origins, c->path, true);
+				take_rename_origin(&t->rename_origins, c->path, true);
 	} else if (!t->requested_paths.count) {
 		return PASS_CONFIRM_DELETIONS;
 	} else if (p->ctx->config->mode != CONFIG_MODE_SNAPSHOT || p->in_new_snapshot) {
@@ -293,8 +291,7 @@ enum pass_step transfer_select_paths(struct sync_pass *p)
 
 /* 2. Seed -------------------------------------------------------------------------------------- */
 
-static void transfer_stage_basis_file(struct transfer *t, const struct change *c,
-				      struct transfer_item *item)
+static void seed_basis_file(struct transfer *t, const struct change *c, struct transfer_item *item)
 {
 	const struct installer *in = t->installer;
 	AUTO_FS_ENTRY struct fs_entry basis = FS_ENTRY_INIT;
@@ -303,8 +300,7 @@ static void transfer_stage_basis_file(struct transfer *t, const struct change *c
 
 	if (r == -ENOENT && c->kind == CHANGE_FILE) {
 		item->renamed_from =
-			matched ? matched :
-				  renames_claim_origin(&t->rename_origins, c->path, false);
+			matched ? matched : take_rename_origin(&t->rename_origins, c->path, false);
 		if (!item->renamed_from ||
 		    entry_open(in->top_fd, item->renamed_from->path, &basis) ||
 		    !receipts_has(in->receipts_fd, &basis) || entry_is_open_for_writing(&basis)) {
@@ -338,7 +334,7 @@ enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 	/* A queued large file would otherwise be transferred twice. */
 	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
 		large_files_cancel_path(t->options->large_files, c->path);
-	transfer_stage_basis_file(t, c, &t->items[t->seed_index++]);
+	seed_basis_file(t, c, &t->items[t->seed_index++]);
 	changes_add(&t->chunk_paths, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -389,7 +385,7 @@ static const struct transfer_item *transfer_find_item(const struct transfer *t, 
 	return c ? &t->items[c - t->requested_paths.items] : &none;
 }
 
-static bool transfer_source_lacks(const struct transfer *t, const char *path)
+static bool source_lacks(const struct transfer *t, const char *path)
 {
 	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->failed_paths, path);
 }
@@ -403,13 +399,12 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->pull_complete && transfer_source_lacks(t, origin->deleted_root) ?
-		       origin->path :
-		       NULL;
+	return origin && t->pull_complete && source_lacks(t, origin->deleted_root) ? origin->path :
+										     NULL;
 }
 
-static void transfer_record_result(struct transfer *t, enum change_kind kind,
-				   const struct fs_entry *live, int result)
+static void record_result(struct transfer *t, enum change_kind kind, const struct fs_entry *live,
+			  int result)
 {
 	if (result < 0)
 		changes_add(&t->failed_paths, kind, live->path);
@@ -436,7 +431,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	}
 	r = install_directory(t->installer, live->path);
 	t->result->repaired_entries += r > 0 && entry_is_directory(live);
-	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
+	record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
 static void note_large_file_deletions(struct transfer *t, const struct fs_entry *live)
@@ -512,8 +507,7 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 			live->st.stx_mode &&
 			statx_time_ns(staged->st.stx_mtime) <
 				clock_ns(FILE_TIME_CLOCK) - REPAIR_MIN_FILE_AGE_NS;
-		transfer_record_result(t, CHANGE_FILE, live,
-				       install_entry(t->installer, live->path));
+		record_result(t, CHANGE_FILE, live, install_entry(t->installer, live->path));
 	}
 }
 
@@ -580,7 +574,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
 	c = &t->requested_paths.items[t->confirm_deletion_index++];
-	if (!transfer_source_lacks(t, c->path))
+	if (!source_lacks(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
 	if (c->kind != CHANGE_DELETED || !changes_find(t->changed_paths, c->path))
@@ -592,8 +586,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	 */
 	parent = entry_parent_path(c->path);
 	if ((c->kind == CHANGE_DELETED || t->listed_by_rsync.count) &&
-	    !(parent && changes_find(&t->requested_paths, parent) &&
-	      transfer_source_lacks(t, parent)))
+	    !(parent && changes_find(&t->requested_paths, parent) && source_lacks(t, parent)))
 		changes_add(&t->to_delete, CHANGE_DELETED, c->path);
 	return PASS_CONFIRM_DELETIONS;
 }
@@ -881,7 +874,7 @@ static void final_install_or_defer(struct transfer *t, const struct change *chan
 		return;
 	}
 	r = install_entry(t->installer, change->path);
-	transfer_record_result(t, change->kind, &live, r);
+	record_result(t, change->kind, &live, r);
 	if (r < 0) {
 		add_pending_new_path(t, change->path);
 		protect_symlink_target(t, &live);
