@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * All strings are owned by the configuration. Unless noted otherwise, functions return 0, -EINVAL with the
- * fault set, or -ENOMEM.
+ * All strings are owned by the configuration. Unless noted otherwise, functions return 0, -EINVAL
+ * with the fault set, or -ENOMEM.
  */
 
 #include "balancer/keepalived_lines.h"

@@ -17,8 +17,8 @@
 struct keepalived_parser;
 
 /*
- * A keyword has one of two handlers. A value_handler receives the line's single value, whose absence is an
- * error; a line_handler parses the line itself. Both return 0 or -errno.
+ * A keyword has one of two handlers. A value_handler receives the line's single value, whose
+ * absence is an error; a line_handler parses the line itself. Both return 0 or -errno.
  */
 typedef int value_handler(struct keepalived_parser *p, const char *value);
 typedef int line_handler(struct keepalived_parser *p, const struct keepalived_line *line);

@@ -264,7 +264,7 @@ static int set_persistence_granularity(struct keepalived_parser *p, const char *
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (netmask_to_host_mask(value, family, &v->config.ipvs.persistence_wildcard_mask)) {
+	if (netmask_to_wildcard(value, family, &v->config.ipvs.persistence_wildcard_mask)) {
 		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;

@@ -209,7 +209,7 @@ int reader_parse_service_flag(const struct config_reader *reader, const char *te
 	return reader_error(reader, "unknown scheduler flag '%.40s'", text);
 }
 
-int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
+int netmask_to_wildcard(const char *text, int family, uint32_t *ret_mask)
 {
 	struct in_addr mask;
 	int bits;
@@ -229,7 +229,7 @@ int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
 int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service)
 {
-	if (netmask_to_host_mask(text, service->key.family, &service->persistence_wildcard_mask))
+	if (netmask_to_wildcard(text, service->key.family, &service->persistence_wildcard_mask))
 		return reader_error(reader, "'%.40s' must be a netmask or a prefix length", text);
 	return 0;
 }

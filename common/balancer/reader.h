@@ -72,10 +72,10 @@ int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service);
 
 /*
- * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.persistence_wildcard_mask.
- * Returns 0, or -EINVAL without setting a fault.
+ * Converts a netmask (which may be non-contiguous) or a prefix length to
+ * ipvs_service.persistence_wildcard_mask. Returns 0, or -EINVAL without setting a fault.
  */
-int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask);
+int netmask_to_wildcard(const char *text, int family, uint32_t *ret_mask);
 
 /* Parses a forwarding method, ignoring case: masq, nat, gate, dr, ipip, tun, gue or gre. */
 int reader_parse_forwarding(const struct config_reader *reader, const char *text,

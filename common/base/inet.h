@@ -2,9 +2,9 @@
 /*
  * IPv4 and IPv6 addresses with an optional prefix length, and lists of them.
  *
- * bytes is in network order. Only the first inet_address_size() bytes are used and the rest are 0, so whole
- * arrays can be compared. The text form is that of inet_pton(3) (no leading zeros in IPv4) and
- * inet_ntop(3) (RFC 5952).
+ * bytes is in network order. Only the first inet_address_size() bytes are used and the rest are 0,
+ * so whole arrays can be compared. The text form is that of inet_pton(3) (no leading zeros in IPv4)
+ * and inet_ntop(3) (RFC 5952).
  */
 #pragma once
 

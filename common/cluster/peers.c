@@ -179,8 +179,8 @@ static void peers_on_ping_timer(void *data)
 }
 
 /*
- * After a stall of this process the group's state may be stale: report PEERS_JOINED_UNCONFIRMED until a new
- * ping returns.
+ * After a stall of this process the group's state may be stale: report PEERS_JOINED_UNCONFIRMED
+ * until a new ping returns.
  */
 static void peers_on_stall(long long milliseconds, void *data)
 {

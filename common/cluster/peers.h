@@ -11,9 +11,9 @@
  *	peers_open(loop, "rsync/web", &ops, me, &me->peers, &fault);
  *	peers_send(me->peers, bytes, length);
  *
- * When corosync exits, the member list is cleared and the state becomes PEERS_DISCONNECTED. Rejoining is
- * retried indefinitely. Validate received messages: the sender may run another release. No function
- * here blocks. Do not call peers_close() from one of its callbacks.
+ * When corosync exits, the member list is cleared and the state becomes PEERS_DISCONNECTED.
+ * Rejoining is retried indefinitely. Validate received messages: the sender may run another
+ * release. No function here blocks. Do not call peers_close() from one of its callbacks.
  */
 #pragma once
 
@@ -94,9 +94,9 @@ struct peer peers_self(const struct peers *peers);
 void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq);
 
 /*
- * Returns false if a ping has been outstanding for at least PEERS_PING_INTERVAL_MS. *ret_confirmed_at is the send
- * time of the last ping that corosync delivered back, in milliseconds of CLOCK_MONOTONIC, or 0 if
- * there was none.
+ * Returns false if a ping has been outstanding for at least PEERS_PING_INTERVAL_MS.
+ * *ret_confirmed_at is the send time of the last ping that corosync delivered back, in milliseconds
+ * of CLOCK_MONOTONIC, or 0 if there was none.
  */
 bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at);
 

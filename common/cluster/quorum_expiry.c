@@ -19,14 +19,14 @@ struct corosync_query {
 };
 
 /* Returns whether the job runs. */
-static bool corosync_query_start(struct quorum_grace_timer *expiry,
+static bool corosync_query_start(struct quorum_grace_timer *grace,
 				 const struct blocking_job_ops *ops, struct blocking_job **ret_job)
 {
 	struct corosync_query *query = calloc(1, sizeof(*query));
 
 	if (query)
-		query->grace_timer = expiry;
-	if (query && !blocking_job_start(expiry->expiry_timer.loop, ops, query, ret_job, NULL))
+		query->grace_timer = grace;
+	if (query && !blocking_job_start(grace->expiry_timer.loop, ops, query, ret_job, NULL))
 		return true;
 	free(query);
 	return false;
@@ -34,20 +34,20 @@ static bool corosync_query_start(struct quorum_grace_timer *expiry,
 
 static void grace_expire_if_due(void *data)
 {
-	struct quorum_grace_timer *expiry = data;
+	struct quorum_grace_timer *grace = data;
 	long long wait;
 
-	if (!expiry->timer_running || expiry->has_expired)
+	if (!grace->timer_running || grace->has_expired)
 		return;
-	if (!quorum_unconfirmed_too_long(&expiry->ring_timing, &expiry->unconfirmed,
+	if (!quorum_unconfirmed_too_long(&grace->ring_timing, &grace->unconfirmed,
 					 clock_ms(CLOCK_MONOTONIC), &wait)) {
-		loop_timer_set(&expiry->expiry_timer, wait);
+		loop_timer_set(&grace->expiry_timer, wait);
 		return;
 	}
-	expiry->has_expired = true;
-	blocking_job_abandon(&expiry->ping_job);
-	loop_timer_clear(&expiry->ping_timer);
-	expiry->on_expired(expiry->data);
+	grace->has_expired = true;
+	blocking_job_abandon(&grace->ping_job);
+	loop_timer_clear(&grace->ping_timer);
+	grace->on_expired(grace->data);
 }
 
 /* Checking that corosync responds ---------------------------------------------------------- */
@@ -60,30 +60,30 @@ static void corosync_ping_run(void *data)
 static void on_corosync_ping_done(void *data)
 {
 	AUTO_FREE struct corosync_query *query = data;
-	struct quorum_grace_timer *expiry = query->grace_timer;
+	struct quorum_grace_timer *grace = query->grace_timer;
 
-	expiry->ping_job = NULL;
+	grace->ping_job = NULL;
 	if (query->answered) {
-		expiry->unconfirmed.corosync_stalled |= stall_may_have_changed_ring(
-			&expiry->ring_timing,
-			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.pending_ping_sent_at);
-		expiry->unconfirmed.pending_ping_sent_at = 0;
+		grace->unconfirmed.corosync_stalled |= stall_may_have_changed_ring(
+			&grace->ring_timing,
+			clock_ms(CLOCK_MONOTONIC) - grace->unconfirmed.pending_ping_sent_at);
+		grace->unconfirmed.pending_ping_sent_at = 0;
 	}
-	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
-	grace_expire_if_due(expiry);
+	loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
+	grace_expire_if_due(grace);
 }
 
 /* A check that cannot be started counts as unanswered. */
 static void corosync_ping_start(void *data)
 {
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
-	struct quorum_grace_timer *expiry = data;
+	struct quorum_grace_timer *grace = data;
 
-	if (!expiry->unconfirmed.pending_ping_sent_at)
-		expiry->unconfirmed.pending_ping_sent_at = clock_ms(CLOCK_MONOTONIC);
-	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
-		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
-	grace_expire_if_due(expiry);
+	if (!grace->unconfirmed.pending_ping_sent_at)
+		grace->unconfirmed.pending_ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+	if (!corosync_query_start(grace, &ops, &grace->ping_job))
+		loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
+	grace_expire_if_due(grace);
 }
 
 /* Reading corosync's timeouts -------------------------------------------------------------- */
@@ -98,79 +98,79 @@ static void ring_timing_refresh_run(void *data)
 static void on_ring_timing_refresh_done(void *data)
 {
 	AUTO_FREE struct corosync_query *query = data;
-	struct quorum_grace_timer *expiry = query->grace_timer;
+	struct quorum_grace_timer *grace = query->grace_timer;
 
-	expiry->ring_timing_job = NULL;
+	grace->ring_timing_job = NULL;
 	if (!query->answered) {
-		retry_later(&expiry->ring_timing_retry);
+		retry_later(&grace->ring_timing_retry);
 	} else {
-		expiry->ring_timing = query->ring_timing;
-		retry_reset(&expiry->ring_timing_retry);
-		loop_timer_set(&expiry->ring_timing_retry.timer,
-			       expiry->must_reread_timing ? 0 : RING_TIMING_REFRESH_INTERVAL_MS);
+		grace->ring_timing = query->ring_timing;
+		retry_reset(&grace->ring_timing_retry);
+		loop_timer_set(&grace->ring_timing_retry.timer,
+			       grace->must_reread_timing ? 0 : RING_TIMING_REFRESH_INTERVAL_MS);
 	}
-	grace_expire_if_due(expiry);
+	grace_expire_if_due(grace);
 }
 
 static void ring_timing_refresh_start(void *data)
 {
 	static const struct blocking_job_ops ops = {ring_timing_refresh_run,
 						    on_ring_timing_refresh_done, free};
-	struct quorum_grace_timer *expiry = data;
+	struct quorum_grace_timer *grace = data;
 
-	expiry->must_reread_timing = expiry->ring_timing_job != NULL;
-	if (!expiry->must_reread_timing &&
-	    !corosync_query_start(expiry, &ops, &expiry->ring_timing_job))
-		retry_later(&expiry->ring_timing_retry);
+	grace->must_reread_timing = grace->ring_timing_job != NULL;
+	if (!grace->must_reread_timing &&
+	    !corosync_query_start(grace, &ops, &grace->ring_timing_job))
+		retry_later(&grace->ring_timing_retry);
 }
 
-void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *expiry)
+void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *grace)
 {
-	ring_timing_refresh_start(expiry);
+	ring_timing_refresh_start(grace);
 }
 
 /* Starting and stopping the timer ---------------------------------------------------------- */
 
-void quorum_grace_timer_start(struct quorum_grace_timer *expiry, long long confirmed_at)
+void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confirmed_at)
 {
-	if (expiry->timer_running)
+	if (grace->timer_running)
 		return;
-	expiry->timer_running = true;
-	expiry->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
-	quorum_grace_timer_reread_timeouts(expiry);
+	grace->timer_running = true;
+	grace->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
+	quorum_grace_timer_reread_timeouts(grace);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
-	loop_timer_set(&expiry->ping_timer, 0);
+	loop_timer_set(&grace->ping_timer, 0);
 }
 
-void quorum_grace_timer_stop(struct quorum_grace_timer *expiry)
+void quorum_grace_timer_stop(struct quorum_grace_timer *grace)
 {
-	expiry->timer_running = expiry->has_expired = false;
-	blocking_job_abandon(&expiry->ping_job);
-	loop_timer_clear(&expiry->ping_timer);
-	loop_timer_clear(&expiry->expiry_timer);
+	grace->timer_running = grace->has_expired = false;
+	blocking_job_abandon(&grace->ping_job);
+	loop_timer_clear(&grace->ping_timer);
+	loop_timer_clear(&grace->expiry_timer);
 }
 
-void quorum_grace_timer_record_stall(struct quorum_grace_timer *expiry, long long milliseconds)
+void quorum_grace_timer_record_stall(struct quorum_grace_timer *grace, long long milliseconds)
 {
-	expiry->unconfirmed.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
-	expiry->unconfirmed.corosync_stalled |=
-		stall_may_have_changed_ring(&expiry->ring_timing, milliseconds);
+	grace->unconfirmed.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
+	grace->unconfirmed.corosync_stalled |=
+		stall_may_have_changed_ring(&grace->ring_timing, milliseconds);
 }
 
-void quorum_grace_timer_init(struct quorum_grace_timer *expiry, struct loop *loop,
+void quorum_grace_timer_init(struct quorum_grace_timer *grace, struct loop *loop,
 			     void (*expired)(void *), void *data)
 {
-	*expiry = (struct quorum_grace_timer){
+	*grace = (struct quorum_grace_timer){
 		.on_expired = expired, .data = data, .ring_timing = RING_TIMING_FALLBACK};
-	loop_timer_init(&expiry->expiry_timer, loop, grace_expire_if_due, expiry);
-	loop_timer_init(&expiry->ping_timer, loop, corosync_ping_start, expiry);
-	retry_init(&expiry->ring_timing_retry, loop, RING_TIMING_RETRY_DELAY_MS,
-		   RING_TIMING_RETRY_DELAY_MAX_MS, ring_timing_refresh_start, expiry);
+	loop_timer_init(&grace->expiry_timer, loop, grace_expire_if_due, grace);
+	loop_timer_init(&grace->ping_timer, loop, corosync_ping_start, grace);
+	retry_init(&grace->ring_timing_retry, loop, RING_TIMING_RETRY_DELAY_MS,
+		   RING_TIMING_RETRY_DELAY_MAX_MS, ring_timing_refresh_start, grace);
 }
 
-void quorum_grace_timer_release(struct quorum_grace_timer *expiry)
+void quorum_grace_timer_release(struct quorum_grace_timer *grace)
 {
-	quorum_grace_timer_stop(expiry);
-	blocking_job_abandon(&expiry->ring_timing_job);
-	loop_timer_clear(&expiry->ring_timing_retry.timer);
+	quorum_grace_timer_stop(grace);
+	blocking_job_abandon(&grace->ring_timing_job);
+	loop_timer_clear(&grace->ring_timing_retry.timer);
 }

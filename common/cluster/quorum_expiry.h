@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The timer that triggers QUORUM_GRACE_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines how long
- * a daemon may continue without confirmed quorum; this module collects the input and runs the
- * timers.
+ * The timer that triggers QUORUM_GRACE_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines
+ * how long a daemon may continue without confirmed quorum; this module collects the input and runs
+ * the timers.
  *
  * Once a ping is late, corosync is polled to see whether it responds. Its timeouts are read at that
  * moment, on membership changes, and once a minute, because "corosync-cfgtool -R" can change them
@@ -31,18 +31,18 @@ struct quorum_grace_timer {
 };
 
 /* expired() is called from the event loop, at most once per quorum_grace_timer_start(). */
-void quorum_grace_timer_init(struct quorum_grace_timer *expiry, struct loop *loop,
+void quorum_grace_timer_init(struct quorum_grace_timer *grace, struct loop *loop,
 			     void (*expired)(void *), void *data);
-void quorum_grace_timer_release(struct quorum_grace_timer *expiry);
+void quorum_grace_timer_release(struct quorum_grace_timer *grace);
 
 /*
- * Starts the timer, unless it is running. `confirmed_at` is the time at which quorum was last confirmed,
- * in milliseconds of CLOCK_MONOTONIC.
+ * Starts the timer, unless it is running. `confirmed_at` is the time at which quorum was last
+ * confirmed, in milliseconds of CLOCK_MONOTONIC.
  */
-void quorum_grace_timer_start(struct quorum_grace_timer *expiry, long long confirmed_at);
-void quorum_grace_timer_stop(struct quorum_grace_timer *expiry);
+void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confirmed_at);
+void quorum_grace_timer_stop(struct quorum_grace_timer *grace);
 
-void quorum_grace_timer_record_stall(struct quorum_grace_timer *expiry, long long milliseconds);
+void quorum_grace_timer_record_stall(struct quorum_grace_timer *grace, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */
-void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *expiry);
+void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *grace);

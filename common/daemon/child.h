@@ -32,8 +32,8 @@ struct child_ops {
 
 	/*
 	 * Called after the child has exited and all its output was delivered. `status` is as in
-	 * wait(2). `timed_out` is set if the child timed out or child_terminate_async() was called. The struct child
-	 * is already freed.
+	 * wait(2). `timed_out` is set if the child timed out or child_terminate_async() was called.
+	 * The struct child is already freed.
 	 */
 	void (*on_exited)(int status, bool timed_out, void *data);
 };
@@ -70,9 +70,9 @@ int child_write_and_close_stdin(struct child *child, const void *bytes, size_t l
 void child_set_callbacks(struct child *child, const struct child_ops *ops, void *data);
 
 /*
- * child_pass_to_reexec() passes a running child to the program that replaces this one (daemon/handover.h),
- * and sets *child to NULL. Only one child can be passed. That program calls child_adopt_after_reexec(), which
- * returns 0, -ENOENT if no child was passed, or another -errno.
+ * child_pass_to_reexec() passes a running child to the program that replaces this one
+ * (daemon/handover.h), and sets *child to NULL. Only one child can be passed. That program calls
+ * child_adopt_after_reexec(), which returns 0, -ENOENT if no child was passed, or another -errno.
  */
 void child_pass_to_reexec(struct child **child, struct reexec_state *state);
 int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, void *data,

@@ -14,9 +14,9 @@
  *	         daemon_ctl_stop(&ctl, &deadline, &fault)
  *	daemon:  daemon_ctl_lock_at_startup(&ctl, &fd, &fault)		before anything else
  *
- * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_replace() starts
- * the successor, which initializes, opens its socket and then calls daemon_ctl_kill_predecessor(). One of the
- * two answers at all times.
+ * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_replace()
+ * starts the successor, which initializes, opens its socket and then calls
+ * daemon_ctl_kill_predecessor(). One of the two answers at all times.
  *
  * The agent's side needs only libc.
  */

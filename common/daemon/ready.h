@@ -6,9 +6,9 @@
  *	agent:   r = daemon_launch(argv, lock, 0, &call->deadline, &call->fault);
  *	daemon:  ... initialize ...; report_startup_status(NULL);  or  report_startup_status(&fault); return 1;
  *
- * The status is sent over a pipe on descriptor STARTUP_STATUS_FD. The daemon inherits the environment (log,
- * OCF and Pacemaker variables) and no other descriptor. It runs in its own session, in /, with its
- * standard streams on /dev/null. The agent's side needs only libc.
+ * The status is sent over a pipe on descriptor STARTUP_STATUS_FD. The daemon inherits the
+ * environment (log, OCF and Pacemaker variables) and no other descriptor. It runs in its own
+ * session, in /, with its standard streams on /dev/null. The agent's side needs only libc.
  */
 #pragma once
 

@@ -26,9 +26,9 @@ int script_resolve_user_group(const char *names, struct script_command *script,
 			      struct fault *fault);
 
 /*
- * Like script_resolve_user_group(), and also sets the argv that runs the command in a child. Stores the command
- * in this process's environment, so it is not thread-safe. In the shell's arguments, a command such as
- * `pgrep -f NAME` would match its own parent.
+ * Like script_resolve_user_group(), and also sets the argv that runs the command in a child. Stores
+ * the command in this process's environment, so it is not thread-safe. In the shell's arguments, a
+ * command such as `pgrep -f NAME` would match its own parent.
  */
 int script_prepare_shell_command(const char *command, const char *names,
 				 struct script_command *script, struct fault *fault);

@@ -65,8 +65,8 @@ struct ipvs_service {
 	uint32_t flags;			/* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
 	uint32_t persistence_timeout_s; /* 0 if not persistent */
 	/*
-	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
-	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
+	 * The part of a client's address that persistence ignores. IPv4: the inverted netmask in
+	 * host byte order. IPv6: the number of trailing bits. With 0, each address is a separate client.
 	 */
 	uint32_t persistence_wildcard_mask;
 	struct ipvs_server *servers; /* owned */

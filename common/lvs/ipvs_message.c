@@ -41,9 +41,9 @@ void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *servi
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_CONFIGURABLE_FLAGS};
-	const uint32_t host_mask = service->persistence_wildcard_mask;
-	const uint32_t netmask = service->key.family == AF_INET6 ? 128 - host_mask :
-								   htonl(~host_mask);
+	const uint32_t wildcard = service->persistence_wildcard_mask;
+	const uint32_t netmask = service->key.family == AF_INET6 ? 128 - wildcard :
+								   htonl(~wildcard);
 
 	put_service_key_attrs(message, &service->key);
 	netlink_put_string(message, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);

@@ -18,7 +18,7 @@
  * A service line stores the persistence mask as a prefix length. A non-contiguous mask cannot be
  * written that way, so it is appended in this named field.
  */
-#define HOST_MASK_FIELD_PREFIX " host_mask="
+#define WILDCARD_FIELD " host_mask="
 
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
@@ -49,8 +49,7 @@ void ipvs_table_serialize(const struct ipvs_table *table, struct buf *text)
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
 			 s->flags, s->persistence_timeout_s, bits);
 		if (s->persistence_wildcard_mask != ipvs_wildcard_mask_from_prefix(k->family, bits))
-			buf_addf(text, HOST_MASK_FIELD_PREFIX "%08" PRIx32,
-				 s->persistence_wildcard_mask);
+			buf_addf(text, WILDCARD_FIELD "%08" PRIx32, s->persistence_wildcard_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
@@ -89,9 +88,8 @@ static int parse_service_line(const char *line, struct ipvs_table *table)
 	    s.flags & ~(uint32_t)IPVS_CONFIGURABLE_FLAGS)
 		return -EINVAL;
 	s.persistence_wildcard_mask = ipvs_wildcard_mask_from_prefix(s.key.family, bits);
-	mask = family == 4 ? strstr(line + end, HOST_MASK_FIELD_PREFIX) : NULL;
-	if (mask &&
-	    sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.persistence_wildcard_mask) != 1)
+	mask = family == 4 ? strstr(line + end, WILDCARD_FIELD) : NULL;
+	if (mask && sscanf(mask, WILDCARD_FIELD "%8" SCNx32, &s.persistence_wildcard_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))

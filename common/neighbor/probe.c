@@ -228,8 +228,8 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 }
 
 /*
- * Processes received packets, at most PACKETS_PER_READ_MAX so that a flood cannot defeat the deadline. Returns 0
- * or -errno.
+ * Processes received packets, at most PACKETS_PER_READ_MAX so that a flood cannot defeat the
+ * deadline. Returns 0 or -errno.
  */
 static int probe_receive(struct conflict_probe *probe)
 {

@@ -257,13 +257,13 @@ int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *
 		socklen_t from_length = sizeof(from);
 		ssize_t n = TEMP_FAILURE_RETRY(recvfrom(fd, bytes, sizeof(bytes), MSG_DONTWAIT,
 							(struct sockaddr *)&from, &from_length));
-		struct netlink_iter walk = {bytes, (size_t)n};
+		struct netlink_iter iter = {bytes, (size_t)n};
 		const struct nlmsghdr *message;
 		struct addr addr;
 
 		if (n < 0)
 			return errno == EAGAIN ? 0 : -errno;
-		while (deleted && from.nl_pid == 0 && (message = netlink_next_message(&walk)))
+		while (deleted && from.nl_pid == 0 && (message = netlink_next_message(&iter)))
 			if (message->nlmsg_type == RTM_DELADDR && !addr_decode(message, &addr))
 				deleted(&addr, data);
 	}

@@ -196,13 +196,13 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 			const struct netlink_reply_handler *handler, bool *interrupted,
 			struct fault *fault)
 {
-	struct netlink_iter walk = {bytes, length};
+	struct netlink_iter iter = {bytes, length};
 	const struct nlmsghdr *message;
 	int error;
 
 	if (length > NETLINK_BUFFER_SIZE)
 		return netlink_set_fault(fault, -EBADMSG);
-	while ((message = netlink_next_message(&walk))) {
+	while ((message = netlink_next_message(&iter))) {
 		if (message->nlmsg_seq != sequence)
 			continue;
 		if (message->nlmsg_flags & NLM_F_DUMP_INTR)
@@ -225,7 +225,7 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 				return NETLINK_DONE;
 		}
 	}
-	return walk.bytes_left ? netlink_set_fault(fault, -EBADMSG) : NETLINK_MORE;
+	return iter.bytes_left ? netlink_set_fault(fault, -EBADMSG) : NETLINK_MORE;
 }
 
 /* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_DUMP_INTR. */
@@ -346,32 +346,32 @@ void netlink_enable_dump_filter(struct netlink *netlink)
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
-static const void *netlink_iter_advance(struct netlink_iter *walk, size_t header_size,
+static const void *netlink_iter_advance(struct netlink_iter *iter, size_t header_size,
 					size_t length)
 {
-	const char *item = walk->next_item;
-	const size_t step = MIN(NLMSG_ALIGN(length), walk->bytes_left);
+	const char *item = iter->next_item;
+	const size_t step = MIN(NLMSG_ALIGN(length), iter->bytes_left);
 
-	if (length < header_size || length > walk->bytes_left)
+	if (length < header_size || length > iter->bytes_left)
 		return NULL;
-	*walk = (struct netlink_iter){item + step, walk->bytes_left - step};
+	*iter = (struct netlink_iter){item + step, iter->bytes_left - step};
 	return item;
 }
 
-const struct nlmsghdr *netlink_next_message(struct netlink_iter *walk)
+const struct nlmsghdr *netlink_next_message(struct netlink_iter *iter)
 {
-	const struct nlmsghdr *next = walk->next_item;
+	const struct nlmsghdr *next = iter->next_item;
 
-	return netlink_iter_advance(walk, sizeof(*next),
-				    walk->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
+	return netlink_iter_advance(iter, sizeof(*next),
+				    iter->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
 }
 
-const struct nlattr *netlink_next_attribute(struct netlink_iter *walk)
+const struct nlattr *netlink_next_attribute(struct netlink_iter *iter)
 {
-	const struct nlattr *next = walk->next_item;
+	const struct nlattr *next = iter->next_item;
 
-	return netlink_iter_advance(walk, sizeof(*next),
-				    walk->bytes_left < sizeof(*next) ? 0 : next->nla_len);
+	return netlink_iter_advance(iter, sizeof(*next),
+				    iter->bytes_left < sizeof(*next) ? 0 : next->nla_len);
 }
 
 struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_t header_size)
@@ -381,13 +381,13 @@ struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_
 	return (struct netlink_iter){(const char *)message + start, message->nlmsg_len - start};
 }
 
-static int netlink_index_attributes(struct netlink_iter walk, const unsigned short *min_sizes,
+static int netlink_index_attributes(struct netlink_iter iter, const unsigned short *min_sizes,
 				    unsigned int max, const struct nlattr **ret_table)
 {
 	const struct nlattr *attr;
 
 	memset(ret_table, 0, (max + 1) * sizeof(ret_table[0]));
-	while ((attr = netlink_next_attribute(&walk))) {
+	while ((attr = netlink_next_attribute(&iter))) {
 		unsigned int type = NLATTR_TYPE(attr);
 
 		if (type > max)
@@ -412,10 +412,10 @@ int netlink_parse_attrs(const struct nlmsghdr *message, size_t header_size,
 int netlink_parse_nested(const struct nlattr *attr, const unsigned short *min_sizes,
 			 unsigned int max, const struct nlattr **ret_table)
 {
-	const struct netlink_iter walk = {attr ? NLATTR_DATA(attr) : NULL,
+	const struct netlink_iter iter = {attr ? NLATTR_DATA(attr) : NULL,
 					  attr ? NLATTR_DATA_SIZE(attr) : 0};
 
-	return netlink_index_attributes(walk, min_sizes, max, ret_table);
+	return netlink_index_attributes(iter, min_sizes, max, ret_table);
 }
 
 void nlattr_string(const struct nlattr *attr, size_t size, char *ret_text)

@@ -3,8 +3,8 @@
  * Requests to the kernel over any netlink protocol (netlink(7), RFC 3549).
  *
  * Start a request with netlink_begin(), add attributes with netlink_put(), and send it with
- * netlink_request_with_ack() (a change), netlink_query() (one object) or netlink_dump() (all objects). Every wait
- * ends with -ETIMEDOUT at the deadline passed to netlink_open().
+ * netlink_request_with_ack() (a change), netlink_query() (one object) or netlink_dump() (all
+ * objects). Every wait ends with -ETIMEDOUT at the deadline passed to netlink_open().
  *
  * After an error the fault contains only the kernel's reason, such as "No such device"; the caller adds
  * context with fault_prepend(). Replies are untrusted: a message passed to a handler lies within the
@@ -92,8 +92,8 @@ int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *h
 		  struct fault *fault);
 
 /*
- * Sends the request as a dump and passes each message to the handler. If the kernel's tables change during
- * the dump, retries until the deadline. Returns 0 or -errno.
+ * Sends the request as a dump and passes each message to the handler. If the kernel's tables change
+ * during the dump, retries until the deadline. Returns 0 or -errno.
  */
 int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *handler,
 		 struct fault *fault);
@@ -160,8 +160,8 @@ struct netlink_iter {
 struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_t header_size);
 
 /* These return the next item, or NULL at the end or if its length exceeds the remaining data. */
-const struct nlmsghdr *netlink_next_message(struct netlink_iter *walk);
-const struct nlattr *netlink_next_attribute(struct netlink_iter *walk);
+const struct nlmsghdr *netlink_next_message(struct netlink_iter *iter);
+const struct nlattr *netlink_next_attribute(struct netlink_iter *iter);
 
 /*
  * Indexes a message's attributes by type in ret_table[0..max], with NULL for absent ones. Types above

@@ -40,13 +40,13 @@ struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned
 int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, unsigned int count,
 			     int *errors)
 {
-	struct netlink_iter walk = {bytes, length};
+	struct netlink_iter iter = {bytes, length};
 	const struct nlmsghdr *message;
 	int done = 0;
 
 	if (length > NETLINK_BUFFER_SIZE)
 		return -EBADMSG;
-	while ((message = netlink_next_message(&walk))) {
+	while ((message = netlink_next_message(&iter))) {
 		uint32_t which = message->nlmsg_seq - first;
 		int error;
 
@@ -61,7 +61,7 @@ int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, u
 		if (which == count - 1)
 			done = 1;
 	}
-	return walk.bytes_left ? -EBADMSG : done;
+	return iter.bytes_left ? -EBADMSG : done;
 }
 
 int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *ret_errors)

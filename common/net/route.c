@@ -53,15 +53,15 @@ static int route_read_first_hop(const struct nlattr *attr, int family, struct ro
 {
 	size_t size = NLATTR_DATA_SIZE(attr);
 	const struct rtnexthop *hop = NLATTR_DATA(attr);
-	struct netlink_iter walk;
+	struct netlink_iter iter;
 	const struct nlattr *inner;
 	int error = 0;
 
 	if (size < sizeof(*hop) || hop->rtnh_len < sizeof(*hop) || hop->rtnh_len > size)
 		return -EBADMSG;
 	route->ifindex = hop->rtnh_ifindex;
-	walk = (struct netlink_iter){hop + 1, hop->rtnh_len - sizeof(*hop)};
-	while (!error && (inner = netlink_next_attribute(&walk)))
+	iter = (struct netlink_iter){hop + 1, hop->rtnh_len - sizeof(*hop)};
+	while (!error && (inner = netlink_next_attribute(&iter)))
 		if (NLATTR_TYPE(inner) == RTA_GATEWAY)
 			error = nlattr_inet(inner, family, &route->gateway);
 		else if (NLATTR_TYPE(inner) == RTA_VIA)
@@ -513,13 +513,13 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
 	struct nlmsghdr *message = netlink_current_request(netlink);
-	struct netlink_iter walk = netlink_attribute_iter(from, sizeof(*header));
+	struct netlink_iter iter = netlink_attribute_iter(from, sizeof(*header));
 	const struct nlattr *attr;
 	int error;
 
 	memcpy(header, NLMSG_DATA(from), sizeof(*header));
 	header->rtm_flags &= RESTORABLE_NEXTHOP_FLAGS;
-	while ((attr = netlink_next_attribute(&walk))) {
+	while ((attr = netlink_next_attribute(&iter))) {
 		struct nlattr *copy;
 
 		if (route_restore_omits_attr(NLATTR_TYPE(attr), snapshot->route.nexthop_id, source))

@@ -150,9 +150,9 @@ int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop);
  * A route snapshot is a complete copy of a kernel route, including its metrics, next hops and flags. It
  * allows restoring the route, or changing its source address, without losing any attribute.
  *
- * The snapshot is the kernel's RTM_NEWROUTE message. It refers to interfaces by index, so it is valid only
- * while they exist. A route learned from a router advertisement expires: a caller that stores its snapshot
- * must subtract the elapsed time from the lifetime.
+ * The snapshot is the kernel's RTM_NEWROUTE message. It refers to interfaces by index, so it is
+ * valid only while they exist. A route learned from a router advertisement expires: a caller that
+ * stores its snapshot must subtract the elapsed time from the lifetime.
  */
 struct route_snapshot {
 	void *message;	    /* owned; a struct nlmsghdr and its payload */
@@ -169,9 +169,9 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 			struct route_snapshot *ret_snapshot);
 
 /*
- * Installs the snapshot, replacing any route with the same destination, table and metric. source overrides
- * the snapshot's source address: NULL keeps it, and family 0 removes it. Returns 0, or -errno with the
- * kernel's reason in the fault.
+ * Installs the snapshot, replacing any route with the same destination, table and metric. source
+ * overrides the snapshot's source address: NULL keeps it, and family 0 removes it. Returns 0, or
+ * -errno with the kernel's reason in the fault.
  */
 int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot *snapshot,
 			   const struct inet *source, struct fault *fault);
