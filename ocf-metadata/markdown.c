@@ -98,8 +98,7 @@ static void print_actions(const struct agent *agent, struct buf *page)
 }
 
 /* Appends the section of one cloud provider's agent, with only what differs from the common table. */
-static void print_agent_variant(const struct agent *common, const struct agent *variant,
-				struct buf *page)
+static void print_variant(const struct agent *common, const struct agent *variant, struct buf *page)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *shared = strstr(common->help, "\n\n");
@@ -145,6 +144,6 @@ int markdown_render(const struct agent *agent, struct buf *page)
 	print_deprecated_parameters(agent, page);
 	print_actions(agent, page);
 	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++)
-		print_agent_variant(agent, &variant.agent, page);
+		print_variant(agent, &variant.agent, page);
 	return buf_error(page);
 }

@@ -39,8 +39,7 @@ static const xmlChar *validate_utf8(struct xml_builder *builder, const char *tex
 }
 
 /* Adds XML_ATTRS(NAME, VALUE, ...), except those whose value is NULL. */
-static void add_xml_attributes(struct xml_builder *builder, xmlNodePtr node,
-			       const char *const *pairs)
+static void add_attributes(struct xml_builder *builder, xmlNodePtr node, const char *const *pairs)
 {
 	for (; pairs && *pairs; pairs += 2)
 		if (validate_utf8(builder, pairs[1]) && !builder->error &&
@@ -60,7 +59,7 @@ static xmlNodePtr add_xml_element(struct xml_builder *builder, xmlNodePtr parent
 	node = xmlNewTextChild(parent, NULL, (const xmlChar *)name, content);
 	if (!node)
 		builder->error = -ENOMEM;
-	add_xml_attributes(builder, node, attributes);
+	add_attributes(builder, node, attributes);
 	return node;
 }
 
@@ -163,8 +162,7 @@ static void add_resource_agent(struct xml_builder *builder, xmlNodePtr root)
 	const struct agent *a = builder->agent;
 	xmlNodePtr list;
 
-	add_xml_attributes(builder, root,
-			   XML_ATTRS("name", a->name, "version", VERSION_PLACEHOLDER));
+	add_attributes(builder, root, XML_ATTRS("name", a->name, "version", VERSION_PLACEHOLDER));
 	add_xml_element(builder, root, "version", "1.1", NULL);
 	add_description_element(builder, root, "longdesc", a->help);
 	add_description_element(builder, root, "shortdesc", a->brief);
@@ -245,7 +243,7 @@ static void add_fence_agent(struct xml_builder *builder, xmlNodePtr root)
 	const char *action;
 	xmlNodePtr list;
 
-	add_xml_attributes(builder, root, XML_ATTRS("name", a->name, "shortdesc", a->brief));
+	add_attributes(builder, root, XML_ATTRS("name", a->name, "shortdesc", a->brief));
 	for (const char *name = ""; next_variant_in_order(a, name, &link); name = link.agent.name)
 		add_xml_element(builder, root, "symlink", NULL,
 				XML_ATTRS("name", link.agent.name, "shortdesc", link.agent.brief));

@@ -246,6 +246,7 @@ static int query_owner_of_ip_id(struct cloud *cloud, struct fault *fault,
 	for (int omissions = 0;;) {
 		char server[TEMPLATE_VAR_SIZE];
 		AUTO_JSON json_t *response = NULL;
+		bool shown;
 		int r = api->read_address_hook ?
 				api->read_address_hook(cloud, fault, &response) :
 				api_request(cloud, &api->read_address, fault, &response);
@@ -259,11 +260,9 @@ static int query_owner_of_ip_id(struct cloud *cloud, struct fault *fault,
 			return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 					 "%s is the primary address of %.80s and cannot be moved",
 					 cloud->variables.ip, server);
-		if (address_is_in_response(cloud, response))
-			return parse_owner_and_traffic_state(cloud, response, true, fault,
-							     ret_owner);
-		if (api->unlisted_is_unassigned && json_at(response, required_field))
-			return parse_owner_and_traffic_state(cloud, response, false, fault,
+		shown = address_is_in_response(cloud, response);
+		if (shown || (api->unlisted_is_unassigned && json_at(response, required_field)))
+			return parse_owner_and_traffic_state(cloud, response, shown, fault,
 							     ret_owner);
 		omissions += required_field && json_at(response, required_field) != NULL;
 		if (omissions > STALE_READ_RETRIES)
@@ -470,9 +469,8 @@ static const struct cloud_request *choose_assign_request(const struct cloud *clo
  * Reads the owner and the traffic state during a move. Fails if no assignment could make the
  * address's traffic reach this server.
  */
-static int address_poll_during_move(struct cloud *cloud, bool first,
-				    const struct address_change *assign, struct fault *fault,
-				    enum address_owner *owner)
+static int poll_during_move(struct cloud *cloud, bool first, const struct address_change *assign,
+			    struct fault *fault, enum address_owner *owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	int r = query_owner_of_ip_id(cloud, fault, owner);
@@ -511,7 +509,7 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 
 	for (unsigned int polls = 0;; polls++) {
 		struct fault error = FAULT_INIT;
-		int r = address_poll_during_move(cloud, !polls, &assign, fault, &owner);
+		int r = poll_during_move(cloud, !polls, &assign, fault, &owner);
 
 		/*
 		 * An unassign that was based on a stale response may still remove the address from this

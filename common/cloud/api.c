@@ -60,8 +60,7 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 }
 
 /* Returns how long a rate limit lasts: Retry-After, the time of its reset, or one second. */
-static long long api_rate_limit_wait_ms(const struct cloud *cloud,
-					const struct http_response *response)
+static long long rate_limit_wait_ms(const struct cloud *cloud, const struct http_response *response)
 {
 	const char *name = cloud->provider->rate_limit_reset_header;
 	const long long now = time(NULL);
@@ -226,7 +225,7 @@ static int api_evaluate_error_response(struct cloud *cloud, const struct cloud_r
 		*delay_ms = provider->poll_interval_ms;
 		return api_is_write(request) ? API_BUSY : API_TRY_AGAIN;
 	case CLOUD_ERR_RATE_LIMITED:
-		*delay_ms = api_rate_limit_wait_ms(cloud, response);
+		*delay_ms = rate_limit_wait_ms(cloud, response);
 		return API_TRY_AGAIN;
 	case CLOUD_ERR_TRANSIENT:
 		break;

@@ -212,7 +212,7 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 }
 
 /* Returns the bracket of the next section header at or after the start of a line, or the end of the text. */
-static char *aws_profile_find_header(char *line)
+static char *find_profile_header(char *line)
 {
 	for (;; line += strcspn(line, "\n")) {
 		line += strspn(line, AWS_PROFILE_BLANKS "\r\n");
@@ -223,7 +223,7 @@ static char *aws_profile_find_header(char *line)
 
 static char *aws_profile_skip_section(char *header)
 {
-	return aws_profile_find_header(header + strcspn(header, "\n"));
+	return find_profile_header(header + strcspn(header, "\n"));
 }
 
 static bool aws_profile_has_name(const char *header, const char *name)
@@ -239,8 +239,7 @@ static bool aws_profile_has_name(const char *header, const char *name)
 
 int aws_keep_only_profile(struct secret *credentials, const char *name)
 {
-	char *text = credentials->text, *first = aws_profile_find_header(text), *chosen = first,
-	     *end;
+	char *text = credentials->text, *first = find_profile_header(text), *chosen = first, *end;
 
 	while (*chosen && !aws_profile_has_name(chosen, name ? name : "default"))
 		chosen = aws_profile_skip_section(chosen);

@@ -80,8 +80,7 @@ static bool read_login_setting(const struct cloud *cloud, const char *variable, 
 }
 
 /* A client ID without a secret selects one of the machine's user-assigned managed identities. */
-static int azure_login_managed_identity(struct cloud *cloud, const char *client,
-					struct fault *fault)
+static int login_managed_identity(struct cloud *cloud, const char *client, struct fault *fault)
 {
 	static const struct metadata_query chosen = {.path = IDENTITY_TOKEN_PATH
 						     "&client_id={identity_client_id}",
@@ -118,7 +117,7 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 	if (!has_tenant && !has_client && !has_secret)
 		return LOGIN_NOT_NEEDED;
 	if (has_client && !has_secret)
-		return azure_login_managed_identity(cloud, client.text, fault);
+		return login_managed_identity(cloud, client.text, fault);
 	if (!has_tenant || !has_client)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
@@ -208,7 +207,7 @@ static int azure_check_can_list_all_vms(struct cloud *cloud, struct fault *fault
 }
 
 /* Returns the part of an ID after the prefix, ignoring case, or the whole ID if it is outside the prefix. */
-static const char *azure_relative_id(const struct cloud *cloud, const char *id, const char *prefix)
+static const char *relative_id(const struct cloud *cloud, const char *id, const char *prefix)
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 
@@ -224,7 +223,7 @@ static const char *azure_relative_id(const struct cloud *cloud, const char *id, 
 static int azure_shorten_owner_id(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
 	char *owner = cloud->variables.owner;
-	const char *relative = azure_relative_id(cloud, owner, INTERFACES_PATH);
+	const char *relative = relative_id(cloud, owner, INTERFACES_PATH);
 
 	memmove(owner, relative, strlen(relative) + 1);
 	if (*owner == '/')
@@ -266,7 +265,7 @@ static int azure_get_interface(struct cloud *cloud, const char *configuration, s
 }
 
 /* Compares "00-0D-3A-..." with "00:0d:3a:...". */
-static bool azure_mac_equals(const char *theirs, const char *ours)
+static bool mac_equals(const char *theirs, const char *ours)
 {
 	for (; theirs && ours && *theirs; theirs++, ours++)
 		if (tolower((unsigned char)*theirs) != *ours && !(*theirs == '-' && *ours == ':'))
@@ -287,7 +286,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 
 	for (size_t i = 0; count > 1 && (c->private_ip || c->mac) && i < count; i++) {
 		const char *id = json_string_at(json_array_get(all, i), "id");
-		const char *name = azure_relative_id(cloud, id, INTERFACES_PATH);
+		const char *name = relative_id(cloud, id, INTERFACES_PATH);
 		AUTO_JSON json_t *interface = NULL;
 		char text[TEMPLATE_VAR_SIZE];
 		const int r = name && *name != '/' ?
@@ -299,8 +298,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 		if (c->private_ip ?
 			    cloud_json_text_at(cloud, interface, IP_CONFIG_ID_JSON_PATH, text) !=
 				    NULL :
-			    azure_mac_equals(json_string_at(interface, "properties.macAddress"),
-					     c->mac))
+			    mac_equals(json_string_at(interface, "properties.macAddress"), c->mac))
 			chosen = id;
 	}
 	if (!chosen)
@@ -308,8 +306,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 			fault, FAULT_ARGS, -ENOENT,
 			"Azure: this resource group has no machine %.80s with an interface",
 			cloud->variables.server);
-	return template_var_set(cloud->variables.nic,
-				azure_relative_id(cloud, chosen, INTERFACES_PATH));
+	return template_var_set(cloud->variables.nic, relative_id(cloud, chosen, INTERFACES_PATH));
 }
 
 /* Finds the IP configuration that gets the address: the one with private_ip, or the primary one. */
@@ -332,8 +329,7 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 	if (r || (*v->nic != '/' && strchr(v->nic, '/')))
 		return r;
 	(void)template_var_set(id, v->nic);
-	r = azure_get_interface(cloud, azure_relative_id(cloud, id, INTERFACES_PATH), fault,
-				&interface);
+	r = azure_get_interface(cloud, relative_id(cloud, id, INTERFACES_PATH), fault, &interface);
 	if (r)
 		return r;
 	if (!cloud_json_text_at(cloud, interface,
@@ -343,7 +339,7 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "private_ip: the interface %.80s has no address %s", v->nic,
 				 wanted ? wanted : "that is marked as primary");
-	return template_var_set(v->nic, azure_relative_id(cloud, id, INTERFACES_PATH));
+	return template_var_set(v->nic, relative_id(cloud, id, INTERFACES_PATH));
 }
 
 /* Returns the properties of a configuration of the interface, or NULL. */
@@ -364,8 +360,8 @@ static json_t *azure_ip_config_properties(const json_t *interface, const char *c
 /* Returns the name of its public address unless that is the floating one; otherwise NULL. */
 static const char *azure_other_public_ip(const struct cloud *cloud, const json_t *properties)
 {
-	const char *name = azure_relative_id(
-		cloud, json_string_at(properties, "publicIPAddress.id"), PUBLIC_IPS_PATH "/");
+	const char *name = relative_id(cloud, json_string_at(properties, "publicIPAddress.id"),
+				       PUBLIC_IPS_PATH "/");
 
 	return name && strcasecmp(name, cloud->variables.ip_id) != 0 ? name : NULL;
 }

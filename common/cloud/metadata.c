@@ -13,7 +13,7 @@
 
 #define METADATA_BACKOFF_MS 200 /* delay before the first retry; it doubles four times */
 
-static int metadata_http_error(const char *path, int status, struct fault *fault)
+static int http_status_error(const char *path, int status, struct fault *fault)
 {
 	const bool transient = status == 401 || status == 408 || status == 410 || status == 429 ||
 			       status >= 500;
@@ -47,8 +47,7 @@ static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fau
 	if (r)
 		return r;
 	if (status != 200) /* a 404 here does not mean that the requested value is missing */
-		return metadata_http_error(m->token_path, status, fault) == -EAGAIN ? -EAGAIN :
-										      -EIO;
+		return http_status_error(m->token_path, status, fault) == -EAGAIN ? -EAGAIN : -EIO;
 	r = secret_copy(body.data, fault, &response);
 	if (!r && !secret_keep_first_word(&response))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -89,7 +88,7 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 		return r;
 	if (status == 401)
 		secret_wipe(&cloud->metadata_token);
-	r = metadata_http_error(path.data, status, fault);
+	r = http_status_error(path.data, status, fault);
 	return r == -ENOENT && query->retry_not_found ? -EAGAIN : r;
 }
 
@@ -133,8 +132,7 @@ int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, s
 }
 
 /* Returns the start of the matching line, or NULL. */
-static const char *metadata_select_line(const struct cloud *cloud, const char *template,
-					const char *text)
+static const char *select_line(const struct cloud *cloud, const char *template, const char *text)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
 
@@ -165,7 +163,7 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 	if (r)
 		return r;
 	found = query->json_path   ? cloud_json_text_at(cloud, json, query->json_path, text) :
-		query->wanted_line ? metadata_select_line(cloud, query->wanted_line, body.data) :
+		query->wanted_line ? select_line(cloud, query->wanted_line, body.data) :
 				     body.data;
 	if (!found)
 		return -ENOENT;

@@ -24,8 +24,7 @@ const char *openrc_get(const json_t *settings, const char *name)
 	return value && *value ? value : NULL;
 }
 
-static void openrc_set_if_unset(json_t *settings, const char *prefix, const char *name,
-				struct buf *value)
+static void set_if_unset(json_t *settings, const char *prefix, const char *name, struct buf *value)
 {
 	char key[OPENRC_NAME_MAX];
 
@@ -118,9 +117,9 @@ static void openrc_parse_assignment(json_t *settings, const char *line)
 		buf_adds(&value, literal.data);
 	}
 	if (!is_prompt_placeholder(literal.data))
-		openrc_set_if_unset(settings, OPENRC_UNEXPANDED_KEY_PREFIX, name, &literal);
+		set_if_unset(settings, OPENRC_UNEXPANDED_KEY_PREFIX, name, &literal);
 	if (!is_prompt_placeholder(value.data))
-		openrc_set_if_unset(settings, "", name, &value);
+		set_if_unset(settings, "", name, &value);
 }
 
 /* Appends a YAML scalar that fits on its line: plain, or in single or double quotes. */
@@ -151,8 +150,7 @@ struct clouds_yaml_parser {
 };
 
 /* The keys of a cloud, at any depth, are the openrc names in lower case and without "OS_". */
-static void openrc_parse_yaml_line(json_t *settings, struct clouds_yaml_parser *yaml,
-				   const char *line)
+static void parse_yaml_line(json_t *settings, struct clouds_yaml_parser *yaml, const char *line)
 {
 	AUTO_BUF struct buf value = BUF_INIT;
 	const size_t indentation = strspn(line, OPENRC_BLANKS);
@@ -174,7 +172,7 @@ static void openrc_parse_yaml_line(json_t *settings, struct clouds_yaml_parser *
 		yaml->matching_cloud_count += yaml->in_wanted_cloud;
 	} else if (yaml->in_wanted_cloud) {
 		openrc_parse_yaml_scalar(colon + 1 + strspn(colon + 1, OPENRC_BLANKS), &value);
-		openrc_set_if_unset(settings, "OS_", key, &value);
+		set_if_unset(settings, "OS_", key, &value);
 	}
 }
 
@@ -191,7 +189,7 @@ int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_
 		if (!line)
 			break;
 		if (is_yaml)
-			openrc_parse_yaml_line(settings, &yaml, line);
+			parse_yaml_line(settings, &yaml, line);
 		else
 			openrc_parse_assignment(settings, line);
 		explicit_bzero(line, length);

@@ -34,7 +34,7 @@ static const struct cloud_error_rule error_rules[] = {
 };
 
 /* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
-static json_t *keystone_setting_json(const struct cloud *cloud, const char *name, const char *other)
+static json_t *setting_as_json(const struct cloud *cloud, const char *name, const char *other)
 {
 	const char *value = openrc_get(cloud->openrc_settings, name);
 
@@ -67,35 +67,35 @@ static json_t *keystone_domain_json(const struct cloud *cloud, const char *id, c
 static json_t *keystone_project_json(const struct cloud *cloud)
 {
 	const bool named = openrc_get(cloud->openrc_settings, "OS_PROJECT_NAME");
-	json_t *id = keystone_setting_json(cloud, "OS_PROJECT_ID", named ? NULL : "OS_TENANT_ID");
+	json_t *id = setting_as_json(cloud, "OS_PROJECT_ID", named ? NULL : "OS_TENANT_ID");
 
 	if (id)
 		return json_pack("{s:o}", "id", id);
-	return json_pack(
-		"{s:o,s:o}", "name",
-		keystone_setting_json(cloud, "OS_PROJECT_NAME", "OS_TENANT_NAME"), "domain",
-		keystone_domain_json(cloud, "OS_PROJECT_DOMAIN_ID", "OS_PROJECT_DOMAIN_NAME"));
+	return json_pack("{s:o,s:o}", "name",
+			 setting_as_json(cloud, "OS_PROJECT_NAME", "OS_TENANT_NAME"), "domain",
+			 keystone_domain_json(cloud, "OS_PROJECT_DOMAIN_ID",
+					      "OS_PROJECT_DOMAIN_NAME"));
 }
 
 /* Returns a reference to the user: its name and domain, or its ID. */
 static json_t *keystone_user_json(const struct cloud *cloud)
 {
-	json_t *name = keystone_setting_json(cloud, "OS_USERNAME", NULL);
+	json_t *name = setting_as_json(cloud, "OS_USERNAME", NULL);
 
 	if (!name)
-		return json_pack("{s:o}", "id", keystone_setting_json(cloud, "OS_USER_ID", NULL));
+		return json_pack("{s:o}", "id", setting_as_json(cloud, "OS_USER_ID", NULL));
 	return json_pack("{s:o,s:o}", "name", name, "domain",
 			 keystone_domain_json(cloud, "OS_USER_DOMAIN_ID", "OS_USER_DOMAIN_NAME"));
 }
 
 static json_t *keystone_app_credential_auth(const struct cloud *cloud)
 {
-	json_t *id = keystone_setting_json(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
-	json_t *secret = keystone_setting_json(cloud, APP_CREDENTIAL_SECRET_VAR, NULL);
+	json_t *id = setting_as_json(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
+	json_t *secret = setting_as_json(cloud, APP_CREDENTIAL_SECRET_VAR, NULL);
 	json_t *credential =
 		id ? json_pack("{s:o,s:o}", "id", id, "secret", secret) :
 		     json_pack("{s:o,s:o,s:o}", "name",
-			       keystone_setting_json(cloud, "OS_APPLICATION_CREDENTIAL_NAME", NULL),
+			       setting_as_json(cloud, "OS_APPLICATION_CREDENTIAL_NAME", NULL),
 			       "user", keystone_user_json(cloud), "secret", secret);
 
 	return json_pack("{s:{s:{s:[s],s:o}}}", "auth", "identity", "methods",
@@ -106,8 +106,7 @@ static json_t *keystone_password_auth(const struct cloud *cloud)
 {
 	AUTO_JSON json_t *user = keystone_user_json(cloud);
 
-	if (json_object_set_new(user, "password",
-				keystone_setting_json(cloud, "OS_PASSWORD", NULL)))
+	if (json_object_set_new(user, "password", setting_as_json(cloud, "OS_PASSWORD", NULL)))
 		return NULL;
 	return json_pack("{s:{s:{s:[s],s:{s:O}},s:{s:o}}}", "auth", "identity", "methods",
 			 "password", "password", "user", user, "scope", "project",

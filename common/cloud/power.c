@@ -27,7 +27,7 @@ struct server_scan {
 	bool has_unidentified_server;		/* an item could be the missing server */
 };
 
-static bool state_is_one_of(const char *const *values, const char *status)
+static bool is_one_of(const char *const *values, const char *status)
 {
 	for (; status && values && *values; values++)
 		if (!strcasecmp(*values, status))
@@ -45,16 +45,14 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 		cloud_json_text_at(cloud, server, api->stop_reason_field, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
-	if (state_is_one_of(api->paused_states, status) ||
-	    (state_is_one_of(api->off_states, status) &&
-	     state_is_one_of(api->paused_states, stop_reason)))
+	if (is_one_of(api->paused_states, status) ||
+	    (is_one_of(api->off_states, status) && is_one_of(api->paused_states, stop_reason)))
 		return busy ? POWER_IN_TRANSITION : POWER_PAUSED;
-	if (state_is_one_of(api->off_states, status))
+	if (is_one_of(api->off_states, status))
 		return busy ? POWER_OFF_BUT_BUSY : POWER_OFF;
-	if (state_is_one_of(api->stopping_states, status) ||
-	    state_is_one_of(api->stopping_states, task))
+	if (is_one_of(api->stopping_states, status) || is_one_of(api->stopping_states, task))
 		return POWER_STOPPING;
-	if (state_is_one_of(api->on_states, status))
+	if (is_one_of(api->on_states, status))
 		return busy ? POWER_ON_BUT_BUSY : POWER_ON;
 	return POWER_IN_TRANSITION;
 }
@@ -90,8 +88,7 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
  * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items_field matches every element of an array.
  */
-static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response,
-				     struct server_scan *scan)
+static size_t scan_visit_page(struct cloud *cloud, const json_t *response, struct server_scan *scan)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	const char *star = strstr(api->list_items_field, "[*]");
@@ -126,8 +123,8 @@ static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response
 }
 
 /* Sets {page_token} to the next page. Returns 1, 0 after the last page, or -errno. */
-static int server_scan_next_page(struct cloud *cloud, struct server_scan *scan,
-				 const json_t *response, size_t items, struct fault *fault)
+static int scan_next_page(struct cloud *cloud, struct server_scan *scan, const json_t *response,
+			  size_t items, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	char next[24];
@@ -146,8 +143,8 @@ static int server_scan_next_page(struct cloud *cloud, struct server_scan *scan,
 	return template_set_page_token(&cloud->variables, next) ? -EMSGSIZE : 1;
 }
 
-static int server_scan_read_page(struct cloud *cloud, struct server_scan *scan, int page,
-				 struct fault *fault)
+static int scan_read_page(struct cloud *cloud, struct server_scan *scan, int page,
+			  struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
@@ -167,7 +164,7 @@ static int server_scan_read_page(struct cloud *cloud, struct server_scan *scan, 
 	if (r)
 		return r < 0 ? r : -EIO;
 	(void)snprintf(previous_first, sizeof(previous_first), "%s", scan->first_id_on_page);
-	items = server_scan_visit_page(cloud, response, scan);
+	items = scan_visit_page(cloud, response, scan);
 	scan->listed_count += (long long)items;
 	if (!page && cloud_json_text_at(cloud, response, api->list_total_field, total))
 		(void)num_parse(total, 0, LLONG_MAX, &scan->reported_total);
@@ -176,7 +173,7 @@ static int server_scan_read_page(struct cloud *cloud, struct server_scan *scan, 
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot list all servers: the API returned the same page twice",
 			cloud->provider->display_name);
-	r = server_scan_next_page(cloud, scan, response, items, fault);
+	r = scan_next_page(cloud, scan, response, items, fault);
 	if (r > 0 && needs_names)
 		return fault_set(
 			fault, FAULT_GENERIC, -E2BIG,
@@ -194,7 +191,7 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan scan, st
 	(void)template_set_page_token(&cloud->variables,
 				      cloud->provider->power_api->first_page_token);
 	for (int page = 0; r > 0 && page < SERVER_LIST_PAGES_MAX; page++)
-		r = server_scan_read_page(cloud, &scan, page, fault);
+		r = scan_read_page(cloud, &scan, page, fault);
 	if (r > 0)
 		return fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "%s: the list of servers has too many pages", title);
@@ -276,8 +273,7 @@ struct server_match {
 	bool is_ambiguous, is_exact;
 };
 
-static void match_listed_server(const char *id, const char *name, enum power_state state,
-				void *data)
+static void match_server(const char *id, const char *name, enum power_state state, void *data)
 {
 	struct server_match *match = data;
 	const bool exact = !strcmp(name, match->wanted_name) ||
@@ -307,7 +303,7 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 				     .name_may_be_id = by_id,
 				     .ignore_case = api->names_ignore_case};
 	const struct server_scan scan = {by_id ? &api->list_servers : &api->find_by_name,
-					 .callback = match_listed_server, .callback_data = &match};
+					 .callback = match_server, .callback_data = &match};
 	int r = scan_servers(cloud, &scan, fault);
 
 	if (r)
@@ -372,7 +368,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	const char *state =
 		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
 
-	ret_operation->response_shows_not_off = state && !state_is_one_of(api->off_states, state);
+	ret_operation->response_shows_not_off = state && !is_one_of(api->off_states, state);
 	ret_operation->can_be_polled = !r && api->poll_operation.method &&
 				       api_save_operation_id(cloud, response);
 	memcpy(ret_operation->id, cloud->variables.operation_id, sizeof(ret_operation->id));

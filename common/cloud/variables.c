@@ -47,7 +47,7 @@ static const struct template_variable {
 	TEMPLATE_VAR_ENTRY(identity_client_id),
 };
 
-static const struct template_variable *template_var_find(const char *name, size_t length)
+static const struct template_variable *find_variable(const char *name, size_t length)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(template_var_table); i++)
 		if (strlen(template_var_table[i].name) == length &&
@@ -85,8 +85,7 @@ int template_expand_escaped(const struct template_vars *variables, const char *t
 		if (!*template)
 			break;
 		length = strcspn(template + 1, "{}\"");
-		variable = template[1 + length] == '}' ? template_var_find(template + 1, length) :
-							 NULL;
+		variable = template[1 + length] == '}' ? find_variable(template + 1, length) : NULL;
 		if (!variable) {
 			buf_add(text, template ++, 1);
 			continue;

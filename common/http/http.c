@@ -26,7 +26,7 @@
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
 #define HASHED_CA_LINKS_MIN 50	    /* there are more than 100 public CAs */
 #define HTTP_HEADER_BYTES_MAX 65536 /* bytes */
-#define HTTP_TRANSFERS_MAX 12
+#define TRANSFERS_MAX 12
 #define SIGV4_ALGORITHM "AWS4-HMAC-SHA256"
 #define SIGV4_DIGEST_SIZE 32 /* bytes */
 
@@ -51,7 +51,7 @@
 #define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->libcurl.name},
 
 /* One copy of a request. */
-struct http_transfer {
+struct transfer {
 	CURL *curl_handle;     /* NULL: this slot is free */
 	uint64_t request_hash; /* the same for all copies of a request */
 	bool is_write;
@@ -77,7 +77,7 @@ struct http_session {
 	struct http_options options;
 	const char *ca_bundle; /* or NULL */
 	struct proxy proxy;
-	struct http_transfer transfers[HTTP_TRANSFERS_MAX];
+	struct transfer transfers[TRANSFERS_MAX];
 	long long latency_ms;	  /* see http_latency_ms() */
 	bool has_leaked_transfer; /* see http_leak_transfer() */
 };
@@ -142,7 +142,7 @@ static void http_leak_transfer(struct http_session *http, CURL *easy)
 }
 
 /* Frees a transfer's slot. Its connection is closed unless the response is complete. */
-static void http_drop_transfer(struct http_session *http, struct http_transfer *t)
+static void http_drop_transfer(struct http_session *http, struct transfer *t)
 {
 	if (!t->curl_handle)
 		return;
@@ -156,7 +156,7 @@ static void http_drop_transfer(struct http_session *http, struct http_transfer *
 	explicit_bzero(t->request_body.data, t->request_body.length);
 	buf_release(&t->request_body);
 	http_response_release(&t->response);
-	*t = (struct http_transfer){.curl_handle = NULL};
+	*t = (struct transfer){.curl_handle = NULL};
 }
 
 void http_close(struct http_session **session)
@@ -165,7 +165,7 @@ void http_close(struct http_session **session)
 
 	if (!http)
 		return;
-	for (size_t i = 0; i < HTTP_TRANSFERS_MAX; i++)
+	for (size_t i = 0; i < TRANSFERS_MAX; i++)
 		http_drop_transfer(http, &http->transfers[i]);
 	if (http->curl_multi && !http->has_leaked_transfer)
 		(void)http->libcurl.multi_cleanup(http->curl_multi);
@@ -181,13 +181,13 @@ static size_t append_within_limit(struct buf *to, const char *bytes, size_t leng
 	return buf_error(to) ? 0 : length;
 }
 
-static size_t http_on_body(char *bytes, size_t size, size_t count, void *body)
+static size_t on_body(char *bytes, size_t size, size_t count, void *body)
 {
 	return append_within_limit(body, bytes, size * count, HTTP_BODY_MAX);
 }
 
 /* Collects a header line. A new status line discards the headers of an interim response (100). */
-static size_t http_on_header(char *bytes, size_t size, size_t count, void *headers)
+static size_t on_header(char *bytes, size_t size, size_t count, void *headers)
 {
 	if (size * count > 5 && !memcmp(bytes, "HTTP/", 5))
 		buf_clear(headers);
@@ -338,7 +338,7 @@ static int sigv4_sign(const struct libcrypto_api *crypto, const struct http_requ
 	return done ? buf_error(headers) : -EIO;
 }
 
-static bool http_add_header(struct http_session *http, struct http_transfer *t, const char *line)
+static bool http_add_header(struct http_session *http, struct transfer *t, const char *line)
 {
 	struct curl_slist *list = http->libcurl.slist_append(t->headers, line);
 
@@ -349,7 +349,7 @@ static bool http_add_header(struct http_session *http, struct http_transfer *t, 
 
 /* Each copy is signed separately, so that the time of the signature is not part of request_hash. */
 static bool http_add_headers(struct http_session *http, const struct http_request *request,
-			     struct http_transfer *t)
+			     struct transfer *t)
 {
 	AUTO_BUF struct buf signature = BUF_INIT;
 	bool done = !request->sigv4_scope || !sigv4_sign(&http->libcrypto, request, &signature);
@@ -362,10 +362,9 @@ static bool http_add_headers(struct http_session *http, const struct http_reques
 }
 
 /* Creates the socket with CLOEXEC; libcurl's own would leak into child processes. */
-static curl_socket_t http_on_open_socket(void *data, curlsocktype purpose,
-					 struct curl_sockaddr *address)
+static curl_socket_t on_open_socket(void *data, curlsocktype purpose, struct curl_sockaddr *address)
 {
-	struct http_transfer *t = data;
+	struct transfer *t = data;
 
 	if (!t)
 		return CURL_SOCKET_BAD;
@@ -373,26 +372,26 @@ static curl_socket_t http_on_open_socket(void *data, curlsocktype purpose,
 	return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-static int http_on_resolver_start(void *resolver, void *reserved, void *transfer)
+static int on_resolver_start(void *resolver, void *reserved, void *transfer)
 {
-	((struct http_transfer *)transfer)->dns_lookup_started = true;
+	((struct transfer *)transfer)->dns_lookup_started = true;
 	return 0;
 }
 
 /* Ensures that http_drop_transfer() does not wait for a name server. */
-static void make_dns_cleanup_nonblocking(struct http_session *http, struct http_transfer *t)
+static void make_dns_cleanup_nonblocking(struct http_session *http, struct transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
 	if (http->libcurl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
 		return;
 #endif
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_FUNCTION,
-					http_on_resolver_start);
+					on_resolver_start);
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
 static void http_set_curl_options(struct http_session *http, const struct http_request *request,
-				  struct http_transfer *t)
+				  struct transfer *t)
 {
 	const struct http_options *o = &http->options;
 	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
@@ -402,7 +401,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_ERRORBUFFER, t->error_text);
 	(void)setopt(easy, CURLOPT_HTTPHEADER, t->headers);
 	(void)setopt(easy, CURLOPT_NOSIGNAL, 1L);
-	(void)setopt(easy, CURLOPT_OPENSOCKETFUNCTION, http_on_open_socket);
+	(void)setopt(easy, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
 	(void)setopt(easy, CURLOPT_OPENSOCKETDATA, t);
 #if LIBCURL_VERSION_NUM >= 0x075500
 	(void)setopt(easy, CURLOPT_PROTOCOLS_STR, "https,http");
@@ -413,9 +412,9 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	/* HTTP/2 would send the next copy of a request over the same dead connection. */
 	(void)setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	make_dns_cleanup_nonblocking(http, t);
-	(void)setopt(easy, CURLOPT_WRITEFUNCTION, http_on_body);
+	(void)setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
 	(void)setopt(easy, CURLOPT_WRITEDATA, &t->response.body);
-	(void)setopt(easy, CURLOPT_HEADERFUNCTION, http_on_header);
+	(void)setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
 	(void)setopt(easy, CURLOPT_HEADERDATA, &t->response.headers);
 	(void)setopt(easy, CURLOPT_USERAGENT, "quorate");
 	(void)setopt(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
@@ -486,7 +485,7 @@ static uint64_t http_request_hash(const struct http_request *request)
 	return hash_add_text(hash, request->body_varies_on_retry ? NULL : request->body);
 }
 
-static bool is_unanswered_request_copy(const struct http_transfer *t, uint64_t hash)
+static bool is_unanswered_request_copy(const struct transfer *t, uint64_t hash)
 {
 	return t->curl_handle && t->request_hash == hash && !t->duplicate_was_answered;
 }
@@ -502,8 +501,7 @@ static bool drop_stale_and_detect_retry(struct http_session *http,
 {
 	bool repeated = false;
 
-	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
-	     t++) {
+	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
 		if (t->is_write ? request->is_write && t->request_hash != hash :
 				  t->caller_deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
@@ -513,25 +511,25 @@ static bool drop_stale_and_detect_retry(struct http_session *http,
 }
 
 /* Starts a copy of the request. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
-static struct http_transfer *http_start_transfer(struct http_session *http,
-						 const struct http_request *request,
-						 const struct deadline *deadline, bool repeated)
+static struct transfer *http_start_transfer(struct http_session *http,
+					    const struct http_request *request,
+					    const struct deadline *deadline, bool repeated)
 {
-	struct http_transfer *t = http->transfers;
+	struct transfer *t = http->transfers;
 	bool complete;
 
-	for (size_t i = 1; i < HTTP_TRANSFERS_MAX && t->curl_handle; i++)
+	for (size_t i = 1; i < TRANSFERS_MAX && t->curl_handle; i++)
 		if (!http->transfers[i].curl_handle ||
 		    http->transfers[i].started_at_ns > t->started_at_ns)
 			t = &http->transfers[i];
 	http_drop_transfer(http, t);
-	*t = (struct http_transfer){.curl_handle = http->libcurl.easy_init(),
-				    .request_hash = http_request_hash(request),
-				    .is_write = request->is_write,
-				    .started_at_ns = clock_ns(CLOCK_MONOTONIC),
-				    .caller_deadline = *deadline,
-				    .request_body = BUF_INIT,
-				    .response = HTTP_RESPONSE_INIT};
+	*t = (struct transfer){.curl_handle = http->libcurl.easy_init(),
+			       .request_hash = http_request_hash(request),
+			       .is_write = request->is_write,
+			       .started_at_ns = clock_ns(CLOCK_MONOTONIC),
+			       .caller_deadline = *deadline,
+			       .request_body = BUF_INIT,
+			       .response = HTTP_RESPONSE_INIT};
 	if (!t->curl_handle)
 		return NULL;
 	complete = http_add_headers(http, request, t);
@@ -549,22 +547,20 @@ static struct http_transfer *http_start_transfer(struct http_session *http,
  * Advances all transfers without blocking. Returns a copy of the request that has a response, or else
  * `current` if that has failed, or else NULL. Other transfers that have ended are dropped.
  */
-static struct http_transfer *http_poll_transfers(struct http_session *http, uint64_t hash,
-						 struct http_transfer *current)
+static struct transfer *http_poll_transfers(struct http_session *http, uint64_t hash,
+					    struct transfer *current)
 {
 	const CURLMsg *message;
 	int count;
 
 	(void)http->libcurl.multi_perform(http->curl_multi, &count);
 	while ((message = http->libcurl.multi_info_read(http->curl_multi, &count)))
-		for (struct http_transfer *t = http->transfers;
-		     t < http->transfers + HTTP_TRANSFERS_MAX; t++)
+		for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++)
 			if (t->curl_handle == message->easy_handle) {
 				t->is_finished = true;
 				t->curl_result = message->data.result;
 			}
-	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
-	     t++) {
+	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
 		if (t->is_finished && t->curl_result == CURLE_OK &&
 		    is_unanswered_request_copy(t, hash))
 			return t;
@@ -576,7 +572,7 @@ static struct http_transfer *http_poll_transfers(struct http_session *http, uint
 
 /* Returns the time until which to wait for a transfer. It is later once the server is connected. */
 static struct deadline http_transfer_deadline(const struct http_session *http,
-					      const struct http_transfer *t, bool repeated)
+					      const struct transfer *t, bool repeated)
 {
 	const struct http_options *o = &http->options;
 	long long max_ms = o->request_timeout_ms ?: HTTP_REQUEST_TIMEOUT_MS;
@@ -591,12 +587,11 @@ static struct deadline http_transfer_deadline(const struct http_session *http,
 }
 
 /* Waits for a result as http_poll_transfers() defines it. Returns NULL after the timeout. */
-static struct http_transfer *http_wait_for_response(struct http_session *http,
-						    struct http_transfer *current, bool repeated)
+static struct transfer *http_wait_for_response(struct http_session *http, struct transfer *current,
+					       bool repeated)
 {
 	for (;;) {
-		struct http_transfer *ended =
-			http_poll_transfers(http, current->request_hash, current);
+		struct transfer *ended = http_poll_transfers(http, current->request_hash, current);
 		const struct deadline until = http_transfer_deadline(http, current, repeated);
 
 		if (ended || deadline_passed(&until))
@@ -610,7 +605,7 @@ static struct http_transfer *http_wait_for_response(struct http_session *http,
  * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
-static void take_response_and_drop_copies(struct http_session *http, struct http_transfer *ended,
+static void take_response_and_drop_copies(struct http_session *http, struct transfer *ended,
 					  struct http_response *ret_response)
 {
 	const uint64_t hash = ended->request_hash;
@@ -618,8 +613,7 @@ static void take_response_and_drop_copies(struct http_session *http, struct http
 	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at_ns) / NS_PER_MS;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
-	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
-	     t++) {
+	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
 		if (!is_unanswered_request_copy(t, hash))
 			continue;
 		t->duplicate_was_answered = true;
@@ -635,7 +629,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 	const uint64_t hash = http_request_hash(request);
 	const bool repeated = drop_stale_and_detect_retry(http, request, hash, deadline);
 	const long long started_at_ns = clock_ns(CLOCK_MONOTONIC);
-	struct http_transfer *t;
+	struct transfer *t;
 	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
 
 	if (r)

@@ -47,8 +47,7 @@ static struct attribute_cache attribute_cache_open(const struct call *call, cons
 	return cache;
 }
 
-static int attribute_cache_lock_and_reload(struct attribute_cache *cache,
-					   const struct deadline *deadline)
+static int lock_and_reload_cache(struct attribute_cache *cache, const struct deadline *deadline)
 {
 	const int r = lockfile_take(cache->path, deadline, &cache->lock_fd);
 
@@ -88,7 +87,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 {
 	const struct deadline deadline = attribute_update_deadline(call);
 	struct fault fault = FAULT_INIT;
-	int r = attribute_cache_lock_and_reload(cache, &deadline);
+	int r = lock_and_reload_cache(cache, &deadline);
 	const bool was_set = record_get(&cache->entries, cache->attribute_name_hash);
 
 	if (r == -ETIMEDOUT) {
@@ -130,7 +129,7 @@ void cached_attribute_invalidate(struct call *call, const char *name)
 	AUTO_ATTRIBUTE_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	const struct deadline deadline = attribute_update_deadline(call);
 
-	if (attribute_cache_lock_and_reload(&cache, &deadline))
+	if (lock_and_reload_cache(&cache, &deadline))
 		attribute_cache_unlink(call);
 	else
 		attribute_cache_store(&cache, CACHED_VALUE_UNKNOWN);

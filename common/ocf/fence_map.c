@@ -224,8 +224,7 @@ static int map_parse_host_map(struct fence_map *map, struct fence_device *device
 }
 
 /* Adds the mappings of one device. Without a static list, it may be used for every node. */
-static int map_add_device_mappings(struct fence_map *map, struct fence_device *device,
-				   bool no_escapes)
+static int add_device_mappings(struct fence_map *map, struct fence_device *device, bool no_escapes)
 {
 	const char *host_map = fence_device_param(device, "pcmk_host_map");
 	const char *list = fence_device_param(device, "pcmk_host_list");
@@ -501,8 +500,8 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	    buf_error(&cluster.unevaluated_locations))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
-		r = map_add_device_mappings(map, &map->devices[i],
-					    cluster.host_map_escapes_unsupported);
+		r = add_device_mappings(map, &map->devices[i],
+					cluster.host_map_escapes_unsupported);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
@@ -557,7 +556,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			device_add_param(device, name, skip_packed_strings(name, 1));
-	r = map_add_device_mappings(map, device, false);
+	r = add_device_mappings(map, device, false);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 

@@ -497,8 +497,7 @@ static enum fence_power_state power_goal_state(enum power_goal goal)
  * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
  * -errno.
  */
-static int plug_step_toward_goal(struct fence_run *run, struct plug_progress *plug,
-				 enum power_goal goal)
+static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
 	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->power_requested;
@@ -563,7 +562,7 @@ static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 		bool sent = false, all_reached = true;
 
 		for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-			const int r = p->goal_reached ? 0 : plug_step_toward_goal(run, p, goal);
+			const int r = p->goal_reached ? 0 : step_toward_goal(run, p, goal);
 
 			if (r == -ETIMEDOUT && run->last_error.kind)
 				return power_timeout_error(run, power_goal_state(goal));

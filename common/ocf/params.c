@@ -57,8 +57,8 @@ static int invalid_value_error(const struct param *p, const char *text, struct f
 			 wanted, QUOTED_VALUE_LENGTH_MAX, text);
 }
 
-static bool param_parse_boolean(int (*compare)(const char *, const char *), const char *text,
-				bool *ret_value)
+static bool parse_boolean(int (*compare)(const char *, const char *), const char *text,
+			  bool *ret_value)
 {
 	static const char *const yes[] = {"yes", "true", "1", "on", "ja", "y", "t"};
 	static const char *const no[] = {"no", "false", "0", "off", "nein", "n", "f"};
@@ -71,8 +71,8 @@ static bool param_parse_boolean(int (*compare)(const char *, const char *), cons
 	return false;
 }
 
-static int param_parse_choice(const struct param *p, const char *text, int *ret_index,
-			      struct fault *fault)
+static int parse_choice(const struct param *p, const char *text, int *ret_index,
+			struct fault *fault)
 {
 	AUTO_BUF struct buf wanted = BUF_INIT;
 
@@ -88,8 +88,7 @@ static int param_parse_choice(const struct param *p, const char *text, int *ret_
 }
 
 /* Parses a PARAM_INTEGER or a PARAM_DURATION. */
-static int param_parse_number(const struct param *p, const char *text, void *field,
-			      struct fault *fault)
+static int parse_number(const struct param *p, const char *text, void *field, struct fault *fault)
 {
 	const bool duration = p->type == PARAM_DURATION;
 	char wanted[128];
@@ -133,8 +132,7 @@ static int param_parse_addresses(const struct param *p, const char *text, struct
 	return 0;
 }
 
-static int param_parse_value(const struct param *p, const char *text, void *field,
-			     struct fault *fault)
+static int parse_value(const struct param *p, const char *text, void *field, struct fault *fault)
 {
 	long long port;
 
@@ -144,7 +142,7 @@ static int param_parse_value(const struct param *p, const char *text, void *fiel
 		return 0;
 	case PARAM_INTEGER:
 	case PARAM_DURATION:
-		return param_parse_number(p, text, field, fault);
+		return parse_number(p, text, field, fault);
 	case PARAM_PORT:
 		if (num_parse(text, 1, 65535, &port))
 			return invalid_value_error(p, text, fault, "a port from 1 to 65535");
@@ -152,12 +150,11 @@ static int param_parse_value(const struct param *p, const char *text, void *fiel
 		return 0;
 	case PARAM_BOOLEAN:
 		/* strcmp() first: defaults are lowercase, and strcasecmp() has to load locale tables. */
-		if (param_parse_boolean(strcmp, text, field) ||
-		    param_parse_boolean(strcasecmp, text, field))
+		if (parse_boolean(strcmp, text, field) || parse_boolean(strcasecmp, text, field))
 			return 0;
 		return invalid_value_error(p, text, fault, "true or false");
 	case PARAM_CHOICE:
-		return param_parse_choice(p, text, field, fault);
+		return parse_choice(p, text, field, fault);
 	case PARAM_ADDRESS:
 		if (inet_parse(text, field))
 			return invalid_value_error(p, text, fault, "an IPv4 or IPv6 address");
@@ -184,7 +181,7 @@ static int param_read(const struct agent *agent, const struct param *p, param_lo
 		return 0;
 	text = param_effective_value(agent, p, source, context);
 	if (text)
-		return param_parse_value(p, text, config + p->field_offset, fault);
+		return parse_value(p, text, config + p->field_offset, fault);
 	if (p->required)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be given: %s", p->name,
 				 p->brief);

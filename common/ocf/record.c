@@ -87,8 +87,7 @@ static void add_last_entry_to_index(struct record *record)
 }
 
 /* Adds or replaces an entry without copying its strings. Takes `storage`, also on failure. */
-static int record_insert_no_copy(struct record *record, const char *key, const char *value,
-				 char *storage)
+static int insert_no_copy(struct record *record, const char *key, const char *value, char *storage)
 {
 	const struct record_entry entry = {key, value, hash_text(key), storage};
 	struct record_entry *old = record_find(record, key, entry.key_hash);
@@ -116,7 +115,7 @@ static int record_put_copy(struct record *record, const char *key, const char *v
 		return -ENOMEM;
 	memcpy(storage, key, key_size);
 	memcpy(storage + key_size, value, value_size);
-	return record_insert_no_copy(record, storage, storage + key_size, storage);
+	return insert_no_copy(record, storage, storage + key_size, storage);
 }
 
 int record_set(struct record *record, const char *key, const char *value)
@@ -184,8 +183,7 @@ static int record_parse_line(struct record *record, char *line)
 		return 0;
 	*equals = '\0';
 	record_unescape(equals + 1);
-	return record_key_is_valid(line) ? record_insert_no_copy(record, line, equals + 1, NULL) :
-					   0;
+	return record_key_is_valid(line) ? insert_no_copy(record, line, equals + 1, NULL) : 0;
 }
 
 int record_parse(struct record *record, const char *text, size_t length)

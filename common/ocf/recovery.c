@@ -28,8 +28,8 @@
 
 #define CLEANER_MARKER_HEADER "version=1\n" /* the first line of each file */
 #define CLEANER_MARKER_PATH_MAX 540
-#define NODE_RECOVERED_ATTRIBUTE_SUFFIX                                                            \
-	"-recovered-v1" /* follows the resource; when a fault ended */
+/* Appended to the resource's name. The attribute holds the time at which a fault ended. */
+#define NODE_RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 
 #define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
@@ -51,8 +51,8 @@ struct failure_cleaner {
 	struct deadline yield_to_peer_until, stop_yielding_at;
 	struct deadline retry_not_before; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	unsigned long long peer_failure_timestamp_sum,
-		peer_recovery_timestamp_sum; /* as last read */
+	/* as last read */
+	unsigned long long peer_failure_timestamp_sum, peer_recovery_timestamp_sum;
 	bool may_serve_impaired;
 	bool recovery_announced; /* the other nodes know that this node has recovered */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
@@ -78,8 +78,7 @@ static const char *action_marker_path(const struct call *call, const char *actio
 }
 
 /* Runs crm_resource for this resource. Returns its exit status, or -errno. */
-static int cleaner_run_crm_resource(const struct failure_cleaner *cleaner, bool cleanup,
-				    struct buf *output)
+static int run_crm_resource(const struct failure_cleaner *cleaner, bool cleanup, struct buf *output)
 {
 	const struct call *call = cleaner->call;
 	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
@@ -184,7 +183,7 @@ static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *
 	const struct log *log = &cleaner->call->log;
 
 	log_line(log, LOG_NOTICE, "clearing the failures on this node: %s", reason);
-	if (cleaner_run_crm_resource(cleaner, true, &output)) {
+	if (run_crm_resource(cleaner, true, &output)) {
 		log_line(log, LOG_WARNING, "cannot clear the failures with crm_resource: %s",
 			 output.length ? output.data : "no output");
 		return;
@@ -232,7 +231,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	}
 	if (!readiness && cleaner_yields_retry_to_peer(cleaner))
 		return true;
-	r = cleaner_run_crm_resource(cleaner, false, &located);
+	r = run_crm_resource(cleaner, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&cleaner->retry_not_before) ||
 	    resource_has_active_instance(call, located.data) ||
 	    (readiness && !action_has_fail_count(call)))

@@ -72,8 +72,7 @@ static int role_enter_namespace(struct call *call, const void *config)
 	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
 }
 
-static int role_observe_and_decide(struct call *call, const void *config,
-				   struct role_assessment *check)
+static int observe_and_decide(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct role_ops *ops = check->ops;
 	int r;
@@ -94,7 +93,7 @@ static int role_observe_and_decide(struct call *call, const void *config,
 static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
 {
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
-	const int r = role_observe_and_decide(call, config, &check);
+	const int r = observe_and_decide(call, config, &check);
 
 	*ret_state = check.state_decision.state;
 	return r;
@@ -117,12 +116,12 @@ static int role_repair(struct call *call, const void *config, struct role_assess
 	check->record_before_lock = call->run_record;
 	call->run_record = RECORD_INIT;
 	(void)record_load(&call->run_record, call->record_path);
-	r = role_observe_and_decide(call, config, check);
+	r = observe_and_decide(call, config, check);
 	if (r || !check->state_decision.needs_repair)
 		return r;
 	call->fault = FAULT_INIT;
 	if (!check->ops->repair(call, config, check->observation))
-		return role_observe_and_decide(call, config, check);
+		return observe_and_decide(call, config, check);
 	check->state_decision = (struct state_decision){.state = ROLE_FAILED};
 	return 0;
 }
@@ -568,7 +567,7 @@ int role_monitor(struct call *call)
 		return OCF_NOT_RUNNING;
 	}
 	if (!r)
-		r = role_observe_and_decide(call, config, &check);
+		r = observe_and_decide(call, config, &check);
 	if (!r && check.state_decision.needs_repair && check.ops->repair)
 		r = role_repair(call, config, &check);
 	if (r)

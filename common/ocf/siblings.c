@@ -28,8 +28,8 @@ int for_each_file_with_prefix(const char *directory, const char *prefix,
 }
 
 struct siblings_scan {
-	const char *own_path,
-		*own_name_and_suffix; /* the caller's path, and RESOURCE.SUFFIX in it */
+	const char *own_path;
+	const char *own_name_and_suffix; /* RESOURCE.SUFFIX within own_path */
 	struct sibling_resources *siblings;
 };
 

@@ -175,8 +175,7 @@ struct instance_search {
 	bool found_server_not_off;
 };
 
-static void match_listed_instance(const char *id, const char *name, enum power_state state,
-				  void *data)
+static void match_instance(const char *id, const char *name, enum power_state state, void *data)
 {
 	struct instance_search *match = data;
 
@@ -199,8 +198,8 @@ static int find_instance_in_location(struct cloud *cloud, struct instance_search
 
 	if (!r)
 		r = power_list_servers(location ? &other : cloud,
-				       match.ignored_id ? NULL : match.plug, fault,
-				       match_listed_instance, &match);
+				       match.ignored_id ? NULL : match.plug, fault, match_instance,
+				       &match);
 	if (r && location)
 		fault_prepend(fault, "%.40s: ", location);
 	if (match.found_server_not_off)
@@ -619,8 +618,7 @@ struct plug_list_receiver {
 	void *data;
 };
 
-static void forward_listed_server(const char *id, const char *name, enum power_state state,
-				  void *data)
+static void forward_server(const char *id, const char *name, enum power_state state, void *data)
 {
 	const struct plug_list_receiver *list = data;
 
@@ -632,8 +630,7 @@ static int session_list_plugs(struct fence *fence, fence_list_fn callback, void 
 	struct session *session = fence->agent_session;
 	struct plug_list_receiver list = {callback, data};
 
-	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_listed_server,
-				  &list);
+	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_server, &list);
 }
 
 static const struct fence_ops fence_cloud_ops = {

@@ -139,7 +139,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 }
 
 /* Appends the rows of fence_cloud for a list of names such as "project zone". Returns the new end. */
-static struct param *variant_add_params(struct param *rows, const char *names, bool required)
+static struct param *add_params(struct param *rows, const char *names, bool required)
 {
 	char name[32];
 
@@ -162,13 +162,12 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 
 	for (const struct param *p = fence_cloud_params; strcmp(p->name, "provider") != 0; p++)
 		*rows++ = *p;
-	rows = variant_add_params(rows, "token_file", false);
+	rows = add_params(rows, "token_file", false);
 	rows[-1].help = description->token_file_help ?: GENERIC_TOKEN_FILE_HELP;
-	rows = variant_add_params(rows, "token", false);
-	rows = variant_add_params(rows, provider->power_api->required_params, true);
-	rows = variant_add_params(rows, description->optional_params, false);
-	rows = variant_add_params(rows, "api_url ca_file proxy proxy_password_file metadata_host",
-				  false);
+	rows = add_params(rows, "token", false);
+	rows = add_params(rows, provider->power_api->required_params, true);
+	rows = add_params(rows, description->optional_params, false);
+	rows = add_params(rows, "api_url ca_file proxy proxy_password_file metadata_host", false);
 	*rows = (struct param){.name = NULL};
 }
 
