@@ -18,8 +18,7 @@
 #define TRACK_FILE_POLL_MS 1000 /* ms between reads of a tracked file; keepalived uses inotify */
 
 /* Returns the first argument that is not VALUE_UNSET. */
-static long long inherited_value(long long check, long long server, long long service,
-				 long long fallback)
+static long long inherit(long long check, long long server, long long service, long long fallback)
 {
 	if (check != VALUE_UNSET)
 		return check;
@@ -82,9 +81,8 @@ static void apply_connect_options(const struct lb_check *connection,
 	check->bind_port = connection->bind_port;
 	check->bind_interface = connection->bind_interface;
 	check->fwmark = connection->fwmark;
-	check->timeout_ms = inherited_value(connection->timeout_ms,
-					    server->inheritable.connect_timeout_ms,
-					    virtual->inheritable.connect_timeout_ms, 5000);
+	check->timeout_ms = inherit(connection->timeout_ms, server->inheritable.connect_timeout_ms,
+				    virtual->inheritable.connect_timeout_ms, 5000);
 }
 
 static int build_check(const struct check_block *from, const struct real_server *server,
@@ -92,18 +90,17 @@ static int build_check(const struct check_block *from, const struct real_server 
 {
 	const struct inheritable_settings *c = &from->inheritable, *s = &server->inheritable,
 					  *v = &virtual->inheritable;
-	const long long retry =
-		inherited_value(c->retry, s->retry, v->retry, from->default_retries);
+	const long long retry = inherit(c->retry, s->retry, v->retry, from->default_retries);
 	const long long interval =
-		inherited_value(c->delay_loop_ms, s->delay_loop_ms, v->delay_loop_ms, 60000);
+		inherit(c->delay_loop_ms, s->delay_loop_ms, v->delay_loop_ms, 60000);
 
 	*check = from->config;
 	check->interval_ms = MAX(interval, CHECK_INTERVAL_MIN_MS);
-	check->retry_interval_ms = inherited_value(
-		c->delay_before_retry_ms, s->delay_before_retry_ms, v->delay_before_retry_ms,
-		from->default_retry_delay_ms ?: check->interval_ms);
+	check->retry_interval_ms = inherit(c->delay_before_retry_ms, s->delay_before_retry_ms,
+					   v->delay_before_retry_ms,
+					   from->default_retry_delay_ms ?: check->interval_ms);
 	check->stagger_period_ms =
-		inherited_value(c->warmup_ms, s->warmup_ms, v->warmup_ms, check->interval_ms);
+		inherit(c->warmup_ms, s->warmup_ms, v->warmup_ms, check->interval_ms);
 	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->reply_pattern = pad_reply_pattern(from);
 	apply_connect_options(&from->config, server, virtual, check);
@@ -120,10 +117,9 @@ static int build_check(const struct check_block *from, const struct real_server 
 	if (from->track_file_path)
 		return build_file_check(from, server->config.ipvs.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
-		check->timeout_ms =
-			from->misc_timeout_s ?
-				from->misc_timeout_s * 1000 :
-				inherited_value(v->delay_loop_ms, VALUE_UNSET, VALUE_UNSET, 60000);
+		check->timeout_ms = from->misc_timeout_s ? from->misc_timeout_s * 1000 :
+							   inherit(v->delay_loop_ms, VALUE_UNSET,
+								   VALUE_UNSET, 60000);
 	return 0;
 }
 
@@ -144,9 +140,8 @@ static int add_checks(const struct check_block *from, const struct real_server *
 	struct lb_check check;
 	int r = build_check(from, server, virtual, &check);
 
-	to->needs_rise_at_start |= inherited_value(from->inheritable.alpha,
-						   server->inheritable.alpha,
-						   virtual->inheritable.alpha, 0) == 1;
+	to->needs_rise_at_start |= inherit(from->inheritable.alpha, server->inheritable.alpha,
+					   virtual->inheritable.alpha, 0) == 1;
 	if (!r && uses_own_connect_options(from))
 		r = reader_add_check(&from->defined_at, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
@@ -195,8 +190,8 @@ static int add_real_server(const struct virtual_server *virtual, struct lb_servi
 
 	if (!from->has_lvs_method)
 		copy_forwarding_method(&virtual->lvs_method, s);
-	server.quiescent = inherited_value(VALUE_UNSET, from->inheritable.inhibit_on_failure,
-					   virtual->inheritable.inhibit_on_failure, 0);
+	server.quiescent = inherit(VALUE_UNSET, from->inheritable.inhibit_on_failure,
+				   virtual->inheritable.inhibit_on_failure, 0);
 	if (!server_family_is_allowed(service, warn, &from->defined_at, &server))
 		return 0;
 	if (s->lower_threshold > s->upper_threshold) {

@@ -224,8 +224,7 @@ static const char *unescape_newlines(struct lb_config *lb_config, const char *te
  * Handles a server's request that is a URL, such as "http://10.0.0.5:8080/alive": that address is
  * checked instead.
  */
-static int set_check_target_from_url(const struct config_reader *at, const char *url,
-				     struct lb_check *check)
+static int set_url_target(const struct config_reader *at, const char *url, struct lb_check *check)
 {
 	const char *host = strstr(url, "://") + 3;
 	const size_t length = strcspn(host, "/");
@@ -270,7 +269,7 @@ static int set_http_request(const struct virtual_section *v, const struct config
 		return 0;
 	}
 	if (request && at->line != v->request.line && strstr(request, "://"))
-		return set_check_target_from_url(at, request, check);
+		return set_url_target(at, request, check);
 	check->request = request ? add_leading_slash(at->lb_config, request) : "/";
 	return 0;
 }

@@ -330,8 +330,7 @@ int reader_add_check(const struct config_reader *reader, struct lb_server *serve
 }
 
 /* Returns the server's port in the kernel's table. Without NAT, packets keep the service's port. */
-static uint16_t effective_server_port(const struct lb_service *service,
-				      const struct ipvs_server *server)
+static uint16_t effective_port(const struct lb_service *service, const struct ipvs_server *server)
 {
 	const struct ipvs_key *key = &service->ipvs.key;
 	const bool keeps_port = server->forward_method == IPVS_MASQ ||
@@ -345,7 +344,7 @@ static bool is_same_server(const struct lb_service *service, const struct lb_ser
 			   const struct lb_server *b)
 {
 	if (!a->host_name != !b->host_name ||
-	    effective_server_port(service, &a->ipvs) != effective_server_port(service, &b->ipvs))
+	    effective_port(service, &a->ipvs) != effective_port(service, &b->ipvs))
 		return false;
 	return a->host_name ? !strcmp(a->host_name, b->host_name) :
 			      inet_same_address(&a->ipvs.address, &b->ipvs.address);
@@ -356,7 +355,7 @@ static uint64_t server_hash(const struct lb_service *service, const struct lb_se
 {
 	return server->host_name ? hash_text(server->host_name) :
 				   ipvs_server_hash(&server->ipvs.address,
-						    effective_server_port(service, &server->ipvs));
+						    effective_port(service, &server->ipvs));
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
@@ -414,7 +413,7 @@ static bool has_line_break(const char *text)
 }
 
 /* Returns whether a value that is sent within a protocol line would end that line. */
-static bool health_check_has_line_break(const struct lb_check *check)
+static bool check_has_line_break(const struct lb_check *check)
 {
 	for (size_t i = 0; i < check->url_count; i++)
 		if (has_line_break(check->urls[i].path) ||
@@ -445,8 +444,7 @@ static int finish_check_config(const struct config_reader *at, struct lb_check *
 		return reader_error(at, "the check interval must be at least 10 ms");
 	if (check->timeout_ms < 1)
 		return reader_error(at, "the timeout of a check must not be 0");
-	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) &&
-	    health_check_has_line_break(check))
+	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) && check_has_line_break(check))
 		return reader_error(
 			at,
 			"the check's host, login, password and request must not contain a line feed");
@@ -487,7 +485,7 @@ static int finish_server_config(const struct config_reader *at, struct lb_servic
 		if (finish_check_config(at, server->checks[i]))
 			return -EINVAL;
 	}
-	s->port = effective_server_port(service, s);
+	s->port = effective_port(service, s);
 	return 0;
 }
 

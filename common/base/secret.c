@@ -79,8 +79,7 @@ int secret_check_permissions(const char *path, struct fault *fault)
 }
 
 /* Reads the file into `bytes`, which has room for SECRET_FILE_SIZE_MAX + 1, and adds to *length. */
-static int secret_read_fd(int fd, const char *path, struct fault *fault, char *bytes,
-			  size_t *length)
+static int read_fd(int fd, const char *path, struct fault *fault, char *bytes, size_t *length)
 {
 	ssize_t n;
 
@@ -107,7 +106,7 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 	if (!r)
 		r = secret_allocate(SECRET_FILE_SIZE_MAX, fault, &raw);
 	if (!r)
-		r = secret_read_fd(fd, path, fault, raw.text, &length);
+		r = read_fd(fd, path, fault, raw.text, &length);
 	if (!r)
 		r = secret_allocate(ENCODING_UTF8_SIZE(length), fault, &secret);
 	if (r)

@@ -27,7 +27,7 @@ static int node_list_set_fault(cs_error_t error, struct fault *fault)
 				   "corosync does not answer");
 }
 
-static void node_read_cmap_string(cmap_handle_t cmap, const char *key, char text[256])
+static void read_cmap_string(cmap_handle_t cmap, const char *key, char text[256])
 {
 	AUTO_FREE char *value = NULL;
 
@@ -43,11 +43,10 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 	if (cmap_get_uint32(cmap, key, &node->id) != CS_OK || !node->id)
 		return false;
 	(void)snprintf(key, sizeof(key), "nodelist.node.%u.name", index);
-	node_read_cmap_string(cmap, key, node->name);
+	read_cmap_string(cmap, key, node->name);
 	for (unsigned int link = 0; link <= NODE_EXTRA_LINKS_MAX; link++) {
 		(void)snprintf(key, sizeof(key), "nodelist.node.%u.ring%u_addr", index, link);
-		node_read_cmap_string(cmap, key,
-				      link ? node->extra_addresses[link - 1] : node->address);
+		read_cmap_string(cmap, key, link ? node->extra_addresses[link - 1] : node->address);
 	}
 	return true;
 }

@@ -119,7 +119,7 @@ static void peers_flush_queue(void *data)
 			return;
 		}
 		if (error != CS_OK) {
-			/* The next cpg_dispatch() fails too; peers_dispatch() then reconnects. */
+			/* The next cpg_dispatch() fails too; on_readable() then reconnects. */
 			peers->send_failed = true;
 			return;
 		}
@@ -182,7 +182,7 @@ static void peers_on_ping_timer(void *data)
  * After a stall of this process the group's state may be stale: report PEERS_JOINED_UNCONFIRMED
  * until a new ping returns.
  */
-static void peers_on_stall(long long milliseconds, void *data)
+static void on_stall(long long milliseconds, void *data)
 {
 	struct peers *peers = data;
 
@@ -202,8 +202,7 @@ static struct peers *peers_from_handle(cpg_handle_t handle)
 	return cpg_context_get(handle, &context) == CS_OK ? context : NULL;
 }
 
-static void peers_receive_ping(struct peers *peers, struct peer from, const char *bytes,
-			       size_t length)
+static void receive_ping(struct peers *peers, struct peer from, const char *bytes, size_t length)
 {
 	uint64_t number;
 
@@ -229,8 +228,7 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 	if (!peers || length < PEERS_HEADER_SIZE)
 		return;
 	if (!memcmp(bytes, peers_ping_header, PEERS_HEADER_SIZE))
-		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
-				   length - PEERS_HEADER_SIZE);
+		receive_ping(peers, from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
 		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
@@ -343,7 +341,7 @@ static void peers_disconnect(struct peers *peers)
 	peers_set_state(peers, PEERS_DISCONNECTED);
 }
 
-static void peers_dispatch(int fd, short events, void *data)
+static void on_readable(int fd, short events, void *data)
 {
 	struct peers *peers = data;
 	cs_error_t error = cpg_dispatch(peers->cpg_handle, CS_DISPATCH_ALL);
@@ -391,8 +389,7 @@ static void cpg_join_job_done(void *data)
 	struct peers *peers = join->peers;
 
 	peers->join_job = NULL;
-	if (join->error != CS_OK ||
-	    loop_watch(peers->loop, join->fd, POLLIN, peers_dispatch, peers)) {
+	if (join->error != CS_OK || loop_watch(peers->loop, join->fd, POLLIN, on_readable, peers)) {
 		if (join->handle_open)
 			cpg_close_async(peers->loop, join->handle);
 		retry_later(&peers->join_retry);
@@ -429,8 +426,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		return fault_set(fault, FAULT_GENERIC, -EINVAL, "invalid cpg group name '%.40s'",
 				 group);
 	peers = calloc(1, sizeof(*peers));
-	if (!peers ||
-	    loop_add_stall_handler(loop, PEERS_STALL_THRESHOLD_MS, peers_on_stall, peers)) {
+	if (!peers || loop_add_stall_handler(loop, PEERS_STALL_THRESHOLD_MS, on_stall, peers)) {
 		free(peers);
 		return fault_set_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}

@@ -49,7 +49,7 @@ struct quorum {
 
 /* The state -------------------------------------------------------------------------------- */
 
-static bool quorum_holds_in_current_ring(const struct quorum *quorum)
+static bool quorate_in_current_ring(const struct quorum *quorum)
 {
 	uint32_t node;
 	uint64_t seq;
@@ -66,7 +66,7 @@ static bool quorum_holds_in_current_ring(const struct quorum *quorum)
 
 bool quorum_is_confirmed(const struct quorum *quorum)
 {
-	return !quorum->grace_timer.has_expired && quorum_holds_in_current_ring(quorum);
+	return !quorum->grace_timer.has_expired && quorate_in_current_ring(quorum);
 }
 
 bool quorum_grace_is_expired(const struct quorum *quorum)
@@ -104,8 +104,7 @@ static void quorum_update_grace_timer(struct quorum *quorum)
 {
 	long long confirmed_at;
 
-	if (peers_ping_is_on_time(quorum->peers, &confirmed_at) &&
-	    quorum_holds_in_current_ring(quorum))
+	if (peers_ping_is_on_time(quorum->peers, &confirmed_at) && quorate_in_current_ring(quorum))
 		quorum_grace_timer_stop(&quorum->grace_timer);
 	else
 		quorum_grace_timer_start(&quorum->grace_timer,
@@ -140,8 +139,7 @@ static struct quorum *quorum_from_handle(quorum_handle_t handle)
 	return (struct quorum *)(uintptr_t)context;
 }
 
-static void quorum_set_members(struct quorum_status *status, const uint32_t *members,
-			       uint32_t count)
+static void set_members(struct quorum_status *status, const uint32_t *members, uint32_t count)
 {
 	status->member_count = count < COROSYNC_NODES_MAX ? count : COROSYNC_NODES_MAX;
 	if (count)
@@ -151,7 +149,7 @@ static void quorum_set_members(struct quorum_status *status, const uint32_t *mem
 static void quorum_set_state(struct quorum *quorum, uint32_t quorate, uint32_t count,
 			     const uint32_t *members)
 {
-	quorum_set_members(&quorum->status, members, count);
+	set_members(&quorum->status, members, count);
 	if (quorum->status.quorate && !quorate)
 		quorum->unreported_events |= QUORUM_LOST;
 	quorum->status.quorate = quorate != 0;
@@ -221,7 +219,7 @@ static void quorum_on_nodelist(quorum_handle_t handle, struct quorum_ring_id rin
 	if (!quorum)
 		return;
 	quorum_set_ring(quorum, ring);
-	quorum_set_members(&quorum->status, members, count);
+	set_members(&quorum->status, members, count);
 	if (left_count)
 		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
 	if (joined_count)
@@ -324,7 +322,7 @@ static void quorum_try_connect(void *data)
 
 /* Other events ----------------------------------------------------------------------------- */
 
-static void quorum_on_stall(long long milliseconds, void *data)
+static void on_stall(long long milliseconds, void *data)
 {
 	struct quorum *quorum = data;
 
@@ -360,8 +358,7 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 {
 	struct quorum *quorum = calloc(1, sizeof(*quorum));
 
-	if (!quorum ||
-	    loop_add_stall_handler(loop, QUORUM_STALL_THRESHOLD_MS, quorum_on_stall, quorum)) {
+	if (!quorum || loop_add_stall_handler(loop, QUORUM_STALL_THRESHOLD_MS, on_stall, quorum)) {
 		free(quorum);
 		return fault_set_errno(fault, -ENOMEM, "cannot track quorum");
 	}

@@ -71,8 +71,7 @@ void command_synopsis(const struct command_line *line, struct buf *text)
 
 /* A message may quote an argument, which may contain terminal control sequences. */
 PRINTF_LIKE(2, 0)
-static void command_print_error(const struct command_line *line, const char *format,
-				va_list arguments)
+static void print_error(const struct command_line *line, const char *format, va_list arguments)
 {
 	char message[1024];
 
@@ -87,7 +86,7 @@ int command_usage_error(const struct command_line *line, const char *format, ...
 	va_list arguments;
 
 	va_start(arguments, format);
-	command_print_error(line, format, arguments);
+	print_error(line, format, arguments);
 	va_end(arguments);
 	command_synopsis(line, &usage);
 	(void)fprintf(stderr, "%sRun '%s%s%s --help' for more information.\n", usage.data,
@@ -101,7 +100,7 @@ int command_fail(const struct command_line *line, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	command_print_error(line, format, arguments);
+	print_error(line, format, arguments);
 	va_end(arguments);
 	return COMMAND_FAILED;
 }

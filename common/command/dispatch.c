@@ -84,8 +84,7 @@ void complete_word(const struct command_line *line, const char *previous, const 
  * Replaces this process with the command's delegate program. Its arguments are `first`, the
  * operands and `last`; `first` and `last` may be NULL.
  */
-static int exec_delegate_program(const struct command_line *line, const char *first,
-				 const char *last)
+static int exec_delegate(const struct command_line *line, const char *first, const char *last)
 {
 	AUTO_FREE const char **argv = calloc(line->operand_count + 4, sizeof(*argv));
 	char path[COMMAND_PATH_MAX];
@@ -115,7 +114,7 @@ static int run_shell_completion(struct command_line *line, int argc, char **argv
 	if (parse_command_line(line, argc - 1, argv, NULL) == -ENOMEM)
 		return COMMAND_FAILED;
 	if (line->command && line->command->delegate_program)
-		return exec_delegate_program(line, COMPLETION_SUBCOMMAND, word);
+		return exec_delegate(line, COMPLETION_SUBCOMMAND, word);
 	complete_word(line, argv[argc - 2], word, &candidates);
 	return command_print(line, &candidates);
 }
@@ -128,7 +127,7 @@ static int print_help(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command && command->delegate_program)
-		return exec_delegate_program(line, "--help", NULL);
+		return exec_delegate(line, "--help", NULL);
 	command_synopsis(line, &text);
 	if (!command) {
 		help_add_program_overview(line->program, &text);
@@ -163,7 +162,7 @@ int command_main(const struct command_program *program, int argc, char **argv)
 		return run_shell_completion(&line, argc - 1, argv + 1);
 	switch (parse_command_line(&line, argc, argv, &fault)) {
 	case PARSED_RUN_COMMAND:
-		return line.command->delegate_program ? exec_delegate_program(&line, NULL, NULL) :
+		return line.command->delegate_program ? exec_delegate(&line, NULL, NULL) :
 							line.command->run(&line);
 	case PARSED_SHOW_HELP:
 		return print_help(&line);

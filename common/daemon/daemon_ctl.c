@@ -68,8 +68,7 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 	}
 }
 
-static int daemon_ctl_lock_or_set_fault(const struct daemon_ctl *ctl, int *ret_fd,
-					struct fault *fault)
+static int lock_or_set_fault(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
 {
 	int r = daemon_ctl_try_lock(ctl, ret_fd);
 
@@ -93,7 +92,7 @@ int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct
 		return 0;
 	if (getenv(DAEMON_PREDECESSOR_ENV_VAR))
 		return 0;
-	return daemon_ctl_lock_or_set_fault(ctl, ret_fd, fault);
+	return lock_or_set_fault(ctl, ret_fd, fault);
 }
 
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
@@ -232,7 +231,7 @@ int daemon_ctl_kill_predecessor(const struct daemon_ctl *ctl, int *fd, struct fa
 		return fault_set_errno(fault, r, "cannot stop the previous daemon, process %d",
 				       (int)pid);
 	(void)unsetenv(DAEMON_PREDECESSOR_ENV_VAR);
-	return *fd < 0 ? daemon_ctl_lock_or_set_fault(ctl, fd, fault) : 0;
+	return *fd < 0 ? lock_or_set_fault(ctl, fd, fault) : 0;
 }
 
 int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,

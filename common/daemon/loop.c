@@ -158,7 +158,7 @@ static bool fd_is_watched(const struct loop *loop, int fd)
 	return fd >= 0 && (size_t)fd < loop->watch_capacity && loop->fd_watches[fd].on_ready;
 }
 
-static int loop_dispatch_fd(int fd, int events, void *data)
+static int dispatch_fd(int fd, int events, void *data)
 {
 	struct loop *loop = data;
 
@@ -193,8 +193,7 @@ int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short
 	int r = fd_is_watched(loop, fd) ? -EEXIST : loop_grow_watches(loop, fd);
 
 	if (!r)
-		r = qb_loop_poll_add(loop->qb_loop, QB_LOOP_MED, fd, events, loop,
-				     loop_dispatch_fd);
+		r = qb_loop_poll_add(loop->qb_loop, QB_LOOP_MED, fd, events, loop, dispatch_fd);
 	if (!r)
 		loop->fd_watches[fd] = (struct loop_watch){ready, data};
 	return r;
@@ -204,7 +203,7 @@ int loop_modify_watch(struct loop *loop, int fd, short events)
 {
 	if (!fd_is_watched(loop, fd))
 		return -ENOENT;
-	return qb_loop_poll_mod(loop->qb_loop, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
+	return qb_loop_poll_mod(loop->qb_loop, QB_LOOP_MED, fd, events, loop, dispatch_fd);
 }
 
 void loop_unwatch(struct loop *loop, int fd)

@@ -86,8 +86,7 @@ static void on_server_dump_restart(void *data)
 	ipvs_service_clear_servers(data);
 }
 
-static int ipvs_dump_servers(struct ipvs_socket *ipvs, struct ipvs_service *service,
-			     struct fault *fault)
+static int dump_servers(struct ipvs_socket *ipvs, struct ipvs_service *service, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_server,
 						   .on_restart = on_server_dump_restart,
@@ -117,7 +116,7 @@ int ipvs_dump(struct ipvs_socket *ipvs, struct fault *fault, struct ipvs_table *
 		fault_prepend(fault, "cannot list the IPVS services: ");
 	/* The reply is empty for a service that has been removed in the meantime. */
 	for (size_t i = 0; !r && i < ret_table->service_count; i++)
-		r = ipvs_dump_servers(ipvs, &ret_table->services[i], fault);
+		r = dump_servers(ipvs, &ret_table->services[i], fault);
 	return r;
 }
 
@@ -272,7 +271,7 @@ int ipvs_sync_read_settings(struct ipvs_socket *ipvs, enum ipvs_sync_role role,
 	return r;
 }
 
-static struct ipvs_sync_daemon ipvs_sync_with_defaults(const struct ipvs_sync_daemon *sync)
+static struct ipvs_sync_daemon with_defaults(const struct ipvs_sync_daemon *sync)
 {
 	struct ipvs_sync_daemon full = *sync;
 
@@ -285,8 +284,7 @@ static struct ipvs_sync_daemon ipvs_sync_with_defaults(const struct ipvs_sync_da
 
 bool ipvs_sync_same_settings(const struct ipvs_sync_daemon *a, const struct ipvs_sync_daemon *b)
 {
-	const struct ipvs_sync_daemon one = ipvs_sync_with_defaults(a),
-				      two = ipvs_sync_with_defaults(b);
+	const struct ipvs_sync_daemon one = with_defaults(a), two = with_defaults(b);
 
 	return !strcmp(one.interface, two.interface) && one.sync_id == two.sync_id &&
 	       one.max_packet_size == two.max_packet_size && one.port == two.port &&

@@ -123,8 +123,8 @@ static int probe_bind(struct conflict_probe *probe)
 }
 
 /* Joins a multicast group, or all of them if it is NULL. */
-static int probe_join_multicast_group(struct conflict_probe *probe, const struct link *link,
-				      const struct inet *group)
+static int join_multicast(struct conflict_probe *probe, const struct link *link,
+			  const struct inet *group)
 {
 	struct {
 		struct packet_mreq request;
@@ -164,10 +164,9 @@ static int probe_join_solicited_node_groups(struct conflict_probe *probe)
 		if (target->address->family != AF_INET6 || !link_uses_arp_or_ndp(target->link))
 			continue;
 		if (target->link->index != previous)
-			error = probe_join_multicast_group(probe, target->link,
-							   allmulti ? NULL : &all_nodes);
+			error = join_multicast(probe, target->link, allmulti ? NULL : &all_nodes);
 		if (!error && !allmulti)
-			error = probe_join_multicast_group(probe, target->link, &group);
+			error = join_multicast(probe, target->link, &group);
 		previous = target->link->index;
 	}
 	return error;
@@ -191,8 +190,7 @@ static int probe_send(struct conflict_probe *probe, const struct deadline *deadl
 	return batch.error;
 }
 
-static bool probe_sender_is_local(const struct conflict_probe *probe,
-				  const struct address_claim *claim)
+static bool sender_is_local(const struct conflict_probe *probe, const struct address_claim *claim)
 {
 	const struct link_list *own = probe->local_links;
 	size_t i = hash_index_first(&probe->links_by_mac,
@@ -211,7 +209,7 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 	size_t i = hash_index_first(&probe->targets_by_address,
 				    probe_target_hash(link->index, &claim->claimed_ip));
 
-	if ((claim->is_probe && probe->assigned_locally) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->assigned_locally) || sender_is_local(probe, claim))
 		return;
 	for (; i < probe->target_count; i = hash_index_next(&probe->targets_by_address, i)) {
 		struct probe_target *target = &probe->targets[i];

@@ -59,7 +59,7 @@ int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 	return 0;
 }
 
-static int addr_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	const struct ifaddrmsg *header = NLMSG_DATA(message);
 
@@ -72,8 +72,7 @@ static int addr_parse_dump_item(const struct nlmsghdr *message, const void *filt
 
 int addr_list(struct netlink *netlink, int family, struct fault *fault, struct addr_list *ret_list)
 {
-	struct dump_collector array = {.item_size = sizeof(struct addr),
-				       .parse = addr_parse_dump_item};
+	struct dump_collector array = {.item_size = sizeof(struct addr), .parse = parse_dump_item};
 	struct ifaddrmsg *header = netlink_begin(netlink, RTM_GETADDR, 0, sizeof(*header));
 	int error;
 

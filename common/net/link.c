@@ -189,15 +189,14 @@ int link_list_add(struct link_list *list, const struct link *link)
 	return 0;
 }
 
-static int link_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	return link_decode(message, ret_item);
 }
 
 int link_list(struct netlink *netlink, struct fault *fault, struct link_list *ret_list)
 {
-	struct dump_collector array = {.item_size = sizeof(struct link),
-				       .parse = link_parse_dump_item};
+	struct dump_collector array = {.item_size = sizeof(struct link), .parse = parse_dump_item};
 	int error;
 
 	link_begin_request(netlink, 0);

@@ -346,8 +346,7 @@ void netlink_enable_dump_filter(struct netlink *netlink)
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
-static const void *netlink_iter_advance(struct netlink_iter *iter, size_t header_size,
-					size_t length)
+static const void *iter_advance(struct netlink_iter *iter, size_t header_size, size_t length)
 {
 	const char *item = iter->next_item;
 	const size_t step = MIN(NLMSG_ALIGN(length), iter->bytes_left);
@@ -362,16 +361,16 @@ const struct nlmsghdr *netlink_next_message(struct netlink_iter *iter)
 {
 	const struct nlmsghdr *next = iter->next_item;
 
-	return netlink_iter_advance(iter, sizeof(*next),
-				    iter->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
+	return iter_advance(iter, sizeof(*next),
+			    iter->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
 }
 
 const struct nlattr *netlink_next_attribute(struct netlink_iter *iter)
 {
 	const struct nlattr *next = iter->next_item;
 
-	return netlink_iter_advance(iter, sizeof(*next),
-				    iter->bytes_left < sizeof(*next) ? 0 : next->nla_len);
+	return iter_advance(iter, sizeof(*next),
+			    iter->bytes_left < sizeof(*next) ? 0 : next->nla_len);
 }
 
 struct netlink_iter netlink_attribute_iter(const struct nlmsghdr *message, size_t header_size)

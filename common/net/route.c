@@ -103,7 +103,7 @@ int route_decode(const struct nlmsghdr *message, struct route *ret_route)
 	return 0;
 }
 
-static const unsigned short nexthop_attr_min_sizes[NHA_GATEWAY + 1] = {
+static const unsigned short nexthop_min_sizes[NHA_GATEWAY + 1] = {
 	[NHA_ID] = 4,
 	[NHA_OIF] = 4,
 };
@@ -115,8 +115,7 @@ int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 	struct nexthop hop = {.id = 0};
 
 	if (message->nlmsg_type != RTM_NEWNEXTHOP ||
-	    netlink_parse_attrs(message, sizeof(*header), nexthop_attr_min_sizes, NHA_GATEWAY,
-				table))
+	    netlink_parse_attrs(message, sizeof(*header), nexthop_min_sizes, NHA_GATEWAY, table))
 		return -EBADMSG;
 	hop.id = nlattr_u32(table[NHA_ID], 0);
 	hop.ifindex = (int)nlattr_u32(table[NHA_OIF], 0);
@@ -138,8 +137,7 @@ static int nexthop_parse_dump_item(const struct nlmsghdr *message, const void *f
 	return nexthop_decode(message, ret_item);
 }
 
-static const struct nexthop *nexthop_find_by_id(const struct nexthop *hops, size_t count,
-						uint32_t id)
+static const struct nexthop *nexthop_with_id(const struct nexthop *hops, size_t count, uint32_t id)
 {
 	for (size_t i = 0; i < count; i++)
 		if (hops[i].id == id)
@@ -151,9 +149,9 @@ static const struct nexthop *nexthop_find_by_id(const struct nexthop *hops, size
 const struct nexthop *nexthop_find_or_first_member(const struct nexthop *hops, size_t count,
 						   uint32_t id)
 {
-	const struct nexthop *hop = nexthop_find_by_id(hops, count, id);
+	const struct nexthop *hop = nexthop_with_id(hops, count, id);
 
-	return hop && hop->first_member_id ? nexthop_find_by_id(hops, count, hop->first_member_id) :
+	return hop && hop->first_member_id ? nexthop_with_id(hops, count, hop->first_member_id) :
 					     hop;
 }
 
@@ -177,8 +175,7 @@ static int route_parse_dump_item(const struct nlmsghdr *message, const void *fil
  * Fills in the interface and gateway of routes that use a next hop object. With the sysctl
  * nexthop_compat_mode=0 the kernel reports only the object's ID.
  */
-static int route_resolve_nexthops(struct netlink *netlink, struct route_list *list,
-				  struct fault *fault)
+static int resolve_nexthops(struct netlink *netlink, struct route_list *list, struct fault *fault)
 {
 	struct dump_collector array = {.item_size = sizeof(struct nexthop),
 				       .parse = nexthop_parse_dump_item};
@@ -239,7 +236,7 @@ int route_list_matching(struct netlink *netlink, const struct route *pattern, st
 		return error;
 	}
 	*ret_list = (struct route_list){.items = array.items, .count = array.count};
-	error = route_resolve_nexthops(netlink, ret_list, fault);
+	error = resolve_nexthops(netlink, ret_list, fault);
 	if (error)
 		route_list_release(ret_list);
 	return error;
@@ -253,7 +250,7 @@ int route_list(struct netlink *netlink, int family, uint32_t table, struct fault
 	return route_list_matching(netlink, &pattern, fault, ret_list);
 }
 
-static int route_on_reply(const struct nlmsghdr *message, void *data)
+static int on_reply(const struct nlmsghdr *message, void *data)
 {
 	return route_decode(message, data);
 }
@@ -268,8 +265,7 @@ int route_lookup_with_oif(struct netlink *netlink, const struct inet *to, int in
 	static const unsigned char anywhere4[] = {255, 255, 255, 254}, anywhere6[16] = {0x40};
 	const bool v4 = to->family == AF_INET;
 	const unsigned char *anywhere = v4 ? anywhere4 : anywhere6;
-	const struct netlink_reply_handler handler = {.on_message = route_on_reply,
-						      .data = ret_route};
+	const struct netlink_reply_handler handler = {.on_message = on_reply, .data = ret_route};
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;

@@ -35,7 +35,7 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 	return 0;
 }
 
-static void rule_copy_attribute(const struct nlattr *attr, size_t size, void *ret_bytes)
+static void copy_attribute(const struct nlattr *attr, size_t size, void *ret_bytes)
 {
 	if (attr)
 		memcpy(ret_bytes, NLATTR_DATA(attr), size);
@@ -55,11 +55,10 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 
 	nlattr_string(table[FRA_IIFNAME], sizeof(s.iif), s.iif);
 	nlattr_string(table[FRA_OIFNAME], sizeof(s.oif), s.oif);
-	rule_copy_attribute(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
-	rule_copy_attribute(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
-	rule_copy_attribute(table[FRA_DPORT_RANGE], sizeof(s.destination_ports),
-			    &s.destination_ports);
-	rule_copy_attribute(table[FRA_UID_RANGE], sizeof(s.uid_range), &s.uid_range);
+	copy_attribute(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
+	copy_attribute(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
+	copy_attribute(table[FRA_DPORT_RANGE], sizeof(s.destination_ports), &s.destination_ports);
+	copy_attribute(table[FRA_UID_RANGE], sizeof(s.uid_range), &s.uid_range);
 	return s;
 }
 
@@ -91,7 +90,7 @@ int rule_decode(const struct nlmsghdr *message, struct rule *ret_rule)
 	return 0;
 }
 
-static int rule_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	const struct fib_rule_hdr *header = NLMSG_DATA(message);
 
@@ -104,8 +103,7 @@ static int rule_parse_dump_item(const struct nlmsghdr *message, const void *filt
 
 int rule_list(struct netlink *netlink, int family, struct fault *fault, struct rule_list *ret_list)
 {
-	struct dump_collector array = {.item_size = sizeof(struct rule),
-				       .parse = rule_parse_dump_item};
+	struct dump_collector array = {.item_size = sizeof(struct rule), .parse = parse_dump_item};
 	struct fib_rule_hdr *header = netlink_begin(netlink, RTM_GETRULE, 0, sizeof(*header));
 	int error;
 

@@ -46,8 +46,7 @@ static struct inet sockets_unmap_ipv4(struct inet address)
 	return address;
 }
 
-static int sockets_parse_dump_item(const struct nlmsghdr *message, const void *locals,
-				   void *ret_item)
+static int parse_dump_item(const struct nlmsghdr *message, const void *locals, void *ret_item)
 {
 	struct socket_info *found = ret_item;
 
@@ -90,7 +89,7 @@ static int sockets_dump(struct netlink *netlink, const struct inet_diag_req_v2 *
 	if (locals->count == 1)
 		sockets_put_address_filter(netlink_current_request(netlink), locals->items);
 	*ret_sockets = (struct dump_collector){.item_size = sizeof(struct socket_info),
-					       .parse = sockets_parse_dump_item,
+					       .parse = parse_dump_item,
 					       .parse_arg = locals};
 	return netlink_dump_array(netlink, ret_sockets, fault);
 }

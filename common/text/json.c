@@ -34,7 +34,7 @@ void json_release(json_t **json)
 	*json = NULL;
 }
 
-static const char *json_scalar_text(const json_t *json, char *text, size_t size)
+static const char *scalar_text(const json_t *json, char *text, size_t size)
 {
 	int length = -1;
 
@@ -70,8 +70,7 @@ static const json_t *json_apply_selector(const json_t *json, char *selector)
 			       json_array_get(json, (size_t)index);
 	*equals = '\0';
 	JSON_EACH(element, json) {
-		const char *value =
-			json_scalar_text(json_at(element, selector), text, sizeof(text));
+		const char *value = scalar_text(json_at(element, selector), text, sizeof(text));
 
 		if (value && json_pattern_matches(value, equals + 1))
 			return element;
@@ -107,7 +106,7 @@ const char *json_string_at(const json_t *json, const char *path)
 
 const char *json_scalar_text_at(const json_t *json, const char *path, char *text, size_t size)
 {
-	return json_scalar_text(json_at(json, path), text, size);
+	return scalar_text(json_at(json, path), text, size);
 }
 
 json_t *json_sanitized_string(const char *text)
