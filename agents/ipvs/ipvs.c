@@ -22,7 +22,7 @@
 #include "daemon/daemon_ctl.h"
 #include "daemon/ready.h"
 #include "host/spawn.h"
-#include "ipvs/claims.h"
+#include "ipvs/kernel_needs.h"
 #include "ipvs/config.h"
 #include "ipvs/health.h"
 #include "ipvs/shared_state.h"
@@ -538,7 +538,7 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 }
 
 /*
- * Removes the resource's virtual services and its recorded kernel needs (ipvs/claims.h).
+ * Removes the resource's virtual services and its recorded kernel needs (ipvs/kernel_needs.h).
  * Continues even if kernel_state_lock() fails, because a failed stop would get the node
  * fenced.
  */

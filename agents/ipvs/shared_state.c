@@ -17,7 +17,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/line.h"
-#include "ipvs/claims.h"
+#include "ipvs/kernel_needs.h"
 #include "lvs/ipvs_kernel.h"
 #include "net/link.h"
 #include "net/netlink.h"
@@ -28,7 +28,7 @@
 /* Sysctls and timeouts ------------------------------------------------------------------------- */
 
 /*
- * The sysctls and IPVS connection timeouts that resources set (ipvs/claims.h). They apply to the whole
+ * The sysctls and IPVS connection timeouts that resources set (ipvs/kernel_needs.h). They apply to the whole
  * network namespace, so a value is not changed while a started resource requires it. Only ip_forward=1
  * overrides another resource's value.
  */
@@ -188,7 +188,7 @@ bool ipvs_sysctl_enabled(const char *name)
  * connections, and a standby needs the backup daemon, which receives them.
  *
  * A network namespace has at most one of each, and they carry the connections of all virtual services.
- * Resources therefore share them, and a daemon runs as long as a resource (ipvs/claims.h) needs it.
+ * Resources therefore share them, and a daemon runs as long as a resource (ipvs/kernel_needs.h) needs it.
  *
  * The kernel binds a daemon's sockets once, but reports only the interface's name. A daemon whose
  * interface was recreated or renumbered therefore looks healthy and transfers nothing. To detect

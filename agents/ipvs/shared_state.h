@@ -43,7 +43,7 @@ int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
 			      const struct ipvs_config *config, bool paused, struct fault *fault);
 
 /*
- * Removes the resource's needs (ipvs/claims.h) and stops unused sync daemons. The caller holds
+ * Removes the resource's needs (ipvs/kernel_needs.h) and stops unused sync daemons. The caller holds
  * kernel_state_lock() if it can.
  */
 int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,

@@ -3,7 +3,7 @@
  * Sets a transient attribute of the local node by running attrd_updater. Linking Pacemaker's
  * libraries instead would tie the program to one Pacemaker release. The child inherits the
  * environment, from which the tool takes the node name. A run takes about 30 ms, so agents use the
- * cache in ocf/attribute_cache.h, and daemons use the non-blocking cluster/attribute.h.
+ * cache in ocf/attribute_cache.h, and daemons use the non-blocking cluster/async_attribute.h.
  */
 #pragma once
 

@@ -14,7 +14,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "cluster/peers.h"
-#include "cluster/quorum_expiry.h"
+#include "cluster/quorum_grace_timer.h"
 #include "daemon/blocking_job.h"
 #include "daemon/loop.h"
 #include "daemon/retry.h"

@@ -20,7 +20,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/num.h"
-#include "cluster/attribute.h"
+#include "cluster/async_attribute.h"
 #include "cluster/node.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"

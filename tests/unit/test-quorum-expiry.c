@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "cluster/cmap_session.h"
-#include "cluster/quorum_expiry.h"
+#include "cluster/quorum_grace_timer.h"
 #include "simulated-loop.h"
 
 #define RING_MS 6000 /* token + consensus */

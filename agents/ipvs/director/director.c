@@ -16,7 +16,7 @@
 #include "base/log.h"
 #include "daemon/ready.h"
 #include "daemon/server.h"
-#include "ipvs/claims.h"
+#include "ipvs/kernel_needs.h"
 #include "ipvs/config.h"
 #include "ipvs/director/overrides.h"
 #include "ipvs/director/ranking.h"

@@ -10,7 +10,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "ipvs/claims.h"
+#include "ipvs/kernel_needs.h"
 #include "lvs/ipvs_change.h"
 #include "lvs/ipvs_text.h"
 

@@ -4,7 +4,7 @@
  *
  * Only this resource's virtual services are changed. They are listed in a file before they are
  * created, so that they can be removed even after the daemon was killed, and so that no other
- * resource takes them (ipvs/claims.h).
+ * resource takes them (ipvs/kernel_needs.h).
  *
  * Unless stated otherwise, functions return 0, or -errno with the fault set.
  */

@@ -11,7 +11,7 @@
 
 #include <stdatomic.h>
 
-#include "cluster/attribute.h"
+#include "cluster/async_attribute.h"
 #include "daemon/child.h"
 #include "daemon/daemon_ctl.h"
 #include "daemon/server.h"

@@ -11,7 +11,7 @@
  */
 #pragma once
 
-#include "cluster/attribute.h"
+#include "cluster/async_attribute.h"
 #include "daemon/handover.h"
 #include "daemon/server.h"
 #include "rsync/daemon/cluster.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ipvs/claims.h"
+#include "ipvs/kernel_needs.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/attribute.h"
+#include "cluster/async_attribute.h"
 
 #include <stdio.h>
 #include <string.h>

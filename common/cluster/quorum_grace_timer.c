@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/quorum_expiry.h"
+#include "cluster/quorum_grace_timer.h"
 
 #include "base/attr.h"
 #include "base/deadline.h"
