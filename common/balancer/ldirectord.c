@@ -580,20 +580,26 @@ static int read_nested_config(struct config_reader *at, const struct option_valu
 			      struct buf *text)
 {
 	static const char *const directories[] = {"/etc/ha.d/", "/etc/ha.d/conf/", ""};
-	char path[512];
+	char path[512], reason[FILE_ERROR_TEXT_MAX];
+	int error = -ENOENT;
 
 	at->line = nested->line;
 	if (!nested->text)
 		return reader_error(at, "execute needs the name of a configuration file");
 	for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
+		int r;
+
 		(void)snprintf(path, sizeof(path), "%s%s", directories[i], nested->text);
-		if (file_read_text(path, NESTED_CONFIG_SIZE_MAX, text))
-			continue;
-		at->file = pool_strdup(at->lb_config, path);
-		return at->file ? 0 : -ENOMEM;
+		r = file_read_text(path, NESTED_CONFIG_SIZE_MAX, text);
+		if (!r) {
+			at->file = pool_strdup(at->lb_config, path);
+			return at->file ? 0 : -ENOMEM;
+		}
+		if (error == -ENOENT)
+			error = r;
 	}
-	return reader_error(at, "execute: cannot find file %.200s, also searched in /etc/ha.d",
-			    nested->text);
+	return reader_error(at, "execute: cannot read %.200s (also searched in /etc/ha.d): %s",
+			    nested->text, file_error_text(error, NESTED_CONFIG_SIZE_MAX, reason));
 }
 
 static int parse_file(struct config_reader *at, const char *text)

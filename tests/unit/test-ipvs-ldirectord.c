@@ -395,6 +395,17 @@ static void test_ldirectord_execute_option_reads_each_file_once(void **state)
 	      NULL);
 }
 
+static void test_unreadable_execute_file_is_reported_with_the_cause(void **state)
+{
+	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
+	struct fault fault = FAULT_INIT;
+
+	assert_int_not_equal(
+		lb_config_parse_text(NULL, "f", "execute=/usr\n" WEB, &lb_config, &fault), 0);
+	assert_non_null(strstr(fault.reason, "cannot read /usr"));
+	assert_non_null(strstr(fault.reason, "Is a directory"));
+}
+
 static void test_fallbackcommand_becomes_quorum_down_command(void **state)
 {
 	static const struct {
@@ -482,6 +493,7 @@ int main(void)
 		cmocka_unit_test(test_parses_virtual_service_lines),
 		cmocka_unit_test(test_accepts_ldirectord_formatting_variants),
 		cmocka_unit_test(test_all_ldirectord_syntax_errors_are_reported),
+		cmocka_unit_test(test_unreadable_execute_file_is_reported_with_the_cause),
 		cmocka_unit_test_setup_teardown(test_ldirectord_execute_option_reads_each_file_once,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_fallbackcommand_becomes_quorum_down_command),
