@@ -149,7 +149,7 @@ static int filter_add_rule(struct filter *filter, bool include, const char *text
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"exclude: '%s': \"***\" is not supported; name the directory instead",
-			text);
+			pattern);
 	rule = ARRAY_APPEND(filter->rules, filter->count);
 	if (!rule)
 		return -ENOMEM;
