@@ -225,7 +225,8 @@ struct target_status target_get_status(const struct sync_target *t)
 				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
 				 t->failed_paths.count + large.pending_count +
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
-				  t->pending_paths.needs_full_sync || t->comparison_incomplete),
+				  t->pending_paths.needs_full_sync || t->comparison_incomplete ||
+				  (t->pass && t->copy_state == TARGET_COPY_UNCOMPARED)),
 		.lag_s = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since :
 						0,
 	};

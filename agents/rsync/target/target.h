@@ -40,7 +40,7 @@ struct target_status {
 	bool failing_completely; /* passes fail as a whole, or the disk is full; not just single paths */
 	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
-	size_t pending_paths;	   /* a full pass that is due counts as one */
+	size_t pending_paths;	   /* a due full pass or the first one counts as one */
 	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
