@@ -207,10 +207,8 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 {
 	const struct fs_entry *e = &p->walk.entry;
 	const int receipts = p->installer.receipts_fd;
-	const bool suspect = p->options.local_generation && (p->options.may_have_conflicts ||
-							     p->receipt_context->unclean_shutdown);
 	struct sync_position stamp;
-	bool equal, proven;
+	bool equal, suspect, proven;
 
 	if (!p->revalidates_receipts)
 		return PASS_FETCH_REPLACED_LIST;
@@ -227,6 +225,8 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 		}
 		receipts_remove(receipts, e);
 	}
+	suspect = p->options.local_generation &&
+		  (p->options.may_have_conflicts || p->receipt_context->unclean_shutdown);
 	proven = equal && statx_time_ns(e->st.stx_ctime) < p->comparison_started_ns &&
 		 !(suspect && entry_is_file(e));
 	if ((proven || file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
