@@ -165,7 +165,10 @@ static json_t *summarize_rsync_target(const struct resource_row *row, const char
 {
 	const json_t *report = node_status_by_id_or_name(row->daemon_status,
 							 state_find_node(row->input->state, node));
-	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
+	const json_t *source = primary_node_status(DAEMON_RSYNC, row->daemon_status);
+	/* A hung source announces no changes, so a target cannot know what it lacks. */
+	const json_t *current =
+		json_get_bool(report, "stale") || json_get_bool(source, "stale") ? NULL : report;
 
 	if (!row->daemon_status)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
