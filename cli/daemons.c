@@ -278,7 +278,7 @@ static void add_balancer_problems(const json_t *status, json_t *problems)
 json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
 			       const json_t *status)
 {
-	const enum agent_with_daemon agent = daemon_agent_of(resource->instances->agent);
+	const enum agent_with_daemon agent = daemon_agent_of(resource->first_instance->agent);
 	json_t *problems = json_array();
 
 	if (json_is_string(status))

@@ -260,7 +260,7 @@ static int add_service_for_port(struct config_reader *at, const struct ipvs_conf
 	service->ipvs.key.port = port;
 	service->quorum_weight = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
-	service->remove_below_quorum = c->withdraw;
+	service->is_removed_below_quorum = c->withdraw;
 	service->balance_mode = (enum lb_balance_mode)c->balance;
 	service->slow_start_ms = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);
@@ -345,7 +345,7 @@ static int apply_common_params(const struct ipvs_config *config, struct config_r
 	lb_config->drain_timeout_s = config->drain_limit / 1000;
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		lb_config->services[i].notify_on_stop |= config->omega;
-	at->file = NULL;
+	at->file_path = NULL;
 	at->param_name = "nodes";
 	r = parse_server_node_mappings(at, config->nodes);
 	at->param_name = "notify";

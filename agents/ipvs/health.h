@@ -20,7 +20,7 @@ struct health_inputs {
 	const char *daemon_restart_error; /* from this monitor, or NULL */
 	bool daemon_restarted;		  /* this monitor has restarted the daemon */
 	long long seconds_since_restart;  /* or DAEMON_NEVER_RESTARTED */
-	size_t services_in_kernel;	  /* counts only this resource's virtual services */
+	size_t own_services_in_kernel;	  /* counts only this resource's virtual services */
 	size_t table_diff_count;
 	const char *first_table_diff; /* between the kernel's table and the desired one */
 	bool table_repaired;	      /* the daemon has corrected the differences */
@@ -29,7 +29,7 @@ struct health_inputs {
 	bool conn_sync_restarted;	     /* this monitor has restarted the sync daemon */
 	const char *conn_sync_restart_error; /* or NULL */
 	const char *kernel_setting_diff;     /* which sysctl or timeout differs, or NULL */
-	bool setting_restored;		     /* this monitor has restored that sysctl or timeout */
+	bool kernel_setting_restored;	     /* this monitor has restored that sysctl or timeout */
 	/* a virtual service that has no usable real server or fallback, or NULL */
 	const char *down_service;
 	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
@@ -38,7 +38,7 @@ struct health_inputs {
 	const char *quorum_loss_reason;	  /* of cluster quorum, or NULL */
 	const char *unresponsive_service; /* a service that failed the test request, or NULL */
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
-	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */
+	const char *client_cert_error;	  /* why the client certificate is unusable, or NULL */
 	long down_server_count, server_count;
 	bool is_probe_action;  /* a Pacemaker probe must not start a daemon */
 	bool resource_started; /* the resource's run record shows that it was started */

@@ -162,7 +162,7 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
 		else if (!strncmp(line, "nameless ", 9))
 			health->unresolved_name = line + 9;
 		else if (!strncmp(line, "certificate ", 12))
-			health->certificate_error = line + 12;
+			health->client_cert_error = line + 12;
 	}
 	return r;
 }
@@ -298,7 +298,7 @@ static void add_repairs_to_health(struct health_inputs *health, const struct ipv
 	}
 	if (repairs->kernel_setting_diff.kind && !health->kernel_setting_diff) {
 		health->kernel_setting_diff = repairs->kernel_setting_diff.reason;
-		health->setting_restored = true;
+		health->kernel_setting_restored = true;
 	}
 	if (repairs->conn_sync_problem[0]) {
 		health->conn_sync_problem = repairs->conn_sync_problem;
@@ -354,7 +354,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 
 		r = plan_service_removal(call, &ipvs, config, paths.owned_services_file, &have,
 					 &removals);
-		health->services_in_kernel = removals.count;
+		health->own_services_in_kernel = removals.count;
 	} else if (!r) {
 		r = observe_with_daemon(call, config, &ipvs, &paths, findings);
 	}
@@ -700,7 +700,7 @@ static const struct role_ops ipvs_role_ops = {
 	.stop_instance = ipvs_stop_instance,
 	.reload = ipvs_reload,
 	.promotion_score = ipvs_promotion_score,
-	.check_ready = ipvs_check_ready_to_start,
+	.check_ready_to_serve = ipvs_check_ready_to_start,
 };
 
 static const struct action ipvs_actions[] = {

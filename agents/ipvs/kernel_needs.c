@@ -52,7 +52,7 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 				config->expire_quiescent_template, config->conn_reuse_mode};
 	struct kernel_needs needs = {
 		.role_is_active = active,
-		.ignores_quorum = config->no_quorum != 0,
+		.ignores_cluster_quorum = config->no_quorum != 0,
 		.sync_daemon = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
 				.sync_id = (uint32_t)config->sync_id,
 				.max_packet_size = (uint16_t)config->sync_maxlen,
@@ -118,7 +118,7 @@ static void append_needs_of_resource(struct kernel_needs_list *list, const struc
 				     const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
-	const char *role = record_load(&record, sibling->file_path) ?
+	const char *role = record_load(&record, sibling->run_file_path) ?
 				   NULL :
 				   record_get(&record, RECORD_KEY_IPVS_ROLE);
 	struct kernel_needs *needs = &list->items[list->count];
@@ -167,7 +167,7 @@ int check_service_conflicts(const char *table_path, const struct ipvs_table *nee
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 
 		/* If the file is damaged, use the services listed before the first invalid line. */
-		(void)ipvs_table_load(tables.items[i].file_path, &table);
+		(void)ipvs_table_load(tables.items[i].run_file_path, &table);
 		for (size_t s = 0; !r && s < table.service_count; s++) {
 			const struct ipvs_service *service = &table.services[s];
 

@@ -50,7 +50,7 @@ enum kernel_setting_id {
 struct kernel_needs {
 	char resource_name[IPVS_RESOURCE_NAME_MAX]; /* for messages */
 	bool role_is_active;
-	bool ignores_quorum;
+	bool ignores_cluster_quorum;
 	/* SETTING_ANY_VALUE if the resource accepts any value */
 	long required_settings[KERNEL_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */

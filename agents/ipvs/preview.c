@@ -124,13 +124,13 @@ void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *
  */
 
 /* Returns the assumed state of a server without check results: up, unless its check is "off". */
-static struct server_availability availability_without_checks(const struct lb_server *server)
+static struct server_table_input availability_without_checks(const struct lb_server *server)
 {
 	bool off = false;
 
 	for (size_t i = 0; i < server->check_count; i++)
 		off |= server->checks[i]->kind == CHECK_OFF;
-	return (struct server_availability){.alive = !off, .weight = -1};
+	return (struct server_table_input){.alive = !off, .effective_weight = -1};
 }
 
 static const char *next_line(const char *line)
@@ -184,7 +184,7 @@ static bool parse_resolved_address(const char *line, const char *address, struct
 }
 
 static void status_parse_server(const char *service, struct lb_server *server,
-				struct server_availability *available)
+				struct server_table_input *available)
 {
 	char text[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX], state[16];
 
@@ -200,10 +200,10 @@ static void status_parse_server(const char *service, struct lb_server *server,
 		available->alive = !strcmp(state, "alive");
 		available->omit_from_table = !strcmp(state, "maint");
 		if (!strcmp(state, "drain"))
-			*available = (struct server_availability){
+			*available = (struct server_table_input){
 				.alive = true,
 				.omit_from_table = line_contains(line, " not in the table"),
-				.weight = 0};
+				.effective_weight = 0};
 		return;
 	}
 }
@@ -215,7 +215,7 @@ static void status_parse_server(const char *service, struct lb_server *server,
  * that the daemon has resolved.
  */
 static void parse_daemon_status(const char *status, struct lb_config *lb_config,
-				struct server_availability *available, bool *quorum)
+				struct server_table_input *available, bool *quorum)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *s = &lb_config->services[i];
@@ -253,7 +253,7 @@ static bool print_servers(const struct lb_service *service, const struct lb_serv
 	bool serves = false;
 
 	for (size_t i = 0; i < count; i++) {
-		const struct server_availability available =
+		const struct server_table_input available =
 			availability_without_checks(&servers[i]);
 		struct lb_server server = servers[i];
 		struct ipvs_server entry;
@@ -322,7 +322,7 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 
 /* The daemon removes failed servers from a persistent service, and a reload does not add them back. */
 static void omit_failed_servers(const struct lb_config *lb_config, const struct ipvs_table *have,
-				struct server_availability *available)
+				struct server_table_input *available)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
@@ -345,8 +345,8 @@ int preview_reload_diff(struct lb_config *lb_config, const struct ipvs_table *ha
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
-	AUTO_FREE struct server_availability *available =
-		calloc(lb_config->server_count + 1, sizeof(*available));
+	AUTO_FREE struct server_table_input *available =
+		calloc(lb_config->total_server_count + 1, sizeof(*available));
 	AUTO_FREE bool *quorum = calloc(lb_config->service_count + 1, sizeof(*quorum));
 	int r;
 

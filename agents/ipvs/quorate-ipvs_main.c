@@ -177,7 +177,7 @@ static int tool_query_daemon(const struct local_daemon *daemon, struct ipvs_tabl
 	AUTO_BUF struct buf path = BUF_INIT;
 	int r = control_query(daemon->daemon_ctl.socket_path, "status", &deadline, status, fault);
 
-	buf_addf(&path, "%s.table", daemon->path_prefix);
+	buf_addf(&path, "%s.table", daemon->run_base_path);
 	return r ? r :
 		   fault_set_errno(fault, ipvs_table_load(path.data, ret_owned), "cannot read %s",
 				   path.data);
@@ -306,7 +306,7 @@ static const struct command *const commands[] = {
 };
 
 static const struct daemon_kind ipvs_daemon_kind = {
-	.program = "quorate-ipvsd",
+	.executable = "quorate-ipvsd",
 	.run_file_prefix = "ipvs-",
 	.run_file_suffix = "",
 	.ambiguous_name_exit_code = COMMAND_FAILED,

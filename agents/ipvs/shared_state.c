@@ -394,7 +394,8 @@ static int stop_master_on_quorum_loss(struct ipvs_socket *ipvs, const struct ker
 	if (r || !sync_meets_needs(&master, own))
 		return r;
 	for (size_t i = 0; i < others->count; i++)
-		if (others->items[i].ignores_quorum && sync_meets_needs(&master, &others->items[i]))
+		if (others->items[i].ignores_cluster_quorum &&
+		    sync_meets_needs(&master, &others->items[i]))
 			return 0;
 	return sync_daemon_stop(ipvs, IPVS_SYNC_MASTER, fault);
 }

@@ -89,7 +89,7 @@ static struct settings_check_scope make_settings_check_scope(const struct contex
 		.option_defaults_version = dialect->option_defaults_version,
 		.uses_replication = context_uses_replication(ctx),
 		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
-		.non_loopback_address = self && strncmp(self->address, "127.", 4) != 0,
+		.node_addr_not_loopback = self && strncmp(self->address, "127.", 4) != 0,
 	};
 }
 
@@ -98,7 +98,7 @@ static int check_server_variables(struct context *ctx, bool fatal_only, struct r
 	struct settings_check_scope scope = make_settings_check_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
-	scope.server_running = true;
+	scope.checks_live_variables = true;
 	scope.fatal_rules_only = fatal_only;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
@@ -171,7 +171,7 @@ static int check_resync_port_is_unique(struct call *call, const struct mysql_con
 		AUTO_RECORD struct record other = RECORD_INIT;
 		const char *resync, *text, *datadir;
 
-		(void)record_load(&other, others.items[i].file_path);
+		(void)record_load(&other, others.items[i].run_file_path);
 		resync = record_get(&other, "param.resync");
 		text = record_get(&other, "param.resync_port");
 		datadir = record_get(&other, "param.datadir");

@@ -55,7 +55,7 @@ void context_load_state(struct context *ctx)
 		return;
 	ctx->data_tainted = dir >= 0 &&
 			    !fstatat(dir, DATA_TAINTED_MARKER_FILE, &st, AT_SYMLINK_NOFOLLOW);
-	watermark_load(&ctx->min_gtid_watermark, ctx->call->instance);
+	watermark_load(&ctx->required_gtid_watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
 		ctx->repl = ctx->datadir_state.repl;
@@ -178,7 +178,7 @@ void context_close(struct context *ctx)
 {
 	sql_close(&ctx->sql);
 	status_release(&ctx->status);
-	watermark_release(&ctx->min_gtid_watermark);
+	watermark_release(&ctx->required_gtid_watermark);
 	explicit_bzero(ctx->repl_password, sizeof(ctx->repl_password));
 }
 
@@ -276,7 +276,7 @@ int context_read_server_status(struct context *ctx)
 	return 0;
 }
 
-int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_location *logs)
+int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_access *logs)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
@@ -284,8 +284,8 @@ int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logf
 	const char *path = rows_get(&rows, 0, "path");
 	struct stat home;
 
-	*logs = (struct logfile_location){
-		.kind = kind, .sql = ctx->sql, .deadline = &ctx->deadline};
+	*logs = (struct logfile_access){
+		.kind = kind, .decrypting_sql = ctx->sql, .query_deadline = &ctx->deadline};
 	if (r || !path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
@@ -344,7 +344,7 @@ int context_read_repl_state(struct context *ctx)
 			    context_is_primary(ctx);
 	struct repl_state_copies copies = {.datadir_copy = ctx->datadir_state.repl,
 					   .configured_nodes = ctx->nodes.names,
-					   .writable_node = writes ? ctx->local_node : NULL};
+					   .known_writable_node = writes ? ctx->local_node : NULL};
 	const struct repl_store *store = MAKE_REPL_STORE(ctx);
 	const int r = repl_store_read_copies(store, &copies);
 
@@ -352,11 +352,11 @@ int context_read_repl_state(struct context *ctx)
 		return r;
 	ctx->repl = repl_state_select_latest(&copies);
 	ctx->cib_repl_state_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
-	ctx->nodes_without_newer_state = copies.nodes_with_statedir_copy;
-	(void)node_names_add(&ctx->nodes_without_newer_state, ctx->local_node);
-	ctx->latest_state_holders = copies.attrd_up_to_date_nodes;
+	ctx->nodes_without_newer_repl = copies.nodes_with_statedir_copy;
+	(void)node_names_add(&ctx->nodes_without_newer_repl, ctx->local_node);
+	ctx->nodes_with_latest_repl = copies.attrd_up_to_date_nodes;
 	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
-		ctx->latest_state_holders.count = 0;
+		ctx->nodes_with_latest_repl.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_safe_to_save(&ctx->repl))
@@ -368,7 +368,7 @@ int context_read_repl_state(struct context *ctx)
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
-	    !ctx->latest_state_holders.count || ctx->call->is_probe ||
+	    !ctx->nodes_with_latest_repl.count || ctx->call->is_probe ||
 	    context_is_action(ctx, "start"))
 		return repl_store_publish_statedir_copy(store, &ctx->repl);
 	return 0;
@@ -377,7 +377,7 @@ int context_read_repl_state(struct context *ctx)
 int context_require_latest_state(struct context *ctx)
 {
 	const char *absent =
-		repl_state_node_to_wait_for(&ctx->repl, &ctx->nodes_without_newer_state);
+		repl_state_node_to_wait_for(&ctx->repl, &ctx->nodes_without_newer_repl);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -429,7 +429,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    strcmp(next->promotion_min_position, ctx->repl.promotion_min_position) ||
 	    next->promotion_min_transactions != ctx->repl.promotion_min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
-	    !node_names_has_all(&ctx->latest_state_holders, &ctx->cluster_members)) {
+	    !node_names_has_all(&ctx->nodes_with_latest_repl, &ctx->cluster_members)) {
 		struct repl_state announced = *next;
 
 		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->cluster_members, &announced);
@@ -437,7 +437,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 			return r;
 		ctx->cib_repl_state_stale |= !repl_state_same_topology(&announced, &ctx->repl);
 		ctx->repl = announced;
-		ctx->latest_state_holders = ctx->cluster_members;
+		ctx->nodes_with_latest_repl = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
 			r = repl_store_publish_statedir_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
@@ -462,10 +462,10 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		.connect_timeout_ms = ctx->peer_connect_timeout_ms,
 		.user = ctx->config->replication_user,
 		.password = ctx->repl_password,
-		.auth_plugins = ctx->dialect ? ctx->dialect->auth_plugins :
-					       dialect_mysql_9.auth_plugins,
+		.allowed_auth_plugins = ctx->dialect ? ctx->dialect->allowed_auth_plugins :
+						       dialect_mysql_9.allowed_auth_plugins,
 		.tls = ctx->config->replication_require_ssl,
-		.verify_host = ctx->config->ssl_verify == CONFIG_TRUE,
+		.verify_cert_hostname = ctx->config->ssl_verify == CONFIG_TRUE,
 		.tls_ca_file = ctx->config->ssl_ca,
 		.tls_cert_file = ctx->config->ssl_cert,
 		.tls_key_file = ctx->config->ssl_key,

@@ -32,11 +32,11 @@ struct context {
 	struct node_state datadir_state; /* from quorate.state */
 	bool data_tainted;		 /* see context_set_data_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
-	struct gtid_watermark min_gtid_watermark;
+	struct gtid_watermark required_gtid_watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names latest_state_holders; /* their attribute holds this version of `repl` */
-	struct node_names nodes_without_newer_state; /* known to have written no later version */
+	struct node_names nodes_with_latest_repl; /* their attribute holds this version of `repl` */
+	struct node_names nodes_without_newer_repl; /* known to have written no later version */
 	bool cib_repl_state_stale;	   /* the cluster option in the CIB differs from `repl` */
 	struct node_names login_denied_by; /* replicas that denied the login of the primary */
 	struct node_names cluster_members; /* from context_require_quorum() */
@@ -130,7 +130,7 @@ void context_alert_data_loss(struct context *ctx, const char *message);
 int context_read_server_status(struct context *ctx);
 
 /* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
-int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_location *logs);
+int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_access *logs);
 
 /* context_connect(), then context_read_server_status(). The second allows at most `ms` for both. */
 int context_connect_read_status(struct context *ctx, pid_t server);
@@ -153,7 +153,7 @@ int context_execute_with_literal(struct context *ctx, const char *statement, con
  */
 int context_read_repl_state(struct context *ctx);
 
-/* Returns -EAGAIN if a node outside ctx->nodes_without_newer_state may have written a later state. */
+/* Returns -EAGAIN if a node outside ctx->nodes_without_newer_repl may have written a later state. */
 int context_require_latest_state(struct context *ctx);
 
 /* Reads ctx->cluster_members. Returns -EPERM if this partition has no quorum. */

@@ -55,7 +55,7 @@ static bool is_unexpectedly_writable(const struct observation *o)
 
 static enum role_state decide_unresponsive_state(const struct observation *o, struct fault *fault)
 {
-	if (o->server_recovering)
+	if (o->server_start_pending)
 		return fault_set(fault, FAULT_GENERIC, ROLE_STANDBY_DEGRADED,
 				 "the server is being recovered after a crash");
 	if (!o->server_pid)
@@ -142,7 +142,7 @@ static bool detect_primary_warning(const struct observation *o, struct fault *fa
 	if (ctx->status.has_source && ctx->status.sql_errno)
 		return REPORT_FAULT(fault, "the applier has stopped: %s",
 				    ctx->status.last_repl_error);
-	if (o->commits_stalled)
+	if (o->commit_acks_stalled)
 		return REPORT_FAULT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
@@ -607,7 +607,8 @@ struct decision decide_state_and_action(const struct observation *o, struct faul
 				   "the replica is being repaired; see the log of this node");
 		health = (struct state_decision){.state = ROLE_STANDBY_DEGRADED,
 						 .warning_only = true};
-		if (o->trigger == TRIGGER_MONITOR && !o->server_recovering && !o->done_action_mask)
+		if (o->trigger == TRIGGER_MONITOR && !o->server_start_pending &&
+		    !o->done_action_mask)
 			decision =
 				DECISION(REQUEST_REPAIR, "the repair was postponed or interrupted");
 	} else if (!o->server_pid || o->query_error) {

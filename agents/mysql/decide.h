@@ -44,7 +44,7 @@ struct observation {
 	pid_t server_pid; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.status is invalid. */
 	int query_error;
-	bool server_recovering; /* the server is starting, or the watcher is about to start it */
+	bool server_start_pending; /* the server is starting, or the watcher is about to start it */
 	bool query_timeout_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
 	bool started_by_agent;
 	bool watcher_answered;
@@ -57,7 +57,7 @@ struct observation {
 	enum storage_state storage_state; /* only examined by a monitor that has found a problem */
 	bool full_copy_ready;		  /* the requested full copy can be installed */
 	bool test_table_failed;		  /* test_table cannot be read; the fault is set */
-	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
+	bool commit_acks_stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict data_verdict;
 	bool may_vote;
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */

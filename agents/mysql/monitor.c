@@ -147,12 +147,12 @@ static void observe_unresponsive(struct observation *o)
 	int spare_ms; /* the time that would remain after another query */
 
 	if (o->server_pid && run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))
-		o->server_recovering =
+		o->server_start_pending =
 			(o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
 			(o->trigger == TRIGGER_OTHER_ACTION ||
 			 startup_makes_progress(call, o->server_pid));
 	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
-		o->server_recovering = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
+		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 	if (o->query_error != -EUSERS)
 		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
@@ -186,7 +186,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		o->trigger = TRIGGER_MONITOR_BY_WATCHER;
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
-		o->server_recovering = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
+		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 		o->storage_state = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
@@ -215,7 +215,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
 	if (o->disk_full || ctx->status.sql_errno || run_record_value(ctx, RECORD_REPAIR_STATE))
 		o->storage_state = observe_storage(o);
-	o->commits_stalled = primary_commits_stalled_for_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
+	o->commit_acks_stalled = primary_commits_stalled_for_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_data_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));

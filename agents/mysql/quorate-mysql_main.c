@@ -137,7 +137,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 /* This command has no access to node_list, so it uses the nodes in the CIB option instead. */
 static int force_election_read_state(const struct repl_store *store, struct repl_state *ret_repl)
 {
-	struct repl_state_copies copies = {.writable_node = NULL};
+	struct repl_state_copies copies = {.known_writable_node = NULL};
 	const int r = repl_store_read_copies(store, &copies);
 
 	copies.configured_nodes = copies.cib_option.ack_nodes;
@@ -274,7 +274,7 @@ static const struct command *const commands[] = {
 };
 
 static const struct daemon_kind mysql_daemon_kind = {
-	.program = "quorate-mysql",
+	.executable = "quorate-mysql",
 	.run_file_prefix = "mysql-",
 	.run_file_suffix = ".state",
 	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,

@@ -32,7 +32,7 @@ struct rsync_config {
 	struct inet network;
 	int port;
 	const char *exclude, *filter_file;
-	long long full_sync_interval, debounce; /* milliseconds */
+	long long full_sync_interval_ms, debounce; /* milliseconds */
 	long max_queued_paths;
 	int mode;
 	long snapshots_to_keep; /* in addition to the current one */

@@ -112,7 +112,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "interval",
-		CONFIG_FIELD(PARAM_DURATION, full_sync_interval),
+		CONFIG_FIELD(PARAM_DURATION, full_sync_interval_ms),
 		.default_value = "60s",
 		.min = 1000,
 		.max = ONE_DAY_MS,

@@ -68,8 +68,8 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	if (!r && source)
 		(void)setenv(REEXEC_ENV_VAR, "sequence=0", 1);
 	return r ? r :
-		   daemon_ctl_ensure_running(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline,
-					     fault);
+		   daemon_ctl_ensure_running(daemon_ctl, CLI_PROGRAM, daemon->run_base_path,
+					     deadline, fault);
 }
 
 /* Implements daemon_kind.replace_daemon, for "quorate-rsync renew". */
@@ -89,11 +89,11 @@ static int cli_upgrade_daemon(const struct local_daemon *daemon, const struct de
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
-	r = restart_lock_take(daemon->path_prefix, deadline, &pause);
+	r = restart_lock_take(daemon->run_base_path, deadline, &pause);
 	if (r)
 		return fault_set_errno(fault, r, "cannot lock the daemon for its restart");
 	r = cli_restart_daemon(daemon, deadline, fault);
-	restart_lock_release(daemon->path_prefix, pause);
+	restart_lock_release(daemon->run_base_path, pause);
 	return r;
 }
 
@@ -348,7 +348,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	r = lookup_one_daemon(line, line->operands[restores], &daemon);
 	if (r)
 		return r;
-	r = record_load(&record, daemon.path_prefix);
+	r = record_load(&record, daemon.run_base_path);
 	if (!r)
 		r = config_read(&record, &config, &fault);
 	if (!r && conflict && !v.to_directory)
@@ -428,7 +428,7 @@ static const struct command *const commands[] = {
 };
 
 static const struct daemon_kind rsync_daemon_kind = {
-	.program = CLI_PROGRAM,
+	.executable = CLI_PROGRAM,
 	.run_file_prefix = "rsync-",
 	.run_file_suffix = ".state",
 	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,

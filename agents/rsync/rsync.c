@@ -235,7 +235,7 @@ static int rsync_stop_instance(struct call *call, const void *config)
 	struct daemon_ctl ctl;
 	int r = rsync_init_daemon_ctl(call, &ctl);
 	/* The lock file of a daemon does not survive a reboot. */
-	const bool same_boot = !r && !access(ctl.lock_path, F_OK);
+	const bool same_boot = !r && !access(ctl.lifetime_lock_path, F_OK);
 
 	if (!r)
 		r = daemon_ctl_stop(&ctl, &call->deadline, &call->fault);

@@ -32,7 +32,7 @@ int other_resources_list_active(struct call *call, struct net_snapshot *snapshot
 
 		*other =
 			(struct call){.agent = call->agent, .lock_fd = -1, .original_netns_fd = -1};
-		(void)STR_CONCAT(other->record_path, records.items[i].file_path);
+		(void)STR_CONCAT(other->record_path, records.items[i].run_file_path);
 		(void)STR_CONCAT(other->instance, records.items[i].name);
 		call_load_record(other);
 		theirs = other->config_at_start;

@@ -149,7 +149,7 @@ bool placed_by_other_resource(const struct call *call, const struct vip_config *
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
-		if (placement_load_other_record(records.items[i].file_path, config, &other) &&
+		if (placement_load_other_record(records.items[i].run_file_path, config, &other) &&
 		    placement_is_on_link(&other, address, link))
 			return true;
 	}
@@ -182,7 +182,7 @@ int placement_check_no_other_owner(const struct call *call, const struct vip_con
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;
 
-		if (placement_load_other_record(records.items[i].file_path, config, &record) &&
+		if (placement_load_other_record(records.items[i].run_file_path, config, &record) &&
 		    record_lists_any_vip(&record, config, vip_nic_name(config, nic)))
 			return fault_set(
 				fault, FAULT_GENERIC, -EADDRINUSE,

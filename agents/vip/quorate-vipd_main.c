@@ -50,15 +50,15 @@ struct tcp_tracker {
 	struct loop *loop;
 	struct control_server *control_server;
 	struct peers *peers;
-	struct loop_timer cpg_join_timeout, poll_timer, tickle_timer;
+	struct loop_timer cpg_join_timer, poll_timer, tickle_timer;
 	int lock_fd;
 	bool reported_ready; /* the agent has been told that the start has succeeded */
 	bool holds_vips;     /* the addresses were on this node at the last poll */
 	/* The connections of the addresses' previous owner; dropped after the last tickle ACKs. */
 	struct connection_list inherited_conns;
-	size_t tickle_round;	   /* rounds of tickle ACKs sent since the takeover */
-	struct buf last_sent_list; /* empty if it must be sent again */
-	struct fault poll_fault;   /* the error of the last poll, if any */
+	size_t tickle_round;	    /* rounds of tickle ACKs sent since the takeover */
+	struct buf last_sent_conns; /* empty if it must be sent again */
+	struct fault poll_fault;    /* the error of the last poll, if any */
 };
 
 /*
@@ -195,17 +195,17 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
-	if (!r && message.length == tracker->last_sent_list.length &&
-	    !memcmp(message.data, tracker->last_sent_list.data, message.length))
+	if (!r && message.length == tracker->last_sent_conns.length &&
+	    !memcmp(message.data, tracker->last_sent_conns.data, message.length))
 		return;
 	if (!r)
 		r = peers_send(tracker->peers, message.data, message.length);
-	buf_release(&tracker->last_sent_list);
+	buf_release(&tracker->last_sent_conns);
 	if (r)
 		(void)fault_set_errno(&tracker->poll_fault, r,
 				      "cannot send the connection list to the other nodes");
 	else
-		buf_add(&tracker->last_sent_list, message.data, message.length);
+		buf_add(&tracker->last_sent_conns, message.data, message.length);
 }
 
 static void tracker_send_tickle_acks(void *data)
@@ -239,7 +239,7 @@ static void tracker_poll_addresses(void *data)
 	}
 	tracker->holds_vips = vip_has_active_address(config, &snapshot.addrs);
 	if (tracker->holds_vips && !held_vips)
-		buf_release(&tracker->last_sent_list);
+		buf_release(&tracker->last_sent_conns);
 	if (tracker->holds_vips && !held_vips && tracker->inherited_conns.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
@@ -262,7 +262,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 
 	if (tracker->holds_vips && from.nodeid != peers_self(tracker->peers).nodeid)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
-		buf_release(&tracker->last_sent_list);
+		buf_release(&tracker->last_sent_conns);
 	else if (!tracker->holds_vips &&
 		 connection_list_decode(bytes, length, &tracker->inherited_conns))
 		log_line(&tracker->call.log, LOG_WARNING,
@@ -273,7 +273,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 /* A node that joins the group lacks the connection list, so make the next poll send it again. */
 static void tracker_on_members_changed(const struct peers_change *changes, size_t count, void *data)
 {
-	buf_release(&((struct tcp_tracker *)data)->last_sent_list);
+	buf_release(&((struct tcp_tracker *)data)->last_sent_conns);
 }
 
 static void tracker_report_ready(void *data)
@@ -362,15 +362,15 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 				tracker, &tracker->control_server, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->cpg_join_timeout, tracker->loop, tracker_report_ready, tracker);
-	loop_timer_set(&tracker->cpg_join_timeout, COROSYNC_JOIN_TIMEOUT_MS);
+	loop_timer_init(&tracker->cpg_join_timer, tracker->loop, tracker_report_ready, tracker);
+	loop_timer_set(&tracker->cpg_join_timer, COROSYNC_JOIN_TIMEOUT_MS);
 	r = loop_add_signal_handler(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
 	return fault_set_errno(fault, r, "cannot set up the event loop");
 }
 
 int main(int argc, char **argv)
 {
-	struct tcp_tracker tracker = {.last_sent_list = BUF_INIT};
+	struct tcp_tracker tracker = {.last_sent_conns = BUF_INIT};
 	int r;
 
 	if (argc == 2 && !strcmp(argv[1], "--version"))
@@ -392,7 +392,7 @@ int main(int argc, char **argv)
 		peers_close(&tracker.peers);
 	}
 	connection_list_release(&tracker.inherited_conns);
-	buf_release(&tracker.last_sent_list);
+	buf_release(&tracker.last_sent_conns);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);
 	return r ? 1 : 0;

@@ -34,20 +34,22 @@ struct start_context {
 	const struct vip_config *config;
 	struct net_snapshot snapshot;
 	struct wanted_addr_list wanted_addrs;
-	struct conflict_probe probe; /* closing it takes 16 ms, so that follows the announcement */
-	size_t src_param_index;	     /* the current destination in `src` */
+	struct conflict_probe
+		conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
+	size_t src_param_index; /* the current destination in `src` */
 };
 
 static void start_context_release(struct start_context *start)
 {
 	net_snapshot_release(&start->snapshot);
 	wanted_addr_list_release(&start->wanted_addrs);
-	probe_close(&start->probe);
+	probe_close(&start->conflict_probe);
 }
 
 #define AUTO_START_CONTEXT CLEANUP(start_context_release)
 #define START_CONTEXT_INIT(call, config)                                                           \
-	((struct start_context){call, config, NET_SNAPSHOT_INIT, .probe = CONFLICT_PROBE_INIT})
+	((struct start_context){call, config, NET_SNAPSHOT_INIT,                                   \
+				.conflict_probe = CONFLICT_PROBE_INIT})
 
 /*
  * Joins the wait of the node's other starts, or starts a new one. Returns how many of the `limit`
@@ -227,7 +229,7 @@ static int start_check_addr_conflicts(struct start_context *start)
 	const struct vip_config *config = start->config;
 	struct link_list *links = &start->snapshot.links;
 	struct fault *fault = &start->call->fault;
-	struct conflict_probe *probe = &start->probe;
+	struct conflict_probe *probe = &start->conflict_probe;
 	char address[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct address_claim *owner;
 	int r = 0;

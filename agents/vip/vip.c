@@ -275,7 +275,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 
 struct vip_observation {
 	enum role_state state;
-	struct link_list changed_links;
+	struct link_list links_to_reannounce;
 	enum vipd_health vipd_health; /* checked only by a monitor, and only with tickle_ack */
 	struct fault vipd_fault;
 	bool vipd_restart_failed; /* vipd_fault explains why */
@@ -295,13 +295,14 @@ static bool should_monitor_vipd(const struct call *call, const struct vip_config
 
 static void vip_release_observation(void *observation)
 {
-	link_list_release(&((struct vip_observation *)observation)->changed_links);
+	link_list_release(&((struct vip_observation *)observation)->links_to_reannounce);
 }
 
 static int vip_observe(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *observed = observation;
-	const int r = observe_role_state(call, config, &observed->state, &observed->changed_links);
+	const int r =
+		observe_role_state(call, config, &observed->state, &observed->links_to_reannounce);
 
 	if (r)
 		return r;
@@ -393,7 +394,7 @@ static int vip_publish_state(struct call *call, const void *config, const void *
 	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
 		remember_routes_for_start(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
-		monitor_announce_link_changes(call, c, &observed->changed_links);
+		monitor_announce_link_changes(call, c, &observed->links_to_reannounce);
 	if (state != ROLE_ACTIVE || call->is_probe || !c->arp_count_refresh)
 		return 0;
 	return monitor_refresh_arp(call, c);
@@ -567,7 +568,7 @@ static const struct role_ops vip_role_ops = {
 	.stop_instance = vip_stop_instance,
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
-	.check_ready = start_check_network_ready,
+	.check_ready_to_serve = start_check_network_ready,
 	.allow_serving_impaired = prereq_routes_set_optional,
 };
 

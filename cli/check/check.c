@@ -23,10 +23,11 @@
 static int read_cib_for_check(const char *file, struct check_input *input,
 			      struct findings *findings, struct fault *fault)
 {
-	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_read_at_s);
+	int r = cib_load(file, &input->tool_deadline, fault, &input->cib, &input->cib_read_at_s);
 
 	if (r != -ENOTCONN || file ||
-	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->cib_read_at_s))
+	    cib_load(ON_DISK_CIB_PATH, &input->tool_deadline, NULL, &input->cib,
+		     &input->cib_read_at_s))
 		return r;
 	findings->current_rule = "cluster-stopped";
 	findings_add(
@@ -50,7 +51,7 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 	if (!cib_node(&input->cib, node))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "%s is not a node of this cluster",
 				 node);
-	r = program_read_output(argv, &input->deadline, fault, &text);
+	r = program_read_output(argv, &input->tool_deadline, fault, &text);
 	if (!r)
 		r = record_parse(facts, text.data, text.length);
 	if (r)
@@ -75,8 +76,8 @@ static int load_check_input(const struct command_line *line, struct check_input 
 		r = corosync_load_file(corosync, fault, &input->corosync_settings);
 	if (!r && !file) {
 		if (!corosync)
-			corosync_load(&input->deadline, &input->corosync_settings);
-		local_node_name(&input->deadline, self);
+			corosync_load(&input->tool_deadline, &input->corosync_settings);
+		local_node_name(&input->tool_deadline, self);
 		if (node && strcmp(node, self) != 0)
 			r = read_remote_facts(node, input, fault);
 		else
@@ -85,11 +86,11 @@ static int load_check_input(const struct command_line *line, struct check_input 
 	if (r || command_has_option(line, "facts"))
 		return r;
 	if (file)
-		adapt_cib_to_local_pacemaker(&input->cib, &input->deadline);
+		adapt_cib_to_local_pacemaker(&input->cib, &input->tool_deadline);
 	CIB_EACH_PRIMITIVE(resource, &input->cib)
 		if (!strcmp(resource->class, "ocf"))
 			agent_catalog_load(&input->agent_catalog, resource->agent,
-					   &input->deadline);
+					   &input->tool_deadline);
 	check_input_load_derived(input);
 	return 0;
 }
@@ -97,7 +98,7 @@ static int load_check_input(const struct command_line *line, struct check_input 
 static int check_command_run(const struct command_line *line)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.deadline = deadline_in(CHECK_TIMEOUT_MS)};
+	struct check_input input = {.tool_deadline = deadline_in(CHECK_TIMEOUT_MS)};
 	const bool json = command_has_option(line, "json"),
 		   facts = command_has_option(line, "facts");
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;

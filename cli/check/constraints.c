@@ -111,7 +111,7 @@ static long cold_start_count_blocked_actions(const struct check_input *input,
 	long blocked = 0;
 
 	cold_start_print_cib(&input->cib, orders, count, &text);
-	if (schedule_simulate(&text, &input->deadline, NULL, &schedule))
+	if (schedule_simulate(&text, &input->tool_deadline, NULL, &schedule))
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
 		blocked += xml_attr_is_true(schedule.actions.elements[i], "blocked");

@@ -27,7 +27,7 @@ static void run_crm_verify(struct check_input *input)
 
 	xml_print(input->cib.root, is_cib_status_child, NULL, &text);
 	file = temp_file_create(&text, &fault, path);
-	r = file < 0 ? file : program_run(&call, &input->deadline, &fault, NULL);
+	r = file < 0 ? file : program_run(&call, &input->tool_deadline, &fault, NULL);
 	if (r && r != -EIO && !input->tool_fault.kind)
 		input->tool_fault = fault;
 }
@@ -38,7 +38,7 @@ void check_input_load_derived(struct check_input *input)
 	if (input->cib.tool_support == CIB_TOOLS_UNAVAILABLE)
 		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->cluster_state);
 	else
-		(void)state_read(&input->cib, &input->deadline, &input->tool_fault,
+		(void)state_read(&input->cib, &input->tool_deadline, &input->tool_fault,
 				 &input->cluster_state);
 	/* An older crm_verify would report valid new syntax as errors. */
 	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)

@@ -16,15 +16,14 @@ struct check_input {
 	struct agent_catalog agent_catalog;
 	struct record corosync_settings; /* see cluster/corosync_conf.h */
 	struct record host_facts;	 /* facts about one node's host (host/host.h) */
-	long long cib_read_at_s;  /* when the configuration was read, in seconds since 1970 */
-	struct deadline deadline; /* for Pacemaker's tools */
+	long long cib_read_at_s;       /* when the configuration was read, in seconds since 1970 */
+	struct deadline tool_deadline; /* for Pacemaker's tools */
 	struct dependencies resource_dependencies;
 	struct cluster_state cluster_state;
 	struct buf crm_verify_output;
 	struct fault tool_fault; /* why crm_mon or crm_verify could not be run */
 };
 
-/* The primitive that a rule examines. */
 struct resource_rule_context {
 	const struct check_input *input;
 	const struct cib *cib;

@@ -47,8 +47,8 @@ struct size_limit {
 struct cib_size {
 	const struct cib *cib;
 	long long *tag_member_counts; /* of each tag or template, by cib_element_position() */
-	long long elements, nodes, instances, max_instances_per_resource, expanded_constraints,
-		status_entries;
+	long long element_count, node_count, instance_count, max_instances_per_resource,
+		expanded_constraint_count, status_entry_count;
 };
 
 static long long bundle_replicas(const xmlNode *bundle)
@@ -69,7 +69,7 @@ static long long bundle_replicas(const xmlNode *bundle)
 static long long largest_clone_max(const struct cib_size *size, const xmlNode *clone)
 {
 	const xmlNode *pair = cib_meta_nvpair(size->cib, clone, "clone-max");
-	long long copies = pair ? cib_parse_score(xml_get_attr(pair, "value")) : size->nodes;
+	long long copies = pair ? cib_parse_score(xml_get_attr(pair, "value")) : size->node_count;
 
 	XML_EACH(set, clone, "meta_attributes")
 		XML_EACH(other, cib_resolve_id_ref(size->cib, set), "nvpair")
@@ -88,7 +88,7 @@ static void count_resource_instances(struct cib_size *size)
 			count = bundle_replicas(top);
 		else if (xml_has_tag(top, "clone") || xml_has_tag(top, "master"))
 			count *= largest_clone_max(size, top);
-		size->instances +=
+		size->instance_count +=
 			count * (xml_has_tag(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
 		size->max_instances_per_resource = MAX(size->max_instances_per_resource, count);
 	}
@@ -98,10 +98,10 @@ static void count_resource_instances(struct cib_size *size)
 static void count_status_entries(struct cib_size *size)
 {
 	XML_EACH(node, size->cib->status, "node_state") {
-		size->status_entries += (long long)(xml_count_in_tree(node, "lrm_rsc_op") +
-						    xml_count_in_tree(node, "nvpair"));
-		size->instances =
-			MAX(size->instances, (long long)xml_count_in_tree(node, "lrm_resource"));
+		size->status_entry_count += (long long)(xml_count_in_tree(node, "lrm_rsc_op") +
+							xml_count_in_tree(node, "nvpair"));
+		size->instance_count = MAX(size->instance_count,
+					   (long long)xml_count_in_tree(node, "lrm_resource"));
 	}
 }
 
@@ -120,7 +120,7 @@ static long long count_expanded_constraints(const struct cib_size *size, const x
 		  previous = 0;
 
 	if (xml_get_attr(constraint, "rsc-pattern"))
-		pairs = size->instances;
+		pairs = size->instance_count;
 	XML_EACH(reference, constraint, "resource_set") {
 		const xmlNode *set = cib_resolve_id_ref(size->cib, reference);
 		const char *score = xml_attr_or(set, "score", xml_get_attr(constraint, "score"));
@@ -202,17 +202,19 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 static int check_cib_size(const struct cib_size *size, struct fault *fault)
 {
 	const struct size_limit limits[] = {
-		{size->nodes, CIB_NODES_MAX, "nodes"},
-		{size->instances, TOTAL_INSTANCES_MAX, "resource instances"},
+		{size->node_count, CIB_NODES_MAX, "nodes"},
+		{size->instance_count, TOTAL_INSTANCES_MAX, "resource instances"},
 		{size->max_instances_per_resource, INSTANCES_PER_RESOURCE_MAX,
 		 "instances in one group, clone or bundle"},
-		{size->instances > TOTAL_INSTANCES_MAX ? 0 : size->instances * size->nodes,
+		{size->instance_count > TOTAL_INSTANCES_MAX ?
+			 0 :
+			 size->instance_count * size->node_count,
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
-		{size->expanded_constraints, EXPANDED_CONSTRAINTS_MAX,
+		{size->expanded_constraint_count, EXPANDED_CONSTRAINTS_MAX,
 		 "constraints, with sets, tags and patterns expanded"},
-		{size->status_entries, CIB_STATUS_ENTRIES_MAX,
+		{size->status_entry_count, CIB_STATUS_ENTRIES_MAX,
 		 "operation results and node attributes"},
-		{size->elements, XML_ELEMENTS_MAX, "configuration elements"},
+		{size->element_count, XML_ELEMENTS_MAX, "configuration elements"},
 	};
 
 	return check_size_limits(limits, ARRAY_SIZE(limits), fault);
@@ -229,7 +231,7 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	if (!counts)
 		return fault_no_memory(fault);
 	XML_EACH_IN_TREE(element, cib->configuration) {
-		size.elements++;
+		size.element_count++;
 		if (xml_has_tag(element, "obj_ref"))
 			counts[cib_element_position(cib, xml_get_attr(element->parent, "id"))]++;
 		if (xml_get_attr(element, "template"))
@@ -243,14 +245,16 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	}
 	counts[cib->id_element_count] = 0;
 	XML_EACH(node, nodes, "node")
-		size.nodes += !xml_attr_equals(node, "type", "remote");
-	size.nodes = MAX(MAX(size.nodes + remote, (long long)xml_count_in_tree(nodes, "node")),
-			 (long long)xml_count_in_tree(cib->status, "node_state"));
+		size.node_count += !xml_attr_equals(node, "type", "remote");
+	size.node_count =
+		MAX(MAX(size.node_count + remote, (long long)xml_count_in_tree(nodes, "node")),
+		    (long long)xml_count_in_tree(cib->status, "node_state"));
 	count_resource_instances(&size);
 	count_status_entries(&size);
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		if (size.expanded_constraints <= EXPANDED_CONSTRAINTS_MAX)
-			size.expanded_constraints += count_expanded_constraints(&size, constraint);
+		if (size.expanded_constraint_count <= EXPANDED_CONSTRAINTS_MAX)
+			size.expanded_constraint_count +=
+				count_expanded_constraints(&size, constraint);
 	return check_cib_size(&size, fault);
 }
 

@@ -35,7 +35,6 @@ long long corosync_get_number(const struct record *settings, const char *name, l
 size_t corosync_node_count(const struct record *settings);
 long long corosync_total_votes(const struct record *settings);
 
-/* Corosync's membership timeouts, in milliseconds. */
 struct corosync_timeouts {
 	long long token_ms, consensus_ms; /* effective values, including token_coefficient */
 	long long failure_detection_ms;	  /* their sum: the time until a node failure is detected */

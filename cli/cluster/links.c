@@ -9,7 +9,7 @@
 #include "cli/memory.h"
 
 struct constraint_side {
-	const char *id;
+	const char *resource_ref;
 	const char *role_or_action; /* a role in a colocation, an action in an ordering */
 };
 
@@ -68,9 +68,10 @@ static void dependencies_add(const struct cib *cib, struct dependencies *list,
 				 cib_parse_bool(xml_get_attr(set, "require-all"), true) &&
 				 is_start_or_promote(dependent.role_or_action) &&
 				 is_start_or_promote(prerequisite.role_or_action);
-	while ((link.dependent = next_referenced_resource(cib, dependent.id, &one)))
+	while ((link.dependent = next_referenced_resource(cib, dependent.resource_ref, &one)))
 		for (const xmlNode *other = NULL;
-		     (link.prerequisite = next_referenced_resource(cib, prerequisite.id, &other));)
+		     (link.prerequisite =
+			      next_referenced_resource(cib, prerequisite.resource_ref, &other));)
 			ARRAY_PUSH(list->items, list->count, link);
 }
 

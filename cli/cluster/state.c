@@ -264,8 +264,8 @@ static int state_build_index(struct cluster_state *state)
 		const ptrdiff_t index = state_find_resource(state, instance->id) - state->resources;
 		struct resource_state *resource = &state->resources[index];
 
-		instance->next = resource->instances;
-		resource->instances = instance;
+		instance->next = resource->first_instance;
+		resource->first_instance = instance;
 		resource->promotable |= instance->promotable;
 		resource->running |= instance->running;
 		resource->promoted |= instance->promoted;

@@ -29,7 +29,7 @@ struct instance_state {
 
 struct resource_state {
 	char *id; /* without an instance number; owned */
-	const struct instance_state *instances;
+	const struct instance_state *first_instance;
 	bool promotable, running, promoted; /* true if true of any instance */
 };
 
@@ -78,7 +78,7 @@ const struct resource_state *state_find_resource(const struct cluster_state *sta
 static inline const struct instance_state *state_first_instance(
 	const struct resource_state *resource)
 {
-	return resource ? resource->instances : NULL;
+	return resource ? resource->first_instance : NULL;
 }
 
 /* Returns whether the resource is running and, if it is promotable, promoted. */

@@ -56,7 +56,7 @@ void exposition_print(json_t *families, struct buf *text)
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct daemon_sample_context {
-	json_t *families;
+	json_t *metric_families;
 	enum agent_with_daemon agent;
 	const char *resource;
 	const json_t *status;
@@ -146,7 +146,8 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 static void add_daemon_sample(const struct daemon_sample_context *s, const char *name, double value,
 			      const char *help)
 {
-	exposition_add(s->families, name, METRIC_LABELS("resource", s->resource), value, help);
+	exposition_add(s->metric_families, name, METRIC_LABELS("resource", s->resource), value,
+		       help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
@@ -273,13 +274,13 @@ static bool add_ipvs_server_samples(const struct daemon_sample_context *s, const
 						  "fallback", fallback ? "true" : "false");
 	const bool up = json_member_equals(server, "state", "alive");
 
-	exposition_add(s->families, "ipvs_server_up", labels, up,
+	exposition_add(s->metric_families, "ipvs_server_up", labels, up,
 		       "Whether the real server passes its health checks.");
-	exposition_add(s->families, "ipvs_server_drained", labels,
+	exposition_add(s->metric_families, "ipvs_server_drained", labels,
 		       real_server_in_drain_or_maint(server),
 		       "Whether the real server is drained or in maintenance.");
 	if (connections)
-		exposition_add(s->families, "ipvs_server_active_connections", labels,
+		exposition_add(s->metric_families, "ipvs_server_active_connections", labels,
 			       json_get_number(connections, "active"),
 			       "Active connections of the real server.");
 	return real_server_is_available(server);
@@ -294,7 +295,7 @@ static void add_ipvs_samples(const struct daemon_sample_context *s)
 		JSON_EACH(server, json_object_get(service, "servers"))
 			available += add_ipvs_server_samples(s, name, server);
 		exposition_add(
-			s->families, "ipvs_available_servers",
+			s->metric_families, "ipvs_available_servers",
 			METRIC_LABELS("resource", s->resource, "service", name), (double)available,
 			"Real servers, other than fallbacks, that can receive new connections.");
 	}

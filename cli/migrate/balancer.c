@@ -188,11 +188,11 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 	own = find_toplevel_rsc(plan, rsc);
 	for (size_t i = 0; i < plan->constraint_count && !first; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
-		    !strcmp(plan->constraints[i].target, balancer))
+		    !strcmp(plan->constraints[i].clone_node_or_attr, balancer))
 			first = find_toplevel_rsc(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
-			plan, own->file_position,
+			plan, own->file_and_line,
 			"%s now runs on the same node as %s, because only one node balances; their priorities and weights add up, so a weighted check of only one of them may no longer move it",
 			own->original_name, first->original_name);
 }
@@ -320,7 +320,8 @@ static bool runs_with_nat_balancer(const struct plan *plan, const char *rsc)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].rsc, rsc) &&
-		    json_object_get(plan->nat_real_servers, plan->constraints[i].target))
+		    json_object_get(plan->nat_real_servers,
+				    plan->constraints[i].clone_node_or_attr))
 			return true;
 	return false;
 }
@@ -338,7 +339,7 @@ static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_
 	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
 		if (!runs_with_nat_balancer(plan, plan->toplevel_rscs[i].id))
 			plan_warn(
-				plan, plan->toplevel_rscs[i].file_position,
+				plan, plan->toplevel_rscs[i].file_and_line,
 				"%s may run on another node than the load balancer; if it is the gateway of NAT real servers, colocate it with the promoted instance of %s-clone",
 				plan->toplevel_rscs[i].id, balancer);
 }

@@ -38,8 +38,8 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 
 	for (size_t i = 0; i < lines->count; i++) {
 		const struct keepalived_line *line = &lines->items[i];
-		const char *position =
-			exit_if_alloc_failed(pool_format(pool, "%s:%d", line->file, line->line));
+		const char *position = exit_if_alloc_failed(
+			pool_format(pool, "%s:%d", line->file, line->line_number));
 		json_t *json;
 
 		if (line->closes_block) {

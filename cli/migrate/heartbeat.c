@@ -33,7 +33,7 @@ static bool test_and_set_line_seen(struct plan *plan, char *const *words)
 
 struct ha_cf_line {
 	struct plan *plan;
-	const char *file_position;
+	const char *file_and_line;
 	const struct line_tokenizer *tokens;
 	const char *first_argument; /* or "" */
 };
@@ -53,7 +53,7 @@ static void convert_deadtime(const struct ha_cf_line *line)
 	long long milliseconds;
 
 	if (num_parse_duration(line->first_argument, &milliseconds) || milliseconds > 3600000)
-		plan_warn(line->plan, line->file_position,
+		plan_warn(line->plan, line->file_and_line,
 			  "deadtime is not carried over: invalid duration '%s'",
 			  line->first_argument);
 	else
@@ -67,7 +67,7 @@ static void convert_auto_failback(const struct ha_cf_line *line)
 	else if (word_is_in_nocase(line->first_argument, "off no n false 0"))
 		line->plan->no_failback = true;
 	else
-		plan_warn(line->plan, line->file_position,
+		plan_warn(line->plan, line->file_and_line,
 			  "auto_failback is not carried over: invalid value '%s'",
 			  line->first_argument);
 }
@@ -88,7 +88,7 @@ static void convert_ha_cf_ping(const struct ha_cf_line *line)
 	buf_clear(&plan->ping_hosts);
 	buf_adds(&plan->ping_hosts, buf_text_or_exit(&hosts));
 	(void)buf_text_or_exit(&plan->ping_hosts);
-	plan->ha_cf_ping_position = line->file_position;
+	plan->ping_file_position = line->file_and_line;
 }
 
 static void convert_respawn(const struct ha_cf_line *line)
@@ -98,7 +98,7 @@ static void convert_respawn(const struct ha_cf_line *line)
 	if (strstr(program, "ipfail"))
 		line->plan->uses_ipfail = true;
 	else
-		plan_warn(line->plan, line->file_position,
+		plan_warn(line->plan, line->file_and_line,
 			  "respawn is not carried over: create a resource for %s", program);
 }
 
@@ -180,7 +180,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 					     STICKINESS_NO_FAILBACK);
 	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
-			plan, plan->ha_cf_ping_position,
+			plan, plan->ping_file_position,
 			"the ping hosts are not carried over: they have no effect without ipfail");
 	if (!plan->uses_ipfail || !plan->ping_hosts.length)
 		return;
@@ -201,9 +201,9 @@ void ha_cf_apply_to_groups(struct plan *plan)
 /* A word of the line: "Filesystem::/dev/drbd0::/data::ext3". */
 struct haresource {
 	struct plan *plan;
-	const char *file_position;
+	const char *file_and_line;
 	const char *group;
-	char *name, *arguments[HARESOURCE_ARGUMENTS_MAX];
+	char *script_or_ip, *arguments[HARESOURCE_ARGUMENTS_MAX];
 };
 
 /* The agents that replace Heartbeat's scripts, with their parameters in argument order. */
@@ -232,8 +232,8 @@ static const struct heartbeat_script {
 
 static void report_skipped(const struct haresource *resource, const char *reason)
 {
-	plan_warn(resource->plan, resource->file_position, "%s is not carried over: %s",
-		  resource->name, reason);
+	plan_warn(resource->plan, resource->file_and_line, "%s is not carried over: %s",
+		  resource->script_or_ip, reason);
 }
 
 static struct plan_resource *haresource_add_to_plan(const struct haresource *resource,
@@ -257,7 +257,7 @@ static void haresource_convert_address(const struct haresource *resource, char *
 	int bits;
 
 	if (inet_parse(address, &inet)) {
-		plan_warn(plan, resource->file_position, "%s is not carried over: invalid address",
+		plan_warn(plan, resource->file_and_line, "%s is not carried over: invalid address",
 			  address);
 		return;
 	}
@@ -333,18 +333,18 @@ static void haresource_convert_script(const struct haresource *resource)
 	struct plan_resource *added;
 
 	for (size_t i = 0; i < ARRAY_SIZE(heartbeat_scripts); i++)
-		if (word_is_in(resource->name, heartbeat_scripts[i].names))
+		if (word_is_in(resource->script_or_ip, heartbeat_scripts[i].names))
 			script = &heartbeat_scripts[i];
-	added = haresource_add_to_plan(resource, resource->name,
-				       script ? script->agent :
-						plan_sprintf(plan, "systemd:%s", resource->name));
+	added = haresource_add_to_plan(
+		resource, resource->script_or_ip,
+		script ? script->agent : plan_sprintf(plan, "systemd:%s", resource->script_or_ip));
 	for (size_t i = 0; i < HARESOURCE_ARGUMENTS_MAX && resource->arguments[i]; i++)
 		if (script && script->parameters[i])
 			plan_add_parameter(plan, added, script->parameters[i],
 					   resource->arguments[i]);
 		else
-			plan_warn(plan, resource->file_position,
-				  "%s: the argument %s is not carried over", resource->name,
+			plan_warn(plan, resource->file_and_line,
+				  "%s: the argument %s is not carried over", resource->script_or_ip,
 				  resource->arguments[i]);
 }
 
@@ -366,7 +366,7 @@ static void haresource_convert(struct haresource *resource, char *word)
 {
 	char *at = strstr(word, "::");
 
-	resource->name = word;
+	resource->script_or_ip = word;
 	if (haresource_word_is_address(resource->plan, word)) {
 		haresource_convert_address(resource, word);
 		return;
@@ -384,7 +384,7 @@ static void haresource_convert(struct haresource *resource, char *word)
 			*at = '\0';
 	}
 	if (at)
-		plan_warn(resource->plan, resource->file_position,
+		plan_warn(resource->plan, resource->file_and_line,
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
 	if (!is_valid_host_or_script_name(word))
 		report_skipped(resource, "invalid script name");

@@ -120,8 +120,9 @@ static int migrate_files(struct migrate_context *m)
 	if (r)
 		return r;
 	plan_finish_after_last_file(plan);
-	if (plan->overflow_error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
-		return plan->overflow_error;
+	if (plan->resource_limit_error ||
+	    (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
+		return plan->resource_limit_error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_metadata(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->agent_catalog);
@@ -172,7 +173,7 @@ static int migrate_run(const struct command_line *line)
 		cib = line->operands[0];
 	plan_init(&m.plan);
 	r = cib || live ? migrate_cib(&m, cib) : migrate_files(&m);
-	if (m.plan.overflow_error == -E2BIG)
+	if (m.plan.resource_limit_error == -E2BIG)
 		r = fault_set(
 			&m.fault, FAULT_ARGS, -E2BIG,
 			"too large to convert: the result would contain more than %d resources",

@@ -17,9 +17,9 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .used_trackers = json_object(),
+			      .used_tracker_keys = json_object(),
 			      .nat_real_servers = json_object(),
-			      .dedup_keys = json_object(),
+			      .seen_list_entries = json_object(),
 			      .used_ids = json_object(),
 			      .ha_cf_nodes = json_object(),
 			      .ping_hosts = BUF_INIT};
@@ -30,9 +30,9 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->used_trackers);
+	json_decref(plan->used_tracker_keys);
 	json_decref(plan->nat_real_servers);
-	json_decref(plan->dedup_keys);
+	json_decref(plan->seen_list_entries);
 	json_decref(plan->used_ids);
 	json_decref(plan->ha_cf_nodes);
 	buf_release(&plan->ping_hosts);
@@ -77,7 +77,7 @@ const char *plan_append_word(struct plan *plan, const char *list, const char *wo
 
 bool plan_mark_if_unseen(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_to_set(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_to_set(plan->seen_list_entries, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_reserve_id(struct plan *plan, const char *name)
@@ -102,10 +102,10 @@ const char *plan_reserve_id(struct plan *plan, const char *name)
 
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent)
 {
-	struct plan_resource *resource = &plan->dummy_resource;
+	struct plan_resource *resource = &plan->discarded_resource;
 
 	if (plan->resource_count == PLAN_RESOURCES_MAX)
-		plan->overflow_error = -E2BIG;
+		plan->resource_limit_error = -E2BIG;
 	else
 		resource =
 			exit_if_alloc_failed(ARRAY_APPEND(plan->resources, plan->resource_count));
@@ -210,7 +210,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->invert_track_attr,
-				       constraint->rsc, constraint->target,
+				       constraint->rsc, constraint->clone_node_or_attr,
 				       constraint->only_node ?: "");
 
 	if (!plan_mark_if_unseen(plan, "link", key))

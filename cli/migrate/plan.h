@@ -3,7 +3,7 @@
  * The result of `quorate migrate`: resources and constraints, and warnings about what is not carried
  * over. The readers fill it and commands.c prints it.
  *
- * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->overflow_error;
+ * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->resource_limit_error;
  * further ones are discarded. A position is the text "FILE:LINE".
  */
 #pragma once
@@ -42,24 +42,25 @@ struct plan_resource {
 /* Constraints refer to a top-level resource: a group, or a primitive outside any group. */
 struct plan_toplevel_rsc {
 	const char *id, *original_name; /* its id in the cluster, and its name in the input file */
-	const char *file_position;
+	const char *file_and_line;
 	int stickiness;
 };
 
 /* What a constraint says about `rsc`. */
 enum constraint_kind {
-	COLOCATE_WITH_PROMOTED, /* runs where the clone `target` is promoted, and starts after that */
-	ORDER_AFTER_CLONE,	/* starts after the clone `target` if both are starting */
-	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
-	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
-	LOCATION_PREFERS,	  /* prefers the node `target` */
-	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	PROMOTE_CLONE_WITH_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	COLOCATE_WITH_PROMOTED, /* runs where the clone `clone_node_or_attr` is promoted, and starts after that */
+	ORDER_AFTER_CLONE, /* starts after the clone `clone_node_or_attr` if both are starting */
+	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `clone_node_or_attr` is 1 */
+	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `clone_node_or_attr` */
+	LOCATION_PREFERS, /* prefers the node `clone_node_or_attr` */
+	LOCATION_AVOIDS,  /* is banned from the node `clone_node_or_attr` */
+	PROMOTE_CLONE_WITH_RSC, /* the clone `clone_node_or_attr` is promoted and demoted after the resource starts and stops */
 };
 
 struct plan_constraint {
 	enum constraint_kind kind;
-	const char *rsc, *target; /* the target is a clone, a node or an attribute: see above */
+	const char *rsc,
+		*clone_node_or_attr; /* the target is a clone, a node or an attribute: see above */
 	int score;
 	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
 	const char *only_node;	/* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
@@ -73,9 +74,9 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *used_trackers; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
-	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
-	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
+	json_t *used_tracker_keys; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *nat_real_servers;  /* by balancer: its real servers that use NAT, as keys */
+	json_t *seen_list_entries; /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_toplevel_rsc *toplevel_rscs;
@@ -89,9 +90,9 @@ struct plan {
 	int token_timeout_ms;	       /* derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
-	const char *ha_cf_ping_position;
-	struct plan_resource dummy_resource; /* receives the resources beyond the limit */
-	int overflow_error;		     /* 0 or -E2BIG */
+	const char *ping_file_position;
+	struct plan_resource discarded_resource; /* receives the resources beyond the limit */
+	int resource_limit_error;		 /* 0 or -E2BIG */
 };
 
 void plan_init(struct plan *plan);

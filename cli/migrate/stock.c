@@ -24,8 +24,8 @@ struct agent_conversion {
 	const struct cib_primitive *resource;
 	const xmlNode *old_metadata, *new_metadata; /* NULL if the agent is not installed here */
 	xmlNode *cib_patch;			    /* a <primitive>; owned */
-	json_t *new_params;			    /* the parameters after the change; owned */
-	json_t *removed_nvpairs;		    /* ids of the <nvpair>s to delete; owned */
+	json_t *resulting_params;		    /* the parameters after the change; owned */
+	json_t *nvpair_ids_to_delete;		    /* ids of the <nvpair>s to delete; owned */
 };
 
 struct stock_agent {
@@ -85,8 +85,8 @@ static const char *unique_cib_id(const struct agent_conversion *change, const ch
 static void agent_conversion_release(struct agent_conversion *change)
 {
 	xmlFreeNode(change->cib_patch);
-	json_decref(change->new_params);
-	json_decref(change->removed_nvpairs);
+	json_decref(change->resulting_params);
+	json_decref(change->nvpair_ids_to_delete);
 }
 
 static const char *parameter_default(const xmlNode *metadata, const char *name)
@@ -130,7 +130,7 @@ static void set_new_parameter(struct agent_conversion *change, const char *name,
 				 "nvpair", id);
 	set_xml_attr(pair, "name", name);
 	set_xml_attr(pair, "value", value);
-	json_object_set_new(change->new_params, name, json_string(value));
+	json_object_set_new(change->resulting_params, name, json_string(value));
 }
 
 static long long parse_ms(const char *text)
@@ -270,7 +270,7 @@ static void adjust_vip_parameters(struct agent_conversion *change)
 	const char *label = old_agent_parameter(change, "lvs_ipv6_addrlabel");
 
 	if (!address || !strchr(address, ':') ||
-	    json_object_get(change->new_params, "lvs_ipv6_addrlabel"))
+	    json_object_get(change->resulting_params, "lvs_ipv6_addrlabel"))
 		return;
 	if (cib_parse_bool(label, true))
 		set_new_parameter(change, "lvs_ipv6_addrlabel", "true");
@@ -531,7 +531,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 
 	if (word_is_in(name, agent->kept_parameters)) {
 		(void)json_object_set_new(
-			change->new_params, name,
+			change->resulting_params, name,
 			json_string(cib_parameter(change->cib, change->resource, name)));
 		return;
 	}
@@ -541,7 +541,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 		conversion_warn(change, "parameter %s is not carried over: %s", name,
 				dropped->drop_reason ?: "the new agent has no equivalent");
 	if (agent->must_stop_first)
-		json_array_append_new(change->removed_nvpairs,
+		json_array_append_new(change->nvpair_ids_to_delete,
 				      json_string(xml_attr_or_empty(pair, "id")));
 }
 
@@ -576,7 +576,7 @@ static void print_validate_cmd(const struct agent_conversion *change,
 
 	shell_format(text, "crm_resource --validate --class ocf --provider quorate --agent %s",
 		     agent->new_agent_type);
-	json_object_foreach(change->new_params, name, value)
+	json_object_foreach(change->resulting_params, name, value)
 	{
 		const char *shown = json_string_value(value);
 
@@ -597,7 +597,7 @@ static void print_cibadmin_changes(const struct agent_conversion *change, struct
 	shell_format(text, "cibadmin --modify --scope resources --xml-text %s\n",
 		     (const char *)xmlBufferContent(xml));
 	xmlBufferFree(xml);
-	JSON_EACH(id, change->removed_nvpairs)
+	JSON_EACH(id, change->nvpair_ids_to_delete)
 		shell_format(
 			text,
 			"cibadmin --delete --scope resources --xml-text '<nvpair id=\"%s\"/>'\n",
@@ -634,8 +634,8 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 		return;
 	}
 	change->cib_patch = exit_if_alloc_failed(xmlNewNode(NULL, (const xmlChar *)"primitive"));
-	change->new_params = json_object();
-	change->removed_nvpairs = json_array();
+	change->resulting_params = json_object();
+	change->nvpair_ids_to_delete = json_array();
 	set_xml_attr(change->cib_patch, "id", resource->id);
 	set_xml_attr(change->cib_patch, "provider", "quorate");
 	set_xml_attr(change->cib_patch, "type", agent->new_agent_type);
@@ -652,7 +652,7 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 					xml_attr_or_empty(up, "id"));
 	agent->adjust_params(change);
 	if (!validate_parameters(change->plan, resource->id, agent->new_agent_type,
-				 change->new_params, false))
+				 change->resulting_params, false))
 		return;
 	raise_timeouts_and_add_ops(change);
 	if (agent->manual_steps && !strstr(script->prepare_step.data, agent->manual_steps))
@@ -735,8 +735,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 		count++;
 	}
 	if (count > PLAN_RESOURCES_MAX) {
-		plan->overflow_error = -E2BIG;
-		return plan->overflow_error;
+		plan->resource_limit_error = -E2BIG;
+		return plan->resource_limit_error;
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		const struct stock_agent *agent = stock_agent_of(primitive);

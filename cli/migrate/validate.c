@@ -43,7 +43,7 @@ static int run_validate_all(struct plan *plan, json_t *values, const char *progr
 	const struct deadline deadline = deadline_in(VALIDATE_TIMEOUT_MS);
 	const char *const argv[] = {program, "validate-all", NULL};
 	const struct spawn_options spawn = {
-		.argv = argv, .stdin_fd = -1, .stdout_fd = -1, .environment = environment};
+		.argv = argv, .stdin_fd = -1, .stdout_fd = -1, .envp = environment};
 	size_t count = 0;
 
 	environment[count++] = "HA_LOGFACILITY=none";

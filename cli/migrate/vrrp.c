@@ -73,7 +73,7 @@ static const json_t *vrrp_sync_group_of(struct plan *plan, const struct vrrp_pee
 					const json_t *instance)
 {
 	return json_array_get(
-		vrrp_index_get(plan, peer->lines_by_key, "group", line_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->file_line_lookup, "group", line_word(instance, 1)), 0);
 }
 
 static bool is_unconverted_vrrp_instance(const json_t *line)
@@ -86,11 +86,11 @@ static const json_t *find_peer_vrrp_instance(struct plan *plan, const json_t *in
 					     const struct vrrp_peer *peer)
 {
 	const json_t *named = json_array_get(
-		vrrp_index_get(plan, peer->lines_by_key, "name", line_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->file_line_lookup, "name", line_word(instance, 1)), 0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
-		JSON_EACH(line, vrrp_index_get(plan, peer->lines_by_key, "address",
+		JSON_EACH(line, vrrp_index_get(plan, peer->file_line_lookup, "address",
 					       json_string_value(address)))
 			if (is_unconverted_vrrp_instance(line))
 				return line;
@@ -106,7 +106,7 @@ static struct vrrp_peer vrrp_peer_of_file(struct plan *plan, const json_t *file)
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
 				  .file_lines = vrrp_index_get(plan, index, "all", ""),
-				  .lines_by_key = index};
+				  .file_line_lookup = index};
 }
 
 static void add_first_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *file,
@@ -232,19 +232,19 @@ static void convert_failover_unit_addrs(struct vrrp_failover_unit *unit)
 	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
 
 	if (first->sync_group)
-		unit->rsc = plan_reserve_id(plan, line_word(named, 1));
+		unit->rsc_id = plan_reserve_id(plan, line_word(named, 1));
 	for (size_t member = 0; member < unit->instance_count; member++) {
 		const json_t *instance = first->instances[member];
 		const size_t position = plan->resource_count;
 
-		unit->rsc = vrrp_address_convert(
-			plan, instance, interface_common_to_peers(unit, member), unit->rsc);
+		unit->rsc_id = vrrp_address_convert(
+			plan, instance, interface_common_to_peers(unit, member), unit->rsc_id);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
 			vrrp_report_address_diffs(plan, instance, unit->peers[i].instances[member],
 						  unit->peers[i].node);
 	}
-	plan_add_toplevel_rsc(plan, unit->rsc, line_word(named, 1), line_file_position(named));
+	plan_add_toplevel_rsc(plan, unit->rsc_id, line_word(named, 1), line_file_position(named));
 }
 
 /* A Pacemaker group has one location score per node, so a sync group uses its first instance's priority. */
@@ -306,7 +306,7 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 		if (peer->priority > top->priority)
 			top = peer;
 	if (read_and_mark_nopreempt(unit, top, NULL))
-		plan_set_stickiness_if_unset(unit->plan, unit->rsc, STICKINESS_NO_FAILBACK);
+		plan_set_stickiness_if_unset(unit->plan, unit->rsc_id, STICKINESS_NO_FAILBACK);
 	else
 		reason = "the node with the highest priority preempts";
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
@@ -324,7 +324,7 @@ static void add_location_constraints(const struct vrrp_failover_unit *unit)
 		if (unit->peers[i].priority < lowest)
 			lowest = unit->peers[i].priority;
 	for (size_t i = 0; unit->peer_count > 1 && i < unit->peer_count; i++)
-		plan_add_basic_constraint(unit->plan, unit->rsc, LOCATION_PREFERS,
+		plan_add_basic_constraint(unit->plan, unit->rsc_id, LOCATION_PREFERS,
 					  unit->peers[i].node,
 					  unit->peers[i].priority + 1 - lowest);
 	JSON_EACH(file, unit->plan->keepalived_files) {
@@ -334,7 +334,8 @@ static void add_location_constraints(const struct vrrp_failover_unit *unit)
 		for (size_t i = 0; !known && i < unit->peer_count; i++)
 			known = !strcmp(unit->peers[i].node, node);
 		if (!known)
-			plan_add_basic_constraint(unit->plan, unit->rsc, LOCATION_AVOIDS, node, 0);
+			plan_add_basic_constraint(unit->plan, unit->rsc_id, LOCATION_AVOIDS, node,
+						  0);
 	}
 }
 
@@ -366,7 +367,7 @@ void vrrp_convert(struct plan *plan)
 		vrrp_build_index(plan, json_array_get(plan->keepalived_files, i));
 	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
-			if (!plan->overflow_error && is_unconverted_vrrp_instance(line))
+			if (!plan->resource_limit_error && is_unconverted_vrrp_instance(line))
 				convert_failover_unit(plan, file, line);
 	vrrp_ban_trackers_where_unused(plan);
 }

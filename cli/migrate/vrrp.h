@@ -26,10 +26,10 @@ struct vrrp_tracker {
 
 /* The unit's definition in one node's keepalived.conf. */
 struct vrrp_peer {
-	const char *node;	    /* NULL if the file was given without --node */
-	const json_t *file_lines;   /* top-level lines of the file, except the load balancer's */
-	const json_t *lines_by_key; /* of the file; private to vrrp.c */
-	const json_t *sync_group;   /* NULL without a sync group */
+	const char *node;	  /* NULL if the file was given without --node */
+	const json_t *file_lines; /* top-level lines of the file, except the load balancer's */
+	const json_t *file_line_lookup; /* of the file; private to vrrp.c */
+	const json_t *sync_group;	/* NULL without a sync group */
 	/* the vrrp_instance blocks, in the first node's order; NULL if this file lacks one */
 	const json_t *instances[VRRP_INSTANCES_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];
@@ -40,7 +40,7 @@ struct vrrp_peer {
 /* What fails over together: a vrrp_sync_group, or a vrrp_instance outside any group. */
 struct vrrp_failover_unit {
 	struct plan *plan;
-	const char *rsc; /* the resource or group that constraints refer to */
+	const char *rsc_id; /* the resource or group that constraints refer to */
 	size_t instance_count, peer_count;
 	struct vrrp_peer peers[VRRP_PEERS_MAX];
 };

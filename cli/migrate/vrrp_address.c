@@ -25,7 +25,7 @@ static const char *const address_and_routing_blocks[] = {
 /* Addresses that differ in these settings need separate resources. */
 struct address_settings {
 	const char *interface, *broadcast;
-	const char *label;	   /* from its colon on, or "" */
+	const char *label_suffix;  /* from its colon on, or "" */
 	const char *preferred_lft; /* NULL for IPv4, which ignores it */
 	bool noprefixroute;
 };
@@ -68,7 +68,8 @@ static struct address_settings settings_of_address(const char *interface, const 
 static bool merge_settings(struct address_settings *kind, const struct address_settings *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
-	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
+	    strcmp(kind->label_suffix, own->label_suffix) ||
+	    kind->noprefixroute != own->noprefixroute ||
 	    (kind->preferred_lft && own->preferred_lft &&
 	     strcmp(kind->preferred_lft, own->preferred_lft)))
 		return false;
@@ -235,7 +236,7 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);
 		if (joins) {
-			report_addr_label_change(plan, line, device, own.label);
+			report_addr_label_change(plan, line, device, own.label_suffix);
 			report_addr_scope_change(plan, line, device);
 			buf_addf(&addresses, "%s%s", addresses.length ? " " : "",
 				 inet_text(&address, text));
@@ -247,9 +248,9 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 	plan_add_parameter(plan, resource, "ip", buf_text_or_exit(&addresses));
 	if (*device)
 		plan_add_parameter(plan, resource, "nic",
-				   plan_sprintf(plan, "%s%s", device, kind.label));
-	else if (*kind.label)
-		plan_add_parameter(plan, resource, "iflabel", kind.label + 1);
+				   plan_sprintf(plan, "%s%s", device, kind.label_suffix));
+	else if (*kind.label_suffix)
+		plan_add_parameter(plan, resource, "iflabel", kind.label_suffix + 1);
 	plan_add_parameter(plan, resource, "broadcast", kind.broadcast);
 	if (kind.preferred_lft && strcmp(kind.preferred_lft, "forever"))
 		plan_add_parameter(plan, resource, "preferred_lft", kind.preferred_lft);
@@ -262,18 +263,18 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group)
 {
 	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
-	struct plan_resource *resource = &plan->dummy_resource;
+	struct plan_resource *resource = &plan->discarded_resource;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
 		ARRAY_PUSH(addresses.items, addresses.count, address_of_line(line));
-	while (json_array_size(lines) && !plan->overflow_error) {
+	while (json_array_size(lines) && !plan->resource_limit_error) {
 		resource = add_vip_for_addresses(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
 			group = plan_reserve_id(plan, line_word(instance, 1));
 		resource->group = group;
 	}
-	if (plan->overflow_error)
+	if (plan->resource_limit_error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
 	vrrp_routing_convert(plan, instance, &addresses, resource);

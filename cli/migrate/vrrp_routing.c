@@ -33,7 +33,7 @@ enum routing_option_kind {
 
 /* Each list ends with NULL words. */
 struct routing_option {
-	const char *keepalived_words; /* keepalived's spellings, separated by spaces */
+	const char *keepalived_spellings; /* keepalived's spellings, separated by spaces */
 	enum routing_option_kind kind;
 	const char *vip_keyword; /* the agent's keyword; NULL: the same */
 };
@@ -258,9 +258,10 @@ static const char *routing_translate(struct routing_parser *r)
 		const struct routing_option *option = r->is_rule ? routing_rule_options :
 								   route_options;
 
-		while (option->keepalived_words && !word_is_in(word, option->keepalived_words))
+		while (option->keepalived_spellings &&
+		       !word_is_in(word, option->keepalived_spellings))
 			option++;
-		if (option->keepalived_words)
+		if (option->keepalived_spellings)
 			translate_routing_option(r, option, word);
 		else if (!r->is_rule && !r->network &&
 			 !inet_parse(expand_default_network(r, word), &address))

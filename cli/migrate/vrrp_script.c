@@ -143,7 +143,7 @@ struct track_conversion {
 	struct plan *plan;
 	struct vrrp_peer *peer;
 	const json_t *vrrp_block; /* the instance or sync group */
-	const json_t *line;	  /* in a track_* block */
+	const json_t *track_line; /* in a track_* block */
 	const json_t *definition; /* the vrrp_script or vrrp_track_process, or NULL */
 	struct plan_resource resource;
 };
@@ -273,7 +273,7 @@ static const struct track_kind {
 /* Reads "weight N [reverse|noreverse]" from the tracking line, or else from the definition. */
 static void convert_track_weight(const struct track_conversion *track, struct vrrp_tracker *tracker)
 {
-	const json_t *line = track->line, *own = block_find_line(track->definition, "weight");
+	const json_t *line = track->track_line, *own = block_find_line(track->definition, "weight");
 	const char *text = line_word_after(line, "weight"), *direction;
 	long long weight = 0;
 
@@ -288,10 +288,10 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 	direction = text ? line_word_after(line, text) : NULL;
 	tracker->weight = (int)weight;
 	tracker->reverse = direction && !strcmp(direction, "reverse");
-	if (*line_word(track->line, 1) && strcmp(line_word(track->line, 1), "weight"))
-		line_warnf(track->plan, track->line,
+	if (*line_word(track->track_line, 1) && strcmp(line_word(track->track_line, 1), "weight"))
+		line_warnf(track->plan, track->track_line,
 			   "%s is not carried over: each line must name one check",
-			   line_word(track->line, 1));
+			   line_word(track->track_line, 1));
 }
 
 static bool track_ignores_weights(const struct track_conversion *track)
@@ -352,8 +352,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_to_set(track->plan->used_trackers, tracker->id);
-		json_add_to_set(track->plan->used_trackers,
+		json_add_to_set(track->plan->used_tracker_keys, tracker->id);
+		json_add_to_set(track->plan->used_tracker_keys,
 				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -363,7 +363,7 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 static void convert_track_line(struct track_conversion *track, const struct track_kind *kind)
 {
 	struct vrrp_peer *peer = track->peer;
-	const char *name = line_word(track->line, 0), *id;
+	const char *name = line_word(track->track_line, 0), *id;
 	struct vrrp_tracker tracker;
 
 	if (peer->tracker_count == VRRP_TRACKERS_MAX)
@@ -374,20 +374,20 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 	convert_track_weight(track, &tracker);
 	if (tracker.weight && track_ignores_weights(track)) {
 		line_warnf(
-			track->plan, track->line,
+			track->plan, track->track_line,
 			"the weight of %s is not carried over: keepalived ignores it with priority 255, and in a sync group without sync_group_tracking_weight",
 			name);
 		if (kind->definition_keyword || peer->priority == VRRP_PRIORITY_OWNER)
 			return;
 		tracker.weight = 0;
 	}
-	mark_line_converted(track->line);
+	mark_line_converted(track->track_line);
 	if (!kind->definition_keyword && !tracker.weight &&
 	    !strcmp(name, block_keyword_value(track->vrrp_block, "interface")))
 		return; /* keepalived ignores the line; see track_implicit_links() */
 	id = kind->convert(track, name);
 	if (!id) {
-		line_warnf(track->plan, track->line,
+		line_warnf(track->plan, track->track_line,
 			   "%s is not carried over: there is no usable %s of that name", name,
 			   kind->definition_keyword);
 		return;
@@ -396,7 +396,7 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 	tracker.definition = track->definition;
 	tracker.id = find_or_add_track_resource(track, id);
 	if (tracker.reverse)
-		line_warnf(track->plan, track->line,
+		line_warnf(track->plan, track->track_line,
 			   "%s has a reverse weight: its rule favors nodes where the check fails",
 			   name);
 	add_tracker(track, &tracker);
@@ -410,7 +410,7 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 
 		JSON_EACH(line, lines)
 			convert_track_line(&(struct track_conversion){plan, peer, owner,
-								      .line = line},
+								      .track_line = line},
 					   &track_kinds[i]);
 	}
 }
@@ -487,12 +487,12 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 		peer->priority -= abs(tracker->weight);
 	plan_add_constraint(unit->plan,
 			    &(struct plan_constraint){.kind = LOCATION_IF_TRACK_ATTR,
-						      .rsc = unit->rsc,
-						      .target = tracker->id,
+						      .rsc = unit->rsc_id,
+						      .clone_node_or_attr = tracker->id,
 						      .score = abs(tracker->weight),
 						      .invert_track_attr = tracker->reverse,
 						      .only_node = everywhere ? NULL : peer->node});
-	plan_add_basic_constraint(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
+	plan_add_basic_constraint(unit->plan, unit->rsc_id, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
 void vrrp_track_convert(struct vrrp_failover_unit *unit)
@@ -515,13 +515,13 @@ void vrrp_ban_trackers_where_unused(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->used_trackers, id))
+		if (!json_object_get(plan->used_tracker_keys, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node &&
-			    !json_object_get(plan->used_trackers, plan_append_word(plan, id, node)))
+			if (node && !json_object_get(plan->used_tracker_keys,
+						     plan_append_word(plan, id, node)))
 				plan_add_basic_constraint(plan, plan_sprintf(plan, "%s-clone", id),
 							  LOCATION_AVOIDS, node, 0);
 		}
@@ -641,7 +641,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	plan_add_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", line_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_add_basic_constraint(plan, unit->rsc, PROMOTE_CLONE_WITH_RSC, resource.id, 0);
+	plan_add_basic_constraint(plan, unit->rsc_id, PROMOTE_CLONE_WITH_RSC, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
 		plan_add_basic_constraint(plan, plan_sprintf(plan, "%s-clone", resource.id),
 					  ORDER_AFTER_CLONE, unit->peers[first].trackers[i].id, 0);

@@ -17,7 +17,7 @@ struct nagios_report {
 	const struct status_input *input;
 	struct buf problems[NAGIOS_STATE_COUNT];
 	size_t online_node_count, resource_count, serving_resource_count, down_resource_count,
-		disabled_resource_count, failure_count;
+		disabled_resource_count, current_failure_count;
 };
 
 static void nagios_add_problem(struct nagios_report *n, enum nagios_state state, const char *name,
@@ -106,9 +106,9 @@ static enum nagios_state nagios_check_resource(struct nagios_report *n, const ch
 		state = NAGIOS_CRITICAL;
 	else if (json_is_string(status))
 		state = NAGIOS_UNKNOWN;
-	else if (status && daemon_agent_of(resource->instances->agent) == DAEMON_MYSQL)
+	else if (status && daemon_agent_of(resource->first_instance->agent) == DAEMON_MYSQL)
 		state = nagios_check_database(n, resource, status);
-	else if (daemon_agent_of(resource->instances->agent) == DAEMON_IPVS)
+	else if (daemon_agent_of(resource->first_instance->agent) == DAEMON_IPVS)
 		state = nagios_check_balancer(n, id, status);
 	if (state == NAGIOS_OK && nagios_has_replica_out_of_sync(item))
 		state = NAGIOS_WARNING;
@@ -132,7 +132,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 			if (!word_is_in(json_string_or_empty(item, "state"), "online offline"))
 				state = NAGIOS_WARNING;
 		} else if (!strcmp(list->json_path, "failures")) {
-			n->failure_count += !healthy;
+			n->current_failure_count += !healthy;
 		} else if (!word_is_in(list->json_path, "notices fencing.devices")) {
 			state = nagios_check_resource(n, name, item);
 		}
@@ -215,6 +215,6 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0\n",
 		n.online_node_count, json_array_size(json_object_get(summary, "nodes")),
 		n.serving_resource_count, n.down_resource_count, n.disabled_resource_count,
-		n.failure_count);
+		n.current_failure_count);
 	return state;
 }

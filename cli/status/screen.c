@@ -14,7 +14,7 @@
 struct status_screen {
 	struct buf *output;
 	bool use_colours;
-	const char *heading; /* of the lines that follow; printed once */
+	const char *pending_heading; /* of the lines that follow; printed once */
 };
 
 /* Prints one row, wrapping its text at spaces. */
@@ -23,8 +23,8 @@ static void print_status_row(struct status_screen *screen, const char *name, con
 {
 	size_t at = STATUS_TEXT_COLUMN;
 
-	buf_addf(screen->output, "%-*s ", STATUS_NAME_COLUMN - 1, screen->heading);
-	screen->heading = "";
+	buf_addf(screen->output, "%-*s ", STATUS_NAME_COLUMN - 1, screen->pending_heading);
+	screen->pending_heading = "";
 	buf_adds(screen->output, unhealthy && screen->use_colours ? "\033[31m" : "");
 	if (*text)
 		buf_addf(screen->output, "%-*s ", STATUS_TEXT_COLUMN - STATUS_NAME_COLUMN - 1,
@@ -212,7 +212,7 @@ void screen_print(const json_t *summary, bool use_colours, struct buf *text)
 		const json_t *items = json_at(summary, list->json_path);
 		const bool fencing = !strcmp(list->heading, "Fencing");
 
-		screen.heading = list->heading;
+		screen.pending_heading = list->heading;
 		if (fencing && !json_is_true(json_at(summary, "fencing.enabled")))
 			print_status_row(&screen, "off", "", true);
 		else if (fencing && !json_array_size(items))

@@ -550,7 +550,7 @@ json_t *summary_make(const struct status_input *input)
 	for (size_t i = 0; i < state->instance_count; i++) {
 		const struct instance_state *instance = &state->instances[i];
 		const struct instance_state *first =
-			state_find_resource(state, instance->id)->instances;
+			state_find_resource(state, instance->id)->first_instance;
 
 		while (strcmp(first->id, instance->id) != 0)
 			first = first->next;

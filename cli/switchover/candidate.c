@@ -178,7 +178,7 @@ static bool refers_to_moved_resource(const struct move *move, const xmlNode *con
 {
 	const char *id = xml_get_attr(constraint, key);
 
-	return id && !strcmp(cib_toplevel_rsc_id(&move->before->cib, id), move->resource);
+	return id && !strcmp(cib_toplevel_rsc_id(&move->before->cib, id), move->rsc_id);
 }
 
 /*

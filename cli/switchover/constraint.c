@@ -50,7 +50,7 @@ void constraint_build(struct move_constraint *constraint, const struct move *mov
 	format_utc_date(constraint->expiry, end);
 	buf_addf(rule, "%s-%lld-%d", MOVE_CONSTRAINT_ID, (long long)now, (int)getpid());
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
-		 MOVE_CONSTRAINT_ID, move->resource, rule->data);
+		 MOVE_CONSTRAINT_ID, move->rsc_id, rule->data);
 	if (move->promotable)
 		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->before->cib));
 	buf_addf(

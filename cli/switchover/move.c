@@ -167,7 +167,7 @@ void cib_snapshot_release(struct cib_snapshot *snapshot)
 
 bool move_includes_primitive(const struct move *move, const struct cib_primitive *primitive)
 {
-	return resource_or_ancestor_has_id(primitive->element, move->resource) &&
+	return resource_or_ancestor_has_id(primitive->element, move->rsc_id) &&
 	       first_serving_node(&move->before->state, primitive->id);
 }
 
@@ -246,9 +246,9 @@ int move_has_failed(const struct move *move, const struct cib_snapshot *now,
 	r = move_would_reach_target(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	detector->failures_in_a_row = r ? 0 : detector->failures_in_a_row + 1;
+	detector->rejections_in_a_row = r ? 0 : detector->rejections_in_a_row + 1;
 	detector->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return detector->failures_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
+	return detector->rejections_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
 }
 
 static int check_cluster_allows_move(const struct cluster_state *state, struct fault *fault)
@@ -316,7 +316,7 @@ static int refuse_move_between_primaries(const struct move *move,
 		const char *id = xml_get_attr(c, "rsc"), *with = xml_get_attr(c, "with-rsc");
 
 		if (id && with && xml_get_attr(c, "with-rsc-role") &&
-		    !strcmp(cib_toplevel_rsc_id(cib, id), move->resource) &&
+		    !strcmp(cib_toplevel_rsc_id(cib, id), move->rsc_id) &&
 		    !strcmp(cib_toplevel_rsc_id(cib, with), cib_toplevel_rsc_id(cib, database->id)))
 			return fault_set(
 				fault, FAULT_ARGS, -EINVAL,
@@ -335,12 +335,12 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
 
 	if (!cib_element_is_resource(element))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource");
-	move->resource = cib_toplevel_rsc_id(cib, xml_get_attr(element, "id"));
-	if (xml_has_tag(cib_element(cib, move->resource), "bundle"))
+	move->rsc_id = cib_toplevel_rsc_id(cib, xml_get_attr(element, "id"));
+	if (xml_has_tag(cib_element(cib, move->rsc_id), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
 	r = check_cluster_allows_move(&move->before->state, fault);
 	for (size_t i = 0; !r && i < cib->primitive_count; i++)
-		if (resource_or_ancestor_has_id(cib->primitives[i].element, move->resource))
+		if (resource_or_ancestor_has_id(cib->primitives[i].element, move->rsc_id))
 			r = check_primitive_is_movable(move, &cib->primitives[i], fault);
 		else
 			r = refuse_move_between_primaries(move, &cib->primitives[i], fault);

@@ -50,14 +50,14 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 
 struct move {
 	const struct cib_snapshot *before; /* the cluster before the move; owns the strings */
-	const char *resource;		   /* id of the top-level resource */
+	const char *rsc_id;		   /* id of the top-level resource */
 	bool promotable;
 	const char *from, *to; /* nodes; to is NULL until one is chosen */
 	long long timeout_ms, max_lag_ms;
 };
 
 /*
- * Sets move->resource, move->promotable and move->from for the top-level resource that has or
+ * Sets move->rsc_id, move->promotable and move->from for the top-level resource that has or
  * contains this id. Returns 0, or -errno with the fault set if the resource cannot be moved to any
  * node.
  */
@@ -96,7 +96,7 @@ int move_would_reach_target(const struct move *move, const struct cib_snapshot *
 
 struct move_failure_detector {
 	struct deadline next_simulation;
-	int failures_in_a_row; /* simulations that rejected the destination */
+	int rejections_in_a_row; /* simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

@@ -84,7 +84,7 @@ static void report_plan(struct switchover *s)
 	const struct cluster_state *start = &move->before->state;
 
 	if (!s->json_report)
-		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
+		(void)printf("Switchover of %s from %s to %s:\n", move->rsc_id, move->from,
 			     move->to);
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
@@ -393,7 +393,7 @@ static int plan_and_move(struct switchover *s, const struct command_line *line)
 	int r = move_resolve_resource(move, line->operands[0], &s->fault);
 
 	/* Report another switchover first: it may be the reason why the resource is not active anywhere. */
-	if (move->resource && check_no_other_switchover(&move->before->cib, &s->fault))
+	if (move->rsc_id && check_no_other_switchover(&move->before->cib, &s->fault))
 		return -EBUSY;
 	if (r)
 		return r;
@@ -427,7 +427,7 @@ static json_t *switchover_to_json(const struct switchover *s, const char *error)
 	const struct move *move = &s->move;
 	json_t *report = json_pack(
 		"{s:s, s:o?, s:o?, s:o?, s:o?, s:o?}", "result", results[s->result], "error",
-		json_sanitized_string(error), "resource", json_sanitized_string(move->resource),
+		json_sanitized_string(error), "resource", json_sanitized_string(move->rsc_id),
 		"from", json_sanitized_string(move->from), "to", json_sanitized_string(move->to),
 		"duration_ms", s->result == SWITCHOVER_MOVED ? json_integer(s->duration_ms) : NULL);
 
@@ -446,11 +446,11 @@ static int report_result(const struct command_line *line, const struct switchove
 	if (s->json_report)
 		json_dump_and_free(switchover_to_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
-		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
+		buf_addf(&text, "%s is already %s on %s.\n", move->rsc_id, state, move->to);
 	else if (s->result == SWITCHOVER_PLAN_ONLY)
 		buf_adds(&text, "Dry run: nothing was changed.\n");
 	else if (s->result == SWITCHOVER_MOVED)
-		buf_addf(&text, "%s is %s on %s. The switchover took %.1f s.\n", move->resource,
+		buf_addf(&text, "%s is %s on %s. The switchover took %.1f s.\n", move->rsc_id,
 			 state, move->to, (double)s->duration_ms / 1000);
 	(void)command_print(line, &text);
 	if (!error)

@@ -150,7 +150,7 @@ static struct fence_agent_error *fence_error_find_or_add(struct fence_agent_erro
 	struct fence_agent_error *entry = fence_error_find(errors, &event->error_source);
 
 	if (!entry) {
-		entry = &errors->items[errors->next_ring_index++ % ARRAY_SIZE(errors->items)];
+		entry = &errors->items[errors->insertion_count++ % ARRAY_SIZE(errors->items)];
 		*entry = (struct fence_agent_error){.event = *event};
 		*entry->event.node_or_reason = '\0';
 	}

@@ -77,7 +77,7 @@ struct fence_agent_errors {
 		struct event event;
 		bool has_error_prefix, event_emitted;
 	} items[8];
-	size_t next_ring_index;
+	size_t insertion_count;
 };
 
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */

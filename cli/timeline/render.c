@@ -20,7 +20,7 @@
 static const struct failover_step_format {
 	const char *json_event_name, *json_subject_key, *json_detail_key;
 	const char *text_after_subject; /* and before the detail */
-	const char *colour;		/* NULL: black */
+	const char *svg_colour;		/* NULL: black */
 } failover_step_formats[] = {
 	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, " lost quorum", NULL},
 	[EVENT_NODE_UNCLEAN] = {"fencing-scheduled", "node", "reason",
@@ -126,7 +126,7 @@ static void chart_draw_step(xmlNode *root, int row, const struct event *step, lo
 	svg_set_int(bar, "y", row * CHART_ROW_HEIGHT + 4);
 	svg_set_int(bar, "width", right > left ? right - left : 1);
 	svg_set_int(bar, "height", CHART_ROW_HEIGHT - 8);
-	xml_set_attr(bar, "fill", failover_step_formats[step->kind].colour ?: "black");
+	xml_set_attr(bar, "fill", failover_step_formats[step->kind].svg_colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(root, row, CHART_BARS_X + right + 6, time);
 }

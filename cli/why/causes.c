@@ -138,7 +138,7 @@ static const xmlNode *scheduled_start_or_promote(const struct diagnosis *diagnos
 /* Fence devices start without waiting for fencing. */
 static bool diagnose_pending_fencing(const struct diagnosis *diagnosis)
 {
-	return !starts_with(diagnosis->resource->instances->agent, "stonith:") &&
+	return !starts_with(diagnosis->resource->first_instance->agent, "stonith:") &&
 	       scheduled_start_or_promote(diagnosis) && diagnose_any_unclean_node(diagnosis);
 }
 
@@ -396,9 +396,10 @@ static const struct prerequisite_status *get_prerequisite_status(
 	if (result->is_cached)
 		return result;
 	result->is_cached = true;
-	result->will_run = resource->running ||
-			   schedule_find_start_or_promote(&snapshot->schedule, resource->id, false);
-	result->will_be_promoted =
+	result->runs_or_will_run =
+		resource->running ||
+		schedule_find_start_or_promote(&snapshot->schedule, resource->id, false);
+	result->is_or_will_be_promoted =
 		resource->promoted ||
 		schedule_find_start_or_promote(&snapshot->schedule, resource->id, true);
 	result->has_own_cause = !resource_is_serving(resource) && diagnose_direct_cause(&diagnosis);
@@ -419,8 +420,8 @@ static bool queue_if_inactive(struct dependency_search *search,
 	struct queued_dependency step = *from;
 
 	if (!result || (link && link->prerequisite_promoted && resource->promotable ?
-				result->will_be_promoted :
-				result->will_run))
+				result->is_or_will_be_promoted :
+				result->runs_or_will_run))
 		return false;
 	if (!from->direct_prerequisite)
 		step = (struct queued_dependency){.direct_prerequisite = resource,
@@ -451,7 +452,7 @@ static bool queue_inactive_dependencies(struct dependency_search *search,
 	const struct cluster_snapshot *snapshot = search->snapshot;
 	const struct diagnosis diagnosis = diagnosis_prepare(snapshot, from->resource, NULL);
 	const struct cib *cib = snapshot->cib;
-	const xmlNode *own = from->resource->instances->element;
+	const xmlNode *own = from->resource->first_instance->element;
 	const bool in_replica = xml_has_tag(own->parent, "replica");
 	bool waits = false;
 
@@ -503,7 +504,7 @@ static void report_blocking_dependency(const struct diagnosis *diagnosis,
 	if (root->resource != root->direct_prerequisite)
 		findings_append_text(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
-	    get_prerequisite_status(diagnosis->snapshot, root->resource)->will_run)
+	    get_prerequisite_status(diagnosis->snapshot, root->resource)->runs_or_will_run)
 		findings_append_text(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }

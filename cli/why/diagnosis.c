@@ -33,7 +33,7 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 	dependencies_read(cib, &snapshot->dependencies);
 	xml_resource_index_build(state_section(state, "bans"), "ban", "resource", &snapshot->bans);
 	xml_resource_index_build(state_section(state, "node_history"), "resource_history", "id",
-				 &snapshot->fail_counts);
+				 &snapshot->resource_histories);
 	xml_resource_index_build(cib->status, "lrm_resource", "id", &snapshot->op_histories);
 	/* crm_mon does not mark a bundle as promotable, and state_from_saved_cib() marks nothing. */
 	for (size_t i = 0; i < state->resource_count; i++) {
@@ -52,7 +52,7 @@ void cluster_snapshot_release(struct cluster_snapshot *snapshot)
 	schedule_release(&snapshot->schedule);
 	dependencies_release(&snapshot->dependencies);
 	xml_resource_index_release(&snapshot->bans);
-	xml_resource_index_release(&snapshot->fail_counts);
+	xml_resource_index_release(&snapshot->resource_histories);
 	xml_resource_index_release(&snapshot->op_histories);
 	if (snapshot->schedule_without_utilization)
 		schedule_release(snapshot->schedule_without_utilization);
@@ -81,7 +81,8 @@ struct diagnosis diagnosis_prepare(const struct cluster_snapshot *snapshot,
 				   const struct resource_state *resource, struct findings *findings)
 {
 	const struct cib_primitive *primitive = cib_find_primitive(snapshot->cib, resource->id);
-	const xmlNode *bundle = xml_find_self_or_ancestor(resource->instances->element, "bundle");
+	const xmlNode *bundle =
+		xml_find_self_or_ancestor(resource->first_instance->element, "bundle");
 
 	return (struct diagnosis){
 		.snapshot = snapshot,
@@ -129,7 +130,8 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 
 bool suggest_status_command(const struct diagnosis *diagnosis)
 {
-	const enum agent_with_daemon agent = daemon_agent_of(diagnosis->resource->instances->agent);
+	const enum agent_with_daemon agent =
+		daemon_agent_of(diagnosis->resource->first_instance->agent);
 
 	if (agent != DAEMON_NONE)
 		findings_add_fix(diagnosis->findings,

@@ -20,9 +20,10 @@ struct cluster_snapshot {
 	struct cluster_state state;
 	struct scheduler_result schedule;
 	struct dependencies dependencies;
-	struct xml_resource_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
-	struct xml_resource_index op_histories;	     /* the CIB's <lrm_resource> */
-	const struct deadline *deadline;	     /* for further simulations */
+	struct xml_resource_index bans,
+		resource_histories;		/* crm_mon's <ban> and <resource_history> */
+	struct xml_resource_index op_histories; /* the CIB's <lrm_resource> */
+	const struct deadline *deadline;	/* for further simulations */
 	struct scheduler_result *schedule_without_utilization; /* the last such simulation; owned */
 	struct prerequisite_status *prerequisite_cache;	       /* by resource of the state; owned */
 	const json_t *fencing_failures; /* see fencing/fencing.h; NULL for a saved CIB */
@@ -62,8 +63,7 @@ void inactive_reason_release(struct inactive_reason *reason);
 /* What the search through dependencies has learned about a resource. */
 struct prerequisite_status {
 	bool is_cached;
-	/* whether the resource is, or is about to be, started or promoted */
-	bool will_run, will_be_promoted;
+	bool runs_or_will_run, is_or_will_be_promoted;
 	bool has_own_cause; /* it is not serving, for a reason other than a dependency */
 };
 

@@ -95,7 +95,7 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_r
 
 static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
 {
-	const struct xml_resource_index *fail_counts = &diagnosis->snapshot->fail_counts;
+	const struct xml_resource_index *fail_counts = &diagnosis->snapshot->resource_histories;
 	const xmlNode *history;
 
 	for (size_t at = 0;
@@ -182,12 +182,12 @@ static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
 /* A bundle's primitive runs only on the bundle's nodes, and nothing else does. */
 static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *node)
 {
-	const struct instance_state *instance = diagnosis->resource->instances;
+	const struct instance_state *instance = diagnosis->resource->first_instance;
 	const char *container = xml_get_attr(node, "id_as_resource");
 	const struct resource_state *host =
 		container ? state_find_resource(diagnosis->state, container) : NULL;
 	const xmlNode *bundle =
-		host ? xml_find_self_or_ancestor(host->instances->element, "bundle") : NULL;
+		host ? xml_find_self_or_ancestor(host->first_instance->element, "bundle") : NULL;
 
 	if (xml_has_tag(diagnosis->rsc_element, "primitive") &&
 	    xml_has_tag(diagnosis->rsc_element->parent, "bundle"))

@@ -20,7 +20,7 @@
 
 struct simulation_scope {
 	const struct cib *cib;
-	size_t *union_find; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
+	size_t *element_set_parents; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
 };
 
 /* Resources, templates, constraints and tags are included or excluded as a whole. */
@@ -41,9 +41,10 @@ static size_t find_set(const struct simulation_scope *scope, const xmlNode *elem
 	while (element && !is_top_level_cib_object(element))
 		element = element->parent;
 	set = cib_element_position(scope->cib, xml_get_attr(element, "id"));
-	while (scope->union_find[set] != set) {
-		scope->union_find[set] = scope->union_find[scope->union_find[set]];
-		set = scope->union_find[set];
+	while (scope->element_set_parents[set] != set) {
+		scope->element_set_parents[set] =
+			scope->element_set_parents[scope->element_set_parents[set]];
+		set = scope->element_set_parents[set];
 	}
 	return set;
 }
@@ -53,7 +54,7 @@ static void merge_sets(const struct simulation_scope *scope, const xmlNode *elem
 {
 	const size_t set = find_set(scope, element);
 
-	scope->union_find[set] = find_set(scope, other);
+	scope->element_set_parents[set] = find_set(scope, other);
 }
 
 static bool is_always_in_scope(const xmlNode *element)
@@ -69,10 +70,10 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
 	const struct simulation_scope scope = {cib, xcalloc(cib->id_element_count + 1,
-							    sizeof(*scope.union_find))};
+							    sizeof(*scope.element_set_parents))};
 
 	for (size_t i = 0; i <= cib->id_element_count; i++)
-		scope.union_find[i] = i;
+		scope.element_set_parents[i] = i;
 	merge_sets(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
@@ -92,14 +93,14 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 
 static void scope_release(struct simulation_scope *scope)
 {
-	free(scope->union_find);
-	scope->union_find = NULL;
+	free(scope->element_set_parents);
+	scope->element_set_parents = NULL;
 }
 
 /* Returns whether an element is the top of a subtree that lies outside the scope. */
 static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *element)
 {
-	if (!scope->union_find)
+	if (!scope->element_set_parents)
 		return false;
 	/* ACLs may refer to any element, and do not affect the scheduler. */
 	if (xml_has_tag(element, "acls"))
@@ -150,7 +151,7 @@ struct blocker_search {
 	const xmlNode **suspects; /* owned */
 	size_t suspect_count;
 	struct hash_index suspect_index;
-	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the blockers */
+	size_t leading_suspects_to_omit; /* this many leading suspects are omitted, in addition to the blockers */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings blockers;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -257,7 +258,7 @@ static bool simulation_omits_element(const xmlNode *element, const void *context
 	for (size_t i = hash_index_first(&search->suspect_index, hash_element(target));
 	     i < search->suspect_count; i = hash_index_next(&search->suspect_index, i))
 		if (target == search->suspects[i])
-			return i < search->omitted_suspect_count;
+			return i < search->leading_suspects_to_omit;
 	return scope_excludes(&search->scope, element);
 }
 
@@ -292,7 +293,7 @@ static bool simulate_without_suspects(struct blocker_search *search, size_t omit
 
 	if (deadline_passed(snapshot->deadline))
 		return false;
-	search->omitted_suspect_count = omitted;
+	search->leading_suspects_to_omit = omitted;
 	xml_print(snapshot->cib->root, simulation_omits_element, search, &text);
 	return !schedule_simulate(&text, snapshot->deadline, NULL, schedule) &&
 	       schedule_activates_resource(search, schedule);

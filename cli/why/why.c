@@ -60,7 +60,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 					 xml_attr_or_empty(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
-		buf_addf(&explanation->informational_text, "%s.\n", where.data);
+		buf_addf(&explanation->resource_status_text, "%s.\n", where.data);
 		return;
 	}
 	stopping->current_rule = "stopping";
@@ -89,7 +89,7 @@ static void explain_instance_problems(struct diagnosis diagnosis, struct explana
 	diagnose_stopped_instances(
 		&diagnosis,
 		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
-		&explanation->informational_text);
+		&explanation->resource_status_text);
 	findings->current_resource = NULL;
 }
 
@@ -101,7 +101,7 @@ static void explain_inactive_resource(struct diagnosis diagnosis, struct explana
 	diagnose_first_cause(&diagnosis);
 	if (!settings.count || diagnosis.cib->tool_support == CIB_TOOLS_UNAVAILABLE)
 		return;
-	if (explanation->verified_fix_count++ < VERIFIED_FIXES_MAX)
+	if (explanation->verifiable_fix_count++ < VERIFIED_FIXES_MAX)
 		simulate_suggested_fix(&diagnosis);
 	else
 		findings_add_fix(diagnosis.findings, "quorate why %s   # checks for further causes",
@@ -134,7 +134,7 @@ static void explain_daemon_problems(const struct diagnosis *diagnosis,
 	const struct resource_state *resource = diagnosis->resource;
 	const json_t *last = NULL;
 
-	if (!resource->running || daemon_agent_of(resource->instances->agent) == DAEMON_NONE)
+	if (!resource->running || daemon_agent_of(resource->first_instance->agent) == DAEMON_NONE)
 		return;
 	daemon_statuses_query(daemons, resource, diagnosis->snapshot->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
@@ -289,7 +289,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
 			explain_daemon_problems(&diagnosis, daemons,
-						&explanation->informational_text);
+						&explanation->resource_status_text);
 	}
 	count += explain_invalid_resources(&snapshot, name, findings);
 	findings->current_resource = explanation->pending_stop_findings.current_resource = NULL;
@@ -298,7 +298,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		explain_blocked_recovery(&snapshot, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	return buf_error(&explanation->informational_text) ? fault_no_memory(fault) : 0;
+	return buf_error(&explanation->resource_status_text) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
@@ -306,7 +306,7 @@ void explanation_release(struct explanation *explanation)
 	findings_release(&explanation->findings);
 	findings_release(&explanation->pending_stop_findings);
 	findings_release(&explanation->instance_findings);
-	buf_release(&explanation->informational_text);
+	buf_release(&explanation->resource_status_text);
 }
 
 static int print_explanation(const struct command_line *line, const struct explanation *explanation)
@@ -327,7 +327,7 @@ static int print_explanation(const struct command_line *line, const struct expla
 		json_dump_and_free(json, JSON_INDENT(2), &text);
 	} else {
 		if (line->operands[0])
-			buf_adds(&text, explanation->informational_text.data);
+			buf_adds(&text, explanation->resource_status_text.data);
 		findings_print(&explanation->findings, &text);
 		findings_print(&explanation->pending_stop_findings, &text);
 		findings_print(&explanation->instance_findings, &text);

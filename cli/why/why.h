@@ -12,11 +12,11 @@ struct explanation {
 	struct findings findings;	       /* for inactive, degraded and unhealthy resources */
 	struct findings pending_stop_findings; /* for resources about to be stopped or demoted */
 	struct findings instance_findings;     /* for clone instances that failed or were lost */
-	struct buf informational_text; /* where the other resources are running, one line each */
-	size_t verified_fix_count;     /* resources whose fix needed a simulation */
+	struct buf resource_status_text; /* where the other resources are running, one line each */
+	size_t verifiable_fix_count;	 /* resources whose fix needed a simulation */
 };
 
-#define EXPLANATION_INIT ((struct explanation){.informational_text = BUF_INIT})
+#define EXPLANATION_INIT ((struct explanation){.resource_status_text = BUF_INIT})
 
 /*
  * Explains a primitive, the members of a group, clone or bundle, or all resources if name is NULL.

@@ -74,8 +74,8 @@ struct lb_check {
 	 * is the regular expression that the response must match.
 	 */
 	const char *request, *reply_pattern;
-	const char *dns_type;	 /* DNS: "A", "SOA" */
-	bool allow_empty_answer; /* DNS: accept any response without an error code */
+	const char *dns_type;	   /* DNS: "A", "SOA" */
+	bool dns_noerror_suffices; /* DNS: accept any response without an error code */
 	/* UDP: `request` and `reply_pattern` are hexadecimal; ?? in `reply_pattern` matches any byte */
 	bool payload_is_hex;
 	bool require_reply;    /* UDP: no reply counts as a failure */

@@ -252,7 +252,7 @@ static int add_service(const struct virtual_server *virtual, const struct ipvs_k
 		reader_warn(
 			&virtual->defined_at,
 			"%s is already defined in line %d: using the settings from there, and the real servers of both",
-			ipvs_key_text(key, text), service->line);
+			ipvs_key_text(key, text), service->definition_line);
 	} else {
 		service = reader_add_service(&virtual->defined_at);
 		if (!service)

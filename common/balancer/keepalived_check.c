@@ -452,7 +452,7 @@ static const struct check_defaults {
 static int read_check_block(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const enum check_block_type type =
-		(enum check_block_type)(p->keyword - check_block_keywords);
+		(enum check_block_type)(p->keyword - check_type_keywords);
 	const struct check_defaults *defaults = &check_defaults[type];
 	struct real_server *server = p->server;
 	const struct config_reader at = *p->reader;
@@ -477,7 +477,7 @@ static int read_check_block(struct keepalived_parser *p, const struct keepalived
 	if (type == BLOCK_FILE_CHECK)
 		p->check->inheritable.alpha = 0;
 	p->check->config.payload_is_hex = type == BLOCK_UDP_CHECK;
-	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
+	p->check->config.dns_noerror_suffices = type == BLOCK_DNS_CHECK;
 	p->check->config.dns_type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
 	r = parse_block(p, &check_block_types[type], line);
 	p->check->config.external_style = p->check->misc_dynamic ? EXTERNAL_STYLE_MISC_DYNAMIC :
@@ -496,7 +496,7 @@ static int read_check_block(struct keepalived_parser *p, const struct keepalived
 	return r;
 }
 
-const struct keyword_def check_block_keywords[] = {
+const struct keyword_def check_type_keywords[] = {
 	[BLOCK_HTTP_GET] = {"HTTP_GET", .handle_line = read_check_block},
 	[BLOCK_SSL_GET] = {"SSL_GET", .handle_line = read_check_block},
 	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .handle_line = read_check_block},

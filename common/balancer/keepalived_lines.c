@@ -350,7 +350,7 @@ static int warn_missing_include(struct lexer *lexer, const char *path, const cha
 /* Sets $_PWD to the absolute path of the current file's directory. */
 static int define_pwd_variable(struct lexer *lexer)
 {
-	const char *file = lexer->reader->file, *slash = strrchr(file, '/');
+	const char *file = lexer->reader->file_path, *slash = strrchr(file, '/');
 	const char *directory =
 		slash ? pool_strndup(lexer->reader->lb_config, file, (size_t)(slash - file)) : ".";
 	AUTO_FREE char *resolved = directory ? realpath(*directory ? directory : "/", NULL) : NULL;
@@ -393,10 +393,10 @@ static int include_file(struct lexer *lexer, const char *path)
 	if (r)
 		return reader_error(lexer->reader, "%s: %s", path,
 				    file_error_text(r, INCLUDE_SIZE_MAX, reason));
-	lexer->reader->file = pool_strdup(lexer->reader->lb_config, path);
-	if (!lexer->reader->file)
+	lexer->reader->file_path = pool_strdup(lexer->reader->lb_config, path);
+	if (!lexer->reader->file_path)
 		return -ENOMEM;
-	r = add_autoreload_path(lexer, lexer->reader->file);
+	r = add_autoreload_path(lexer, lexer->reader->file_path);
 	if (!r)
 		r = lex_file_text(lexer, text.data);
 	if (r)
@@ -432,8 +432,8 @@ static bool is_glob_in_readable_dir(const struct lexer *lexer, const char *path)
 /* If `strict` is set, a pattern that matches no file is an error, as in keepalived. */
 static int include_matching_files(struct lexer *lexer, const char *pattern, bool strict)
 {
-	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file, '/');
-	const int directory_length = slash ? (int)(slash + 1 - lexer->reader->file) : 0;
+	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file_path, '/');
+	const int directory_length = slash ? (int)(slash + 1 - lexer->reader->file_path) : 0;
 	char path[512];
 	glob_t found;
 	int r;
@@ -442,7 +442,8 @@ static int include_matching_files(struct lexer *lexer, const char *pattern, bool
 		return make_error_fatal(reader_error(lexer->reader,
 						     "includes are nested more than %d levels deep",
 						     INCLUDE_DEPTH_MAX));
-	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->reader->file, pattern);
+	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->reader->file_path,
+		     pattern);
 	if (r >= (int)sizeof(path))
 		return reader_error(lexer->reader, "the name of an included file is too long");
 	r = watch_glob_directory(lexer, path);
@@ -473,8 +474,8 @@ static int lexer_append_line(struct lexer *lexer, struct keepalived_line line)
 {
 	struct keepalived_lines *lines = lexer->lines;
 
-	line.file = lexer->reader->file;
-	line.line = lexer->reader->line;
+	line.file = lexer->reader->file_path;
+	line.line_number = lexer->reader->line;
 	return POOL_PUSH(lexer->reader->lb_config, lines->items, lines->count, line) ? 0 : -ENOMEM;
 }
 
@@ -749,7 +750,7 @@ int keepalived_lines_read(struct config_reader *reader, const char *text,
 
 	*ret_lines = (struct keepalived_lines){.count = 0};
 	/* If the text does not come from a file, no include can refer back to it. */
-	(void)stat(reader->file, &lexer.include_stack[0]);
+	(void)stat(reader->file_path, &lexer.include_stack[0]);
 	if (reader->keepalived_config_id)
 		(void)snprintf(host, sizeof(host), "%s", reader->keepalived_config_id);
 	else
@@ -758,7 +759,7 @@ int keepalived_lines_read(struct config_reader *reader, const char *text,
 	if (define_variable(&lexer, "_INSTANCE", lexer.local_host_name) ||
 	    define_variable(&lexer, "_HASH", "#") || define_variable(&lexer, "_BANG", "!"))
 		return -ENOMEM;
-	r = add_autoreload_path(&lexer, reader->file);
+	r = add_autoreload_path(&lexer, reader->file_path);
 	if (!r)
 		r = lex_file_text(&lexer, text);
 	return r == -E2BIG ? -EINVAL : r;

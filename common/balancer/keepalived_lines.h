@@ -24,7 +24,7 @@ struct keepalived_line {
 	bool opens_block;  /* followed by a { */
 	bool closes_block; /* the line is just a } */
 	const char *file;
-	int line;
+	int line_number;
 };
 
 struct keepalived_lines {

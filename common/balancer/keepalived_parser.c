@@ -268,8 +268,8 @@ const struct keepalived_line *parser_next_line(struct keepalived_parser *p)
 	if (p->next_line_index == p->lines.count)
 		return NULL;
 	line = &p->lines.items[p->next_line_index++];
-	p->reader->file = line->file;
-	p->reader->line = line->line;
+	p->reader->file_path = line->file;
+	p->reader->line = line->line_number;
 	return line;
 }
 

@@ -144,7 +144,6 @@ struct global_options {
 	const char *ca_file;
 };
 
-/* virtual_server, server, check and the like point to the blocks that are open. */
 struct keepalived_parser {
 	struct config_reader *reader; /* the current file and line */
 	struct keepalived_lines lines;
@@ -181,7 +180,7 @@ line_handler store_true; /* always enables its option, even if a value such as "
 line_handler read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
 
 extern const struct block_type virtual_server_block_type, real_server_block_type;
-extern const struct keyword_def check_block_keywords[]; /* a real_server's check blocks */
+extern const struct keyword_def check_type_keywords[]; /* a real_server's check blocks */
 extern const struct block_type check_block_types[CHECK_BLOCK_TYPE_COUNT], url_block_type,
 	smtp_host_block_type;
 

@@ -125,7 +125,7 @@ static const struct keyword_def real_server_keywords[] = {
 };
 
 const struct block_type real_server_block_type = {"real_server",
-						  {real_server_keywords, check_block_keywords}};
+						  {real_server_keywords, check_type_keywords}};
 
 /* Parses a server's address and port. Unlike keepalived, this also accepts a host name. */
 static bool parse_server_address(struct keepalived_parser *p, const struct keepalived_line *line,
@@ -414,8 +414,8 @@ int read_virtual_server(struct keepalived_parser *p, const struct keepalived_lin
 						     .default_weight = 1};
 	p->virtual_server->config = (struct lb_service){.ipvs.scheduler = "wlc",
 							.quorum_weight = 1,
-							.file = line->file,
-							.line = line->line};
+							.definition_file = line->file,
+							.definition_line = line->line_number};
 	p->inheritable = &p->virtual_server->inheritable;
 	if (!parse_virtual_server_args(p, line))
 		return skip_silently(p, line);

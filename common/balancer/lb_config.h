@@ -18,7 +18,7 @@
 #include "lvs/ipvs.h"
 
 struct lb_server {
-	size_t id; /* unique across all services and fallbacks; < lb_config.server_count */
+	size_t id; /* unique across all services and fallbacks; < lb_config.total_server_count */
 	const char *host_name; /* NULL if configured by address */
 	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
@@ -52,19 +52,19 @@ struct lb_service {
 	/* quorum is regained at quorum_weight + hysteresis, and lost below quorum_weight - hysteresis */
 	int hysteresis;
 	/* remove the service from the kernel while it is below `quorum_weight` and has no fallback */
-	bool remove_below_quorum;
+	bool is_removed_below_quorum;
 	bool notify_on_stop; /* also run notify_down_command and quorum_down_command at shutdown */
 	bool fwmark_uses_server_ports; /* in a firewall mark service, servers keep their configured ports */
 	enum lb_balance_mode balance_mode;
 	long long slow_start_ms; /* ramp-up time for the weight of a recovered server; 0: none */
 	const char *const *quorum_up_command, *const *quorum_down_command;
 	/* file that defines the service; NULL if it comes from the resource's parameters */
-	const char *file;
-	int line;
+	const char *definition_file;
+	int definition_line;
 };
 
 struct config_file_position {
-	const char *file;
+	const char *file_path;
 	int line;
 };
 
@@ -76,8 +76,8 @@ struct lb_config_index {
 
 struct lb_config {
 	struct lb_service *services; /* owned */
-	/* server_count is the total over all services, including fallbacks */
-	size_t service_count, server_count;
+	/* total_server_count is the total over all services, including fallbacks */
+	size_t service_count, total_server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
 	long timeout_tcp_s, timeout_fin_s, timeout_udp_s;
 	bool autoreload;		      /* reload when one of `autoreload_paths` changes */

@@ -175,7 +175,7 @@ static int set_reload_callback(struct ldirectord_parser *p, char *value)
 	for (; *command; command++)
 		if (pool_append_string(lb_config, &words, &count, *command))
 			return -ENOMEM;
-	if (pool_append_string(lb_config, &words, &count, p->reader->file))
+	if (pool_append_string(lb_config, &words, &count, p->reader->file_path))
 		return -ENOMEM;
 	lb_config->after_reload_command = words;
 	return 0;
@@ -592,8 +592,8 @@ static int read_nested_config(struct config_reader *at, const struct option_valu
 		(void)snprintf(path, sizeof(path), "%s%s", directories[i], nested->text);
 		r = file_read_text(path, NESTED_CONFIG_SIZE_MAX, text);
 		if (!r) {
-			at->file = pool_strdup(at->lb_config, path);
-			return at->file ? 0 : -ENOMEM;
+			at->file_path = pool_strdup(at->lb_config, path);
+			return at->file_path ? 0 : -ENOMEM;
 		}
 		if (error == -ENOENT)
 			error = r;
@@ -605,7 +605,7 @@ static int read_nested_config(struct config_reader *at, const struct option_valu
 static int parse_file(struct config_reader *at, const char *text)
 {
 	struct ldirectord_parser p = {.reader = at};
-	int r = add_autoreload_file(at->lb_config, at->file);
+	int r = add_autoreload_file(at->lb_config, at->file_path);
 
 	if (r)
 		return r == -EEXIST ? 0 : r;
@@ -646,8 +646,8 @@ static void drop_empty_services(const struct config_reader *at)
 			lb_config->services[kept++] = *service;
 			continue;
 		}
-		line.file = service->file;
-		line.line = service->line;
+		line.file_path = service->definition_file;
+		line.line = service->definition_line;
 		reader_warn(&line, "the service is ignored: it has no real servers");
 	}
 	lb_config->service_count = kept;

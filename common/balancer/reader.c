@@ -26,10 +26,10 @@ static void add_error_or_warning(const struct config_reader *reader, const char 
 				 const char ***list, size_t *count)
 {
 	struct lb_config *lb_config = reader->lb_config;
-	const char *message =
-		reader->file ?
-			pool_format(lb_config, "%.200s:%d: %s", reader->file, reader->line, text) :
-			pool_format(lb_config, "%s: %s", reader->param_name, text);
+	const char *message = reader->file_path ?
+				      pool_format(lb_config, "%.200s:%d: %s", reader->file_path,
+						  reader->line, text) :
+				      pool_format(lb_config, "%s: %s", reader->param_name, text);
 
 	(void)pool_append_string(lb_config, list, count, message);
 }
@@ -44,7 +44,7 @@ int reader_error(const struct config_reader *reader, const char *format, ...)
 	va_start(arguments, format);
 	(void)vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	if (!reader->file)
+	if (!reader->file_path)
 		return fault_set(reader->fault, FAULT_CONFIGURED, -EINVAL, "%s%s%s",
 				 reader->param_name ? reader->param_name : "",
 				 reader->param_name ? ": " : "", text);
@@ -52,12 +52,12 @@ int reader_error(const struct config_reader *reader, const char *format, ...)
 	    !pool_grow_array(lb_config, &lb_config->error_positions, count,
 			     sizeof(*lb_config->error_positions))) {
 		lb_config->error_positions[count] =
-			(struct config_file_position){reader->file, reader->line};
+			(struct config_file_position){reader->file_path, reader->line};
 		add_error_or_warning(reader, text, &lb_config->errors, &lb_config->error_count);
 	}
 	if (count)
 		return -EINVAL;
-	return fault_set(reader->fault, FAULT_ARGS, -EINVAL, "%s:%d: %s", reader->file,
+	return fault_set(reader->fault, FAULT_ARGS, -EINVAL, "%s:%d: %s", reader->file_path,
 			 reader->line, text);
 }
 
@@ -288,8 +288,9 @@ int reader_parse_command(const struct config_reader *reader, const char *text,
 
 struct lb_service *reader_add_service(const struct config_reader *reader)
 {
-	const struct lb_service service = {
-		.quorum_weight = 1, .file = reader->file, .line = reader->line};
+	const struct lb_service service = {.quorum_weight = 1,
+					   .definition_file = reader->file_path,
+					   .definition_line = reader->line};
 	struct lb_config *lb_config = reader->lb_config;
 
 	return POOL_PUSH(lb_config, lb_config->services, lb_config->service_count, service);
@@ -466,7 +467,7 @@ static int finish_server_config(const struct config_reader *at, struct lb_servic
 	struct ipvs_server *s = &server->ipvs;
 	char text[IPVS_KEY_TEXT_MAX];
 
-	server->id = at->lb_config->server_count++;
+	server->id = at->lb_config->total_server_count++;
 	if (server->host_name)
 		s->address = (struct inet){.family = key->family, .prefix = INET_NO_PREFIX};
 	if (s->address.family != key->family && s->forward_method != IPVS_TUNNEL)
@@ -537,15 +538,16 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 	for (size_t i = 0; count && i < lb_config->service_count; i++) {
 		const struct lb_service *other = &lb_config->services[i];
 
-		if (other->line > service->line && other->line < end &&
-		    !strcmp(other->file, service->file))
-			end = other->line;
+		if (other->definition_line > service->definition_line &&
+		    other->definition_line < end &&
+		    !strcmp(other->definition_file, service->definition_file))
+			end = other->definition_line;
 	}
 	for (size_t i = 0; i < count; i++) {
 		const struct config_file_position *position = &lb_config->error_positions[i];
 
-		if (position->line >= service->line && position->line < end &&
-		    !strcmp(position->file, service->file))
+		if (position->line >= service->definition_line && position->line < end &&
+		    !strcmp(position->file_path, service->definition_file))
 			return true;
 	}
 	return false;
@@ -556,14 +558,14 @@ int reader_finish_config(const struct config_reader *reader)
 	struct lb_config *lb_config = reader->lb_config;
 	const size_t errors = lb_config->error_count;
 
-	lb_config->server_count = 0;
+	lb_config->total_server_count = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 		struct config_reader at = *reader;
 		int r = 0;
 
-		at.file = service->file;
-		at.line = service->line;
+		at.file_path = service->definition_file;
+		at.line = service->definition_line;
 		if (!service_has_error(lb_config, service, errors))
 			r = finish_service_config(&at, service);
 		if (reader_continue_after_error(&at, r))

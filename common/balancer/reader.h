@@ -18,7 +18,7 @@ struct fault;
 
 struct config_reader {
 	struct lb_config *lb_config;
-	const char *file; /* NULL while parsing the parameter named by `param_name` */
+	const char *file_path; /* NULL while parsing the parameter named by `param_name` */
 	int line;
 	const char *param_name;
 	struct fault *fault;

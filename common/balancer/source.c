@@ -61,8 +61,8 @@ int lb_config_parse_text(const char *host, const char *name, const char *text,
 	int r;
 
 	*ret_lb_config = LB_CONFIG_INIT;
-	reader.file = pool_strdup(ret_lb_config, name);
-	if (!reader.file)
+	reader.file_path = pool_strdup(ret_lb_config, name);
+	if (!reader.file_path)
 		return -ENOMEM;
 	r = is_keepalived_format(text) ? keepalived_read(&reader, text) :
 					 ldirectord_read(&reader, text);

@@ -45,7 +45,7 @@ static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 	char id[TEMPLATE_VAR_SIZE];
 	int r = 0;
 
-	(void)template_set_page_token(&cloud->variables, api->first_page_token);
+	(void)template_set_page_token(&cloud->variables, api->ip_id_first_page_token);
 	for (int page = 0; page < ADDRESS_LIST_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
@@ -59,12 +59,12 @@ static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 					 api->ip_id_response_required_field);
 		if (cloud_json_text_at(cloud, response, api->ip_id_field, id) && *id)
 			return template_var_set(cloud->variables.ip_id, id);
-		if (api->next_page_field)
-			r = page_token_advance(cloud, response, api->next_page_field, fault);
+		if (api->ip_id_next_page_field)
+			r = page_token_advance(cloud, response, api->ip_id_next_page_field, fault);
 		if (r <= 0)
 			break;
-		if (api->next_page_request.method)
-			request = &api->next_page_request;
+		if (api->ip_id_next_page_request.method)
+			request = &api->ip_id_next_page_request;
 	}
 	return r < 0 ? r : address_not_found_error(cloud, fault);
 }
@@ -197,7 +197,7 @@ static int parse_owner_and_traffic_state(struct cloud *cloud, const json_t *resp
 		response_field_equals(cloud, response, api->op_in_progress_field, "true");
 	cloud->traffic_state = TRAFFIC_OK;
 	cloud->address_in_last_response = shown;
-	if (!cloud_json_text_at(cloud, response, api->assignment_id_field, v->operation_id))
+	if (!cloud_json_text_at(cloud, response, api->unassign_arg_field, v->operation_id))
 		*v->operation_id = '\0';
 	if (!cloud_json_text_at(cloud, response, api->assign_property_field, v->assign_property))
 		*v->assign_property = '\0';
@@ -227,8 +227,8 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 	if (inet_parse(cloud->variables.ip, &ours) || inet_parse(shown, &reported))
 		return false;
 	if (reported.prefix == INET_NO_PREFIX)
-		reported.prefix = reported.family == AF_INET ? 32 :
-							       (api->ipv6_prefix_length ?: 128);
+		reported.prefix =
+			reported.family == AF_INET ? 32 : (api->implied_ipv6_prefix_length ?: 128);
 	return inet_in_net(&ours, &reported, reported.prefix);
 }
 
@@ -247,8 +247,8 @@ static int query_owner_of_ip_id(struct cloud *cloud, struct fault *fault,
 		char server[TEMPLATE_VAR_SIZE];
 		AUTO_JSON json_t *response = NULL;
 		bool shown;
-		int r = api->read_address_hook ?
-				api->read_address_hook(cloud, fault, &response) :
+		int r = api->read_address_override ?
+				api->read_address_override(cloud, fault, &response) :
 				api_request(cloud, &api->read_address, fault, &response);
 
 		if (r > 0)
@@ -320,7 +320,7 @@ static void record_unassign_result(struct cloud *cloud, int result)
 		return;
 	release->request_maybe_accepted = true;
 	release->request_accepted |= !result;
-	release->saved_last_api_success_at = cloud->last_api_success_at;
+	release->saved_last_api_success_at_ns = cloud->last_api_success_at_ns;
 }
 
 /*
@@ -482,9 +482,9 @@ static int poll_during_move(struct cloud *cloud, bool first, const struct addres
 	     api->precondition.check_even_if_assigned))
 		r = address_check_assignable(cloud, fault);
 	if (!r && cloud->traffic_state != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
-	    api->find_owner) {
+	    api->find_owner_elsewhere) {
 		/* The search may still find this server, if an assignment has just completed. */
-		r = api->find_owner(cloud, fault);
+		r = api->find_owner_elsewhere(cloud, fault);
 		if (!r)
 			r = address_classify_owner(cloud, fault, owner);
 	}
@@ -691,14 +691,14 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presen
 	const struct ip_release_progress *release = &cloud->ip_release_progress;
 	/* After a permanent error, the API counts as silent for the remaining time. */
 	const long long silence =
-		(clock_ns(CLOCK_MONOTONIC) - cloud->last_api_success_at) / NS_PER_MS -
+		(clock_ns(CLOCK_MONOTONIC) - cloud->last_api_success_at_ns) / NS_PER_MS -
 		2 * cloud->last_api_latency_ms + (last ? deadline_left_ms(cloud->deadline) : 0);
 
 	if (!release->request_maybe_accepted || metadata == METADATA_LISTS_IP ||
 	    (metadata == METADATA_INCONCLUSIVE && release->still_in_metadata))
 		return false;
 	/* An API that still responds would have confirmed the release. */
-	if (last && cloud->last_api_success_at != release->saved_last_api_success_at &&
+	if (last && cloud->last_api_success_at_ns != release->saved_last_api_success_at_ns &&
 	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */

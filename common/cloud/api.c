@@ -154,14 +154,14 @@ static int api_build_and_send(struct cloud *cloud, const struct cloud_request *r
 		headers[count++] = cloud->provider->uses_form_encoding ?
 					   "Content-Type: application/x-www-form-urlencoded" :
 					   "Content-Type: application/json";
-	if (request->extra_header &&
-	    !template_expand_escaped(&cloud->variables, request->extra_header, TEMPLATE_ESCAPE_JSON,
-				     &extra_header, &missing))
+	if (request->extra_header_line &&
+	    !template_expand_escaped(&cloud->variables, request->extra_header_line,
+				     TEMPLATE_ESCAPE_JSON, &extra_header, &missing))
 		headers[count++] = extra_header.data;
 	http.url = url.data;
 	http.body = request->body ? body.data : NULL;
-	r = http_perform(cloud->http, &http, cloud->deadline, fault, response);
-	cloud->last_api_latency_ms = http_latency_ms(cloud->http);
+	r = http_perform(cloud->api_session, &http, cloud->deadline, fault, response);
+	cloud->last_api_latency_ms = http_latency_ms(cloud->api_session);
 	explicit_bzero(header.data, header.length);
 	return r;
 }
@@ -260,7 +260,8 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_JSON json_t *json = NULL;
-	int r = cloud->http ? 0 : http_open(&cloud->http_options, fault, &cloud->http);
+	int r = cloud->api_session ? 0 :
+				     http_open(&cloud->http_options, fault, &cloud->api_session);
 	bool changes;
 
 	if (!r)
@@ -275,7 +276,7 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	if (!r)
 		r = api_parse_response(&response, fault, &json);
 	if (!r) {
-		cloud->last_api_success_at = clock_ns(CLOCK_MONOTONIC);
+		cloud->last_api_success_at_ns = clock_ns(CLOCK_MONOTONIC);
 		*fault = FAULT_INIT;
 		if (ret_json)
 			*ret_json = TAKE_PTR(json);

@@ -141,7 +141,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 		r = fault_set(fault, FAULT_ARGS, -EINVAL,
 			      "the OAuth login URL must begin with https://");
 	if (!r)
-		r = http_perform(cloud->http, &request, cloud->deadline, fault, &response);
+		r = http_perform(cloud->api_session, &request, cloud->deadline, fault, &response);
 	explicit_bzero(form->data, form->length);
 	if (r)
 		return r;

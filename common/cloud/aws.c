@@ -192,7 +192,7 @@ static const struct cloud_address_api aws_floating_api = {
 	.owner_field = ADDRESS_XML_PATH ".networkInterfaceId",
 	.owner_if_assigned_here = "{nic}",
 	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
-	.assignment_id_field = ADDRESS_XML_PATH ".associationId",
+	.unassign_arg_field = ADDRESS_XML_PATH ".associationId",
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 

@@ -436,7 +436,7 @@ static int azure_update_interface(struct cloud *cloud, const char *configuration
 				 "Azure returned the interface %.80s without an ETag",
 				 configuration);
 	buf_addf(&header, "If-Match: %s", etag);
-	request.extra_header = header.data;
+	request.extra_header_line = header.data;
 	return text && !buf_error(&header) ?
 		       azure_send_interface_request(cloud, configuration, request, fault, NULL) :
 		       -ENOMEM;
@@ -477,11 +477,11 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 
 static const struct cloud_address_api azure_floating_api = {
 	.find_ip_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
-	.next_page_request = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION
-							     "&$skiptoken={page_token}"},
+	.ip_id_next_page_request = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION
+								   "&$skiptoken={page_token}"},
 	.ip_id_field = "value[properties.ipAddress={ip}].name",
 	.ip_id_response_required_field = "value",
-	.next_page_field = "nextLink",
+	.ip_id_next_page_field = "nextLink",
 	.read_address = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
 	.find_nic = azure_find_ip_config,
 	.check_assignable = azure_check_assignable,
@@ -550,7 +550,7 @@ const struct cloud_provider cloud_azure = {
 	.login = azure_login,
 	.metadata_api =
 		{
-			.required_header = "Metadata: true",
+			.required_header_line = "Metadata: true",
 			.server_id = {.path = VM_METADATA_PATH("name")},
 			.access_token = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},

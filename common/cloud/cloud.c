@@ -108,7 +108,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 
 void cloud_close(struct cloud *cloud)
 {
-	http_close(&cloud->http);
+	http_close(&cloud->api_session);
 	secret_wipe(&cloud->credentials);
 	secret_wipe(&cloud->login_or_sts_token);
 	secret_wipe(&cloud->aws_secret_key);
@@ -116,7 +116,7 @@ void cloud_close(struct cloud *cloud)
 	secret_wipe(&cloud->metadata_token);
 	json_decref(TAKE_PTR(cloud->openrc_settings));
 	free(TAKE_PTR(cloud->service_catalog));
-	free(TAKE_PTR(cloud->openstack_regions));
+	free(TAKE_PTR(cloud->openstack_compute_regions));
 }
 
 long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)

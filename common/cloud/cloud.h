@@ -48,7 +48,8 @@ enum cloud_traffic_state {
 struct ip_release_progress {
 	bool request_maybe_accepted; /* the provider may have received an unassign request */
 	bool request_accepted;	     /* it has accepted one */
-	long long saved_last_api_success_at; /* last_api_success_at right after the last one */
+	long long
+		saved_last_api_success_at_ns; /* last_api_success_at_ns right after the last one */
 	bool request_failed_or_resent; /* an accepted request has failed, or had to be repeated */
 	bool was_in_metadata;	       /* before, the metadata service listed the address */
 	bool still_in_metadata;	       /* so did its latest response after the request */
@@ -62,14 +63,14 @@ struct cloud {
 	const struct deadline *deadline;
 	struct template_vars variables;
 	char route_table_ids[TEMPLATE_VAR_SIZE]; /* for ip_id_lists_route_tables */
-	struct http_session *http;		 /* opened with the first request to the API */
+	struct http_session *api_session;	 /* opened with the first request to the API */
 	struct secret credentials;
 	json_t *openrc_settings;	  /* OpenStack: the settings in `credentials`; owned */
 	struct http_options http_options; /* as configured, with the CA file of the openrc */
 	struct secret login_or_sts_token; /* a login's token, or AWS's session token */
 	struct secret aws_secret_key, aws_key_id; /* AWS */
 	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
-	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
+	char *openstack_compute_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
 	int metadata_retry_limit_ms;		/* 0: a request is sent once */
@@ -78,10 +79,10 @@ struct cloud {
 	bool address_in_last_response; /* as of the last read, with or without an owner */
 	bool acquiring_address;	       /* the address is being read in order to move it here */
 	bool assign_maybe_accepted; /* the provider may have accepted a request to assign the address here */
-	bool login_already_retried;    /* a rejected login has already been discarded once */
-	long long last_api_latency_ms; /* of the API's last response */
-	long long last_api_success_at; /* CLOCK_MONOTONIC ns */
-	bool address_op_in_progress;   /* the last read showed an operation on the address */
+	bool login_already_retried;	  /* a rejected login has already been discarded once */
+	long long last_api_latency_ms;	  /* of the API's last response */
+	long long last_api_success_at_ns; /* CLOCK_MONOTONIC ns */
+	bool address_op_in_progress;	  /* the last read showed an operation on the address */
 	struct ip_release_progress ip_release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);

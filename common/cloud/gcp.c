@@ -461,7 +461,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 static const struct cloud_address_api gcp_alias_ip_api = {
 	.read_address = {"GET", .path = INSTANCE_PATH},
 	.postprocess_read_response = gcp_read_nic_subnet,
-	.find_owner = gcp_find_alias_owner,
+	.find_owner_elsewhere = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias_range,
 	.poll_operation = {"GET", .path = ZONE_OPERATION_PATH},
 	.address_field = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
@@ -646,7 +646,7 @@ static const struct cloud_address_api gcp_route_api = {
 		},
 	.find_nic = gcp_find_network_project,
 	.check_assignable = gcp_check_route_name,
-	.read_address_hook = gcp_list_addresses_or_routes,
+	.read_address_override = gcp_list_addresses_or_routes,
 	.postprocess_read_response = gcp_owner_from_routes,
 	.address_field = "items[destRange={ip_cidr}].destRange",
 	.read_response_required_field = "kind",
@@ -697,7 +697,7 @@ static const struct cloud_address_api gcp_floating_api = {
 	.unassign = {"POST", .path = OWNER_INSTANCE_PATH
 			     "/deleteAccessConfig"
 			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
-	.read_address_hook = gcp_list_addresses_or_routes,
+	.read_address_override = gcp_list_addresses_or_routes,
 	.postprocess_read_response = gcp_check_attachable,
 	.change_assignment = gcp_change_external_ip,
 	.assign_property_field = ADDRESS_JSON_PATH ".networkTier",
@@ -750,7 +750,7 @@ const struct cloud_provider cloud_gcp = {
 	.login = google_login,
 	.metadata_api =
 		{
-			.required_header = "Metadata-Flavor: Google",
+			.required_header_line = "Metadata-Flavor: Google",
 			.access_token = {.path = INSTANCE_METADATA_PATH
 					 "/service-accounts/default/token"},
 			.server_id = {.path = INSTANCE_METADATA_PATH "/name"},

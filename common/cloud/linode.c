@@ -42,7 +42,7 @@ static const struct cloud_address_api linode_floating_api = {
 static const struct cloud_power_api linode_power_api = {
 	.id_format = CLOUD_SERVER_ID_NUMERIC,
 	.find_by_name = {"GET", .path = "/linode/instances",
-			 .extra_header = "X-Filter: {\"label\":\"{server_name}\"}"},
+			 .extra_header_line = "X-Filter: {\"label\":\"{server_name}\"}"},
 	.list_servers = {"GET", .path = "/linode/instances?page_size=500&page={page_token}"},
 	.list_items_field = "data",
 	.id_field = "id",
@@ -67,7 +67,7 @@ const struct cloud_provider cloud_linode = {
 	.base_url = "https://api.linode.com/v4",
 	.metadata_api =
 		{
-			.required_header = "Accept: application/json",
+			.required_header_line = "Accept: application/json",
 			.token_path = "/v1/token",
 			.token_ttl_header_line = "Metadata-Token-Expiry-Seconds: 300",
 			.token_header = "Metadata-Token",

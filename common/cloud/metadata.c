@@ -79,8 +79,8 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 		buf_addf(&token, "%s: %s", m->token_header, cloud->metadata_token.text);
 		headers[count++] = token.data;
 	}
-	if (m->required_header)
-		headers[count++] = m->required_header;
+	if (m->required_header_line)
+		headers[count++] = m->required_header_line;
 	request.path = path.data;
 	buf_clear(body);
 	r = plain_http_perform(&request, cloud->deadline, fault, &status, body);

@@ -152,9 +152,9 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 	}
 	free(cloud->service_catalog);
 	cloud->service_catalog = buf_error(&services) ? NULL : strdup(services.data);
-	free(cloud->openstack_regions);
-	cloud->openstack_regions = buf_error(&regions) ? NULL : strdup(regions.data);
-	return cloud->service_catalog && cloud->openstack_regions ? 0 : -ENOMEM;
+	free(cloud->openstack_compute_regions);
+	cloud->openstack_compute_regions = buf_error(&regions) ? NULL : strdup(regions.data);
+	return cloud->service_catalog && cloud->openstack_compute_regions ? 0 : -ENOMEM;
 }
 
 static int keystone_save_login(struct cloud *cloud, const struct http_response *response,
@@ -225,7 +225,7 @@ static int keystone_login_once(struct cloud *cloud, struct fault *fault)
 		return fault_no_memory(fault);
 	request.url = url.data;
 	request.body = text;
-	r = http_perform(cloud->http, &request, cloud->deadline, fault, &response);
+	r = http_perform(cloud->api_session, &request, cloud->deadline, fault, &response);
 	explicit_bzero(text, strlen(text));
 	return r ? r : keystone_save_login(cloud, &response, fault);
 }
@@ -287,8 +287,8 @@ static int openstack_list_regions(struct cloud *cloud, struct fault *fault, stru
 {
 	const int r = api_request(cloud, &cloud->provider->power_api->check_login, fault, NULL);
 
-	if (!r && cloud->openstack_regions)
-		buf_adds(names, cloud->openstack_regions);
+	if (!r && cloud->openstack_compute_regions)
+		buf_adds(names, cloud->openstack_compute_regions);
 	return r > 0 ? -EIO : r;
 }
 
@@ -305,8 +305,8 @@ static const struct cloud_address_api openstack_floating_api = {
 					 "\"fixed_ip_address\":\"{private_ip}\"}}"},
 	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
-		     .extra_header = "If-Match: revision_number={operation_id}"},
-	.assignment_id_field = "floatingip.revision_number",
+		     .extra_header_line = "If-Match: revision_number={operation_id}"},
+	.unassign_arg_field = "floatingip.revision_number",
 	.assignment_status_field = "floatingip.status",
 	.pending_status = "DOWN",
 	.failed_status = "ERROR",
@@ -324,7 +324,7 @@ static const struct cloud_power_api openstack_power_api = {
 	.next_page_request = {"GET", .path = "/servers/detail?limit=500&marker={page_token}"},
 	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
 	.list_including_unreachable = {"GET", .path = "/servers/detail",
-				       .extra_header = "OpenStack-API-Version: compute 2.69"},
+				       .extra_header_line = "OpenStack-API-Version: compute 2.69"},
 	.list_items_field = "servers",
 	.next_page_field = "servers_links[rel=next].href",
 	.id_field = "id",

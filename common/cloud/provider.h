@@ -27,9 +27,9 @@ struct cloud_request {
 	const char *service; /* service in the catalog ("network"), or NULL for the default */
 	const char *path;
 	const char *body;
-	bool body_is_literal;	  /* send the body without substituting variables */
-	int ok_statuses[4];	  /* successful HTTP statuses, ending with 0; default: only 200 */
-	const char *extra_header; /* or NULL; variables are JSON-escaped */
+	bool body_is_literal; /* send the body without substituting variables */
+	int ok_statuses[4];   /* successful HTTP statuses, ending with 0; default: only 200 */
+	const char *extra_header_line; /* or NULL; variables are JSON-escaped */
 };
 
 enum cloud_error_class {
@@ -79,11 +79,13 @@ struct cloud_address_api {
 	struct cloud_request find_ip_id; /* looks up {ip_id} by {ip}; may be paged */
 	const char *ip_id_field; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
 	const char *ip_id_response_required_field; /* present in every valid response */
-	const char *first_page_token;		   /* initial {page_token}; NULL means "" */
-	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
-	struct cloud_request next_page_request; /* if `find_ip_id` cannot request later pages */
-	const char *default_ip_id;     /* {ip_id} if there is no `find_ip_id` request, or NULL */
-	bool ip_id_lists_route_tables; /* each table must lead to this server */
+	const char *ip_id_first_page_token;	   /* initial {page_token}; NULL means "" */
+	const char
+		*ip_id_next_page_field; /* path of the next page's number, cursor or URL, or NULL */
+	struct cloud_request
+		ip_id_next_page_request; /* if `find_ip_id` cannot request later pages */
+	const char *default_ip_id;	 /* {ip_id} if there is no `find_ip_id` request, or NULL */
+	bool ip_id_lists_route_tables;	 /* each table must lead to this server */
 
 	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
@@ -105,9 +107,9 @@ struct cloud_address_api {
 	 * Optional, for APIs whose `read_address` request covers only this server. Searches the other
 	 * servers and sets {owner}, which is "" if none has the address.
 	 */
-	int (*find_owner)(struct cloud *cloud, struct fault *fault);
+	int (*find_owner_elsewhere)(struct cloud *cloud, struct fault *fault);
 	/* Optional. Replaces the `read_address` request. */
-	int (*read_address_hook)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
+	int (*read_address_override)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
 	 * change {owner}, {operation_id} and cloud->traffic_state.
@@ -130,7 +132,7 @@ struct cloud_address_api {
 	bool shows_change_before_applied;
 
 	const char *address_field;
-	int ipv6_prefix_length; /* implied prefix length of an IPv6 network; 0 if none */
+	int implied_ipv6_prefix_length; /* implied prefix length of an IPv6 network; 0 if none */
 	/* JSON path that identifies a response to `read_address` as a valid list, or NULL */
 	const char *read_response_required_field;
 	/* an address that `read_address` does not list is unassigned, not missing from the account */
@@ -142,7 +144,7 @@ struct cloud_address_api {
 	const char *owner_prefix;	    /* the owner's name follows this prefix, or NULL */
 	const char *op_in_progress_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
-	const char *assignment_id_field;
+	const char *unassign_arg_field;
 	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
 
 	struct metadata_query vpc_metadata_query; /* this server's {network}, if requests need it */
@@ -167,9 +169,9 @@ enum cloud_auth {
 };
 
 struct cloud_metadata_api {
-	const char *host;	     /* NULL: 169.254.169.254 */
-	const char *required_header; /* sent with every query, or NULL */
-	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
+	const char *host;		  /* NULL: 169.254.169.254 */
+	const char *required_header_line; /* sent with every query, or NULL */
+	const char *token_path;		  /* PUT for a session token first (IMDSv2), or NULL */
 	const char *token_header, *token_ttl_header_line;
 	struct metadata_query server_id;
 	struct metadata_query mac;	  /* {mac}, which paths below may need */

@@ -14,7 +14,7 @@ static const struct cloud_address_api vultr_floating_api = {
 	.find_ip_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page_token}"},
 	.ip_id_field = "reserved_ips[subnet={ip}].id",
 	.ip_id_response_required_field = "reserved_ips",
-	.next_page_field = "meta.links.next",
+	.ip_id_next_page_field = "meta.links.next",
 	.read_address = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
 	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
 		   .body = "{\"instance_id\":\"{server}\"}", .ok_statuses = {204}},
@@ -30,7 +30,7 @@ static const struct cloud_address_api vultr_floating_api = {
 	.assign_property_field = "reserved_ip.region",
 	.address_field = "reserved_ip.subnet",
 	.owner_field = "reserved_ip.instance_id",
-	.ipv6_prefix_length = 64,
+	.implied_ipv6_prefix_length = 64,
 	.must_unassign_first = true,
 };
 

@@ -43,11 +43,11 @@ static void update_attrd_if_needed(void *data)
 	if (attribute->attrd_updater_child || attribute->retry.timer.is_armed)
 		return;
 	attrd_pid = node_attribute_attrd_pid();
-	if (attribute->attrd_holds_sent_value && attrd_pid == attribute->attrd_pid &&
+	if (attribute->attrd_holds_sent_value && attrd_pid == attribute->last_attrd_pid &&
 	    !strcmp(attribute->sent_value, attribute->wanted_value))
 		return;
 	attribute->attrd_holds_sent_value = false; /* an update that fails may still take effect */
-	attribute->attrd_pid = attrd_pid;
+	attribute->last_attrd_pid = attrd_pid;
 	memcpy(attribute->sent_value, attribute->wanted_value, sizeof(attribute->sent_value));
 	node_attribute_build_argv(attribute->name, attribute->sent_value, argv);
 	if (child_start(attribute->loop, &options, &attribute->attrd_updater_child, NULL))

@@ -27,7 +27,7 @@ struct async_attribute {
 	char name[ATTRIBUTE_NAME_MAX];
 	char wanted_value[ATTRIBUTE_VALUE_MAX], sent_value[ATTRIBUTE_VALUE_MAX];
 	bool attrd_holds_sent_value; /* false while that is unknown, as during an update */
-	pid_t attrd_pid;	     /* the pacemaker-attrd that the last value was sent to */
+	pid_t last_attrd_pid;	     /* the pacemaker-attrd that the last value was sent to */
 	struct child *attrd_updater_child;
 	struct retry retry;
 };

@@ -65,9 +65,9 @@ struct peers {
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
 	uint64_t sent_ping_seq, echoed_ping_seq;
-	struct deadline ping_timeout_deadline; /* timeout of the oldest outstanding ping */
-	long long ping_sent_at;		       /* send time of the last ping */
-	long long echoed_ping_sent_at;
+	struct deadline oldest_ping_timeout; /* timeout of the oldest outstanding ping */
+	long long last_ping_sent_at_ms;	     /* send time of the last ping */
+	long long echoed_ping_sent_at_ms;
 	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
 	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
 };
@@ -149,8 +149,8 @@ static void peers_send_ping(struct peers *peers)
 	const uint64_t number = peers->sent_ping_seq + 1;
 
 	if (peers->echoed_ping_seq == peers->sent_ping_seq)
-		peers->ping_timeout_deadline = deadline_in(PEERS_PING_TIMEOUT_MS);
-	peers->ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+		peers->oldest_ping_timeout = deadline_in(PEERS_PING_TIMEOUT_MS);
+	peers->last_ping_sent_at_ms = clock_ms(CLOCK_MONOTONIC);
 	if (!enqueue_and_flush(peers, peers_ping_header, &number, sizeof(number)))
 		peers->sent_ping_seq = number;
 }
@@ -174,7 +174,7 @@ static void peers_on_ping_timer(void *data)
 		return;
 	}
 	peers_set_ping_overdue(peers, true);
-	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_timeout_deadline))
+	if (peers->state == PEERS_JOINED && deadline_passed(&peers->oldest_ping_timeout))
 		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
 }
 
@@ -213,7 +213,7 @@ static void receive_ping(struct peers *peers, struct peer from, const char *byte
 	peers->echoed_ping_seq = number;
 	if (number != peers->sent_ping_seq)
 		return;
-	peers->echoed_ping_sent_at = peers->ping_sent_at;
+	peers->echoed_ping_sent_at_ms = peers->last_ping_sent_at_ms;
 	peers_set_state(peers, PEERS_JOINED);
 	peers_set_ping_overdue(peers, false);
 }
@@ -489,7 +489,7 @@ enum peers_state peers_state(const struct peers *peers)
 
 bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at)
 {
-	*ret_confirmed_at = peers->echoed_ping_sent_at;
+	*ret_confirmed_at = peers->echoed_ping_sent_at_ms;
 	return !peers->ping_overdue;
 }
 

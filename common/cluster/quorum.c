@@ -42,8 +42,8 @@ struct quorum {
 	int fd; /* -1 while disconnected */
 	struct quorum_status status;
 	enum peers_state last_peers_state;
-	unsigned unreported_events; /* enum quorum_event bits for the next on_changed() */
-	bool was_confirmed;	    /* quorum_is_confirmed() at the last on_changed() */
+	unsigned unreported_event_mask; /* enum quorum_event bits for the next on_changed() */
+	bool last_reported_confirmed;	/* quorum_is_confirmed() at the last on_changed() */
 	struct quorum_grace_timer grace_timer;
 };
 
@@ -113,17 +113,17 @@ static void quorum_update_grace_timer(struct quorum *quorum)
 
 static void quorum_report_events(struct quorum *quorum)
 {
-	unsigned quorum_events = quorum->unreported_events;
+	unsigned quorum_events = quorum->unreported_event_mask;
 	bool confirmed;
 
 	quorum_update_grace_timer(quorum);
 	confirmed = quorum_is_confirmed(quorum);
-	if (confirmed && !quorum->was_confirmed)
+	if (confirmed && !quorum->last_reported_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
 		quorum_grace_timer_reread_timeouts(&quorum->grace_timer);
-	quorum->unreported_events = 0;
-	quorum->was_confirmed = confirmed;
+	quorum->unreported_event_mask = 0;
+	quorum->last_reported_confirmed = confirmed;
 	if (quorum_events)
 		quorum->ops->on_changed(quorum_events, &quorum->status, quorum->ops_data);
 }
@@ -143,7 +143,7 @@ static void set_members(struct quorum_status *status, const uint32_t *members, u
 {
 	status->member_count = count < COROSYNC_NODES_MAX ? count : COROSYNC_NODES_MAX;
 	if (count)
-		memcpy(status->members, members, status->member_count * sizeof(*members));
+		memcpy(status->member_nodeids, members, status->member_count * sizeof(*members));
 }
 
 static void quorum_set_state(struct quorum *quorum, uint32_t quorate, uint32_t count,
@@ -151,7 +151,7 @@ static void quorum_set_state(struct quorum *quorum, uint32_t quorate, uint32_t c
 {
 	set_members(&quorum->status, members, count);
 	if (quorum->status.quorate && !quorate)
-		quorum->unreported_events |= QUORUM_LOST;
+		quorum->unreported_event_mask |= QUORUM_LOST;
 	quorum->status.quorate = quorate != 0;
 	quorum->status.connected = true;
 }
@@ -174,7 +174,7 @@ static void quorum_on_notification(quorum_handle_t handle, uint32_t quorate, uin
 	if (!quorum)
 		return;
 	if (quorum->status.connected && seq != quorum->status.ring_seq)
-		quorum->unreported_events |= QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED;
+		quorum->unreported_event_mask |= QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED;
 	quorum->status.ring_seq = seq;
 	quorum_set_state(quorum, quorate, count, members);
 }
@@ -193,7 +193,7 @@ static void quorum_set_ring(struct quorum *quorum, struct quorum_ring_id ring)
 	struct quorum_status *status = &quorum->status;
 
 	if (status->connected && ring.seq > status->ring_seq + RING_SEQ_INCREMENT)
-		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
+		quorum->unreported_event_mask |= QUORUM_MEMBERS_LEFT;
 	status->ring_nodeid = ring.nodeid;
 	status->ring_seq = ring.seq;
 }
@@ -221,9 +221,9 @@ static void quorum_on_nodelist(quorum_handle_t handle, struct quorum_ring_id rin
 	quorum_set_ring(quorum, ring);
 	set_members(&quorum->status, members, count);
 	if (left_count)
-		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
+		quorum->unreported_event_mask |= QUORUM_MEMBERS_LEFT;
 	if (joined_count)
-		quorum->unreported_events |= QUORUM_MEMBERS_JOINED;
+		quorum->unreported_event_mask |= QUORUM_MEMBERS_JOINED;
 }
 
 static cs_error_t quorum_new_handle(quorum_handle_t *ret_handle, uint32_t *ret_type)
@@ -244,7 +244,7 @@ static void quorum_disconnect(struct quorum *quorum)
 	quorum->fd = -1;
 	(void)quorum_finalize(quorum->handle); /* does not block: it sends no request */
 	quorum->status = (struct quorum_status){.connected = false};
-	quorum->unreported_events |= QUORUM_DISCONNECTED;
+	quorum->unreported_event_mask |= QUORUM_DISCONNECTED;
 	retry_reset(&quorum->connect_retry);
 	retry_later(&quorum->connect_retry);
 }
@@ -326,7 +326,7 @@ static void on_stall(long long milliseconds, void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->unreported_events |= QUORUM_PROCESS_STALLED;
+	quorum->unreported_event_mask |= QUORUM_PROCESS_STALLED;
 	quorum_grace_timer_record_stall(&quorum->grace_timer, milliseconds);
 	quorum_report_events(quorum);
 }
@@ -335,7 +335,7 @@ static void quorum_on_grace_expired(void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->unreported_events |= QUORUM_GRACE_EXPIRED;
+	quorum->unreported_event_mask |= QUORUM_GRACE_EXPIRED;
 	quorum_report_events(quorum);
 }
 
@@ -347,9 +347,9 @@ static void quorum_on_peers_changed(void *data)
 
 	quorum->last_peers_state = state;
 	if (state == PEERS_JOINED_UNCONFIRMED && before == PEERS_JOINED)
-		quorum->unreported_events |= QUORUM_PING_TIMEOUT;
+		quorum->unreported_event_mask |= QUORUM_PING_TIMEOUT;
 	if (state == PEERS_DISCONNECTED && before != PEERS_DISCONNECTED)
-		quorum->unreported_events |= QUORUM_DISCONNECTED;
+		quorum->unreported_event_mask |= QUORUM_DISCONNECTED;
 	quorum_report_events(quorum);
 }
 

@@ -56,7 +56,7 @@ struct quorum_status {
 	/* ring_nodeid and ring_seq form the ring ID, which identifies a membership */
 	uint32_t ring_nodeid; /* 0 before corosync 3.1 */
 	uint64_t ring_seq;
-	uint32_t members[COROSYNC_NODES_MAX]; /* node ids */
+	uint32_t member_nodeids[COROSYNC_NODES_MAX]; /* node ids */
 	size_t member_count;
 };
 

@@ -64,10 +64,10 @@ static void on_corosync_ping_done(void *data)
 
 	grace->ping_job = NULL;
 	if (query->answered) {
-		grace->unconfirmed.corosync_stalled |= stall_may_have_changed_ring(
+		grace->unconfirmed.corosync_stalled_too_long |= stall_may_have_changed_ring(
 			&grace->ring_timing,
-			clock_ms(CLOCK_MONOTONIC) - grace->unconfirmed.pending_ping_sent_at);
-		grace->unconfirmed.pending_ping_sent_at = 0;
+			clock_ms(CLOCK_MONOTONIC) - grace->unconfirmed.pending_ping_sent_at_ms);
+		grace->unconfirmed.pending_ping_sent_at_ms = 0;
 	}
 	loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	grace_expire_if_due(grace);
@@ -79,8 +79,8 @@ static void corosync_ping_start(void *data)
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
 	struct quorum_grace_timer *grace = data;
 
-	if (!grace->unconfirmed.pending_ping_sent_at)
-		grace->unconfirmed.pending_ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+	if (!grace->unconfirmed.pending_ping_sent_at_ms)
+		grace->unconfirmed.pending_ping_sent_at_ms = clock_ms(CLOCK_MONOTONIC);
 	if (!corosync_query_start(grace, &ops, &grace->ping_job))
 		loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	grace_expire_if_due(grace);
@@ -136,7 +136,7 @@ void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confir
 	if (grace->timer_running)
 		return;
 	grace->timer_running = true;
-	grace->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
+	grace->unconfirmed = (struct unconfirmed_quorum){.confirmed_at_ms = confirmed_at};
 	quorum_grace_timer_reread_timeouts(grace);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
 	loop_timer_set(&grace->ping_timer, 0);
@@ -152,8 +152,8 @@ void quorum_grace_timer_stop(struct quorum_grace_timer *grace)
 
 void quorum_grace_timer_record_stall(struct quorum_grace_timer *grace, long long milliseconds)
 {
-	grace->unconfirmed.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
-	grace->unconfirmed.corosync_stalled |=
+	grace->unconfirmed.own_stall_ended_at_ms = clock_ms(CLOCK_MONOTONIC);
+	grace->unconfirmed.corosync_stalled_too_long |=
 		stall_may_have_changed_ring(&grace->ring_timing, milliseconds);
 }
 

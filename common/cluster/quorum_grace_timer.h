@@ -36,7 +36,7 @@ void quorum_grace_timer_init(struct quorum_grace_timer *grace, struct loop *loop
 void quorum_grace_timer_release(struct quorum_grace_timer *grace);
 
 /*
- * Starts the timer, unless it is running. `confirmed_at` is the time at which quorum was last
+ * Starts the timer, unless it is running. `confirmed_at_ms` is the time at which quorum was last
  * confirmed, in milliseconds of CLOCK_MONOTONIC.
  */
 void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confirmed_at);

@@ -19,21 +19,21 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
 				 long long *ret_wait)
 {
 	/* Long ring timeouts allow corosync more time to respond. */
-	const long long due = unconfirmed->pending_ping_sent_at +
+	const long long due = unconfirmed->pending_ping_sent_at_ms +
 			      MAX(timing->formation_ms / 4, COROSYNC_RESPONSE_TIMEOUT_MS);
-	const bool stalled = unconfirmed->corosync_stalled ||
-			     (unconfirmed->pending_ping_sent_at && now >= due);
-	long long end = unconfirmed->confirmed_at + timing->formation_ms;
+	const bool stalled = unconfirmed->corosync_stalled_too_long ||
+			     (unconfirmed->pending_ping_sent_at_ms && now >= due);
+	long long end = unconfirmed->confirmed_at_ms + timing->formation_ms;
 
 	if (!stalled)
 		end += timing->formation_ms + RING_FORMATION_MARGIN_MS + timing->qdevice_sync_ms;
-	if (unconfirmed->own_stall_ended_at &&
-	    end < unconfirmed->own_stall_ended_at + POST_STALL_GRACE_MS)
-		end = unconfirmed->own_stall_ended_at + POST_STALL_GRACE_MS;
+	if (unconfirmed->own_stall_ended_at_ms &&
+	    end < unconfirmed->own_stall_ended_at_ms + POST_STALL_GRACE_MS)
+		end = unconfirmed->own_stall_ended_at_ms + POST_STALL_GRACE_MS;
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
-	if (unconfirmed->pending_ping_sent_at && now < due && due < end)
+	if (unconfirmed->pending_ping_sent_at_ms && now < due && due < end)
 		end = due;
 	*ret_wait = end - now;
 	return false;

@@ -24,10 +24,11 @@ struct ring_timing {
 
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
-	long long confirmed_at;		/* when quorum was last confirmed */
-	long long pending_ping_sent_at; /* of the pending check of the local corosync; 0 if none */
-	bool corosync_stalled; /* corosync stalled long enough for the others to form a ring */
-	long long own_stall_ended_at; /* 0 if this process did not stall */
+	long long confirmed_at_ms; /* when quorum was last confirmed */
+	long long
+		pending_ping_sent_at_ms; /* of the pending check of the local corosync; 0 if none */
+	bool corosync_stalled_too_long; /* corosync stalled long enough for the others to form a ring */
+	long long own_stall_ended_at_ms; /* 0 if this process did not stall */
 };
 
 #define COROSYNC_RESPONSE_TIMEOUT_MS 1000 /* enough for a running corosync, even under load */

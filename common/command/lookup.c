@@ -54,11 +54,12 @@ static bool daemon_from_file_name(const struct daemon_kind *kind, const char *re
 	     !strip_suffix(daemon->resource_name, ".daemon")) ||
 	    !strip_suffix(daemon->resource_name, kind->run_file_suffix))
 		return false;
-	if (STR_CONCAT(daemon->path_prefix, call_run_directory(), "/", kind->run_file_prefix,
-		       daemon->resource_name, kind->run_file_suffix) >= sizeof(daemon->path_prefix))
+	if (STR_CONCAT(daemon->run_base_path, call_run_directory(), "/", kind->run_file_prefix,
+		       daemon->resource_name,
+		       kind->run_file_suffix) >= sizeof(daemon->run_base_path))
 		return false;
 	decode_resource_name(daemon->resource_name);
-	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->path_prefix) &&
+	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->run_base_path) &&
 	       !access(daemon->daemon_ctl.socket_path, F_OK);
 }
 

@@ -22,7 +22,7 @@
 
 struct local_daemon {
 	char resource_name[LOOKUP_RESOURCE_NAME_MAX];
-	char path_prefix[COMMAND_PATH_MAX]; /* of the daemon's files (daemon/daemon_ctl.h) */
+	char run_base_path[COMMAND_PATH_MAX]; /* of the daemon's files (daemon/daemon_ctl.h) */
 	struct daemon_ctl daemon_ctl;
 };
 
@@ -32,7 +32,7 @@ struct local_daemons {
 };
 
 struct daemon_kind {
-	const char *program;			       /* the daemon's executable */
+	const char *executable;			       /* the daemon's executable */
 	const char *run_file_prefix, *run_file_suffix; /* around the resource's name */
 	int ambiguous_name_exit_code;	 /* if several daemons match but a command needs one */
 	const char *json_status_request; /* the request that returns the status as a JSON object */

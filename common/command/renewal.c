@@ -42,8 +42,8 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 	int r;
 
 	(void)snprintf(path, sizeof(path), "%.*s.lock",
-		       (int)(strlen(daemon->path_prefix) - strlen(kind->run_file_suffix)),
-		       daemon->path_prefix);
+		       (int)(strlen(daemon->run_base_path) - strlen(kind->run_file_suffix)),
+		       daemon->run_base_path);
 	r = lockfile_take(path, &deadline, &lock);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",
@@ -56,7 +56,7 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 		return kind->replace_daemon(daemon, &deadline, fault);
 	r = adopt_daemon_context(daemon, fault);
 	return r ? r :
-		   daemon_ctl_replace(&daemon->daemon_ctl, kind->program, daemon->path_prefix,
+		   daemon_ctl_replace(&daemon->daemon_ctl, kind->executable, daemon->run_base_path,
 				      &deadline, fault);
 }
 

@@ -157,7 +157,7 @@ static int child_launch(struct child *child, const struct child_options *options
 				   options->stdin_data || options->stdin_is_written_later);
 
 	launch.argv = options->argv;
-	launch.environment = options->environment;
+	launch.envp = options->envp;
 	launch.working_dir = options->working_dir;
 	launch.nosymfollow = options->nosymfollow;
 	if (options->writable_dir_fd) {

@@ -39,9 +39,9 @@ struct child_ops {
 };
 
 struct child_options {
-	const char *const *argv;	/* argv[0] must be an absolute path */
-	const char *const *environment; /* NULL: inherited */
-	const char *working_dir;	/* NULL: inherited */
+	const char *const *argv; /* argv[0] must be an absolute path */
+	const char *const *envp; /* NULL: inherited */
+	const char *working_dir; /* NULL: inherited */
 	/*
 	 * The descriptor of a directory, or NULL. The child starts in it, also finds it at
 	 * CHILD_WRITABLE_DIR_PATH, and cannot write anywhere else (host/landlock.h).

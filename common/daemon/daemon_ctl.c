@@ -35,9 +35,9 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 	const char *slash = strrchr(base, '/');
 	const size_t size = sizeof(ctl->socket_path);
 
-	if (!slash || strlen(base) + sizeof(".daemon") > sizeof(ctl->lock_path))
+	if (!slash || strlen(base) + sizeof(".daemon") > sizeof(ctl->lifetime_lock_path))
 		return -ENAMETOOLONG;
-	(void)snprintf(ctl->lock_path, sizeof(ctl->lock_path), "%s.daemon", base);
+	(void)snprintf(ctl->lifetime_lock_path, sizeof(ctl->lifetime_lock_path), "%s.daemon", base);
 	if ((size_t)snprintf(ctl->socket_path, size, "%s.sock", base) < size)
 		return 0;
 	if ((size_t)snprintf(ctl->socket_path, size, "%.*s/%016" PRIx64 ".sock",
@@ -52,15 +52,15 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 	struct stat opened, current;
 
 	for (;;) {
-		AUTO_CLOSE int fd =
-			open(ctl->lock_path, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_CREAT, 0600);
+		AUTO_CLOSE int fd = open(ctl->lifetime_lock_path,
+					 O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_CREAT, 0600);
 
 		if (fd < 0)
 			return -errno;
 		if (fcntl(fd, F_SETLK, &lock) < 0)
 			return errno == EACCES || errno == EAGAIN ? -EBUSY : -errno;
 		/* A lock on a file that was deleted meanwhile blocks no other process. */
-		if (!fstat(fd, &opened) && !stat(ctl->lock_path, &current) &&
+		if (!fstat(fd, &opened) && !stat(ctl->lifetime_lock_path, &current) &&
 		    opened.st_ino == current.st_ino && opened.st_dev == current.st_dev) {
 			*ret_fd = TAKE_FD(fd);
 			return 0;
@@ -76,7 +76,7 @@ static int lock_or_set_fault(const struct daemon_ctl *ctl, int *ret_fd, struct f
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "the daemon is already running as process %d",
 				 (int)daemon_ctl_pid(ctl));
-	return fault_set_errno(fault, r, "cannot lock %s", ctl->lock_path);
+	return fault_set_errno(fault, r, "cannot lock %s", ctl->lifetime_lock_path);
 }
 
 int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
@@ -98,7 +98,7 @@ int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-	AUTO_CLOSE int fd = open(ctl->lock_path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+	AUTO_CLOSE int fd = open(ctl->lifetime_lock_path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : -errno;
@@ -188,7 +188,7 @@ static int kill_children_and_remove_files(const struct daemon_ctl *ctl,
 	char mark[600], temporary[CONTROL_SOCKET_PATH_MAX];
 	int r;
 
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", ctl->lock_path);
+	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", ctl->lifetime_lock_path);
 	r = proc_kill_by_env(mark, deadline);
 	if (!r)
 		r = daemon_ctl_try_lock(ctl, &lock);
@@ -197,7 +197,7 @@ static int kill_children_and_remove_files(const struct daemon_ctl *ctl,
 	if (!control_temp_socket_path(ctl->socket_path, temporary))
 		(void)unlink(temporary);
 	(void)unlink(ctl->socket_path);
-	(void)unlink(ctl->lock_path);
+	(void)unlink(ctl->lifetime_lock_path);
 	return 0;
 }
 
@@ -245,7 +245,7 @@ int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const cha
 	if (pid <= 0)
 		return daemon_ctl_ensure_running(ctl, name, base, deadline, fault);
 	r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch(argv, ctl->lock_path, pid, deadline, fault);
+	return r ? r : daemon_launch(argv, ctl->lifetime_lock_path, pid, deadline, fault);
 }
 
 int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, const char *base,
@@ -262,7 +262,7 @@ int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, co
 	r = daemon_ctl_stop(ctl, deadline, fault);
 	if (!r)
 		r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch(argv, ctl->lock_path, 0, deadline, fault);
+	return r ? r : daemon_launch(argv, ctl->lifetime_lock_path, 0, deadline, fault);
 }
 
 int restart_lock_take(const char *base, const struct deadline *deadline, int *ret_fd)

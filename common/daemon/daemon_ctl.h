@@ -30,7 +30,7 @@ struct deadline;
 struct fault;
 
 struct daemon_ctl {
-	char lock_path[512];
+	char lifetime_lock_path[512];
 	char socket_path[CONTROL_SOCKET_PATH_MAX];
 };
 

@@ -149,7 +149,7 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 		return fault_set_errno(fault, -errno, "cannot start %s", argv[0]);
 	status_fd = ends[0];
 	launch.argv = argv;
-	launch.environment = environment;
+	launch.envp = environment;
 	launch.working_dir = "/";
 	launch.extra_fd = ends[1];
 	launch.new_session = true;

@@ -90,7 +90,7 @@ static int launch_exec(const struct launch_options *launch, int rules, pid_t par
 	if (r)
 		return r;
 	(void)execve(launch->argv[0], (char *const *)launch->argv,
-		     launch->environment ? (char *const *)launch->environment : environ);
+		     launch->envp ? (char *const *)launch->envp : environ);
 	return -errno;
 }
 

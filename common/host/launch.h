@@ -14,7 +14,7 @@ struct privileges;
 
 struct launch_options {
 	const char *const *argv;	    /* argv[0] must be an absolute path */
-	const char *const *environment;	    /* NULL: inherited */
+	const char *const *envp;	    /* NULL: inherited */
 	const char *working_dir;	    /* NULL: inherited */
 	int stdin_fd, stdout_fd, stderr_fd; /* descriptors, -1: /dev/null */
 	int extra_fd;			    /* becomes descriptor 3; -1: none */

@@ -81,7 +81,7 @@ static int spawn_start_pipe_drainer(int fd, struct spawned_process *spawn)
 		pipe_drainer_main(fd, gate[0]);
 	r = spawn->pipe_drainer_pid < 0 ? -errno : 0;
 	(void)close(gate[0]);
-	spawn->drainer_start_fd = gate[1];
+	spawn->pipe_drainer_start_fd = gate[1];
 	return r;
 }
 
@@ -90,7 +90,7 @@ static void hand_pipe_to_drainer(struct spawned_process *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output_fd};
 
-	cleanup_close(&spawn->drainer_start_fd);
+	cleanup_close(&spawn->pipe_drainer_start_fd);
 	if (spawn->pipe_drainer_pid > 0 && poll(&pipe_end, 1, 0) > 0)
 		(void)waitpid(spawn->pipe_drainer_pid, NULL, 0);
 	(void)close(spawn->output_fd);
@@ -100,7 +100,7 @@ static int spawn_begin_with_options(const struct spawn_options *options,
 				    struct spawned_process *ret_spawn)
 {
 	struct launch_options launch = {.argv = options->argv,
-					.environment = options->environment,
+					.envp = options->envp,
 					.stdin_fd = options->stdin_fd,
 					.extra_fd = -1,
 					.new_session = options->may_daemonize,
@@ -111,7 +111,8 @@ static int spawn_begin_with_options(const struct spawn_options *options,
 					.group_count = options->group_count};
 	int ends[2], r;
 
-	*ret_spawn = (struct spawned_process){.pidfd = -1, .output_fd = -1, .drainer_start_fd = -1};
+	*ret_spawn =
+		(struct spawned_process){.pidfd = -1, .output_fd = -1, .pipe_drainer_start_fd = -1};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	ret_spawn->output_fd = ends[0];

@@ -39,8 +39,8 @@ struct spawn_options {
 	gid_t group;	     /* group to run as, if `user` is set */
 	const gid_t *groups; /* all of its groups; NULL: only `group` */
 	size_t group_count;
-	bool die_with_parent;		/* gets SIGKILL if the caller is killed */
-	const char *const *environment; /* NULL: inherited */
+	bool die_with_parent;	 /* gets SIGKILL if the caller is killed */
+	const char *const *envp; /* NULL: inherited */
 	/*
 	 * The program may start a service that outlives it and the caller. It gets its own session, and
 	 * output after its exit is discarded instead of raising SIGPIPE.
@@ -55,9 +55,9 @@ int spawn_run_with_options(const struct spawn_options *options, const struct dea
 struct spawned_process {
 	pid_t pid;
 	int pidfd;
-	int output_fd;		/* read end of the child's output pipe */
-	pid_t pipe_drainer_pid; /* 0 without may_daemonize */
-	int drainer_start_fd;	/* closing it starts the drainer; or -1 */
+	int output_fd;		   /* read end of the child's output pipe */
+	pid_t pipe_drainer_pid;	   /* 0 without may_daemonize */
+	int pipe_drainer_start_fd; /* closing it starts the drainer; or -1 */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */

@@ -62,7 +62,7 @@ struct transfer {
 	CURLcode curl_result;		 /* valid once is_finished is set */
 	long long started_at_ns;	 /* clock_ns(CLOCK_MONOTONIC) when it was started */
 	struct deadline caller_deadline; /* of the call that started it */
-	struct curl_slist *headers;
+	struct curl_slist *request_headers;
 	struct buf request_body;
 	struct http_response response;
 	char error_text[CURL_ERROR_SIZE];
@@ -75,11 +75,11 @@ struct http_session {
 	struct libcrypto_api libcrypto; /* loaded for signed requests */
 	CURLM *curl_multi;
 	struct http_options options;
-	const char *ca_bundle; /* or NULL */
+	const char *ca_bundle_path; /* or NULL */
 	struct proxy proxy;
 	struct transfer transfers[TRANSFERS_MAX];
-	long long latency_ms;	  /* see http_latency_ms() */
-	bool has_leaked_transfer; /* see http_leak_transfer() */
+	long long last_latency_ms; /* see http_latency_ms() */
+	bool has_leaked_transfer;  /* see http_leak_transfer() */
 };
 
 static int http_load_libcurl(struct http_session *http, struct fault *fault)
@@ -123,7 +123,7 @@ int http_open(const struct http_options *options, struct fault *fault,
 	http->curl_multi = http->libcurl.multi_init();
 	if (!http->curl_multi)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot initialize libcurl");
-	http->ca_bundle = options->ca_file ? options->ca_file : http_system_ca_bundle(http);
+	http->ca_bundle_path = options->ca_file ? options->ca_file : http_system_ca_bundle(http);
 	*ret_http = TAKE_PTR(http);
 	return 0;
 }
@@ -152,7 +152,7 @@ static void http_drop_transfer(struct http_session *http, struct transfer *t)
 		(void)http->libcurl.multi_remove_handle(http->curl_multi, t->curl_handle);
 		http->libcurl.easy_cleanup(t->curl_handle);
 	}
-	http->libcurl.slist_free_all(t->headers);
+	http->libcurl.slist_free_all(t->request_headers);
 	explicit_bzero(t->request_body.data, t->request_body.length);
 	buf_release(&t->request_body);
 	http_response_release(&t->response);
@@ -340,10 +340,10 @@ static int sigv4_sign(const struct libcrypto_api *crypto, const struct http_requ
 
 static bool http_add_header(struct http_session *http, struct transfer *t, const char *line)
 {
-	struct curl_slist *list = http->libcurl.slist_append(t->headers, line);
+	struct curl_slist *list = http->libcurl.slist_append(t->request_headers, line);
 
 	if (list)
-		t->headers = list;
+		t->request_headers = list;
 	return list;
 }
 
@@ -399,7 +399,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 
 	(void)setopt(easy, CURLOPT_URL, request->url);
 	(void)setopt(easy, CURLOPT_ERRORBUFFER, t->error_text);
-	(void)setopt(easy, CURLOPT_HTTPHEADER, t->headers);
+	(void)setopt(easy, CURLOPT_HTTPHEADER, t->request_headers);
 	(void)setopt(easy, CURLOPT_NOSIGNAL, 1L);
 	(void)setopt(easy, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
 	(void)setopt(easy, CURLOPT_OPENSOCKETDATA, t);
@@ -419,7 +419,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_USERAGENT, "quorate");
 	(void)setopt(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
 	(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, o->insecure ? 0L : 2L);
-	(void)setopt(easy, CURLOPT_CAINFO, http->ca_bundle);
+	(void)setopt(easy, CURLOPT_CAINFO, http->ca_bundle_path);
 	(void)setopt(easy, CURLOPT_CAPATH, o->ca_file ? NULL : HTTP_CA_DIRECTORY);
 	/* Without TLS, a proxy would see the credentials. */
 	(void)setopt(easy, CURLOPT_PROXY,
@@ -581,7 +581,7 @@ static struct deadline http_transfer_deadline(const struct http_session *http,
 	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
-	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
+	max_ms = MAX(max_ms, http->last_latency_ms * 3 / 2) * (repeated ? 2 : 1);
 	return (struct deadline){
 		.at_ns = MIN(t->started_at_ns + max_ms * NS_PER_MS, t->caller_deadline.at_ns)};
 }
@@ -610,7 +610,7 @@ static void take_response_and_drop_copies(struct http_session *http, struct tran
 {
 	const uint64_t hash = ended->request_hash;
 
-	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at_ns) / NS_PER_MS;
+	http->last_latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at_ns) / NS_PER_MS;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
@@ -667,7 +667,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 
 long long http_latency_ms(const struct http_session *http)
 {
-	return http ? http->latency_ms : 0;
+	return http ? http->last_latency_ms : 0;
 }
 
 void http_response_release(struct http_response *response)

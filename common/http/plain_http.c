@@ -17,12 +17,12 @@
 #define PLAIN_HTTP_CONNECTIONS_MAX 8
 
 /* The connections on which one request is sent. Each waits for POLLOUT, and then for POLLIN. */
-struct plain_http_connections {
+struct request_connections {
 	struct pollfd fds[PLAIN_HTTP_CONNECTIONS_MAX];
 	size_t count;
 };
 
-static void plain_http_close(struct plain_http_connections *connections)
+static void plain_http_close(struct request_connections *connections)
 {
 	for (size_t i = 0; i < connections->count; i++)
 		cleanup_close(&connections->fds[i].fd);
@@ -50,7 +50,7 @@ static int plain_http_parse_host(const char *host, struct sockaddr_storage *ret_
 }
 
 /* Starts another connection, without waiting for it. */
-static int plain_http_connect(const char *host, struct plain_http_connections *connections)
+static int plain_http_connect(const char *host, struct request_connections *connections)
 {
 	struct sockaddr_storage name;
 	AUTO_CLOSE int fd = -1;
@@ -123,7 +123,7 @@ static int plain_http_receive(int fd, const struct deadline *deadline, struct bu
 static int plain_http_exchange(const struct plain_http_request *request,
 			       const struct deadline *deadline, struct buf *response)
 {
-	CLEANUP(plain_http_close) struct plain_http_connections connections = {.count = 0};
+	CLEANUP(plain_http_close) struct request_connections connections = {.count = 0};
 	struct deadline next = {.at_ns = 0};
 	int r = 0;
 

@@ -30,7 +30,7 @@ struct ipvs_key {
 
 /* Totals since the server was created, and current rates. */
 struct ipvs_stats {
-	uint64_t connections, bytes_in, bytes_out;
+	uint64_t total_connections, bytes_in, bytes_out;
 	uint64_t connections_per_s, bytes_in_per_s, bytes_out_per_s;
 };
 

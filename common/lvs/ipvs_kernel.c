@@ -89,7 +89,7 @@ static void on_server_dump_restart(void *data)
 static int dump_servers(struct ipvs_socket *ipvs, struct ipvs_service *service, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_server,
-						   .on_restart = on_server_dump_restart,
+						   .on_dump_restart = on_server_dump_restart,
 						   .data = service};
 	char text[IPVS_KEY_TEXT_MAX];
 	int r;
@@ -105,7 +105,7 @@ static int dump_servers(struct ipvs_socket *ipvs, struct ipvs_service *service, 
 int ipvs_dump(struct ipvs_socket *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_service,
-						   .on_restart = on_table_dump_restart,
+						   .on_dump_restart = on_table_dump_restart,
 						   .data = ret_table};
 	int r;
 
@@ -259,7 +259,7 @@ int ipvs_sync_read_settings(struct ipvs_socket *ipvs, enum ipvs_sync_role role,
 			    struct ipvs_sync_daemon *ret_sync, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {.on_message = on_dumped_sync_daemon,
-						   .on_restart = on_sync_dump_restart,
+						   .on_dump_restart = on_sync_dump_restart,
 						   .data = ret_sync};
 	int r;
 

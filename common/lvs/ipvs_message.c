@@ -171,7 +171,7 @@ static int parse_stats_attr(const struct nlattr *attr, struct ipvs_stats *ret_st
 	if (netlink_parse_nested(attr, stats_attr_min_sizes, IPVS_STATS_ATTR_MAX, table))
 		return -EBADMSG;
 	*ret_stats = (struct ipvs_stats){
-		.connections = parse_u64_attr(table[IPVS_STATS_ATTR_CONNS]),
+		.total_connections = parse_u64_attr(table[IPVS_STATS_ATTR_CONNS]),
 		.bytes_in = parse_u64_attr(table[IPVS_STATS_ATTR_INBYTES]),
 		.bytes_out = parse_u64_attr(table[IPVS_STATS_ATTR_OUTBYTES]),
 		.connections_per_s = parse_u64_attr(table[IPVS_STATS_ATTR_CPS]),

@@ -88,7 +88,7 @@ static void probe_build_hash_indexes(struct conflict_probe *probe)
 	for (size_t i = probe->target_count; i-- > 0;) {
 		const struct probe_target *target = &probe->targets[i];
 
-		probe->unanswered_count += link_uses_arp_or_ndp(target->link);
+		probe->unanswered_target_count += link_uses_arp_or_ndp(target->link);
 		hash_index_add(&probe->targets_by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
@@ -113,11 +113,11 @@ static int probe_bind(struct conflict_probe *probe)
 		.sll_ifindex = first->link->index,
 	};
 
-	probe->failed_link = first->link;
-	for (size_t i = 1; probe->failed_link && i < probe->target_count; i++)
+	probe->io_error_link = first->link;
+	for (size_t i = 1; probe->io_error_link && i < probe->target_count; i++)
 		if (first[i].link->index != first->link->index) {
 			local.sll_ifindex = 0;
-			probe->failed_link = NULL;
+			probe->io_error_link = NULL;
 		}
 	return bind(probe->fd, (const struct sockaddr *)&local, sizeof(local)) < 0 ? -errno : 0;
 }
@@ -142,7 +142,7 @@ static int join_multicast(struct conflict_probe *probe, const struct link *link,
 	}
 	if (!setsockopt(probe->fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &join, sizeof(join)))
 		return 0;
-	probe->failed_link = link;
+	probe->io_error_link = link;
 	return -errno;
 }
 
@@ -182,11 +182,11 @@ static int probe_send(struct conflict_probe *probe, const struct deadline *deadl
 
 		if (target->first_claim.mac_length || !link_uses_arp_or_ndp(target->link))
 			continue;
-		probe_build_packet(target->link, target->address, target->source, &packet);
+		probe_build_packet(target->link, target->address, target->ipv6_source, &packet);
 		packet_batch_add(&batch, &packet);
 	}
 	if (packet_batch_flush(&batch))
-		probe->failed_link = batch.packets[batch.sent_count].link;
+		probe->io_error_link = batch.packets[batch.sent_count].link;
 	return batch.error;
 }
 
@@ -221,7 +221,7 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 		target->first_claim = *claim;
 		if (!probe->first_conflict || target < probe->first_conflict)
 			probe->first_conflict = target;
-		probe->unanswered_count--;
+		probe->unanswered_target_count--;
 	}
 }
 
@@ -234,7 +234,7 @@ static int probe_receive(struct conflict_probe *probe)
 	union packet_sockaddr from = {.ll = {.sll_family = AF_PACKET}};
 	unsigned char bytes[2048];
 
-	for (int left = PACKETS_PER_READ_MAX; left && probe->unanswered_count; left--) {
+	for (int left = PACKETS_PER_READ_MAX; left && probe->unanswered_target_count; left--) {
 		socklen_t from_size = sizeof(from);
 		struct received_packet packet = {.bytes = bytes};
 		const struct link *link;
@@ -262,7 +262,7 @@ static int probe_run_round(struct conflict_probe *probe, const struct deadline *
 {
 	int error = probe_send(probe, deadline);
 
-	while (!error && !(error = probe_receive(probe)) && probe->unanswered_count &&
+	while (!error && !(error = probe_receive(probe)) && probe->unanswered_target_count &&
 	       !deadline_passed(end))
 		(void)deadline_poll_fd(end, probe->fd, POLLIN);
 	return error;
@@ -276,7 +276,7 @@ int probe_add_target(struct conflict_probe *probe, const struct link *link,
 	if (!ARRAY_APPEND(probe->targets, probe->target_count))
 		return fault_no_memory(fault);
 	probe->targets[probe->target_count - 1] =
-		(struct probe_target){link, address, .source = source};
+		(struct probe_target){link, address, .ipv6_source = source};
 	return 0;
 }
 
@@ -289,7 +289,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 	if (error)
 		return error;
 	probe_build_hash_indexes(probe);
-	if (!probe->unanswered_count)
+	if (!probe->unanswered_target_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
 	if (!error && !probe->assigned_locally)
@@ -298,9 +298,9 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 	end = deadline_capped(deadline, milliseconds);
 	if (!error)
 		error = probe_run_round(probe, &half, deadline);
-	if (!error && probe->unanswered_count)
+	if (!error && probe->unanswered_target_count)
 		error = probe_run_round(probe, &end, deadline);
-	return error ? packet_set_fault(probe->failed_link, fault, "probe addresses", error) : 0;
+	return error ? packet_set_fault(probe->io_error_link, fault, "probe addresses", error) : 0;
 }
 
 void probe_close(struct conflict_probe *probe)

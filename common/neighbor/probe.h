@@ -30,7 +30,7 @@ struct fault;
 struct probe_target {
 	const struct link *link;	  /* an item of the probe's list of local interfaces */
 	const struct inet *address;	  /* must be unique per interface */
-	const struct inet *source;	  /* IPv6 source address of the probe, or NULL for :: */
+	const struct inet *ipv6_source;	  /* IPv6 source address of the probe, or NULL for :: */
 	struct address_claim first_claim; /* the first claim received; zeroed if there was none */
 };
 
@@ -43,10 +43,10 @@ struct conflict_probe {
 	struct probe_target *targets; /* may use different interfaces */
 	size_t target_count;
 	const struct probe_target *first_conflict; /* first with an owner, or NULL */
-	size_t unanswered_count; /* addresses without an owner, except on interfaces without ARP */
+	size_t unanswered_target_count; /* addresses without an owner, except on interfaces without ARP */
 	struct hash_index targets_by_address; /* and by interface */
 	struct hash_index links_by_mac;
-	const struct link *failed_link; /* the interface that caused an error, if known */
+	const struct link *io_error_link; /* the interface that caused an error, if known */
 };
 
 #define CONFLICT_PROBE_INIT ((struct conflict_probe){.fd = -1})

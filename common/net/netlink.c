@@ -304,8 +304,8 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *ha
 					 "the kernel's tables kept changing until the timeout");
 		memcpy(message, request, size);
 		message->nlmsg_seq = ++netlink->sequence;
-		if (handler->on_restart)
-			handler->on_restart(handler->data);
+		if (handler->on_dump_restart)
+			handler->on_dump_restart(handler->data);
 	}
 	return r;
 }

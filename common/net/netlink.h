@@ -41,7 +41,7 @@ struct netlink_reply_handler {
 	int (*on_message)(const struct nlmsghdr *message, void *data);
 
 	/* Discards the messages received so far, because the dump restarts. May be NULL. */
-	void (*on_restart)(void *data);
+	void (*on_dump_restart)(void *data);
 	void *data;
 };
 

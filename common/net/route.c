@@ -103,7 +103,7 @@ int route_decode(const struct nlmsghdr *message, struct route *ret_route)
 	return 0;
 }
 
-static const unsigned short nexthop_min_sizes[NHA_GATEWAY + 1] = {
+static const unsigned short nexthop_attr_min_sizes[NHA_GATEWAY + 1] = {
 	[NHA_ID] = 4,
 	[NHA_OIF] = 4,
 };
@@ -115,7 +115,8 @@ int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 	struct nexthop hop = {.id = 0};
 
 	if (message->nlmsg_type != RTM_NEWNEXTHOP ||
-	    netlink_parse_attrs(message, sizeof(*header), nexthop_min_sizes, NHA_GATEWAY, table))
+	    netlink_parse_attrs(message, sizeof(*header), nexthop_attr_min_sizes, NHA_GATEWAY,
+				table))
 		return -EBADMSG;
 	hop.id = nlattr_u32(table[NHA_ID], 0);
 	hop.ifindex = (int)nlattr_u32(table[NHA_OIF], 0);
@@ -403,7 +404,7 @@ int route_choose_link(const struct route_list *list, const struct inet *address,
 
 void route_snapshot_release(struct route_snapshot *snapshot)
 {
-	free(TAKE_PTR(snapshot->message));
+	free(TAKE_PTR(snapshot->netlink_message));
 }
 
 static bool route_equal(const struct route *a, const struct route *b)
@@ -424,15 +425,15 @@ static int route_snapshot_copy_if_equal(const struct nlmsghdr *message, void *da
 	struct route_snapshot *snapshot = data;
 	struct route route;
 
-	if (snapshot->message || route_decode(message, &route) ||
+	if (snapshot->netlink_message || route_decode(message, &route) ||
 	    !route_equal(&route, &snapshot->route))
 		return 0;
 	if (message->nlmsg_len > ROUTE_SNAPSHOT_BYTES_MAX)
 		return -EMSGSIZE;
-	snapshot->message = malloc(message->nlmsg_len);
-	if (!snapshot->message)
+	snapshot->netlink_message = malloc(message->nlmsg_len);
+	if (!snapshot->netlink_message)
 		return -ENOMEM;
-	memcpy(snapshot->message, message, message->nlmsg_len);
+	memcpy(snapshot->netlink_message, message, message->nlmsg_len);
 	snapshot->route = route;
 	return 0;
 }
@@ -458,7 +459,7 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 		fault_prepend(fault, "cannot list the routes: ");
 		return error;
 	}
-	if (!snapshot.message)
+	if (!snapshot.netlink_message)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "the route to %s no longer exists",
 				 inet_text(&route->to, text));
 	*ret_snapshot = snapshot;
@@ -505,7 +506,7 @@ static void clear_kernel_nexthop_flags(unsigned char *bytes, size_t size)
 int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot *snapshot,
 			   const struct inet *source, struct fault *fault)
 {
-	const struct nlmsghdr *from = snapshot->message;
+	const struct nlmsghdr *from = snapshot->netlink_message;
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
 	struct nlmsghdr *message = netlink_current_request(netlink);
@@ -537,8 +538,8 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 
 void route_snapshot_to_hex(const struct route_snapshot *snapshot, struct buf *text)
 {
-	const struct nlmsghdr *message = snapshot->message;
-	const unsigned char *bytes = snapshot->message;
+	const struct nlmsghdr *message = snapshot->netlink_message;
+	const unsigned char *bytes = snapshot->netlink_message;
 
 	for (size_t i = 0; i < message->nlmsg_len; i++)
 		buf_addf(text, "%02x", bytes[i]);

@@ -155,11 +155,11 @@ int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop);
  * stores its snapshot must subtract the elapsed time from the lifetime.
  */
 struct route_snapshot {
-	void *message;	    /* owned; a struct nlmsghdr and its payload */
-	struct route route; /* parsed from it; route_snapshot_restore() applies its lifetime */
+	void *netlink_message; /* owned; a struct nlmsghdr and its payload */
+	struct route route;    /* parsed from it; route_snapshot_restore() applies its lifetime */
 };
 
-#define ROUTE_SNAPSHOT_INIT ((struct route_snapshot){.message = NULL})
+#define ROUTE_SNAPSHOT_INIT ((struct route_snapshot){.netlink_message = NULL})
 
 /*
  * Takes the snapshot of a route returned by route_list(). Returns 0, -ENOENT if the route no longer

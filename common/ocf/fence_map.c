@@ -540,7 +540,7 @@ static bool device_matches_input(const struct fence_device *device, const struct
 void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		map->devices[i].is_own_device = device_matches_input(&map->devices[i], input);
+		map->devices[i].is_current_device = device_matches_input(&map->devices[i], input);
 }
 
 /* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
@@ -552,7 +552,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 
 	if (!device)
 		return -ENOMEM;
-	device->is_own_device = true;
+	device->is_current_device = true;
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			device_add_param(device, name, skip_packed_strings(name, 1));

@@ -31,7 +31,7 @@ struct fence_device {
 	struct buf id, type;
 	struct buf params;	      /* a sequence of NAME NUL VALUE NUL */
 	uint64_t plug_namespace_hash; /* equal for devices that interpret a plug in the same way */
-	bool is_own_device;	      /* its parameters are the agent's input */
+	bool is_current_device;	      /* its parameters are the agent's input */
 	struct fault host_map_error;  /* why Pacemaker misreads its pcmk_host_map */
 };
 

@@ -69,7 +69,7 @@ struct plug_progress {
 	char name[PLUG_NAME_MAX];
 	bool goal_reached, machine_missing;
 	bool target_verified;	 /* see fence_target_verify() */
-	bool power_requested;	 /* a request was attempted */
+	bool request_attempted;	 /* a request was attempted */
 	bool off_sent_while_off; /* an off request was sent although the machine was off */
 	enum fence_request_result request_result; /* answer to the last request */
 	enum fence_power_state state_at_request;  /* state when the last request was sent */
@@ -86,7 +86,7 @@ struct fence_run {
 	const struct fence_ops *ops;
 	struct plug_progress plugs[PLUGS_MAX];
 	size_t plug_count;
-	struct fault last_error; /* the device's last reason for not accepting a change */
+	struct fault last_power_error; /* the device's last reason for not accepting a change */
 	long long status_latency_ms;
 };
 
@@ -159,7 +159,7 @@ static bool plug_selects_machine(const struct fence *fence)
 static bool is_in_own_plug_namespace(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		if (map->devices[i].is_own_device &&
+		if (map->devices[i].is_current_device &&
 		    map->devices[i].plug_namespace_hash == device->plug_namespace_hash)
 			return true;
 	return false;
@@ -361,8 +361,8 @@ static long long accepted_resend_delay_ms(const struct fence_run *run, unsigned 
 static void save_last_error(struct fence_run *run)
 {
 	if (run->fence->fault.kind &&
-	    !(run->last_error.kind && deadline_passed(&run->fence->deadline)))
-		run->last_error = run->fence->fault;
+	    !(run->last_power_error.kind && deadline_passed(&run->fence->deadline)))
+		run->last_power_error = run->fence->fault;
 	run->fence->fault = FAULT_INIT;
 }
 
@@ -387,13 +387,13 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 {
 	struct fence *fence = run->fence;
 	const bool was_pending = wanted == FENCE_ON && power_on_is_pending(fence, plug->name);
-	const bool repeats = plug->power_requested && plug->request_result == FENCE_ACCEPTED &&
+	const bool repeats = plug->request_attempted && plug->request_result == FENCE_ACCEPTED &&
 			     !plug->off_sent_while_off;
 	int r;
 
 	if (wanted == FENCE_ON)
 		power_on_marker_create(fence, plug->name);
-	plug->power_requested = true;
+	plug->request_attempted = true;
 	plug->state_at_request = state;
 	r = run->ops->set_power(fence, plug->name, wanted);
 	if (wanted == FENCE_ON && !was_pending && (r < 0 || r == FENCE_BUSY))
@@ -405,7 +405,7 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 		    r == FENCE_ACCEPTED ? "accepted" :
 		    r == FENCE_BUSY	? "busy" :
 					  "outcome unknown",
-		    run->last_error.kind ? ": " : "", run->last_error.reason);
+		    run->last_power_error.kind ? ": " : "", run->last_power_error.reason);
 	plug->request_sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	/* "busy" in reply to a repeat means that the accepted request is still running. */
 	if (!repeats || r != FENCE_BUSY)
@@ -419,7 +419,7 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
 	const bool in_transition = state == FENCE_IN_TRANSITION &&
 				   plug->state_at_request != FENCE_IN_TRANSITION;
 
-	if (!plug->power_requested)
+	if (!plug->request_attempted)
 		return true;
 	/* The request arrived; only its response was lost. */
 	if (plug->request_result == FENCE_UNCONFIRMED && in_transition)
@@ -459,7 +459,7 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 	if (plug->machine_missing)
 		return true;
 	if (power_on_is_pending(fence, plug->name)) {
-		(void)fault_set(&run->last_error, FAULT_GENERIC, 0,
+		(void)fault_set(&run->last_power_error, FAULT_GENERIC, 0,
 				"an earlier power-on request may still take effect");
 		return false;
 	}
@@ -471,7 +471,7 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 		save_last_error(run);
 		return !queued && deadline_passed(&plug->must_stay_off_until);
 	}
-	if (plug->power_requested && plug->request_result != FENCE_BUSY)
+	if (plug->request_attempted && plug->request_result != FENCE_BUSY)
 		return true;
 	fence->deadline =
 		deadline_capped(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->status_latency_ms);
@@ -500,7 +500,7 @@ static enum fence_power_state power_goal_state(enum power_goal goal)
 static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
-	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->power_requested;
+	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->request_attempted;
 	enum fence_power_state state = FENCE_OFF;
 	int r = known ? 0 : plug_read_state(run, plug, &state);
 
@@ -518,7 +518,7 @@ static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, e
 		return 0;
 	}
 	if (goal == GOAL_POWER_OFF && state == FENCE_ON && plug->state_at_request == FENCE_OFF)
-		plug->power_requested = false; /* it powered on after reporting off */
+		plug->request_attempted = false; /* it powered on after reporting off */
 	if (!power_request_is_due(run, plug, state))
 		return 0;
 	r = plug_request_power(run, plug, power_goal_state(goal), state);
@@ -534,8 +534,8 @@ static int power_timeout_error(struct fence_run *run, enum fence_power_state wan
 			name = run->plugs[i].name;
 	return fault_set(&run->fence->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "timed out waiting for %.60s to go %s%s%.150s", name,
-			 power_state_names[wanted], run->last_error.kind ? ": " : "",
-			 run->last_error.reason);
+			 power_state_names[wanted], run->last_power_error.kind ? ": " : "",
+			 run->last_power_error.reason);
 }
 
 static long long poll_interval_ms(const struct fence_run *run, unsigned int polls, bool sent)
@@ -552,9 +552,9 @@ static long long poll_interval_ms(const struct fence_run *run, unsigned int poll
 /* Switches all plugs concurrently, and polls until each is in the power state that `goal` requires. */
 static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 {
-	run->last_error = FAULT_INIT;
+	run->last_power_error = FAULT_INIT;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-		p->goal_reached = p->power_requested = p->off_sent_while_off = false;
+		p->goal_reached = p->request_attempted = p->off_sent_while_off = false;
 		p->accepted_requests = p->unconfirmed_requests = 0;
 		p->request_result = FENCE_BUSY;
 	}
@@ -564,7 +564,7 @@ static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 		for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
 			const int r = p->goal_reached ? 0 : step_toward_goal(run, p, goal);
 
-			if (r == -ETIMEDOUT && run->last_error.kind)
+			if (r == -ETIMEDOUT && run->last_power_error.kind)
 				return power_timeout_error(run, power_goal_state(goal));
 			if (r < 0)
 				return r;
@@ -717,14 +717,14 @@ static int action_monitor(struct fence_run *run)
 	int r = 0;
 
 	for (size_t i = 0; map && i < map->device_count; i++)
-		if (map->devices[i].is_own_device && map->devices[i].host_map_error.kind) {
+		if (map->devices[i].is_current_device && map->devices[i].host_map_error.kind) {
 			fence->fault = map->devices[i].host_map_error;
 			return -EINVAL;
 		}
 	for (size_t i = 0; !r && map && i < map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &map->mappings[i];
 
-		if (!mapping->device->is_own_device ||
+		if (!mapping->device->is_current_device ||
 		    (!mapping->is_statically_listed && !mapping->can_fence_node))
 			continue;
 		r = verify_plug_mapping(run, mapping);

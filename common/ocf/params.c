@@ -264,8 +264,8 @@ int params_check_secret_files(const struct agent *agent, const void *config, str
 
 struct param_subset {
 	const struct agent *agent;
-	param_lookup_fn source;
-	const void *source_context;
+	param_lookup_fn lookup;
+	const void *lookup_context;
 	bool *param_is_included; /* for each row of the agent's table: whether its value is used */
 };
 
@@ -276,7 +276,7 @@ static const char *param_subset_get(const char *name, const void *context)
 
 	if (!row || !subset->param_is_included[row - subset->agent->params])
 		return NULL;
-	return subset->source(name, subset->source_context);
+	return subset->lookup(name, subset->lookup_context);
 }
 
 /* Whether the parameter, or the one that an alias stands for, identifies the resource. */

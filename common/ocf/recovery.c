@@ -31,7 +31,7 @@
 /* Appended to the resource's name. The attribute holds the time at which a fault ended. */
 #define NODE_RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 
-#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready */
+#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready_to_serve */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
 #define POLL_DELAY_TO_RUNTIME_RATIO 50	    /* the pause is this many times as long as the call */
 #define PACEMAKER_RECHECK_DELAY_MS 1000	    /* before a query that confirms the previous one */
@@ -45,11 +45,12 @@
 struct failure_cleaner {
 	struct call *call;
 	const char *node;
-	int marker_fd;	 /* a successful start adds a line */
-	pid_t attrd_pid; /* fail counts do not outlive this process */
+	int failure_marker_fd; /* a successful start adds a line */
+	pid_t attrd_pid;       /* fail counts do not outlive this process */
 	struct deadline fail_count_wait_deadline, next_pacemaker_query;
-	struct deadline yield_to_peer_until, stop_yielding_at;
-	struct deadline retry_not_before; /* earlier, only the end of an outage clears failures */
+	struct deadline yield_to_peer_until, total_yield_deadline;
+	struct deadline
+		hard_error_retry_at; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	/* as last read */
 	unsigned long long peer_failure_timestamp_sum, peer_recovery_timestamp_sum;
@@ -174,7 +175,7 @@ static bool cleaner_yields_retry_to_peer(struct failure_cleaner *cleaner)
 		cleaner->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
 	cleaner->peer_failure_timestamp_sum = peer_failures;
 	return !deadline_passed(&cleaner->yield_to_peer_until) &&
-	       !deadline_passed(&cleaner->stop_yielding_at);
+	       !deadline_passed(&cleaner->total_yield_deadline);
 }
 
 static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *reason)
@@ -232,7 +233,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	if (!readiness && cleaner_yields_retry_to_peer(cleaner))
 		return true;
 	r = run_crm_resource(cleaner, false, &located);
-	if (r || readiness < 0 || !deadline_passed(&cleaner->retry_not_before) ||
+	if (r || readiness < 0 || !deadline_passed(&cleaner->hard_error_retry_at) ||
 	    resource_has_active_instance(call, located.data) ||
 	    (readiness && !action_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
@@ -252,7 +253,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	return true;
 }
 
-/* Calls role_ops.check_ready with the current run record, in the resource's network namespace. */
+/* Calls role_ops.check_ready_to_serve with the current run record, in the resource's network namespace. */
 static int cleaner_check_node_ready(struct call *call)
 {
 	int r;
@@ -262,7 +263,7 @@ static int cleaner_check_node_ready(struct call *call)
 	call_load_record(call);
 	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
 	if (!r)
-		r = call->agent->role_ops->check_ready(call, call->config);
+		r = call->agent->role_ops->check_ready_to_serve(call, call->config);
 	call_leave_namespace(call);
 	return r;
 }
@@ -272,7 +273,7 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 	struct stat st;
 	int previous = 0;
 
-	while (!fstat(cleaner->marker_fd, &st) && st.st_nlink) {
+	while (!fstat(cleaner->failure_marker_fd, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(CLEANER_MARKER_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
 		const int readiness = cleaner_check_node_ready(cleaner->call);
@@ -296,7 +297,7 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(cleaner->marker_fd, &st) && st.st_nlink)
+	if (!fstat(cleaner->failure_marker_fd, &st) && st.st_nlink)
 		(void)unlink(cleaner->call->failure_marker_path);
 }
 
@@ -310,28 +311,28 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		.node = call_local_node_name(),
 		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
-		.stop_yielding_at = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
-		.retry_not_before = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
+		.total_yield_deadline = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
+		.hard_error_retry_at = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
 		.is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
 	cleaner_create_marker(call->failure_marker_path);
-	cleaner.marker_fd = open(call->failure_marker_path, O_RDONLY | O_CLOEXEC);
-	child = cleaner.marker_fd < 0 ? -1 : fork();
+	cleaner.failure_marker_fd = open(call->failure_marker_path, O_RDONLY | O_CLOEXEC);
+	child = cleaner.failure_marker_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
 			&call->log, LOG_WARNING,
 			"cannot start the process that clears this failure when the fault ends: %s",
 			strerror(errno));
 	if (child) {
-		cleanup_close(&cleaner.marker_fd);
+		cleanup_close(&cleaner.failure_marker_fd);
 		return;
 	}
 	call->action = action;
 	call_drop_agent_cache(call);
 	call_unsetenv_secrets(call);
-	detach_this_process("quorate-recover", cleaner.marker_fd, call->original_netns_fd);
+	detach_this_process("quorate-recover", cleaner.failure_marker_fd, call->original_netns_fd);
 	cleaner.attrd_pid = node_attribute_attrd_pid();
 	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
 	cleaner.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&cleaner);
@@ -342,8 +343,8 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 /* Returns whether Pacemaker runs this action, and the agent can recover. */
 static bool failure_cleanup_applies(const struct call *call)
 {
-	return call->agent->role_ops && call->agent->role_ops->check_ready && call->config &&
-	       call_local_node_name();
+	return call->agent->role_ops && call->agent->role_ops->check_ready_to_serve &&
+	       call->config && call_local_node_name();
 }
 
 void failure_cleaner_on_action_start(const struct call *call)

@@ -122,11 +122,11 @@ struct role_ops {
 	 * Checks whether this node could serve now, and changes nothing. Returns 0, READY_BUT_IMPAIRED or
 	 * -errno. If set, transient failures are cleared automatically (ocf/recovery.h).
 	 */
-	int (*check_ready)(struct call *call, const void *config);
+	int (*check_ready_to_serve)(struct call *call, const void *config);
 
 	/*
 	 * Allows an impaired node to serve, because no other node does, or withdraws that permission, so
-	 * that its next monitor fails. `check_ready` reports the impairment in both cases. May be NULL.
+	 * that its next monitor fails. `check_ready_to_serve` reports the impairment in both cases. May be NULL.
 	 */
 	void (*allow_serving_impaired)(struct call *call, bool allowed);
 };

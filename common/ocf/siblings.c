@@ -44,7 +44,7 @@ static int siblings_add_if_match(const char *rest, void *data)
 	item = ARRAY_APPEND(scan->siblings->items, scan->siblings->count);
 	if (!item)
 		return -ENOMEM;
-	(void)snprintf(item->file_path, sizeof(item->file_path), "%.*s%s",
+	(void)snprintf(item->run_file_path, sizeof(item->run_file_path), "%.*s%s",
 		       (int)(scan->own_name_and_suffix - scan->own_path), scan->own_path, rest);
 	(void)snprintf(item->name, sizeof(item->name), "%.*s", (int)(end - rest), rest);
 	return 0;
@@ -55,7 +55,7 @@ int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, 
 	const char *slash = strrchr(own, '/'), *file = slash ? slash + 1 : own;
 	const char *dash = strchr(file, '-');
 	struct siblings_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
-	char directory[sizeof(ret_siblings->items->file_path)], prefix[sizeof(directory)];
+	char directory[sizeof(ret_siblings->items->run_file_path)], prefix[sizeof(directory)];
 
 	*ret_siblings = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);

@@ -16,7 +16,7 @@ int for_each_file_with_prefix(const char *directory, const char *prefix,
 			      int (*visit)(const char *rest, void *data), void *data);
 
 struct sibling_resource {
-	char file_path[512];
+	char run_file_path[512];
 	char name[128]; /* RESOURCE, for messages; may be truncated */
 };
 

@@ -30,7 +30,7 @@
 #define EXPAT_SYMBOL(name) {#name, (void **)&reader.name},
 
 /* An element whose end tag has not been read. The bottom of the stack holds the root. */
-struct xml_element {
+struct unclosed_element {
 	json_t *children; /* the element's children; NULL until the first one is read */
 	struct buf text;
 };
@@ -38,7 +38,7 @@ struct xml_element {
 struct xml_reader {
 	EXPAT_FUNCTIONS(EXPAT_FUNCTION_POINTER)
 	XML_Parser parser;
-	struct xml_element open_elements[XML_DEPTH_MAX + 2];
+	struct unclosed_element open_elements[XML_DEPTH_MAX + 2];
 	size_t depth;
 	bool failed;
 };
@@ -65,20 +65,21 @@ static bool xml_add_child(json_t *object, const char *name, json_t *value)
 static void xml_on_start_element(void *data, const XML_Char *name, const XML_Char **attributes)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *parent = &reader->open_elements[reader->depth];
+	struct unclosed_element *parent = &reader->open_elements[reader->depth];
 
 	if (!parent->children)
 		parent->children = json_object();
 	if (!parent->children || reader->depth > XML_DEPTH_MAX)
 		xml_fail(reader);
 	else
-		reader->open_elements[++reader->depth] = (struct xml_element){.text = BUF_INIT};
+		reader->open_elements[++reader->depth] =
+			(struct unclosed_element){.text = BUF_INIT};
 }
 
 static void xml_on_end_element(void *data, const XML_Char *name)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *element = &reader->open_elements[reader->depth];
+	struct unclosed_element *element = &reader->open_elements[reader->depth];
 	const char *colon = strrchr(name, ':');
 	json_t *value = element->children;
 
@@ -95,7 +96,7 @@ static void xml_on_end_element(void *data, const XML_Char *name)
 static void xml_on_text(void *data, const XML_Char *bytes, int length)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *element = &reader->open_elements[reader->depth];
+	struct unclosed_element *element = &reader->open_elements[reader->depth];
 
 	if (element->text.length + (size_t)length > XML_TEXT_MAX)
 		xml_fail(reader);

@@ -46,11 +46,11 @@ struct session_plug {
 	struct power_operation last_operation;
 	enum fence_power_state requested_state; /* the power state that was last requested */
 	bool operation_done;
-	bool is_paused;	       /* as of the last read */
-	bool request_accepted; /* an earlier request for the same state was accepted */
+	bool is_paused;		   /* as of the last read */
+	bool any_request_accepted; /* an earlier request for the same state was accepted */
 	unsigned int status_reads;
-	unsigned int busy_refusals; /* consecutive busy responses */
-	struct deadline retry_at;   /* earliest time of the next request */
+	unsigned int busy_refusals;	/* consecutive busy responses */
+	struct deadline power_retry_at; /* earliest time of the next request */
 };
 
 struct session {
@@ -65,7 +65,7 @@ struct session {
 	struct deadline peer_plug_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
 	/* end of the LOCAL_OPERATION_WAIT_MS delay; 0 if it has not started */
-	struct deadline fence_delayed_until;
+	struct deadline local_op_wait_deadline;
 };
 
 /*
@@ -382,7 +382,7 @@ static int session_read_power(struct fence *fence, const char *name,
 	    plug->operation_done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
 	else if (state == POWER_OFF && plug && plug->requested_state == FENCE_OFF &&
-		 plug->busy_refusals && !plug->request_accepted &&
+		 plug->busy_refusals && !plug->any_request_accepted &&
 		 session->cloud.provider->power_api->off_is_idempotent)
 		state = POWER_OFF_BUT_BUSY;
 	*ret_state = fence_state_by_power_state[state];
@@ -429,9 +429,9 @@ static bool local_node_may_fence(struct fence *fence)
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
 	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->fence_delayed_until.at_ns)
-			session->fence_delayed_until = deadline_in(LOCAL_OPERATION_WAIT_MS);
-		if (deadline_passed(&session->fence_delayed_until))
+		if (!session->local_op_wait_deadline.at_ns)
+			session->local_op_wait_deadline = deadline_in(LOCAL_OPERATION_WAIT_MS);
+		if (deadline_passed(&session->local_op_wait_deadline))
 			return true;
 	}
 	(void)fault_set(
@@ -453,9 +453,9 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 				 name);
 	if (plug->requested_state != wanted) {
 		plug->busy_refusals = 0;
-		plug->request_accepted = false;
+		plug->any_request_accepted = false;
 	}
-	if (plug->busy_refusals && !deadline_passed(&plug->retry_at))
+	if (plug->busy_refusals && !deadline_passed(&plug->power_retry_at))
 		return FENCE_BUSY;
 	plug->requested_state = wanted;
 	plug->operation_done = false;
@@ -467,7 +467,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 	if (!r)
 		r = power_request_state(cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
 					&plug->last_operation, &fence->fault);
-	plug->request_accepted = plug->request_accepted || !r;
+	plug->any_request_accepted = plug->any_request_accepted || !r;
 	/*
 	 * Record whether another operation may be pending on the server. A "busy" refusal counts
 	 * only if the provider's status does not show pending operations. If it does show them, a
@@ -481,7 +481,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 		const long long gap = cloud->provider->power_api->min_change_interval_ms;
 		const long long wait = cloud_busy_backoff_ms(cloud, plug->busy_refusals++);
 
-		plug->retry_at = deadline_in(
+		plug->power_retry_at = deadline_in(
 			plug->busy_refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);
 	} else {
 		plug->busy_refusals = 0;

@@ -84,7 +84,7 @@ static bool hosts_share_address(const char *one, const char *other, int flags)
 
 bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
-	const bool resolve = known && known->is_logged_in &&
+	const bool resolve = known && known->login_and_discovery_done &&
 			     !strcasecmp(known->system_uuid, bmc->system_uuid);
 	char one[CONNECTION_BASE_URL_MAX], other[CONNECTION_BASE_URL_MAX];
 	int port, other_port;
@@ -207,7 +207,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 	char systems[CONNECTION_URI_MAX], sessions[CONNECTION_URI_MAX];
 	int r;
 
-	if (bmc->is_logged_in)
+	if (bmc->login_and_discovery_done)
 		return 0;
 	if (bmc->config->systems_uri &&
 	    connection_parse_uri(&bmc->connection, bmc->config->systems_uri, bmc->system_uri))
@@ -223,7 +223,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 		r = bmc_read_odata_uri(bmc, json_object_get(root, "Systems"), fault, systems);
 	if (!r && !*bmc->system_uri)
 		r = bmc_find_system(bmc, systems, fault);
-	bmc->is_logged_in = !r;
+	bmc->login_and_discovery_done = !r;
 	return r;
 }
 
@@ -274,7 +274,8 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 static void bmc_logout(struct bmc *bmc)
 {
 	redfish_logout(&bmc->session, &bmc->connection);
-	bmc->is_logged_in = bmc->login_failed_temporarily = bmc->connection.uses_basic_auth = false;
+	bmc->login_and_discovery_done = bmc->login_failed_temporarily =
+		bmc->connection.uses_basic_auth = false;
 }
 
 int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFISH_ENUM_TEXT_MAX])
@@ -331,7 +332,7 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 	case 503:
 		/* Obey Retry-After, unless that would leave no time for another attempt. */
 		if (seconds > 0 && seconds < deadline_left_ms(bmc->connection.deadline) / 1000) {
-			bmc->retry_at = deadline_in(seconds * 1000LL);
+			bmc->reset_retry_at = deadline_in(seconds * 1000LL);
 			bmc->last_refusal = *fault;
 		}
 		return FENCE_BUSY;
@@ -374,7 +375,7 @@ int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 
 	if (r)
 		return r;
-	if (!deadline_passed(&bmc->retry_at)) {
+	if (!deadline_passed(&bmc->reset_retry_at)) {
 		*fault = bmc->last_refusal;
 		return FENCE_BUSY;
 	}

@@ -23,7 +23,7 @@ struct bmc {
 	/* a name or an address, optionally with ":port"; brackets around IPv6 are optional */
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
-	bool is_logged_in;	       /* logged in, and the system is found */
+	bool login_and_discovery_done; /* logged in, and the system is found */
 	bool login_failed_temporarily; /* if set, basic authentication is used only because of that */
 	bool reset_is_queued;	       /* the last reset was accepted as a task */
 	/*
@@ -31,9 +31,9 @@ struct bmc {
 	 * does not count, because it may mean "already off".
 	 */
 	bool refused_as_not_ready;
-	bool any_reset_accepted;   /* this explains a later refusal */
-	struct deadline retry_at;  /* no reset is sent before this time */
-	struct fault last_refusal; /* the response that set retry_at */
+	bool any_reset_accepted;	/* this explains a later refusal */
+	struct deadline reset_retry_at; /* no reset is sent before this time */
+	struct fault last_refusal;	/* the response that set reset_retry_at */
 	struct redfish_session session;
 	char system_uri[CONNECTION_URI_MAX];
 	char system_uuid[40]; /* "" if unknown */

@@ -18,14 +18,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void fuzz_want(const struct lb_config *lb_config)
 {
-	struct server_availability *available =
-		calloc(lb_config->server_count + 1, sizeof(*available));
+	struct server_table_input *available =
+		calloc(lb_config->total_server_count + 1, sizeof(*available));
 	bool *quorum = calloc(lb_config->service_count + 1, sizeof(*quorum));
 	AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 
-	for (size_t i = 0; available && i < lb_config->server_count; i++)
-		available[i] =
-			(struct server_availability){.alive = i % 3, .weight = (int)(i % 4) - 1};
+	for (size_t i = 0; available && i < lb_config->total_server_count; i++)
+		available[i] = (struct server_table_input){.alive = i % 3,
+							   .effective_weight = (int)(i % 4) - 1};
 	if (available && quorum)
 		(void)wanted_table_build(lb_config, available, quorum, &table);
 	free(available);

@@ -96,7 +96,7 @@ static void compare_with_itself(int fd)
 {
 	const struct deadline deadline = deadline_in(600000);
 	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
-	struct logfile_location logs = {.server_uid = geteuid()};
+	struct logfile_access logs = {.server_uid = geteuid()};
 	struct row_conflict_scan search = {.relay_cursor.offset = 0};
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);

@@ -52,6 +52,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	try_line(text);
 	if (!copy_parse_backup_request(text, &request))
-		demand(*request.resource && *request.node && !strpbrk(request.node, " \n"));
+		demand(*request.resource && *request.joiner_node &&
+		       !strpbrk(request.joiner_node, " \n"));
 	return 0;
 }

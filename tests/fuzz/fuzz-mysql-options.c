@@ -34,9 +34,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	(void)settings_add_options(&settings, text);
 	scope.flavour = data[0] & 1 ? GTID_MYSQL : GTID_MARIADB;
-	scope.server_running = data[0] & 2;
+	scope.checks_live_variables = data[0] & 2;
 	scope.uses_replication = data[0] & 4;
-	scope.non_loopback_address = data[0] & 8;
+	scope.node_addr_not_loopback = data[0] & 8;
 	judge(&settings, &scope);
 	return 0;
 }

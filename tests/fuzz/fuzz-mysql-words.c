@@ -53,7 +53,7 @@ static void try_question(const uint8_t *data, size_t size)
 static void try_versioned(const char *text)
 {
 	AUTO_BUF struct buf printed = BUF_INIT, second = BUF_INIT;
-	struct repl_state_copies copies = {.writable_node = NULL};
+	struct repl_state_copies copies = {.known_writable_node = NULL};
 	AUTO_FREE char *output = strdup(text);
 	struct repl_state again;
 

@@ -39,9 +39,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < size; i++)
 		rsync_output_feed(&pieces, errors, (const char *)data + i, 1);
 	rsync_output_end(&pieces);
-	demand(a == b && whole.listed_count == pieces.listed_count &&
+	demand(a == b && whole.non_deletion_count == pieces.non_deletion_count &&
 	       whole.deleted_count == pieces.deleted_count);
-	demand(a <= whole.listed_count + whole.deleted_count);
+	demand(a <= whole.non_deletion_count + whole.deleted_count);
 	demand(whole.file_count == pieces.file_count && whole.disk_full == pieces.disk_full);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);

@@ -113,7 +113,7 @@ static int call_stats(struct call *call)
 			printf("%s %s %llu %llu %llu %u %u\n",
 			       ipvs_key_text(&table.services[i].key, service),
 			       ipvs_server_text(d, server),
-			       (unsigned long long)d->stats.connections,
+			       (unsigned long long)d->stats.total_connections,
 			       (unsigned long long)d->stats.bytes_in,
 			       (unsigned long long)d->stats.bytes_out, d->active_conns,
 			       d->inactive_conns);

@@ -125,7 +125,7 @@ static int make_servers(struct bench *bench, const char *first, size_t count, ui
 	bench->service.server_count = count;
 	bench->lb_config.services = &bench->service;
 	bench->lb_config.service_count = 1;
-	bench->lb_config.server_count = count;
+	bench->lb_config.total_server_count = count;
 	return 0;
 }
 
@@ -140,7 +140,7 @@ static void tell(struct bench *bench)
 		    !result.state_known || result.alive == bench->alive[i])
 			continue;
 		bench->alive[i] = result.alive;
-		(void)printf("%lld %s %s %s\n", (result.changed_at - bench->since) / 1000000,
+		(void)printf("%lld %s %s %s\n", (result.alive_changed_at - bench->since) / 1000000,
 			     inet_text_no_prefix(&bench->plan.checks[i].target.address, text),
 			     result.alive ? "alive" : "dead",
 			     outcome_code_text(result.last_outcome));

@@ -30,7 +30,7 @@ static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 	struct repl_state repl;
 
 	if (n->state == STATE_PRIMARY && n->stored.epoch == n->data.known.epoch)
-		copies.writable_node = n->name;
+		copies.known_writable_node = n->name;
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		if (node_reaches(n, o) && o->announced.epoch)
 			repl_state_copies_add_attrd(&copies, o->name, &o->announced);
@@ -374,14 +374,14 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 		(void)node_names_add(world_random(w, 4) ? &facts->nodes_unable_to_ack :
 							  &facts->starting_nodes,
 				     o->name);
-	if (facts->commits_stalled || !agent_answers(primary, o))
+	if (facts->commit_acks_stalled || !agent_answers(primary, o))
 		return;
 	(void)node_names_add(&facts->running_nodes, o->name);
 	if (agent_has_errant(w, o, primary))
 		(void)node_names_add(&facts->unfit_replicas, o->name);
 	if (!node_receives(w, o) || &w->nodes[o->data.source] != primary || !o->acknowledges)
 		return;
-	(void)node_names_add(&facts->connected_nodes, o->name);
+	(void)node_names_add(&facts->acking_replicas, o->name);
 	if (o->data.received.length == primary->data.applied)
 		(void)node_names_add(&facts->caught_up_nodes, o->name);
 }
@@ -389,7 +389,7 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 /* The timeouts expire at arbitrary moments, and the agent may die between its two steps. */
 void event_reconcile(struct world *w, struct node *n)
 {
-	struct sync_set_facts facts = {.requires_ack = n->requires_ack};
+	struct sync_set_facts facts = {.required_ack_before_query = n->requires_ack};
 	struct sync_plan plan;
 	struct repl_state repl;
 
@@ -399,7 +399,7 @@ void event_reconcile(struct world *w, struct node *n)
 	if (repl.epoch != n->data.known.epoch || strcmp(repl.primary, n->name) ||
 	    !agent_confirms(w, n, &repl))
 		return;
-	facts.commits_stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
+	facts.commit_acks_stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
 	facts.reconnect_overdue = !world_random(w, 8);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
 		if (o != n)
@@ -411,7 +411,7 @@ void event_reconcile(struct world *w, struct node *n)
 	agent_write_repl_state(w, n, &plan.next_state);
 	if (!world_random(w, 10))
 		return;
-	w->counts.releases += facts.commits_stalled && !plan.requires_ack;
+	w->counts.releases += facts.commit_acks_stalled && !plan.requires_ack;
 	n->requires_ack = plan.requires_ack;
 	if (!n->requires_ack)
 		node_acknowledge(w, n, n->data.applied);

@@ -22,10 +22,10 @@ static struct cloud accepted(void)
 	const long long then = clock_ns(CLOCK_MONOTONIC) - MINUTE;
 
 	return (struct cloud){.deadline = &passed,
-			      .last_api_success_at = then,
+			      .last_api_success_at_ns = then,
 			      .ip_release_progress = {.request_maybe_accepted = true,
 						      .request_accepted = true,
-						      .saved_last_api_success_at = then}};
+						      .saved_last_api_success_at_ns = then}};
 }
 
 static void test_accepted_ip_release_counts_as_done_unless_still_assigned(void **state)
@@ -48,7 +48,7 @@ static void test_slow_api_is_not_evidence_of_address_release(void **state)
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 	cloud.ip_release_progress.was_in_metadata = true;
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	cloud.last_api_success_at++; /* it has responded since, and has not confirmed the release */
+	cloud.last_api_success_at_ns++; /* it has responded since, and has not confirmed the release */
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 	assert_false(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }
@@ -60,7 +60,7 @@ static void test_api_error_after_accepted_ip_release_counts_as_released(void **s
 	struct cloud cloud = accepted();
 
 	cloud.deadline = &later;
-	cloud.last_api_success_at = cloud.ip_release_progress.saved_last_api_success_at =
+	cloud.last_api_success_at_ns = cloud.ip_release_progress.saved_last_api_success_at_ns =
 		clock_ns(CLOCK_MONOTONIC);
 	assert_true(address_appears_released(&cloud, METADATA_INCONCLUSIVE, true));
 }

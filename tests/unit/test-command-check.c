@@ -54,7 +54,7 @@ static void read_metadata(struct agent_catalog *catalog)
 static void check(const struct planted *mistake, struct findings *findings)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.cib_read_at_s = NOW, .deadline = deadline_in(TIME_MS)};
+	struct check_input input = {.cib_read_at_s = NOW, .tool_deadline = deadline_in(TIME_MS)};
 	struct buf texts[ARRAY_SIZE(sound)] = {BUF_INIT, BUF_INIT, BUF_INIT};
 	struct fault fault = FAULT_INIT;
 

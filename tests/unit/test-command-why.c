@@ -42,7 +42,7 @@ static void test_healthy_cluster_has_no_findings(void **state)
 	assert_int_equal(explanation.findings.count + explanation.pending_stop_findings.count, 0);
 	assert_int_equal(explanation.instance_findings.count, 0);
 	assert_string_equal(
-		explanation.informational_text.data,
+		explanation.resource_status_text.data,
 		"fence is running on n1.\ndb is promoted on n2.\nwww is promoted on n1.\n"
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
 }
@@ -104,7 +104,7 @@ static void expect_of_instances(const struct planted *planted)
 	if (!strcmp(planted->rule, "none")) {
 		assert_int_equal(findings->count + explanation.findings.count, 0);
 		buf_addf(&text, "%s\n", planted->text.data);
-		assert_string_equal(strchr(explanation.informational_text.data, '\n') + 1,
+		assert_string_equal(strchr(explanation.resource_status_text.data, '\n') + 1,
 				    text.data);
 		return;
 	}
@@ -142,7 +142,7 @@ static void expect_of_daemon(const struct planted *planted)
 			 0);
 	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
 	if (!findings->count) {
-		assert_non_null(strstr(explanation.informational_text.data, planted->text.data));
+		assert_non_null(strstr(explanation.resource_status_text.data, planted->text.data));
 		return;
 	}
 	assert_string_equal(findings->items[0].text.data, planted->text.data);

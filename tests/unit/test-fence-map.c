@@ -41,7 +41,7 @@ static void has_claims(const char *xml, const char *given, const char *wanted)
 		fence_map_mark_own_devices(&map, &input);
 	}
 	for (size_t i = 0; i < map.mapping_count; i++)
-		if (!given || map.mappings[i].device->is_own_device)
+		if (!given || map.mappings[i].device->is_current_device)
 			buf_addf(&text, map.mappings[i].can_fence_node ? "%s>%s|" : "[%s>%s]",
 				 map.mappings[i].node, map.mappings[i].plug);
 	if (map.device_count && map.devices[0].host_map_error.kind)

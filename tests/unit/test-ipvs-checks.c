@@ -338,7 +338,8 @@ static void test_dns_check_validates_response(void **state)
 {
 	static const char a[] = "\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4\xc0\0\2\1";
 	const struct lb_check check = {.kind = CHECK_DNS, .request = "www.example.com"};
-	const struct lb_check allow_empty_answer = {.kind = CHECK_DNS, .allow_empty_answer = true};
+	const struct lb_check allow_empty_answer = {.kind = CHECK_DNS,
+						    .dns_noerror_suffices = true};
 
 	dns_receives(&check, "\x81\x80", a, sizeof(a) - 1, OUTCOME_OK);
 	dns_receives(&check, "\x81\x80", "", 0, OUTCOME_WRONG_RESPONSE);

@@ -25,13 +25,13 @@ static const struct {
 	{{.daemon_state = DAEMON_NOT_RUNNING}, ROLE_ABSENT, ""},
 	{{.daemon_state = DAEMON_NOT_RUNNING,
 	  .daemon_down_reason = "it died",
-	  .services_in_kernel = 1,
+	  .own_services_in_kernel = 1,
 	  NEVER},
 	 ROLE_FAILED,
 	 "it died; the services run without health checks"},
 	{{.daemon_state = DAEMON_NOT_RUNNING,
 	  .daemon_down_reason = "it died",
-	  .services_in_kernel = 1,
+	  .own_services_in_kernel = 1,
 	  .seconds_since_restart = 299},
 	 ROLE_FAILED,
 	 "it died, and was restarted recently; the services run without health checks"},
@@ -100,10 +100,10 @@ static const struct {
 	{{ANSWERS, .quorum_loss_reason = "quorate=0"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
-	{{ANSWERS, .role_is_active = true, .certificate_error = "no key", .down_service = "tcp x"},
+	{{ANSWERS, .role_is_active = true, .client_cert_error = "no key", .down_service = "tcp x"},
 	 ROLE_ACTIVE_DEGRADED,
 	 "no key"},
-	{{ANSWERS, .certificate_error = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
+	{{ANSWERS, .client_cert_error = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
 	{{ANSWERS, .role_is_active = true, .unresolved_name = "www", .down_server_count = 1,
 	  .server_count = 2},
 	 ROLE_ACTIVE_DEGRADED,
@@ -133,18 +133,18 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 		struct health_inputs facts;
 		bool revives;
 	} rows[] = {
-		{{.daemon_state = DAEMON_NOT_RUNNING, .services_in_kernel = 1, NEVER}, true},
-		{{.daemon_state = DAEMON_UNRESPONSIVE, .services_in_kernel = 1, NEVER}, true},
+		{{.daemon_state = DAEMON_NOT_RUNNING, .own_services_in_kernel = 1, NEVER}, true},
+		{{.daemon_state = DAEMON_UNRESPONSIVE, .own_services_in_kernel = 1, NEVER}, true},
 		{{.daemon_state = DAEMON_NOT_RUNNING, NEVER}, false},
 		{{.daemon_state = DAEMON_NOT_RUNNING,
-		  .services_in_kernel = 1,
+		  .own_services_in_kernel = 1,
 		  .seconds_since_restart = DAEMON_RESTART_WINDOW_S - 1},
 		 false},
 		{{.daemon_state = DAEMON_NOT_RUNNING,
-		  .services_in_kernel = 1,
+		  .own_services_in_kernel = 1,
 		  .seconds_since_restart = DAEMON_RESTART_WINDOW_S},
 		 true},
-		{{ANSWERS, .services_in_kernel = 1, NEVER}, false},
+		{{ANSWERS, .own_services_in_kernel = 1, NEVER}, false},
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -163,14 +163,14 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 				 &(struct health_inputs){.daemon_state = DAEMON_NOT_RUNNING,
 							 .daemon_down_reason = "it died",
 							 .daemon_restart_error = "no memory",
-							 .services_in_kernel = 1,
+							 .own_services_in_kernel = 1,
 							 NEVER},
 				 &fault),
 			 ROLE_FAILED);
 	assert_string_equal(fault.reason, "it died, and restarting it failed: no memory");
 }
 
-static const char *want(struct lb_service *service, const struct server_availability *available,
+static const char *want(struct lb_service *service, const struct server_table_input *available,
 			bool *quorum, struct buf *text)
 {
 	const struct lb_config lb_config = {.services = service, .service_count = 1};
@@ -193,11 +193,11 @@ static const char *want(struct lb_service *service, const struct server_availabi
 	}
 #define ALIVE                                                                                      \
 	{                                                                                          \
-		.alive = true, .weight = -1                                                        \
+		.alive = true, .effective_weight = -1                                              \
 	}
 #define DEAD                                                                                       \
 	{                                                                                          \
-		.weight = -1                                                                       \
+		.effective_weight = -1                                                             \
 	}
 
 static void test_ipvs_table_follows_server_states(void **state)
@@ -206,12 +206,16 @@ static void test_ipvs_table_follows_server_states(void **state)
 	struct lb_server fallback = SERVER(3, 1);
 	struct lb_service service = {
 		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum_weight = 1};
-	struct server_availability all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
-				   none[] = {DEAD, DEAD, ALIVE},
-				   drained[] = {ALIVE, {.alive = true, .weight = 0}, ALIVE},
-				   out[] = {ALIVE,
-					    {.alive = true, .omit_from_table = true, .weight = -1},
-					    ALIVE};
+	struct server_table_input all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
+				  none[] = {DEAD, DEAD, ALIVE},
+				  drained[] = {ALIVE,
+					       {.alive = true, .effective_weight = 0},
+					       ALIVE},
+				  out[] = {ALIVE,
+					   {.alive = true,
+					    .omit_from_table = true,
+					    .effective_weight = -1},
+					   ALIVE};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = true;
 
@@ -230,7 +234,7 @@ static void test_ipvs_table_follows_server_states(void **state)
 	service.quorum_weight = 3;
 	assert_string_equal(want(&service, one, &quorum, &text), "service 2:0 3:1");
 	service.fallback_count = 0;
-	service.remove_below_quorum = true;
+	service.is_removed_below_quorum = true;
 	assert_string_equal(want(&service, one, &quorum, &text), "");
 }
 
@@ -240,10 +244,12 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	struct lb_server fallback = SERVER(3, 1);
 	struct lb_service service = {
 		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum_weight = 2};
-	struct server_availability one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
-				   out[] = {ALIVE,
-					    DEAD,
-					    {.alive = true, .omit_from_table = true, .weight = -1}};
+	struct server_table_input one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
+				  out[] = {ALIVE,
+					   DEAD,
+					   {.alive = true,
+					    .omit_from_table = true,
+					    .effective_weight = -1}};
 
 	assert_int_equal(service_health(&service, one, true), SERVICE_UP);
 	assert_int_equal(service_health(&service, one, false), SERVICE_BELOW_QUORUM);
@@ -252,7 +258,7 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	assert_int_equal(service_health(&service, one, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_health(&service, none, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_health(&service, out, false), SERVICE_BELOW_QUORUM);
-	service.remove_below_quorum = true;
+	service.is_removed_below_quorum = true;
 	assert_int_equal(service_health(&service, out, false), SERVICE_DOWN);
 }
 
@@ -264,9 +270,9 @@ static void test_server_quorum_applies_hysteresis(void **state)
 				     .server_count = 3,
 				     .quorum_weight = 2,
 				     .hysteresis = 1,
-				     .remove_below_quorum = true};
-	struct server_availability three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
-				   one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
+				     .is_removed_below_quorum = true};
+	struct server_table_input three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
+				  one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = false;
 

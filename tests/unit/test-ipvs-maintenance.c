@@ -68,7 +68,7 @@ static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 		struct server_state state_of = {.state_known = false};
 
 		(void)server_state_update(&planned, NULL, &override, 1, &state_of);
-		assert_int_equal(state_of.weight, 0);
+		assert_int_equal(state_of.effective_weight, 0);
 		assert_int_equal(state_of.omit_from_table, i != 3);
 	}
 }

@@ -43,7 +43,7 @@ static void scene_set(struct scene *scene, struct lb_check check)
 		scene->services[i].ipvs.key.fwmark = (uint32_t)i + 1;
 	}
 	scene->lb_config = (struct lb_config){
-		.services = scene->services, .service_count = 2, .server_count = 4};
+		.services = scene->services, .service_count = 2, .total_server_count = 4};
 }
 
 static size_t planned(struct scene *scene)

@@ -48,13 +48,13 @@ static void report(const char *view, int quorum, struct buf *text)
 	};
 	struct planned_server planned[SERVERS];
 	struct server_state states[SERVERS];
-	struct server_availability available[SERVERS];
+	struct server_table_input available[SERVERS];
 	bool met[ARRAY_SIZE(services)];
 	const struct config_generation generation = {
 		.lb_config = {.services = services, .service_count = ARRAY_SIZE(services)},
-		.plan = {.servers = planned, .server_count = SERVERS},
+		.probe_plan = {.servers = planned, .server_count = SERVERS},
 		.server_states = states,
-		.server_availability = available,
+		.server_table_inputs = available,
 		.service_has_quorum = met};
 
 	*text = BUF_INIT;
@@ -74,11 +74,12 @@ static void report(const char *view, int quorum, struct buf *text)
 		states[i] = (struct server_state){
 			.state_known = true,
 			.alive = strchr("UuM", letter),
-			.changed_at = NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
+			.alive_changed_at =
+				NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
 			.override = drained ? OVERRIDE_DRAIN : OVERRIDE_NONE,
-			.weight = drained ? 0 : -1};
-		available[i] = (struct server_availability){.alive = states[i].alive,
-							    .weight = states[i].weight};
+			.effective_weight = drained ? 0 : -1};
+		available[i] = (struct server_table_input){
+			.alive = states[i].alive, .effective_weight = states[i].effective_weight};
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(services); i++)
 		met[i] = service_has_quorum(&services[i], available, true);

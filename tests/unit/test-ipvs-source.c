@@ -108,9 +108,9 @@ static void test_parses_keepalived_file(void **state)
 		"status 200-200\n"
 		"  fallback 10.2.3.2:80 way 0/0/0 weight 1 thresholds 0 0\n");
 	assert_int_equal(lb_config.timeout_tcp_s, 7200);
-	assert_string_equal(lb_config.services[0].file,
+	assert_string_equal(lb_config.services[0].definition_file,
 			    "tests/kernel/configs/keepalived.d/mail.conf");
-	assert_int_equal(lb_config.services[0].line, 2);
+	assert_int_equal(lb_config.services[0].definition_line, 2);
 	assert_string_equal(lb_config.services[0].quorum_down_command[0], "/bin/echo");
 	/* the directory is tracked too, because a file may be added */
 	assert_string_equal(lb_config.autoreload_paths[1], "tests/kernel/configs/keepalived.d");

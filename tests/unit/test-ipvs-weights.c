@@ -66,7 +66,7 @@ static void test_down_timestamp_is_kept_when_check_failure_reason_changes(void *
 	scene.results[0].last_outcome = OUTCOME_CONNECT_TIMEOUT;
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
 	assert_int_equal(scene.state.check_outcome, OUTCOME_CONNECT_TIMEOUT);
-	assert_int_equal(scene.state.changed_at, MS);
+	assert_int_equal(scene.state.alive_changed_at, MS);
 	/* A change of state is reported by server_state_update() first. */
 	scene.results[0] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
@@ -88,7 +88,7 @@ static void test_real_server_is_up_only_if_all_its_checks_succeed(void **state)
 	assert_int_equal(look(&scene, NULL, false, 3), SERVER_STATE_CHANGED);
 	assert_false(scene.state.alive);
 	assert_int_equal(scene.state.check_outcome, OUTCOME_TIMEOUT);
-	assert_int_equal(scene.state.changed_at, 3);
+	assert_int_equal(scene.state.alive_changed_at, 3);
 	scene.results[0].state_known = false;
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_STATE_CHANGED);
 	assert_false(scene.state.state_known);
@@ -101,7 +101,7 @@ static void test_server_without_health_checks_is_up(void **state)
 	scene_set(&scene, 0);
 	(void)look(&scene, NULL, false, 1);
 	assert_true(scene.state.state_known && scene.state.alive);
-	assert_int_equal(scene.state.weight, -1);
+	assert_int_equal(scene.state.effective_weight, -1);
 }
 
 /* A server whose node has left, or which has no address, is dead whatever its checks report. */
@@ -161,7 +161,7 @@ static void test_derives_server_weight_from_check_results(void **state)
 			result_of(true, true, cases[i].b.weight, cases[i].b.weight_is_percent);
 		scene.state.bytraffic_weight = cases[i].traffic_weight;
 		(void)look(&scene, NULL, false, 1);
-		assert_int_equal(scene.state.weight, cases[i].want);
+		assert_int_equal(scene.state.effective_weight, cases[i].want);
 	}
 }
 
@@ -173,17 +173,17 @@ static void test_slow_start_ramps_up_recovered_server_weight(void **state)
 	scene.service.slow_start_ms = 10000;
 	(void)look(&scene, NULL, false, 1 * MS);
 	/* up from the start, so there is no slow start */
-	assert_int_equal(scene.state.weight, -1);
+	assert_int_equal(scene.state.effective_weight, -1);
 	scene.results[0].alive = false;
 	(void)look(&scene, NULL, false, 2 * MS);
 	scene.results[0].alive = true;
 	(void)look(&scene, NULL, false, 1000 * MS);
-	assert_int_equal(scene.state.weight, 1);
+	assert_int_equal(scene.state.effective_weight, 1);
 	assert_true(scene.state.in_slow_start);
 	(void)look(&scene, NULL, false, 6000 * MS);
-	assert_int_equal(scene.state.weight, 5);
+	assert_int_equal(scene.state.effective_weight, 5);
 	(void)look(&scene, NULL, false, 11000 * MS);
-	assert_int_equal(scene.state.weight, -1);
+	assert_int_equal(scene.state.effective_weight, -1);
 	assert_false(scene.state.in_slow_start);
 }
 
@@ -195,7 +195,7 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 	scene_set(&scene, 1);
 	scene.results[0].weight = 7;
 	(void)look(&scene, &override, false, 1);
-	assert_int_equal(scene.state.weight, 0);
+	assert_int_equal(scene.state.effective_weight, 0);
 	assert_true(scene.state.alive);
 	assert_false(scene.state.omit_from_table);
 	assert_int_equal(look(&scene, &override, true, 2), SERVER_WEIGHT_CHANGED);
@@ -204,12 +204,13 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 	(void)look(&scene, &override, false, 3);
 	assert_true(scene.state.omit_from_table);
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_WEIGHT_CHANGED);
-	assert_int_equal(scene.state.weight, 7);
+	assert_int_equal(scene.state.effective_weight, 7);
 }
 
 static void add(struct server_overrides *list, enum admin_override mode, const char *server)
 {
-	struct server_override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
+	struct server_override override = {
+		.mode = mode, .created_unix_time = 5, .drain_limit_s = 60};
 
 	assert_int_equal(override_parse_server(server, &override.address, &override.port), 0);
 	assert_int_equal(overrides_set(list, &override), 0);

@@ -53,7 +53,7 @@ static void start_loose(const struct daemon_ctl *daemon_ctl)
 	int pidfd;
 	pid_t pid;
 
-	(void)setenv(DAEMON_LOCK_ENV_VAR, daemon_ctl->lock_path, 1);
+	(void)setenv(DAEMON_LOCK_ENV_VAR, daemon_ctl->lifetime_lock_path, 1);
 	launch.argv = argv;
 	launch.new_session = true;
 	if (launch_process(&launch, &pid, &pidfd))
@@ -322,7 +322,7 @@ static void test_derives_daemon_lock_and_socket_paths(void **state)
 	struct daemon_ctl daemon_ctl, other;
 
 	assert_int_equal(daemon_ctl_init(&daemon_ctl, "/run/quorate/rsync-web"), 0);
-	assert_string_equal(daemon_ctl.lock_path, "/run/quorate/rsync-web.daemon");
+	assert_string_equal(daemon_ctl.lifetime_lock_path, "/run/quorate/rsync-web.daemon");
 	assert_string_equal(daemon_ctl.socket_path, "/run/quorate/rsync-web.sock");
 	memset(base + strlen(base), 'x', 200);
 	assert_int_equal(daemon_ctl_init(&daemon_ctl, base), 0);

@@ -27,7 +27,8 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 	assert_int_equal(found.count, 2);
 	assert_string_equal(found.items[0].name, "db-1");
 	assert_string_equal(found.items[1].name, "web.prod");
-	assert_string_equal(found.items[1].file_path, scratch_path(*state, "vip-web.prod.state"));
+	assert_string_equal(found.items[1].run_file_path,
+			    scratch_path(*state, "vip-web.prod.state"));
 }
 
 static void test_state_file_list_is_empty_if_directory_is_missing(void **state)

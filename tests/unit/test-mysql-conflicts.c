@@ -17,7 +17,7 @@
 #include "mysql/server/conflicts.h"
 
 struct log {
-	struct logfile_location set;
+	struct logfile_access set;
 	int index, file;
 	bool checksums;
 };

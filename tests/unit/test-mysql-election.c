@@ -199,7 +199,7 @@ static void test_parses_only_consistent_replication_state(void **state)
 static void test_election_after_cold_start_needs_every_member(void **state)
 {
 	static const char *const texts[] = {"b 0-1-5", "c 0-1-5", "a 0-1-9"};
-	struct repl_state_copies copies = {.writable_node = NULL};
+	struct repl_state_copies copies = {.known_writable_node = NULL};
 	struct election_vote votes[ARRAY_SIZE(texts)];
 	const struct election_vote *best = NULL;
 	struct fault fault = FAULT_INIT;
@@ -224,7 +224,7 @@ static void test_election_after_cold_start_needs_every_member(void **state)
 /* A primary that has lost its announcement was out of the cluster, and may have been replaced. */
 static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 {
-	struct repl_state_copies copies = {.writable_node = "a"};
+	struct repl_state_copies copies = {.known_writable_node = "a"};
 	struct repl_state own;
 
 	assert_int_equal(repl_state_parse(&own, full), 0);

@@ -37,7 +37,7 @@ static void set_up(struct scene *s, const char *nodes)
 	for (size_t i = 0; i < s->reports.count; i++) {
 		struct peer_entry *entry = &s->reports.entries[i];
 
-		entry->received_at = NOW - 500;
+		entry->received_at_ms = NOW - 500;
 		entry->report.may_vote = true;
 		entry->report.health =
 			(struct peer_health){.can_take_over = i, .reachable_nodes = names(nodes)};
@@ -74,7 +74,7 @@ static void hang_storage(struct scene *s, const char *nodes)
 static void close_port(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
-	s->facts.since_commit_ms = s->facts.ack_wait_ms = 30000;
+	s->facts.since_commit_ms = s->facts.ack_waited_ms = 30000;
 	for (size_t i = 1; i < s->reports.count; i++)
 		block(s, (char)('a' + i), "a");
 }
@@ -154,9 +154,9 @@ static void test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later(
 	set_up(&s, "a,b,c");
 	block(&s, 'b', "a");
 	s.facts.commit_probe_outcome = COMMIT_PROBE_OVERDUE;
-	s.facts.since_commit_ms = s.facts.ack_wait_ms = 1000;
+	s.facts.since_commit_ms = s.facts.ack_waited_ms = 1000;
 	expect(&s, 0, PROBLEM_NONE, true, false);
-	s.facts.since_commit_ms = s.facts.ack_wait_ms = 6000;
+	s.facts.since_commit_ms = s.facts.ack_waited_ms = 6000;
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
@@ -165,10 +165,10 @@ static void test_stalled_primary_freezes_sync_set_if_storage_is_suspect(void **s
 	struct scene s;
 
 	set_up(&s, "a,b,c");
-	s.facts.since_commit_ms = s.facts.ack_wait_ms = NO_COMMIT_TIMEOUT_MS - 1;
-	s.facts.storage_test_pending = true;
+	s.facts.since_commit_ms = s.facts.ack_waited_ms = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.first_storage_test_pending = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
-	s.facts.storage_test_pending = false;
+	s.facts.first_storage_test_pending = false;
 	s.facts.storage_failed = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 }
@@ -200,7 +200,7 @@ static void test_unreachable_primary_is_not_demoted_while_commits_succeed(void *
 	s.facts.health_timeout_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 	s.facts.health_timeout_ms = TIMEOUT;
-	s.facts.since_commit_ms = s.facts.ack_wait_ms = 0;
+	s.facts.since_commit_ms = s.facts.ack_waited_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b");
@@ -246,7 +246,7 @@ static void test_health_failover_needs_all_voters_to_be_available(void **state)
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b,c");
-	s.reports.entries[2].received_at = NOW - 10000;
+	s.reports.entries[2].received_at_ms = NOW - 10000;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 	s.repl.sync_set = s.repl.ack_nodes = names("a,b");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);

@@ -33,9 +33,9 @@ static int setup(void **state)
 	return r ? r : chmod(scratch_path(*state, "."), 0755);
 }
 
-static void make_index(struct scratch *scratch, const char *lines, struct logfile_location *logs)
+static void make_index(struct scratch *scratch, const char *lines, struct logfile_access *logs)
 {
-	*logs = (struct logfile_location){.server_uid = user};
+	*logs = (struct logfile_access){.server_uid = user};
 	scratch_write(scratch, "relay.index", lines);
 	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
@@ -44,8 +44,8 @@ static void make_index(struct scratch *scratch, const char *lines, struct logfil
 
 static void log_names_are_resolved_relative_to_index_file(void **state)
 {
-	const struct logfile_location logs = {.index_path = "/srv/logs/relay.index"},
-				      bare = {.index_path = "relay.index"};
+	const struct logfile_access logs = {.index_path = "/srv/logs/relay.index"},
+				    bare = {.index_path = "relay.index"};
 	AUTO_FREE char *beside = logfile_path(&logs, "./relay.000001");
 	AUTO_FREE char *absolute = logfile_path(&logs, "/var/relay.000001");
 	AUTO_FREE char *here = logfile_path(&bare, "relay.000001");
@@ -60,7 +60,7 @@ static void rejects_another_users_file(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_CLOSE int file = -1, secret = -1;
-	struct logfile_location logs;
+	struct logfile_access logs;
 
 	make_index(scratch, "relay.1\n", &logs);
 	scratch_write(scratch, "relay.1", LOG);
@@ -81,7 +81,7 @@ static void relay_log_scan_terminates(void **state)
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 0};
 	struct fault fault = FAULT_INIT;
-	struct logfile_location logs;
+	struct logfile_access logs;
 
 	make_index(scratch, "relay.1\n", &logs);
 	assert_int_equal(mkfifo(scratch_path(scratch, "relay.1"), 0644), 0);
@@ -94,7 +94,7 @@ static void missing_index_means_empty_log(void **state)
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 1};
-	struct logfile_location logs = {.server_uid = user};
+	struct logfile_access logs = {.server_uid = user};
 	struct fault fault = FAULT_INIT;
 
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "%s",

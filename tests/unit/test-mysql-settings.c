@@ -69,7 +69,7 @@ static void gtid_default_depends_on_version(void **state)
 	later.option_defaults_version = 9;
 	expect(&later, "", "");
 	expect(&later, "--gtid-mode=OFF", "gtid_mode is OFF");
-	later.server_running = true;
+	later.checks_live_variables = true;
 	expect(&later,
 	       "--gtid_mode=OFF --log_bin=ON --log_replica_updates=ON --server_id=2 "
 	       "--rpl_semi_sync_source_enabled=OFF --innodb_doublewrite=ON --sync_binlog=0",
@@ -92,7 +92,7 @@ static void missing_variable_of_running_server_gets_no_default(void **state)
 {
 	struct settings_check_scope running = mysql;
 
-	running.server_running = true;
+	running.checks_live_variables = true;
 	expect(&running,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --gtid_mode=ON "
 	       "--rpl_semi_sync_master_enabled=OFF --innodb_doublewrite=ON",
@@ -104,7 +104,7 @@ static void rejects_loopback_bind_address(void **state)
 	struct settings_check_scope remote = maria;
 
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "");
-	remote.non_loopback_address = true;
+	remote.node_addr_not_loopback = true;
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "bind_address is 127.0.0.1");
 	expect(&remote, GOOD "--bind-address=0.0.0.0", "");
 }

@@ -37,8 +37,9 @@ static void assert_plan(const char *before, const struct sync_set_facts *facts, 
 /* The peer may have quorum too, and would then be promoted without the later commits. */
 static void test_primary_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 {
-	struct sync_set_facts facts = {
-		.requires_ack = true, .commits_stalled = true, .unclean_nodes = nodes("b")};
+	struct sync_set_facts facts = {.required_ack_before_query = true,
+				       .commit_acks_stalled = true,
+				       .unclean_nodes = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a,b", true);
 	facts.has_majority = true;
@@ -47,7 +48,7 @@ static void test_primary_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 
 static void test_primary_commits_without_acks_after_peer_has_stopped(void **state)
 {
-	const struct sync_set_facts facts = {.requires_ack = true,
+	const struct sync_set_facts facts = {.required_ack_before_query = true,
 					     .nodes_unable_to_ack = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a", false);
@@ -56,23 +57,23 @@ static void test_primary_commits_without_acks_after_peer_has_stopped(void **stat
 /* The stopped replica may have been the only one to acknowledge a commit. */
 static void test_replica_stays_in_sync_set_after_peer_stop_if_caught_up(void **state)
 {
-	struct sync_set_facts facts = {.requires_ack = true,
+	struct sync_set_facts facts = {.required_ack_before_query = true,
 				       .nodes_unable_to_ack = nodes("c"),
-				       .connected_nodes = nodes("b")};
+				       .acking_replicas = nodes("b")};
 
 	assert_plan(THREE, &facts, "a", true);
-	facts.caught_up_nodes = facts.connected_nodes;
+	facts.caught_up_nodes = facts.acking_replicas;
 	assert_plan(THREE, &facts, "a,b", true);
 }
 
 static void test_replica_joins_sync_set_only_once_commits_require_acks(void **state)
 {
 	static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
-	struct sync_set_facts facts = {.connected_nodes = nodes("b"),
+	struct sync_set_facts facts = {.acking_replicas = nodes("b"),
 				       .caught_up_nodes = nodes("b")};
 
 	assert_plan(alone, &facts, "a", true);
-	facts.requires_ack = true;
+	facts.required_ack_before_query = true;
 	assert_plan(alone, &facts, "a,b", true);
 }
 

@@ -114,7 +114,7 @@ static void silent_clients_delay_no_other(void **state)
 		_exit(be_a_node(SECRET));
 	welcome(&listener);
 	expect_end(node);
-	assert_int_equal(listener.client_count, STRANGERS);
+	assert_int_equal(listener.pending_client_count, STRANGERS);
 	for (size_t i = 0; i < STRANGERS; i++)
 		cleanup_close(&strangers[i]);
 }
@@ -134,7 +134,7 @@ static void a_handshake_has_one_deadline(void **state)
 		_exit(be_slow() || !be_a_node("another") || be_a_node(SECRET));
 	welcome(&listener);
 	expect_end(visitor);
-	assert_int_equal(listener.client_count, 0);
+	assert_int_equal(listener.pending_client_count, 0);
 }
 
 int main(void)

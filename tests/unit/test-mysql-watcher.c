@@ -18,9 +18,9 @@
 
 static const struct write_fence_facts healthy = {
 	.writable = true,
-	.in_effect = true,
+	.may_trigger = true,
 	.stopping_writes_for_ms = -1,
-	.kill_timeout_ms = 10000,
+	.kill_server_after_ms = 10000,
 };
 
 static void expect(const struct write_fence_facts *facts, enum write_fence_decision decision)
@@ -37,7 +37,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	v.writable = false;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.writable = true;
-	v.in_effect = false; /* no other node could take its place */
+	v.may_trigger = false; /* no other node could take its place */
 	expect(&v, WRITE_FENCE_NO_ACTION);
 }
 
@@ -164,7 +164,7 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 					.reports = &reports,
 					.first_peer_query_id = 50,
 					.last_peer_query_id = 60,
-					.clustered = true,
+					.uses_elections = true,
 					.quorate = true,
 					.poll_error = "",
 					.copy_progress_text = ""};
@@ -223,7 +223,7 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 					      .copy_progress_text = ""};
 
 	fill(&reports);
-	assert_int_equal(gtid_parse(&reports.entries[1].gtids_snapshot, "0-1-101"), 0);
+	assert_int_equal(gtid_parse(&reports.entries[1].errant_check_gtids, "0-1-101"), 0);
 	reports.entries[0].last_answered_query_id = 50;
 	reports.entries[1].last_answered_query_id = 49;
 	reports.entries[2].last_answered_query_id = 60;
@@ -282,7 +282,7 @@ static long long headroom_step(struct max_connections_override *headroom, long l
 			       long long connections)
 {
 	const struct server_status status = {.max_connections = limit,
-					     .connections = connections,
+					     .threads_connected = connections,
 					     .max_connections_reached = connections >= limit};
 	const long long next = plan_max_connections(headroom, &status);
 

@@ -139,7 +139,7 @@ static int setup(void **state)
 	world.quorum.status.connected = world.quorum.status.quorate = true;
 	w->config = &world.config;
 	w->quorum = &world.quorum;
-	w->clustered = w->server.has_status = true;
+	w->uses_elections = w->server.has_status = true;
 	w->server.node_state.repl.epoch = EPOCH;
 	w->ocf_call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
 	(void)snprintf(w->local_node, sizeof(w->local_node), "a");

@@ -34,7 +34,7 @@ static void test_omitted_rsync_parameters_get_defaults(void **state)
 				     &record, &fault),
 			 0);
 	assert_string_equal(c->directory, "/srv/www");
-	assert_int_equal(c->full_sync_interval, 60000);
+	assert_int_equal(c->full_sync_interval_ms, 60000);
 	assert_int_equal(c->debounce, 50);
 	assert_int_equal(c->port, 1873);
 	assert_int_equal(c->max_delete, 1000);

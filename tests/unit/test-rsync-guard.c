@@ -237,8 +237,8 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 					.missed_change_holder = 3,
 					.highest_generation = 9,
 					.was_source = true,
-					.may_have_conflicts = true,
-					.last_in_sync_at = 1700000000,
+					.may_have_unique_files = true,
+					.last_in_sync_at_s = 1700000000,
 					.legacy_demoted_at_ns = 1700000001};
 	struct state_file read = {.lineage.position.generation = 1};
 	struct fault fault = FAULT_INIT;
@@ -251,8 +251,8 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_int_equal(read.lineage.position.generation, 7);
 	assert_int_equal(read.lineage.position.sequence, 8);
 	assert_int_equal(read.highest_generation, 9);
-	assert_true(read.was_source && read.may_have_conflicts);
-	assert_int_equal(read.last_in_sync_at, 1700000000);
+	assert_true(read.was_source && read.may_have_unique_files);
+	assert_int_equal(read.last_in_sync_at_s, 1700000000);
 	assert_int_equal(read.legacy_demoted_at_ns, 1700000001);
 	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
 		    !read.lineage.ancestry_assumed);

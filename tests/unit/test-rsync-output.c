@@ -66,7 +66,7 @@ static void test_parses_itemized_rsync_output(void **state)
 		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
 		assert_int_equal(report.deleted_count, 3);
-		assert_int_equal(report.listed_count, 5);
+		assert_int_equal(report.non_deletion_count, 5);
 		assert_int_equal(report.file_count, 1234);
 		assert_int_equal(report.created_count, 3);
 		assert_string_equal(report.error, "");
@@ -142,7 +142,7 @@ static void test_extracts_error_from_rsync_output(void **state)
 	rsync_output_release(&report);
 	/* A name that looks like an item is one only on stdout. */
 	hear(">f+++++++++ x\n", true, &report, &heard, 3);
-	assert_int_equal(report.listed_count, 0);
+	assert_int_equal(report.non_deletion_count, 0);
 	rsync_output_release(&report);
 }
 
@@ -156,7 +156,7 @@ static void test_invalid_paths_in_rsync_output_are_only_counted(void **state)
 	hear(">f+++++++++ ../x\n>f+++++++++ /etc/passwd\n*deleting   \n>f++ x\n>f+++++++++\n",
 	     false, &report, &heard, 4);
 	assert_string_equal(heard.text, "");
-	assert_int_equal(report.listed_count, 2);
+	assert_int_equal(report.non_deletion_count, 2);
 	rsync_output_release(&report);
 	memset(line, 'x', sizeof(line));
 	line[sizeof(line) - 1] = '\0';

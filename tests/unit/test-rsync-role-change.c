@@ -128,7 +128,7 @@ static void test_promotion_waits_for_quorum_old_source_demotion_and_running_sync
 	w->quorate = false;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
-	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered &&
+	assert_true(w->daemon.role_change_step_timer.is_armed && !w->promote.answered &&
 		    !w->daemon.local_source);
 	w->quorate = true;
 	world_other(w, MESSAGE_ROLE_SOURCE, 5, 40);
@@ -168,12 +168,12 @@ static void test_unmounted_empty_or_older_copy_is_not_promoted(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.local_copy.dir_rejected = true;
-	(void)snprintf(w->daemon.local_copy.source_error, sizeof(w->daemon.local_copy.source_error),
-		       "nothing is mounted");
+	w->daemon.local_copy.rejected_as_source = true;
+	(void)snprintf(w->daemon.local_copy.source_role_error,
+		       sizeof(w->daemon.local_copy.source_role_error), "nothing is mounted");
 	promote(w);
 	assert_refused(w, -ESTALE, "nothing is mounted");
-	w->daemon.local_copy.dir_rejected = false;
+	w->daemon.local_copy.rejected_as_source = false;
 	w->daemon.local_copy.never_had_content = true;
 	promote(w);
 	assert_refused(w, -ESTALE, "is empty");
@@ -238,7 +238,7 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "stunnel rejects the key");
 	w->source.ops->on_failure(&fault, w->source.data);
 	role_change_advance(&w->daemon);
-	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered);
+	assert_true(w->daemon.role_change_step_timer.is_armed && !w->promote.answered);
 	world_now = 1010;
 	role_change_advance(&w->daemon);
 	assert_refused(w, -EIO, "stunnel rejects the key");
@@ -312,7 +312,7 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_null(w->daemon.local_source);
 	assert_non_null(w->daemon.local_target);
-	assert_false(kept(w).may_have_conflicts || kept(w).was_source);
+	assert_false(kept(w).may_have_unique_files || kept(w).was_source);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
 }
@@ -334,7 +334,7 @@ static void test_demotion_stops_waiting_for_lagging_target_at_timeout(void **sta
 	world_now = 1040;
 	role_change_advance(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).may_have_conflicts);
+	assert_true(kept(w).may_have_unique_files);
 	assert_null(w->daemon.local_source);
 }
 
@@ -360,7 +360,7 @@ static void test_demotion_with_lagging_target_enables_conflict_saving(void **sta
 	world_now = 1040;
 	role_change_advance(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).may_have_conflicts);
+	assert_true(kept(w).may_have_unique_files);
 }
 
 static void test_demotion_without_quorum_enables_conflict_saving(void **state)
@@ -374,7 +374,7 @@ static void test_demotion_without_quorum_enables_conflict_saving(void **state)
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 0);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).may_have_conflicts);
+	assert_true(kept(w).may_have_unique_files);
 }
 
 /* Without a target no other node has the last changes. */
@@ -386,7 +386,7 @@ static void test_demotion_without_targets_enables_conflict_saving(void **state)
 	be_source(w);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).may_have_conflicts);
+	assert_true(kept(w).may_have_unique_files);
 }
 
 static void test_demotion_cancels_pending_promotion(void **state)
@@ -417,7 +417,7 @@ static void test_source_steps_down_for_newer_generation(void **state)
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
 	assert_null(w->daemon.local_source);
 	assert_non_null(w->daemon.local_target);
-	assert_true(kept(w).may_have_conflicts && !kept(w).was_source);
+	assert_true(kept(w).may_have_unique_files && !kept(w).was_source);
 }
 
 static void test_quorum_loss_suspends_source(void **state)
@@ -451,9 +451,9 @@ static void test_source_stops_when_its_directory_is_unmounted(void **state)
 	be_source(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -ESTALE, "the tree was unmounted");
 	w->source.ops->on_directory_lost(&fault, w->source.data);
-	assert_true(w->daemon.local_copy.dir_rejected && w->daemon.source_failing &&
-		    w->daemon.role_change_timer.is_armed);
-	assert_string_equal(w->daemon.local_copy.source_error, "the tree was unmounted");
+	assert_true(w->daemon.local_copy.rejected_as_source && w->daemon.local_source_failing &&
+		    w->daemon.role_change_step_timer.is_armed);
+	assert_string_equal(w->daemon.local_copy.source_role_error, "the tree was unmounted");
 	role_change_advance(&w->daemon);
 	assert_null(w->daemon.local_source);
 	role_change_resume_serving(&w->daemon); /* a lost directory is not served again */

@@ -194,7 +194,8 @@ static int world_setup(void **state)
 	struct fault fault = FAULT_INIT;
 
 	assert_non_null(w);
-	w->config = (struct rsync_config){.full_sync_interval = INTERVAL, .max_queued_paths = 100};
+	w->config =
+		(struct rsync_config){.full_sync_interval_ms = INTERVAL, .max_queued_paths = 100};
 	w->ctx.config = &w->config;
 	the_pass.runs = guard_refuses = false;
 	retry = verify = NULL;
@@ -271,7 +272,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	fire(retry);
 	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
-	w->config.full_sync_interval = 10;
+	w->config.full_sync_interval_ms = 10;
 	target_reload(w->target);
 	assert_waits(verify, 10);
 }
@@ -501,7 +502,7 @@ static void test_sync_request_fails_without_source(void **state)
 /* A repair that never lasts is reported instead of "in sync". */
 static void test_sync_fails_if_every_pass_still_repairs_files(void **state)
 {
-	const struct pass_result repaired = {.repaired_entries = 1};
+	const struct pass_result repaired = {.repaired_path_count = 1};
 	struct world *w = *state;
 	int result = 1;
 
@@ -609,18 +610,18 @@ static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **st
 
 	w->sequence++;
 	announce(w, "one");
-	since = the_pass.options.changes_missed_since;
+	since = the_pass.options.changes_missed_since_s;
 	assert_true(since > 0);
 	ends_with(OUTCOME_NETWORK_ERROR);
 	fire(retry);
-	assert_int_equal(the_pass.options.changes_missed_since, since);
+	assert_int_equal(the_pass.options.changes_missed_since_s, since);
 	ends_with(OUTCOME_DONE);
 	fire(verify);
-	assert_int_equal(the_pass.options.changes_missed_since, 0);
+	assert_int_equal(the_pass.options.changes_missed_since_s, 0);
 	ends_with(OUTCOME_DONE);
 	target_follow(w->target, NULL, NULL);
 	follow(w);
-	assert_true(the_pass.options.changes_missed_since >= since);
+	assert_true(the_pass.options.changes_missed_since_s >= since);
 }
 
 static void deletes(size_t losses, size_t pruned)
@@ -637,8 +638,8 @@ static void deletes(size_t losses, size_t pruned)
 static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
-	assert_int_equal(the_pass.options.recent_data_loss_count, losses);
-	assert_int_equal(the_pass.options.recent_old_release_count, pruned);
+	assert_int_equal(the_pass.options.recent_data_loss_deletions, losses);
+	assert_int_equal(the_pass.options.recent_old_release_deletions, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

@@ -10,7 +10,7 @@
 #include "ipvs/check/kind.h"
 
 struct dialogue_step {
-	const char *expected_reply;	/* prefix of the expected reply; NULL ends the table */
+	const char *expected_prefix;	/* prefix of the expected reply; NULL ends the table */
 	const char *command, *argument; /* what to send next; each may be NULL */
 	/*
 	 * Evaluates the reply before the command is sent; may be NULL. If it returns EXCHANGE_IN_PROGRESS,
@@ -37,20 +37,20 @@ static bool dialogue_should_skip_line(enum reply_syntax syntax, const struct dia
 				      const char *line, size_t length)
 {
 	if (syntax == REPLY_MULTILINE && length > 3 && line[3] == '-' &&
-	    starts_with(line, length, step->expected_reply))
+	    starts_with(line, length, step->expected_prefix))
 		return true;
 	/* The inner lines of a multi-line FTP reply need not start with the code. */
 	if (syntax == REPLY_MULTILINE && length && (*line < '0' || *line > '9'))
 		return true;
 	return syntax == REPLY_TAGGED && starts_with(line, length, "* ") &&
-	       *step->expected_reply != '*';
+	       *step->expected_prefix != '*';
 }
 
 static enum exchange_progress dialogue_on_reply(const struct dialogue_step *step,
 						struct exchange *exchange, const char *line,
 						size_t length)
 {
-	if (!starts_with(line, length, step->expected_reply))
+	if (!starts_with(line, length, step->expected_prefix))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "%.*s", (int)length, line);
 	exchange->stage++;
 	if (step->on_reply && step->on_reply(exchange, line, length) == EXCHANGE_DONE)
@@ -58,7 +58,7 @@ static enum exchange_progress dialogue_on_reply(const struct dialogue_step *step
 	if (step->command)
 		buf_addf(&exchange->out, "%s%s%s\r\n", step->command, step->argument ? " " : "",
 			 step->argument ? step->argument : "");
-	if (!step->on_reply && !step[1].expected_reply)
+	if (!step->on_reply && !step[1].expected_prefix)
 		return exchange_finish(exchange, OUTCOME_OK, "%.*s", (int)length, line);
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -73,7 +73,7 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 {
 	size_t at = 0, length, total;
 
-	while (steps[exchange->stage].expected_reply &&
+	while (steps[exchange->stage].expected_prefix &&
 	       exchange_find_line(exchange, at, &length, &total)) {
 		const char *line = exchange->in.data + at;
 
@@ -255,7 +255,7 @@ static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 		/* Without a file to fetch, the table ends here. */
 		{check->request ? "200" : NULL, .command = ipv6 ? "EPSV" : "PASV"},
 		{"22", "RETR", check->request, ftp_parse_port},
-		{.expected_reply = "1"},
+		{.expected_prefix = "1"},
 		{"2", .on_reply = ftp_on_transfer_complete},
 		{0}};
 
@@ -289,7 +289,7 @@ const struct check_type check_type_ftp = {
 	.default_port = 21,
 	.default_tls_port = 990,
 	.transport = TRANSPORT_TCP,
-	.state_size = sizeof(struct ftp_state),
+	.private_state_size = sizeof(struct ftp_state),
 	.receive = ftp_receive,
 	.receive_data_conn = ftp_receive_data_conn,
 };

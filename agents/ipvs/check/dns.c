@@ -160,13 +160,13 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 	memcpy(&header, bytes, sizeof(header));
 	if (!header.qr || ntohs((uint16_t)header.qdcount) != 1)
 		return EXCHANGE_IN_PROGRESS;
-	if (!check->request && !check->allow_empty_answer)
+	if (!check->request && !check->dns_noerror_suffices)
 		return exchange_succeed(exchange);
 	if (header.rcode)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "DNS error: %s",
 				       header.rcode < ARRAY_SIZE(errors) ? errors[header.rcode] :
 									   "unknown error code");
-	if (check->allow_empty_answer)
+	if (check->dns_noerror_suffices)
 		return exchange_succeed(exchange);
 	if (header.tc && exchange->check_target->pattern && exchange->stage == DNS_OVER_UDP) {
 		exchange->stage = DNS_OVER_TCP;
@@ -199,7 +199,7 @@ const struct check_type check_type_dns = {
 	.name = "dns",
 	.default_port = NS_DEFAULTPORT,
 	.transport = TRANSPORT_UDP,
-	.state_size = DNS_ID_SIZE,
+	.private_state_size = DNS_ID_SIZE,
 	.begin = dns_check_begin,
 	.receive = dns_receive,
 };

@@ -39,8 +39,8 @@ enum exchange_progress exchange_begin(struct exchange *exchange, const struct ch
 {
 	exchange->check_type = type;
 	exchange->check_target = target;
-	if (type->state_size && !exchange->private_state) {
-		exchange->private_state = calloc(1, type->state_size);
+	if (type->private_state_size && !exchange->private_state) {
+		exchange->private_state = calloc(1, type->private_state_size);
 		if (!exchange->private_state)
 			return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	}

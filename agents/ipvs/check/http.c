@@ -454,7 +454,7 @@ const struct check_type check_type_http = {
 	.default_port = 80,
 	.default_tls_port = 443,
 	.transport = TRANSPORT_TCP,
-	.state_size = sizeof(struct http_state),
+	.private_state_size = sizeof(struct http_state),
 	.begin = http_check_begin,
 	.receive = http_receive,
 };

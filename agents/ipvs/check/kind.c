@@ -9,7 +9,6 @@ const struct check_type check_type_sctp = {.name = "sctp", .transport = TRANSPOR
 /* ipvs/director/programs.h runs the program and reads its exit status. */
 const struct check_type check_type_external = {.name = "external", .transport = TRANSPORT_PROGRAM};
 
-/* These have a fixed result. */
 const struct check_type check_type_always_up = {.name = "on", .transport = TRANSPORT_NONE};
 const struct check_type check_type_always_down = {.name = "off", .transport = TRANSPORT_NONE};
 

@@ -30,7 +30,7 @@ struct check_type {
 	uint16_t default_tls_port; /* 0: the same as default_port */
 	bool starttls;		   /* TLS is negotiated within the protocol (exchange->wants_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
-	size_t state_size;   /* size of exchange->private_state in bytes */
+	size_t private_state_size; /* size of exchange->private_state in bytes */
 
 	/* Called once connected. NULL if connecting is the whole check, or the server speaks first. */
 	enum exchange_progress (*begin)(struct exchange *exchange);

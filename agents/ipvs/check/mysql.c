@@ -166,7 +166,7 @@ struct mysql_result {
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
 	long long highest_lag_s;
-	bool lag_is_null;
+	bool any_lag_is_null;
 	bool read_only; /* the first column of the first row is neither 0 nor OFF */
 };
 
@@ -220,8 +220,8 @@ static void mysql_parse_lag_column(struct mysql_result *result, const char *text
 
 	(void)snprintf(digits, sizeof(digits), "%.*s", (int)length, text ? text : "");
 	if (!text || num_parse(digits, 0, 1LL << 40, &lag))
-		result->lag_is_null = true;
-	result->highest_lag_s = result->lag_is_null ? -1 : MAX(lag, result->highest_lag_s);
+		result->any_lag_is_null = true;
+	result->highest_lag_s = result->any_lag_is_null ? -1 : MAX(lag, result->highest_lag_s);
 }
 
 /* Parses a row, and appends it to `rows` as a line of tab-separated columns. */
@@ -535,6 +535,6 @@ const struct check_type check_type_mysql = {
 	.default_port = 3306,
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
-	.state_size = sizeof(struct mysql_state),
+	.private_state_size = sizeof(struct mysql_state),
 	.receive = mysql_receive,
 };

@@ -41,7 +41,7 @@ struct pgsql_state {
 	char nonce[PGSQL_NONCE_SIZE + 1];
 	bool tls_active;
 	size_t bytes_to_skip; /* bytes of the current message still to discard */
-	size_t result_bytes;
+	size_t bytes_received;
 	size_t row_count;
 };
 
@@ -288,7 +288,7 @@ static size_t pgsql_skip_message(struct exchange *exchange, size_t at)
 	const size_t skipped = MIN(state->bytes_to_skip, exchange->in.length - at);
 
 	state->bytes_to_skip -= skipped;
-	state->result_bytes += skipped;
+	state->bytes_received += skipped;
 	return at + skipped;
 }
 
@@ -325,7 +325,7 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 		if (pgsql_on_message(exchange, &message) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		at += PGSQL_HEADER_SIZE + message.length;
-		state->result_bytes += PGSQL_HEADER_SIZE + message.length;
+		state->bytes_received += PGSQL_HEADER_SIZE + message.length;
 	}
 	if (!state->bytes_to_skip && exchange->in.length - at >= PGSQL_HEADER_SIZE &&
 	    message.type == 'D' && !exchange->check_target->pattern) {
@@ -335,7 +335,7 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 	}
 	exchange_consume(exchange, at);
 	if (state->row_count && !exchange->check_target->pattern &&
-	    state->result_bytes > PGSQL_RESULT_BYTES_MAX)
+	    state->bytes_received > PGSQL_RESULT_BYTES_MAX)
 		return exchange_succeed(exchange);
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -368,7 +368,7 @@ const struct check_type check_type_pgsql = {
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
 	.graceful_close = true,
-	.state_size = sizeof(struct pgsql_state),
+	.private_state_size = sizeof(struct pgsql_state),
 	.begin = pgsql_check_begin,
 	.receive = pgsql_receive,
 };

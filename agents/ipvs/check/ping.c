@@ -72,7 +72,7 @@ static enum exchange_progress ping_receive(struct exchange *exchange, bool end)
 const struct check_type check_type_ping = {
 	.name = "ping",
 	.transport = TRANSPORT_ICMP,
-	.state_size = PING_COOKIE_SIZE,
+	.private_state_size = PING_COOKIE_SIZE,
 	.begin = ping_check_begin,
 	.receive = ping_receive,
 };

@@ -163,7 +163,7 @@ const struct check_type check_type_radius = {
 	.default_port = 1812,
 	.default_tls_port = 2083,
 	.transport = TRANSPORT_UDP,
-	.state_size = RADIUS_HEADER_SIZE,
+	.private_state_size = RADIUS_HEADER_SIZE,
 	.begin = radius_check_begin,
 	.receive = radius_receive,
 };

@@ -93,7 +93,7 @@ const struct check_type check_type_sip = {
 	.default_port = 5060,
 	.default_tls_port = 5061,
 	.transport = TRANSPORT_UDP,
-	.state_size = SIP_CALL_ID_SIZE,
+	.private_state_size = SIP_CALL_ID_SIZE,
 	.begin = sip_check_begin,
 	.receive = sip_receive,
 };

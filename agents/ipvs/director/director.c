@@ -41,13 +41,13 @@ bool director_lacks_required_quorum(const struct director *d)
 static void director_update_server_state(struct director *d, size_t id, long long now)
 {
 	struct config_generation *g = d->active_generation;
-	const struct planned_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->probe_plan.servers[id];
 	struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *real = &server->config->ipvs;
 	const struct server_override *override =
 		overrides_find(&d->overrides, &real->address, real->port) ?:
 			overrides_find(&d->maintenancedir_overrides, &real->address, real->port);
-	const bool first = !state->changed_at;
+	const bool first = !state->alive_changed_at;
 	unsigned int changes;
 
 	state->departed_node = NULL;
@@ -59,13 +59,13 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
 		events_report_server_weight(&d->notifier, server, state);
-	g->server_availability[id] = (struct server_availability){
+	g->server_table_inputs[id] = (struct server_table_input){
 		.alive = state->alive,
 		.omit_from_table =
 			state->omit_from_table ||
 			(!state->alive && must_remove_failed_servers(&d->local_host, &g->lb_config,
 								     server->service)),
-		.weight = state->weight};
+		.effective_weight = state->effective_weight};
 }
 
 int director_apply_table(struct director *d, struct fault *fault, size_t *ret_changes)
@@ -81,10 +81,10 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	if (!before)
 		return fault_set_errno(fault, -ENOMEM, "cannot compute the IPVS table");
 	(void)generation_read_all_results(g);
-	for (size_t i = 0; i < g->plan.server_count; i++)
+	for (size_t i = 0; i < g->probe_plan.server_count; i++)
 		director_update_server_state(d, i, now);
 	memcpy(before, g->service_has_quorum, services * sizeof(*before));
-	r = wanted_table_build(&g->lb_config, g->server_availability, g->service_has_quorum, &want);
+	r = wanted_table_build(&g->lb_config, g->server_table_inputs, g->service_has_quorum, &want);
 	if (!r)
 		r = standby_use_only_local_servers(&d->local_host, &g->lb_config, &want);
 	if (r)
@@ -103,7 +103,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 static bool try_apply_one_server_change(struct director *d, size_t id)
 {
 	const struct config_generation *g = d->active_generation;
-	const struct planned_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->probe_plan.servers[id];
 	const struct lb_service *service = server->service;
 	struct ipvs_server wanted;
 	bool serves;
@@ -113,9 +113,9 @@ static bool try_apply_one_server_change(struct director *d, size_t id)
 	    standby_is_non_nat_server(&d->local_host, service))
 		return false;
 	director_update_server_state(d, id, clock_ns(CLOCK_MONOTONIC));
-	if (!service_has_quorum(service, g->server_availability, true))
+	if (!service_has_quorum(service, g->server_table_inputs, true))
 		return false;
-	serves = wanted_table_make_server(server->config, &g->server_availability[id], &wanted);
+	serves = wanted_table_make_server(server->config, &g->server_table_inputs[id], &wanted);
 	return table_apply_server_change(&d->table, &service->ipvs.key, &server->config->ipvs,
 					 serves ? &wanted : NULL);
 }
@@ -258,7 +258,7 @@ static void director_activate_next_config(struct director *d)
 	size_t changes = 0;
 	int r = 0;
 
-	loop_timer_clear(&d->next_config_timer);
+	loop_timer_clear(&d->next_config_timeout_timer);
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
@@ -283,7 +283,7 @@ static void director_activate_next_config(struct director *d)
 		log_line(
 			&d->log, LOG_INFO,
 			"loaded %zu virtual services with %zu real servers; made %zu changes to the IPVS table",
-			g->lb_config.service_count, g->plan.server_count, changes);
+			g->lb_config.service_count, g->probe_plan.server_count, changes);
 	report_start_or_reload_result(d, r ? &fault : NULL);
 	if (!r && g->lb_config.after_reload_command && reloaded)
 		notify_program_start(&d->notifier, g->lb_config.after_reload_command, NULL);
@@ -315,7 +315,7 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 	int r;
 
 	if (!resolver_fill_addresses(&d->resolver, &d->config_awaiting_dns) && wait) {
-		loop_timer_set(&d->next_config_timer, RESOLVER_START_TIMEOUT_MS);
+		loop_timer_set(&d->next_config_timeout_timer, RESOLVER_START_TIMEOUT_MS);
 		return 0;
 	}
 	d->has_config_awaiting_dns = false;
@@ -326,7 +326,8 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 	generation_free(&d->next_generation);
 	d->next_generation = next;
 	timeout = generation_initial_checks_timeout_ms(next) + INITIAL_CHECKS_MARGIN_MS;
-	loop_timer_set(&d->next_config_timer, generation_read_all_results(next) ? 0 : timeout);
+	loop_timer_set(&d->next_config_timeout_timer,
+		       generation_read_all_results(next) ? 0 : timeout);
 	return 0;
 }
 
@@ -405,7 +406,7 @@ static void director_autoreload(struct director *d)
 
 static bool any_server_in_slow_start(const struct config_generation *generation)
 {
-	for (size_t i = 0; i < generation->plan.server_count; i++)
+	for (size_t i = 0; i < generation->probe_plan.server_count; i++)
 		if (generation->server_states[i].in_slow_start)
 			return true;
 	return false;
@@ -536,7 +537,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	d->resolver = (struct resolver){d->loop, &d->log, on_name_resolved, .callback_data = d};
 	d->membership =
 		(struct membership){d->loop, &d->log, on_cluster_changed, .callback_data = d};
-	loop_timer_init(&d->next_config_timer, d->loop, on_next_config_timeout, d);
+	loop_timer_init(&d->next_config_timeout_timer, d->loop, on_next_config_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
 	r = membership_open(&d->membership, d->agent_call.instance, fault);
 	if (!r)
@@ -553,7 +554,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 static void director_release(struct director *d)
 {
 	control_server_close(&d->control_server);
-	loop_timer_clear(&d->next_config_timer);
+	loop_timer_clear(&d->next_config_timeout_timer);
 	loop_timer_clear(&d->tick_timer);
 	generation_free(&d->active_generation);
 	generation_free(&d->next_generation);

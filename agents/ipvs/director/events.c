@@ -137,7 +137,8 @@ void events_report_server_weight(const struct notifier *notifier,
 		 ipvs_key_text(&server->service->ipvs.key, service),
 		 format_server_for_log(server, text, sizeof(text)),
 		 state->omit_from_table ? "was removed from the table at weight" : "now has weight",
-		 state->weight < 0 ? server->config->ipvs.weight : state->weight,
+		 state->effective_weight < 0 ? server->config->ipvs.weight :
+					       state->effective_weight,
 		 state->override ? ": " : "", admin_override_text(state->override));
 }
 

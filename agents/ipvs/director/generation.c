@@ -58,11 +58,12 @@ static void generation_start_prober(void *data)
 	struct config_generation *g = data;
 	struct fault fault = FAULT_INIT;
 
-	if (prober_start(&g->plan, g->check_results, &g->prober, &fault)) {
+	if (prober_start(&g->probe_plan, g->check_results, &g->prober, &fault)) {
 		schedule_prober_restart(g, fault.reason);
 		return;
 	}
-	memset(g->seen_change_counts, 0, g->plan.check_count * sizeof(*g->seen_change_counts));
+	memset(g->seen_result_change_counts, 0,
+	       g->probe_plan.check_count * sizeof(*g->seen_result_change_counts));
 	generation_watch_prober(g);
 }
 
@@ -93,7 +94,7 @@ static bool generation_same_server(const struct planned_server *a, const struct 
 static void generation_inherit_server_states(struct config_generation *g,
 					     const struct config_generation *before)
 {
-	const struct probe_plan *old = &before->plan, *plan = &g->plan;
+	const struct probe_plan *old = &before->probe_plan, *plan = &g->probe_plan;
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
 	hash_index_allocate(&lookup, old->server_count);
@@ -112,12 +113,13 @@ static void generation_inherit_server_states(struct config_generation *g,
 
 static void generation_inherit_state(struct config_generation *g, struct config_generation *before)
 {
-	for (size_t i = 0; i < g->plan.check_count; i++) {
+	for (size_t i = 0; i < g->probe_plan.check_count; i++) {
 		const struct planned_check *old =
-			plan_find_check(&before->plan, &g->plan.checks[i]);
+			plan_find_check(&before->probe_plan, &g->probe_plan.checks[i]);
 
 		if (old)
-			g->check_results[i] = before->check_results[old - before->plan.checks];
+			g->check_results[i] =
+				before->check_results[old - before->probe_plan.checks];
 	}
 	generation_inherit_server_states(g, before);
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
@@ -134,18 +136,18 @@ static int generation_allocate_arrays(struct config_generation *g)
 {
 	struct lb_config *pool = &g->lb_config;
 
-	g->check_results = pool_alloc(pool, g->plan.check_count * sizeof(*g->check_results));
-	g->seen_change_counts =
-		pool_alloc(pool, g->plan.check_count * sizeof(*g->seen_change_counts));
-	g->server_states = pool_alloc(pool, g->plan.server_count * sizeof(*g->server_states));
-	g->server_availability =
-		pool_alloc(pool, g->plan.server_count * sizeof(*g->server_availability));
+	g->check_results = pool_alloc(pool, g->probe_plan.check_count * sizeof(*g->check_results));
+	g->seen_result_change_counts =
+		pool_alloc(pool, g->probe_plan.check_count * sizeof(*g->seen_result_change_counts));
+	g->server_states = pool_alloc(pool, g->probe_plan.server_count * sizeof(*g->server_states));
+	g->server_table_inputs =
+		pool_alloc(pool, g->probe_plan.server_count * sizeof(*g->server_table_inputs));
 	g->service_has_quorum =
 		pool_alloc(pool, g->lb_config.service_count * sizeof(*g->service_has_quorum));
-	if (!g->check_results || !g->seen_change_counts || !g->server_states ||
-	    !g->server_availability || !g->service_has_quorum)
+	if (!g->check_results || !g->seen_result_change_counts || !g->server_states ||
+	    !g->server_table_inputs || !g->service_has_quorum)
 		return -ENOMEM;
-	for (size_t i = 0; i < g->plan.check_count; i++)
+	for (size_t i = 0; i < g->probe_plan.check_count; i++)
 		g->check_results[i].weight = OUTCOME_NO_WEIGHT;
 	return 0;
 }
@@ -157,7 +159,7 @@ static int generation_allocate_arrays(struct config_generation *g)
 static bool can_inherit_prober(const struct config_generation *g,
 			       const struct config_generation *before)
 {
-	const struct probe_plan *old = &before->plan, *plan = &g->plan;
+	const struct probe_plan *old = &before->probe_plan, *plan = &g->probe_plan;
 
 	for (size_t i = 0; old->check_count == plan->check_count && i < plan->check_count; i++) {
 		const struct planned_check *a = &old->checks[i], *b = &plan->checks[i];
@@ -215,9 +217,9 @@ int generation_new(const struct generation_context *context, struct lb_config *l
 		.context = *context, .lb_config = *lb_config, .prober = PROBER_INIT};
 	*lb_config = LB_CONFIG_INIT;
 	loop_timer_init(&g->prober_restart_timer, context->loop, generation_start_prober, g);
-	r = probe_plan_build(&g->lb_config, fault, &g->plan);
+	r = probe_plan_build(&g->lb_config, fault, &g->probe_plan);
 	if (!r && before)
-		r = refuse_broken_client_cert(&g->plan, &before->plan, fault);
+		r = refuse_broken_client_cert(&g->probe_plan, &before->probe_plan, fault);
 	if (r)
 		return r;
 	if (generation_allocate_arrays(g))
@@ -226,14 +228,14 @@ int generation_new(const struct generation_context *context, struct lb_config *l
 		generation_inherit_state(g, before);
 	g->inherits_prober = before && can_inherit_prober(g, before);
 	if (!g->inherits_prober) {
-		r = prober_start(&g->plan, g->check_results, &g->prober, fault);
+		r = prober_start(&g->probe_plan, g->check_results, &g->prober, fault);
 		if (r)
 			return r;
 		generation_watch_prober(g);
 	}
 	g->external_checks = (struct external_checks){context->loop, context->on_result_change,
 						      .callback_data = context->callback_data};
-	if (external_checks_start(&g->external_checks, &g->plan, g->check_results))
+	if (external_checks_start(&g->external_checks, &g->probe_plan, g->check_results))
 		return fault_no_memory(fault);
 	*ret_generation = TAKE_PTR(g);
 	return 0;
@@ -249,7 +251,7 @@ void generation_free(struct config_generation **generation)
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
 	external_checks_stop(&g->external_checks);
-	probe_plan_release(&g->plan);
+	probe_plan_release(&g->probe_plan);
 	lb_config_release(&g->lb_config);
 	free(TAKE_PTR(*generation));
 }
@@ -265,15 +267,15 @@ static void generation_read_check_result(struct config_generation *g, size_t che
 
 	/* A result that is being written right now will be reported as changed again. */
 	if (shared_result_read(&g->prober.results->items[check], &g->check_results[check]))
-		g->seen_change_counts[check] = changes;
+		g->seen_result_change_counts[check] = changes;
 }
 
 bool generation_read_all_results(struct config_generation *g)
 {
 	bool known = true;
 
-	for (size_t i = 0; i < g->plan.check_count; i++) {
-		if (g->prober.results && !g->plan.checks[i].runs_program)
+	for (size_t i = 0; i < g->probe_plan.check_count; i++) {
+		if (g->prober.results && !g->probe_plan.checks[i].runs_program)
 			generation_read_check_result(g, i);
 		known &= g->check_results[i].state_known;
 	}
@@ -282,11 +284,11 @@ bool generation_read_all_results(struct config_generation *g)
 
 bool generation_poll_single_server_change(struct config_generation *g, size_t *ret_server)
 {
-	const struct probe_plan *plan = &g->plan;
+	const struct probe_plan *plan = &g->probe_plan;
 	size_t servers = 0;
 
 	for (size_t i = 0; g->prober.results && i < plan->check_count; i++) {
-		if (check_result_change_count(g, i) == g->seen_change_counts[i])
+		if (check_result_change_count(g, i) == g->seen_result_change_counts[i])
 			continue;
 		generation_read_check_result(g, i);
 		/* Beyond one, the exact number of servers does not matter. */
@@ -304,23 +306,23 @@ long long generation_initial_checks_timeout_ms(const struct config_generation *g
 {
 	long long longest = 0;
 
-	for (size_t i = 0; i < g->plan.check_count; i++) {
-		const struct lb_check *check = g->plan.checks[i].target.check;
+	for (size_t i = 0; i < g->probe_plan.check_count; i++) {
+		const struct lb_check *check = g->probe_plan.checks[i].target.check;
 		const long long time =
 			check->timeout_ms + (check->needs_rise_at_start ? check->rise - 1 : 0) *
 						    (check->timeout_ms + RECHECK_DELAY_MAX_MS);
 
 		longest = MAX(longest, time);
 	}
-	longest += first_probe_delay_ms((unsigned int)g->plan.check_count);
+	longest += first_probe_delay_ms((unsigned int)g->probe_plan.check_count);
 	return MIN(longest, INITIAL_CHECKS_WAIT_MAX_MS);
 }
 
 bool generation_has_server(const struct config_generation *g, const struct inet *address,
 			   uint16_t port)
 {
-	for (size_t i = 0; i < g->plan.server_count; i++) {
-		const struct lb_server *server = g->plan.servers[i].config;
+	for (size_t i = 0; i < g->probe_plan.server_count; i++) {
+		const struct lb_server *server = g->probe_plan.servers[i].config;
 
 		if (inet_same_address(&server->ipvs.address, address) &&
 		    (!port || server->ipvs.port == port))
@@ -334,8 +336,8 @@ bool generation_find_server_by_name(const struct config_generation *g, const cha
 {
 	const size_t length = strlen(name);
 
-	for (size_t i = 0; i < g->plan.server_count; i++) {
-		const struct lb_server *server = g->plan.servers[i].config;
+	for (size_t i = 0; i < g->probe_plan.server_count; i++) {
+		const struct lb_server *server = g->probe_plan.servers[i].config;
 
 		if (!server->host_name || server->unresolved ||
 		    strncmp(server->host_name, name, length) != 0 ||

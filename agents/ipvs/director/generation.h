@@ -32,16 +32,16 @@ struct generation_context {
 struct config_generation {
 	struct generation_context context;
 	struct lb_config lb_config; /* owned */
-	struct probe_plan plan;
+	struct probe_plan probe_plan;
 	struct prober prober;
 	/* the checks are unchanged, so the previous configuration's prober process is kept */
 	bool inherits_prober;
 	struct external_checks external_checks;
 	/* The arrays are allocated from the configuration's pool. */
 	struct check_result *check_results; /* indexed like plan.checks, as is the next */
-	uint32_t *seen_change_counts;
-	struct server_state *server_states; /* indexed by server id, as is `server_availability` */
-	struct server_availability *server_availability;
+	uint32_t *seen_result_change_counts;
+	struct server_state *server_states; /* indexed by server id, as is `server_table_inputs` */
+	struct server_table_input *server_table_inputs;
 	bool *service_has_quorum; /* indexed by service */
 	struct loop_timer prober_restart_timer;
 };

@@ -165,7 +165,7 @@ const char *membership_node_name_if_departed(const struct membership *m,
 	if (!node || !view->connected || !view->quorate)
 		return NULL;
 	for (size_t i = 0; i < view->member_count; i++)
-		if (view->members[i] == node->id)
+		if (view->member_nodeids[i] == node->id)
 			return NULL;
 	return node->name;
 }
@@ -179,10 +179,10 @@ enum quorum_state quorum_state_next(enum quorum_state before, const struct quoru
 							   QUORUM_STATE_LOST;
 	if (!view->quorate)
 		return QUORUM_STATE_LOST;
-	if (view->quorum_confirmed)
+	if (view->delivery_confirmed)
 		return QUORUM_STATE_HELD;
-	return before == QUORUM_STATE_LOST || view->confirmation_expired ? QUORUM_STATE_LOST :
-									   QUORUM_STATE_UNCONFIRMED;
+	return before == QUORUM_STATE_LOST || view->delivery_timed_out ? QUORUM_STATE_LOST :
+									 QUORUM_STATE_UNCONFIRMED;
 }
 
 static void membership_update_quorum(struct membership *m)
@@ -199,7 +199,8 @@ static void membership_update_quorum(struct membership *m)
 	if (m->quorum_state == before)
 		return;
 	if (m->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(m->quorum_event_mask & ~harmless, m->quorum_loss_reason);
+		(void)quorum_events_text(m->events_since_quorum_confirmed & ~harmless,
+					 m->quorum_loss_reason);
 		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 m->quorum_loss_reason);
 	}
@@ -213,8 +214,8 @@ static void on_quorum_change(unsigned int events, const struct quorum_status *vi
 	struct membership *m = data;
 
 	if (events & QUORUM_CONFIRMED)
-		m->quorum_event_mask = 0;
-	m->quorum_event_mask |= events;
+		m->events_since_quorum_confirmed = 0;
+	m->events_since_quorum_confirmed |= events;
 	membership_update_quorum(m);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(m);
@@ -300,20 +301,20 @@ int membership_open(struct membership *m, const char *instance, struct fault *fa
 
 	m->sent_health_report = BUF_INIT;
 	loop_timer_init(&m->node_list_retry_timer, m->loop, membership_read_nodes, m);
-	loop_timer_init(&m->corosync_timeout_timer, m->loop, membership_on_corosync_timeout, m);
+	loop_timer_init(&m->corosync_first_reply_timer, m->loop, membership_on_corosync_timeout, m);
 	cpg_group_name("ipvs", instance, group);
 	r = peers_open(m->loop, group, &peers_ops, m, &m->peers, fault);
 	if (!r)
 		r = quorum_open(m->loop, m->peers, &quorum_ops, m, &m->quorum_client, fault);
 	if (!r)
-		loop_timer_set(&m->corosync_timeout_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
+		loop_timer_set(&m->corosync_first_reply_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
 	return r;
 }
 
 void membership_close(struct membership *m)
 {
 	loop_timer_clear(&m->node_list_retry_timer);
-	loop_timer_clear(&m->corosync_timeout_timer);
+	loop_timer_clear(&m->corosync_first_reply_timer);
 	blocking_job_abandon(&m->node_list_job);
 	quorum_close(&m->quorum_client);
 	peers_close(&m->peers);

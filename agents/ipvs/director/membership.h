@@ -43,8 +43,8 @@ enum quorum_state {
 /* What corosync reports (cluster/quorum.h). */
 struct quorum_inputs {
 	bool corosync_connected, quorate;
-	bool quorum_confirmed;	   /* quorate, and message delivery works */
-	bool confirmation_expired; /* delivery has been unconfirmed for too long */
+	bool delivery_confirmed; /* quorate, and message delivery works */
+	bool delivery_timed_out; /* delivery has been unconfirmed for too long */
 };
 
 enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_inputs *view);
@@ -82,8 +82,8 @@ struct membership {
 	struct quorum *quorum_client;
 	struct cluster_nodes cluster_nodes;
 	struct blocking_job *node_list_job;
-	struct loop_timer node_list_retry_timer, corosync_timeout_timer;
-	unsigned int quorum_event_mask;
+	struct loop_timer node_list_retry_timer, corosync_first_reply_timer;
+	unsigned int events_since_quorum_confirmed;
 	struct buf sent_health_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[COROSYNC_NODES_MAX];
 	struct buf remote_health_reports[COROSYNC_NODES_MAX]; /* indexed like `remote_directors` */

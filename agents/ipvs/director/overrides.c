@@ -114,7 +114,7 @@ static int override_parse_line(char *line, struct server_override *override)
 	if (!override->mode ||
 	    !ipvs_parse_address(words[1], strlen(words[1]), &override->address) ||
 	    num_parse(words[2], 0, 65535, &port) ||
-	    num_parse(words[3], 0, 1LL << 40, &override->created_at) ||
+	    num_parse(words[3], 0, 1LL << 40, &override->created_unix_time) ||
 	    num_parse(words[4], 0, DRAIN_LIMIT_MAX_S, &override->drain_limit_s))
 		return -EINVAL;
 	override->port = (uint16_t)port;
@@ -151,8 +151,8 @@ void overrides_print(const struct server_overrides *list, struct buf *text)
 		const struct server_override *item = &list->items[i];
 
 		buf_addf(text, "%s %s %u %lld %lld\n", admin_override_text(item->mode),
-			 inet_text_no_prefix(&item->address, address), item->port, item->created_at,
-			 item->drain_limit_s);
+			 inet_text_no_prefix(&item->address, address), item->port,
+			 item->created_unix_time, item->drain_limit_s);
 	}
 }
 

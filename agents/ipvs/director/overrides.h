@@ -31,9 +31,9 @@ enum admin_override {
 struct server_override {
 	enum admin_override mode;
 	struct inet address;
-	uint16_t port;		 /* 0: all ports */
-	long long created_at;	 /* Unix time */
-	long long drain_limit_s; /* 0: none */
+	uint16_t port;		     /* 0: all ports */
+	long long created_unix_time; /* Unix time */
+	long long drain_limit_s;     /* 0: none */
 	/* a quiescent server then stays in the table at weight 0 */
 	bool from_maintenance_file;
 };

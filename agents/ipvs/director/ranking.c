@@ -18,10 +18,10 @@ struct health_report_header {
 
 struct __attribute__((packed)) health_report_entry {
 	uint64_t service_hash, server_hash; /* big-endian */
-	uint8_t state; /* enum service_health for a service, enum reported_health for a server */
+	uint8_t health; /* enum service_health for a service, enum reported_health for a server */
 };
 
-#define REPORT_ENTRY_KEY_SIZE offsetof(struct health_report_entry, state)
+#define REPORT_ENTRY_KEY_SIZE offsetof(struct health_report_entry, health)
 
 enum reported_health {
 	SERVER_HEALTH_NOT_REPORTED, /* drained, of weight 0, or changed recently */
@@ -58,12 +58,12 @@ static enum reported_health server_health_to_report(const struct lb_server *serv
 						    const struct server_state *state, long long now)
 {
 	if (!state->state_known || state->override ||
-	    (now - state->changed_at) / NS_PER_MS < health_settle_time_ms(server))
+	    (now - state->alive_changed_at) / NS_PER_MS < health_settle_time_ms(server))
 		return SERVER_HEALTH_NOT_REPORTED;
 	if (!state->alive)
 		return SERVER_REPORTED_DOWN;
-	return state->weight && server->ipvs.weight ? SERVER_REPORTED_UP :
-						      SERVER_HEALTH_NOT_REPORTED;
+	return state->effective_weight && server->ipvs.weight ? SERVER_REPORTED_UP :
+								SERVER_HEALTH_NOT_REPORTED;
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
@@ -96,10 +96,10 @@ static void report_add_service(const struct config_generation *g, size_t index, 
 	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
 	report_add_entry(report, hash, 0,
-			 (uint8_t)service_health(service, g->server_availability,
+			 (uint8_t)service_health(service, g->server_table_inputs,
 						 g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
-		const struct planned_server *planned = &g->plan.servers[server->id];
+		const struct planned_server *planned = &g->probe_plan.servers[server->id];
 		const enum reported_health health =
 			server_health_to_report(server, &g->server_states[server->id], now);
 
@@ -174,7 +174,7 @@ static uint8_t report_lookup_state(const struct buf *report, const struct health
 							  report_entry_count(report), sizeof(*key),
 							  compare_entry_keys);
 
-	return entry ? entry->state : 0;
+	return entry ? entry->health : 0;
 }
 
 bool health_reports_have_interface(const struct buf *others, size_t count,
@@ -199,7 +199,7 @@ static bool is_healthier_in_any_service(const struct buf *a, const struct buf *b
 		const struct health_report_entry *entry = &report_entries(a)[i];
 		const struct health_report_entry service = {.service_hash = entry->service_hash};
 
-		if (entry->server_hash && entry->state == SERVER_REPORTED_UP &&
+		if (entry->server_hash && entry->health == SERVER_REPORTED_UP &&
 		    report_lookup_state(b, entry) == SERVER_REPORTED_DOWN &&
 		    report_lookup_state(a, &service) > report_lookup_state(b, &service))
 			return true;
@@ -212,7 +212,7 @@ static bool is_healthier_and_never_worse(const struct buf *a, const struct buf *
 	for (size_t i = 0; i < report_entry_count(b); i++) {
 		const struct health_report_entry *entry = &report_entries(b)[i];
 
-		if (!entry->server_hash && entry->state > report_lookup_state(a, entry))
+		if (!entry->server_hash && entry->health > report_lookup_state(a, entry))
 			return false;
 	}
 	return is_healthier_in_any_service(a, b);

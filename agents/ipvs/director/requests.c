@@ -32,7 +32,7 @@ static const char *status_state_name(bool known, bool alive)
 
 static int effective_weight(const struct planned_server *server, const struct server_state *state)
 {
-	return state->weight < 0 ? server->config->ipvs.weight : state->weight;
+	return state->effective_weight < 0 ? server->config->ipvs.weight : state->effective_weight;
 }
 
 /* Formats the time elapsed as "04:05:06" or "3d 04:05:06". */
@@ -51,7 +51,7 @@ static const char *status_format_age(long long since, char text[32])
 static void status_print_server(const struct config_generation *g, size_t id,
 				const struct ipvs_table *kernel, struct buf *text)
 {
-	const struct planned_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->probe_plan.servers[id];
 	const struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
 	const char *host = server->config->host_name;
@@ -61,7 +61,7 @@ static void status_print_server(const struct config_generation *g, size_t id,
 		 ipvs_server_text(&server->config->ipvs, name),
 		 state->override ? admin_override_text(state->override) :
 				   status_state_name(state->state_known, state->alive),
-		 status_format_age(state->changed_at, age), effective_weight(server, state));
+		 status_format_age(state->alive_changed_at, age), effective_weight(server, state));
 	if (entry)
 		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s",
 			 entry->active_conns, entry->inactive_conns,
@@ -107,22 +107,23 @@ static void answer_monitor(const struct director *d, struct control_request *req
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *service = &g->lb_config.services[i];
 		enum service_health level =
-			service_health(service, g->server_availability, g->service_has_quorum[i]);
+			service_health(service, g->server_table_inputs, g->service_has_quorum[i]);
 
 		if (level != SERVICE_UP)
 			buf_addf(&text, "%s %s\n", words[level],
 				 ipvs_key_text(&service->ipvs.key, name));
 	}
-	for (size_t i = 0; i < g->plan.server_count; i++) {
-		if (g->plan.servers[i].is_fallback)
+	for (size_t i = 0; i < g->probe_plan.server_count; i++) {
+		if (g->probe_plan.servers[i].is_fallback)
 			continue;
 		all++;
 		dead += !g->server_states[i].alive;
-		if (g->plan.servers[i].config->unresolved)
-			buf_addf(&text, "nameless %s\n", g->plan.servers[i].config->host_name);
+		if (g->probe_plan.servers[i].config->unresolved)
+			buf_addf(&text, "nameless %s\n",
+				 g->probe_plan.servers[i].config->host_name);
 	}
-	if (g->plan.client_cert_fault.kind)
-		buf_addf(&text, "certificate %s\n", g->plan.client_cert_fault.reason);
+	if (g->probe_plan.client_cert_fault.kind)
+		buf_addf(&text, "certificate %s\n", g->probe_plan.client_cert_fault.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_required_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
@@ -149,7 +150,7 @@ static json_t *status_json_check(const struct planned_check *check,
 static json_t *status_json_server(const struct config_generation *g, size_t id,
 				  const struct ipvs_table *kernel)
 {
-	const struct planned_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->probe_plan.servers[id];
 	const struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX];
@@ -159,24 +160,24 @@ static json_t *status_json_server(const struct config_generation *g, size_t id,
 
 	for (size_t i = 0; i < server->check_count; i++)
 		(void)json_array_append_new(
-			checks, status_json_check(&g->plan.checks[server->check_indices[i]],
+			checks, status_json_check(&g->probe_plan.checks[server->check_indices[i]],
 						  &g->check_results[server->check_indices[i]]));
-	return json_pack("{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
-			 ipvs_server_text(&server->config->ipvs, name), "name",
-			 server->config->host_name, "fallback", server->is_fallback, "state",
-			 status_state_name(state->state_known, state->alive), "since",
-			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
-			 "code", outcome_code_text(state->check_outcome), "reason",
-			 state->check_reason, "manual", admin_override_text(state->override),
-			 "in_table", entry != NULL, "weight", effective_weight(server, state),
-			 "connections",
-			 !entry ? NULL :
-				  json_pack("{s:I, s:I, s:I, s:I}", "active",
-					    (json_int_t)entry->active_conns, "inactive",
-					    (json_int_t)entry->inactive_conns, "per_second",
-					    (json_int_t)entry->stats.connections_per_s,
-					    "bytes_per_second", (json_int_t)rate),
-			 "checks", checks);
+	return json_pack(
+		"{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
+		ipvs_server_text(&server->config->ipvs, name), "name", server->config->host_name,
+		"fallback", server->is_fallback, "state",
+		status_state_name(state->state_known, state->alive), "since",
+		(json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->alive_changed_at) / NS_PER_SEC),
+		"code", outcome_code_text(state->check_outcome), "reason", state->check_reason,
+		"manual", admin_override_text(state->override), "in_table", entry != NULL, "weight",
+		effective_weight(server, state), "connections",
+		!entry ?
+			NULL :
+			json_pack("{s:I, s:I, s:I, s:I}", "active", (json_int_t)entry->active_conns,
+				  "inactive", (json_int_t)entry->inactive_conns, "per_second",
+				  (json_int_t)entry->stats.connections_per_s, "bytes_per_second",
+				  (json_int_t)rate),
+		"checks", checks);
 }
 
 static json_t *status_json_service(const struct config_generation *g, size_t index,
@@ -425,8 +426,8 @@ static void answer_status(struct director *d, struct control_request *request, b
 	table_read_for_status(&d->table, &kernel);
 	(void)generation_read_all_results(g);
 	/* The reason why a server is down may have changed since the last update. */
-	for (size_t i = 0; i < g->plan.server_count; i++)
-		server_state_update_reason(&g->plan.servers[i], g->check_results,
+	for (size_t i = 0; i < g->probe_plan.server_count; i++)
+		server_state_update_reason(&g->probe_plan.servers[i], g->check_results,
 					   &g->server_states[i]);
 	if (!json && director_lacks_required_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
@@ -506,7 +507,7 @@ static int set_server_override(struct director *d, char *const *words, struct fa
 {
 	const struct config_generation *g = d->active_generation;
 	struct server_override override = {.mode = admin_override_parse(words[0]),
-					   .created_at = time(NULL),
+					   .created_unix_time = time(NULL),
 					   .drain_limit_s = g->lb_config.drain_timeout_s};
 	int r;
 

@@ -85,7 +85,7 @@ static int service_probe_add_service(struct service_probe *test, const struct lb
 	if (!server)
 		return -ENOMEM;
 	service->ipvs = tested->ipvs;
-	server->id = test->lb_config.server_count++;
+	server->id = test->lb_config.total_server_count++;
 	server->ipvs.address = tested->ipvs.key.address;
 	return reader_add_check(&reader, server, &check);
 }
@@ -97,7 +97,7 @@ void service_probe_release(struct service_probe *test)
 	loop_timer_clear(&test->timeout_timer);
 	loop_unwatch(test->loop, test->prober.change_eventfd);
 	prober_stop(&test->prober);
-	probe_plan_release(&test->plan);
+	probe_plan_release(&test->probe_plan);
 	lb_config_release(&test->lb_config);
 }
 
@@ -108,7 +108,7 @@ static void service_probe_send_reply(void *data)
 	char name[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < test->lb_config.service_count; i++) {
-		const struct planned_server *server = &test->plan.servers[i];
+		const struct planned_server *server = &test->probe_plan.servers[i];
 		struct check_result result = {.last_outcome = OUTCOME_CONNECT_TIMEOUT};
 
 		for (size_t n = 0; n < server->check_count; n++) {
@@ -135,7 +135,7 @@ static void on_results(int fd, short events, void *data)
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	for (size_t i = 0; i < test->plan.check_count; i++)
+	for (size_t i = 0; i < test->probe_plan.check_count; i++)
 		if (!shared_result_read(&test->prober.results->items[i], &result) ||
 		    !result.state_known)
 			return;
@@ -145,18 +145,19 @@ static void on_results(int fd, short events, void *data)
 static int service_probe_start_prober(struct service_probe *test, struct fault *fault)
 {
 	long long longest = 0;
-	int r = probe_plan_build(&test->lb_config, fault, &test->plan);
+	int r = probe_plan_build(&test->lb_config, fault, &test->probe_plan);
 
-	for (size_t i = 0; i < test->plan.check_count; i++)
-		longest = MAX(longest, test->plan.checks[i].target.check->timeout_ms);
+	for (size_t i = 0; i < test->probe_plan.check_count; i++)
+		longest = MAX(longest, test->probe_plan.checks[i].target.check->timeout_ms);
 	if (!r)
-		r = prober_start(&test->plan, NULL, &test->prober, fault);
+		r = prober_start(&test->probe_plan, NULL, &test->prober, fault);
 	if (!r)
 		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN, on_results, test);
 	if (!r)
-		loop_timer_set(&test->timeout_timer,
-			       longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
-				       first_probe_delay_ms((unsigned int)test->plan.check_count));
+		loop_timer_set(
+			&test->timeout_timer,
+			longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
+				first_probe_delay_ms((unsigned int)test->probe_plan.check_count));
 	return r;
 }
 

@@ -19,7 +19,7 @@ struct service_probe {
 	struct control_request *control_request; /* NULL while no test is running */
 	struct loop *loop;
 	struct lb_config lb_config; /* one service per request, with itself as the server */
-	struct probe_plan plan;
+	struct probe_plan probe_plan;
 	struct prober prober;
 	struct loop_timer timeout_timer;
 };

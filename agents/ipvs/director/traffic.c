@@ -118,7 +118,7 @@ static bool server_is_draining(const struct config_generation *g, size_t server)
 
 bool any_server_draining(const struct config_generation *g)
 {
-	for (size_t i = 0; i < g->plan.server_count; i++)
+	for (size_t i = 0; i < g->probe_plan.server_count; i++)
 		if (server_is_draining(g, i))
 			return true;
 	return false;
@@ -127,8 +127,8 @@ bool any_server_draining(const struct config_generation *g)
 void mark_completed_drains(struct config_generation *g, const struct server_overrides *overrides,
 			   const struct ipvs_table *kernel)
 {
-	for (size_t i = 0; i < g->plan.server_count; i++) {
-		const struct planned_server *server = &g->plan.servers[i];
+	for (size_t i = 0; i < g->probe_plan.server_count; i++) {
+		const struct planned_server *server = &g->probe_plan.servers[i];
 		const struct ipvs_server *real = &server->config->ipvs, *entry;
 		const struct server_override *override =
 			server_is_draining(g, i) ?
@@ -141,15 +141,15 @@ void mark_completed_drains(struct config_generation *g, const struct server_over
 		g->server_states[i].drain_complete =
 			!entry || (!entry->active_conns && !entry->inactive_conns) ||
 			(override->drain_limit_s &&
-			 time(NULL) >= override->created_at + override->drain_limit_s);
+			 time(NULL) >= override->created_unix_time + override->drain_limit_s);
 	}
 }
 
 void restore_completed_drains(struct config_generation *g, const struct ipvs_table *kernel)
 {
-	for (size_t i = 0; i < g->plan.server_count; i++)
+	for (size_t i = 0; i < g->probe_plan.server_count; i++)
 		g->server_states[i].drain_complete =
-			!planned_server_find_in_table(kernel, &g->plan.servers[i]);
+			!planned_server_find_in_table(kernel, &g->probe_plan.servers[i]);
 }
 
 bool any_service_balances_by_traffic(const struct config_generation *g)
@@ -171,7 +171,7 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 	for (size_t i = 0; i < service->server_count; i++) {
 		const size_t id = service->servers[i].id;
 		const struct ipvs_server *entry =
-			planned_server_find_in_table(kernel, &g->plan.servers[id]);
+			planned_server_find_in_table(kernel, &g->probe_plan.servers[id]);
 
 		servers[i] = (struct bytraffic_server){
 			.state = &g->server_states[id].bytraffic_state,

@@ -6,23 +6,23 @@
 #include <sys/param.h>
 
 static long sum_healthy_weights(const struct lb_service *service,
-				const struct server_availability *available)
+				const struct server_table_input *available)
 {
 	long sum = 0;
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		const struct server_availability *state = &available[server->id];
+		const struct server_table_input *state = &available[server->id];
 
 		/* Use configured weights, so that slow start and balance=bytraffic cannot affect quorum. */
-		if (state->alive && !state->omit_from_table && state->weight)
+		if (state->alive && !state->omit_from_table && state->effective_weight)
 			sum += server->ipvs.weight;
 	}
 	return sum;
 }
 
 bool service_has_quorum(const struct lb_service *service,
-			const struct server_availability *available, bool had_quorum)
+			const struct server_table_input *available, bool had_quorum)
 {
 	const long weight = sum_healthy_weights(service, available);
 	const long threshold = MAX((long)service->quorum_weight - service->hysteresis, 1);
@@ -32,23 +32,23 @@ bool service_has_quorum(const struct lb_service *service,
 }
 
 enum service_health service_health(const struct lb_service *service,
-				   const struct server_availability *available, bool quorum)
+				   const struct server_table_input *available, bool quorum)
 {
 	if (quorum)
 		return SERVICE_UP;
 	for (size_t i = 0; i < service->fallback_count; i++) {
-		const struct server_availability *state = &available[service->fallbacks[i].id];
+		const struct server_table_input *state = &available[service->fallbacks[i].id];
 
 		if (state->alive && !state->omit_from_table)
 			return SERVICE_ON_FALLBACK;
 	}
-	return !service->remove_below_quorum && sum_healthy_weights(service, available) ?
+	return !service->is_removed_below_quorum && sum_healthy_weights(service, available) ?
 		       SERVICE_BELOW_QUORUM :
 		       SERVICE_DOWN;
 }
 
 bool wanted_table_make_server(const struct lb_server *server,
-			      const struct server_availability *state,
+			      const struct server_table_input *state,
 			      struct ipvs_server *ret_server)
 {
 	const bool serves = state->alive && !state->omit_from_table;
@@ -58,13 +58,13 @@ bool wanted_table_make_server(const struct lb_server *server,
 	*ret_server = server->ipvs;
 	if (!serves)
 		ret_server->weight = 0;
-	else if (state->weight >= 0)
-		ret_server->weight = state->weight;
+	else if (state->effective_weight >= 0)
+		ret_server->weight = state->effective_weight;
 	return true;
 }
 
 static int wanted_table_add_server(struct ipvs_service *to, const struct lb_server *server,
-				   const struct server_availability *state)
+				   const struct server_table_input *state)
 {
 	struct ipvs_server added;
 
@@ -74,7 +74,7 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 }
 
 static int add_wanted_service(const struct lb_service *service,
-			      const struct server_availability *available, bool *quorum,
+			      const struct server_table_input *available, bool *quorum,
 			      struct ipvs_table *table)
 {
 	struct ipvs_service *to;
@@ -83,14 +83,14 @@ static int add_wanted_service(const struct lb_service *service,
 
 	*quorum = service_has_quorum(service, available, *quorum);
 	fallback = service_health(service, available, *quorum) == SERVICE_ON_FALLBACK;
-	if (!*quorum && !fallback && service->remove_below_quorum)
+	if (!*quorum && !fallback && service->is_removed_below_quorum)
 		return 0;
 	to = ipvs_table_add(table, &service->ipvs);
 	if (!to)
 		return -ENOMEM;
 	for (size_t i = 0; !r && i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		struct server_availability state = available[server->id];
+		struct server_table_input state = available[server->id];
 
 		/*
 		 * While the fallback is in use, take the remaining real servers out of service,
@@ -108,7 +108,7 @@ static int add_wanted_service(const struct lb_service *service,
 }
 
 int wanted_table_build(const struct lb_config *lb_config,
-		       const struct server_availability *available, bool *quorum,
+		       const struct server_table_input *available, bool *quorum,
 		       struct ipvs_table *ret_table)
 {
 	int r = 0;

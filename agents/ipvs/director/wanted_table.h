@@ -10,10 +10,10 @@
 #include "balancer/lb_config.h"
 
 /* The state of one server. Arrays of it are indexed by the server's id in the configuration. */
-struct server_availability {
+struct server_table_input {
 	bool alive;
 	bool omit_from_table; /* must not be in the table, even if quiescent */
-	int weight;	      /* effective weight, or -1 for the configured one */
+	int effective_weight; /* effective weight, or -1 for the configured one */
 };
 
 /*
@@ -21,7 +21,7 @@ struct server_availability {
  * the previous result, for hysteresis.
  */
 bool service_has_quorum(const struct lb_service *service,
-			const struct server_availability *available, bool had_quorum);
+			const struct server_table_input *available, bool had_quorum);
 
 /* Which servers receive a service's traffic, from worst to best. Directors exchange these values. */
 enum service_health {
@@ -32,11 +32,11 @@ enum service_health {
 };
 
 enum service_health service_health(const struct lb_service *service,
-				   const struct server_availability *available, bool quorum);
+				   const struct server_table_input *available, bool quorum);
 
 /* Computes a server's table entry. Returns false if it should not be in the table. */
 bool wanted_table_make_server(const struct lb_server *server,
-			      const struct server_availability *state,
+			      const struct server_table_input *state,
 			      struct ipvs_server *ret_server);
 
 /*
@@ -44,5 +44,5 @@ bool wanted_table_make_server(const struct lb_server *server,
  * state and is updated. Returns 0 or -ENOMEM.
  */
 int wanted_table_build(const struct lb_config *lb_config,
-		       const struct server_availability *available, bool *quorum,
+		       const struct server_table_input *available, bool *quorum,
 		       struct ipvs_table *ret_table);

@@ -100,8 +100,8 @@ unsigned int server_state_update(const struct planned_server *server,
 	combine_check_results(server, results, state);
 	if (state->alive && before.state_known && !before.alive)
 		state->recovered_at = now;
-	if (!before.changed_at || !before.state_known || state->alive != before.alive)
-		state->changed_at = now;
+	if (!before.alive_changed_at || !before.state_known || state->alive != before.alive)
+		state->alive_changed_at = now;
 	weight = apply_reported_weights(server, results, state->bytraffic_weight);
 	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
@@ -111,8 +111,9 @@ unsigned int server_state_update(const struct planned_server *server,
 				  !(override->from_maintenance_file && server->config->quiescent));
 	if (state->override)
 		weight = 0;
-	state->weight = weight == server->config->ipvs.weight ? -1 : weight;
-	if (state->weight != before.weight || state->omit_from_table != before.omit_from_table)
+	state->effective_weight = weight == server->config->ipvs.weight ? -1 : weight;
+	if (state->effective_weight != before.effective_weight ||
+	    state->omit_from_table != before.omit_from_table)
 		changes |= SERVER_WEIGHT_CHANGED;
 	if (state->alive != before.alive || state->state_known != before.state_known)
 		changes |= SERVER_STATE_CHANGED;

@@ -16,7 +16,8 @@ struct planned_server;
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
 	bool state_known, alive;
-	long long changed_at; /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
+	long long
+		alive_changed_at; /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
 	long long recovered_at; /* time of the last recovery; 0 if it was never down */
 	/* outcome of the first failed check; if none failed, of the last check */
 	enum outcome_code check_outcome;
@@ -24,7 +25,7 @@ struct server_state {
 	enum admin_override override;
 	bool drain_complete;  /* set by the caller */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
-	int weight;	      /* effective weight, or -1 for the configured one */
+	int effective_weight; /* effective weight, or -1 for the configured one */
 	struct bytraffic_state bytraffic_state;
 	int bytraffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */

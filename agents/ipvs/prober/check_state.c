@@ -45,8 +45,8 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	if (outcome->code == OUTCOME_NONE)
 		return CHECK_STATE_SAME;
 	if (alive) {
-		state->mean_duration_ns +=
-			(duration - state->mean_duration_ns) / (state->mean_duration_ns ? 8 : 1);
+		state->mean_success_duration_ns += (duration - state->mean_success_duration_ns) /
+						   (state->mean_success_duration_ns ? 8 : 1);
 		result->weight = outcome->weight;
 		result->weight_is_percent = outcome->weight_is_percent;
 	}
@@ -61,7 +61,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	state->rise_fall_count = 0;
 	result->state_known = true;
 	result->alive = alive;
-	result->changed_at = now;
+	result->alive_changed_at = now;
 	return CHECK_STATE_CHANGED;
 }
 
@@ -84,7 +84,7 @@ long long check_state_next_probe_time(const struct check_state *state)
 					 MIN(check->interval_ms, DOWN_PROBE_INTERVAL_MAX_MS);
 	const long long interval = state->probe_started_at + period * NS_PER_MS;
 	const long long overdue =
-		MAX(check->timeout_ms * NS_PER_MS / 4, 4 * state->mean_duration_ns);
+		MAX(check->timeout_ms * NS_PER_MS / 4, 4 * state->mean_success_duration_ns);
 	const long long recheck_ms =
 		MAX(MIN(check->retry_interval_ms / 4, RECHECK_DELAY_MAX_MS), RECHECK_DELAY_MIN_MS);
 

@@ -40,7 +40,7 @@ struct check_result {
 	bool weight_is_percent;
 	int weight; /* reported by the last successful probe (see struct probe_outcome) */
 	enum outcome_code last_outcome;
-	long long changed_at;			     /* time of the last state change */
+	long long alive_changed_at;		     /* time of the last state change */
 	long long probe_ended_at, probe_duration_ns; /* of the last probe */
 	uint64_t probe_count, total_failures;
 	char reason[OUTCOME_REASON_MAX];
@@ -52,8 +52,8 @@ struct check_state {
 	struct check_result result;
 	int rise_fall_count; /* number of consecutive outcomes that contradict result.alive */
 	int running_probe_count;
-	long long probe_started_at; /* start of the last probe */
-	long long mean_duration_ns; /* smoothed duration of a successful probe */
+	long long probe_started_at;	    /* start of the last probe */
+	long long mean_success_duration_ns; /* smoothed duration of a successful probe */
 };
 
 enum check_state_change {

@@ -81,7 +81,7 @@ static void dedup_key_build(struct buf *key, const struct check_target *target)
 				     check->omit_line_ending,
 				     check->use_tcp,
 				     check->follow_redirects,
-				     check->allow_empty_answer,
+				     check->dns_noerror_suffices,
 				     url->negate_body_regex};
 	const char *const texts[] = {check->ca_file,
 				     check->client_cert.file,
@@ -128,7 +128,7 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 
 	if (!added)
 		return -ENOMEM;
-	added->server_id = s->id;
+	added->origin_server_id = s->id;
 	added->target = (struct check_target){
 		.check = check,
 		.url = url,
@@ -202,7 +202,7 @@ static int plan_merge_equal_checks(struct probe_plan *plan)
 		qsort(plan->checks, plan->check_count, sizeof(*plan->checks), plan_compare_checks);
 	for (size_t i = 0; i < plan->check_count; i++) {
 		struct planned_check check = plan->checks[i];
-		struct planned_server *server = &plan->servers[check.server_id];
+		struct planned_server *server = &plan->servers[check.origin_server_id];
 		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
@@ -224,8 +224,8 @@ int probe_plan_build(const struct lb_config *lb_config, struct fault *fault,
 {
 	int r;
 
-	*ret_plan = (struct probe_plan){.server_count = lb_config->server_count};
-	ret_plan->servers = calloc(lb_config->server_count + 1, sizeof(*ret_plan->servers));
+	*ret_plan = (struct probe_plan){.server_count = lb_config->total_server_count};
+	ret_plan->servers = calloc(lb_config->total_server_count + 1, sizeof(*ret_plan->servers));
 	r = ret_plan->servers ? 0 : -ENOMEM;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
 		r = plan_add_service(ret_plan, &lb_config->services[i]);

@@ -18,7 +18,7 @@
 
 struct planned_check {
 	struct check_target target;
-	size_t server_id;	 /* one of the servers that use it */
+	size_t origin_server_id; /* one of the servers that use it */
 	char *dedup_key;	 /* owned; identifies the check, also across plans */
 	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
 	struct tls_context *tls;

@@ -85,7 +85,7 @@ bool shared_result_read(const struct shared_result *cell, struct check_result *r
 #define PROBE_LATE_START_TOLERANCE_NS 20000000LL
 
 struct scheduled_check {
-	struct timer_heap_entry timer; /* must be the first member */
+	struct timer_heap_entry next_probe_timer; /* must be the first member */
 	struct check_state state;
 	struct probe_loop *loop;
 	const struct check_target *target;
@@ -169,9 +169,9 @@ static void start_due_probe_and_reschedule(struct scheduled_check *c)
 		next = check_state_next_probe_time(&c->state);
 	}
 	if (next == PROBE_TIME_NEVER)
-		timer_heap_remove(&c->loop->timers, &c->timer);
+		timer_heap_remove(&c->loop->timers, &c->next_probe_timer);
 	else
-		(void)timer_heap_set(&c->loop->timers, &c->timer, next);
+		(void)timer_heap_set(&c->loop->timers, &c->next_probe_timer, next);
 }
 
 static void prober_on_timer(struct timer_heap_entry *timer)
@@ -191,7 +191,7 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 		struct scheduled_check *c = &checks[i];
 		const struct lb_check *check = plan->checks[i].target.check;
 
-		*c = (struct scheduled_check){.timer.fire = prober_on_timer,
+		*c = (struct scheduled_check){.next_probe_timer.fire = prober_on_timer,
 					      .loop = &loop,
 					      .target = &plan->checks[i].target,
 					      .shared_result = &results->items[i],

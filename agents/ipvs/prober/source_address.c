@@ -66,11 +66,11 @@ const struct inet *source_address_find_override(struct source_address_cache *cac
 	if (!kernel_source_address(destination, &chosen) || inet_same_address(&chosen, destination))
 		return NULL;
 	if (clock_ns(CLOCK_MONOTONIC) - cache->read_at > SOURCE_ADDRESS_CACHE_TTL_NS ||
-	    !addr_list_find_next(&cache->host_addresses, &chosen, 0, NULL)) {
-		addr_list_release(&cache->host_addresses);
+	    !addr_list_find_next(&cache->host_ipv6_addresses, &chosen, 0, NULL)) {
+		addr_list_release(&cache->host_ipv6_addresses);
 		cache->read_at = clock_ns(CLOCK_MONOTONIC);
 		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))
-			(void)addr_list(&netlink, AF_INET6, NULL, &cache->host_addresses);
+			(void)addr_list(&netlink, AF_INET6, NULL, &cache->host_ipv6_addresses);
 	}
-	return source_address_choose_override(&cache->host_addresses, &chosen, virtual);
+	return source_address_choose_override(&cache->host_ipv6_addresses, &chosen, virtual);
 }

@@ -12,7 +12,7 @@
 
 /* The host's IPv6 addresses, cached for a second. Initialize with zeros. */
 struct source_address_cache {
-	struct addr_list host_addresses;
+	struct addr_list host_ipv6_addresses;
 	long long read_at; /* nanoseconds of CLOCK_MONOTONIC */
 };
 

@@ -159,7 +159,8 @@ int copy_parse_backup_request(const char *text, struct backup_request *ret_reque
 {
 	int end = 0;
 
-	(void)sscanf(text, "backup %199s %63s%n", ret_request->resource, ret_request->node, &end);
+	(void)sscanf(text, "backup %199s %63s%n", ret_request->resource, ret_request->joiner_node,
+		     &end);
 	return end && !text[end] ? 0 : -EINVAL;
 }
 
@@ -226,18 +227,18 @@ int subprocess_start(struct subprocess *child, const char *const argv[],
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
 	child->program = argv[0];
-	child->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
-	if (child->stderr_fd < 0 ||
+	child->stderr_memfd = memfd_create("errors", MFD_CLOEXEC);
+	if (child->stderr_memfd < 0 ||
 	    (stream != SUBPROCESS_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
 	launch.stdin_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[0] : -1;
 	launch.stdout_fd = stream == SUBPROCESS_PIPE_STDOUT ? pipe_fds[1] : -1;
-	launch.stderr_fd = child->stderr_fd;
+	launch.stderr_fd = child->stderr_memfd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
-	child->pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
+	child->parent_pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
 	if (!r)
 		r = launch_process(&launch, &child->pid, &pidfd);
 	cleanup_close(&pidfd);
@@ -255,7 +256,7 @@ static const char *subprocess_error_line(const struct subprocess *child,
 	const char *found = "failed without an error message";
 	char *rest = tail, *line;
 
-	read_file_tail(child->stderr_fd, 0, tail, STDERR_TAIL_BYTES + 1);
+	read_file_tail(child->stderr_memfd, 0, tail, STDERR_TAIL_BYTES + 1);
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;
@@ -271,8 +272,8 @@ int subprocess_finish(struct subprocess *child, struct fault *fault)
 	int status = 0;
 	pid_t ended;
 
-	cleanup_close(&child->pipe_fd);
-	child->pipe_fd = -1;
+	cleanup_close(&child->parent_pipe_fd);
+	child->parent_pipe_fd = -1;
 	ended = (pid_t)TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
 	child->pid = 0;
 	if (ended > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
@@ -290,6 +291,6 @@ void subprocess_release(struct subprocess *child)
 		(void)kill(-child->pid, SIGKILL);
 		(void)waitpid(child->pid, NULL, 0);
 	}
-	cleanup_close(&child->pipe_fd);
-	cleanup_close(&child->stderr_fd);
+	cleanup_close(&child->parent_pipe_fd);
+	cleanup_close(&child->stderr_memfd);
 }

@@ -81,7 +81,7 @@ int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
 /* The joiner sends "backup RESOURCE NODE" to the donor. The parser returns 0 or -EINVAL. */
 struct backup_request {
-	char resource[200], node[NODE_NAME_MAX];
+	char resource[200], joiner_node[NODE_NAME_MAX];
 };
 
 int copy_parse_backup_request(const char *text, struct backup_request *ret_request);
@@ -90,11 +90,11 @@ int copy_parse_backup_request(const char *text, struct backup_request *ret_reque
 struct subprocess {
 	const char *program;
 	pid_t pid;
-	int pipe_fd;   /* the parent's end of the pipe; -1 if there is none */
-	int stderr_fd; /* memfd that captures stderr */
+	int parent_pipe_fd; /* the parent's end of the pipe; -1 if there is none */
+	int stderr_memfd;   /* memfd that captures stderr */
 };
 
-#define SUBPROCESS_INIT ((struct subprocess){.pipe_fd = -1, .stderr_fd = -1})
+#define SUBPROCESS_INIT ((struct subprocess){.parent_pipe_fd = -1, .stderr_memfd = -1})
 
 enum subprocess_pipe_mode {
 	SUBPROCESS_NO_PIPE,

@@ -50,7 +50,7 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault, 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
 static int send_stream(struct copy_process *p, struct tls_psk_conn *tls, struct subprocess *backup)
 {
-	struct pollfd polled = {.fd = backup->pipe_fd, .events = POLLIN};
+	struct pollfd polled = {.fd = backup->parent_pipe_fd, .events = POLLIN};
 	struct fault *fault = p->ctx.fault;
 	char bytes[TLS_PSK_MESSAGE_MAX];
 	ssize_t n = 1;
@@ -61,7 +61,7 @@ static int send_stream(struct copy_process *p, struct tls_psk_conn *tls, struct 
 			r = tls_psk_send(tls, COPY_MESSAGE_KEEPALIVE, NULL, 0, fault);
 			continue;
 		}
-		n = read(backup->pipe_fd, bytes, sizeof(bytes));
+		n = read(backup->parent_pipe_fd, bytes, sizeof(bytes));
 		if (n > 0)
 			r = tls_psk_send(tls, COPY_MESSAGE_STREAM_DATA, bytes, (size_t)n, fault);
 		p->bytes_done += n > 0 ? n : 0;
@@ -160,7 +160,7 @@ static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
 	if (r)
 		return r;
 	if (kind != COPY_MESSAGE_REQUEST || copy_parse_backup_request(message, request) ||
-	    !config_find_node(&p->ctx.nodes, request->node))
+	    !config_find_node(&p->ctx.nodes, request->joiner_node))
 		return context_fail(
 			&p->ctx, -EPROTO,
 			"invalid copy request, or the requesting node is not in the donor's node_list");
@@ -174,11 +174,11 @@ static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
 
 static void donor_serve(struct copy_process *p, struct tls_psk_conn *tls)
 {
-	struct backup_request request = {.node = ""};
+	struct backup_request request = {.joiner_node = ""};
 	struct fault *fault = p->ctx.fault;
 	int r = donor_read_request(p, tls, &request);
 
-	p->peer = request.node;
+	p->peer = request.joiner_node;
 	if (!r)
 		r = donor_stream_backup(p, tls);
 	p->peer = NULL;

@@ -30,7 +30,7 @@ struct joiner {
 	struct copy_process *process;
 	struct context *ctx; /* of the process */
 	struct staging staging;
-	char copy_path[PATH_MAX + 64];
+	char staged_datadir[PATH_MAX + 64];
 	const struct config_node *donor;
 	int donor_fd; /* connected to the donor; -1 for CLONE, where the servers connect directly */
 	struct server_status donor_status;   /* the donor before the copy started */
@@ -62,7 +62,8 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 	const struct config_node *primary;
 	int r = staging_open(&j->staging, ctx->call, ctx->config);
 
-	(void)snprintf(j->copy_path, sizeof(j->copy_path), "%s/data", j->staging.copy_dir);
+	(void)snprintf(j->staged_datadir, sizeof(j->staged_datadir), "%s/data",
+		       j->staging.copy_dir);
 	if (!r)
 		r = copy_connect_read_status(j->process);
 	if (!r && !check_only &&
@@ -179,7 +180,7 @@ static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct su
 	case COPY_MESSAGE_STREAM_DATA:
 		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
-		r = file_write_fd(unpack->pipe_fd, message, length);
+		r = file_write_fd(unpack->parent_pipe_fd, message, length);
 		if (r && subprocess_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
 		return fault_set_errno(fault, r, "%s", unpack->program);
@@ -200,13 +201,14 @@ static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct su
 /* The backup's own option file names the donor's page size and encryption plugin. */
 static int joiner_prepare_backup(struct joiner *j)
 {
-	char options[sizeof(j->copy_path) + 40], target[sizeof(j->copy_path) + 40];
+	char options[sizeof(j->staged_datadir) + 40], target[sizeof(j->staged_datadir) + 40];
 	const char *const argv[] = {MARIADB_BACKUP_PATH, options, "--prepare", target, NULL};
 	AUTO_SUBPROCESS struct subprocess prepare = SUBPROCESS_INIT;
 	int r;
 
-	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", j->copy_path);
-	(void)snprintf(target, sizeof(target), "--target-dir=%s", j->copy_path);
+	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf",
+		       j->staged_datadir);
+	(void)snprintf(target, sizeof(target), "--target-dir=%s", j->staged_datadir);
 	copy_process_report_progress(j->process, true, "prepare");
 	r = subprocess_start(&prepare, argv, SUBPROCESS_NO_PIPE, NULL, j->ctx->fault);
 	return r ? r : subprocess_finish(&prepare, j->ctx->fault);
@@ -214,7 +216,7 @@ static int joiner_prepare_backup(struct joiner *j)
 
 static int joiner_fetch_backup(struct joiner *j)
 {
-	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->copy_path, NULL};
+	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->staged_datadir, NULL};
 	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
 	AUTO_SUBPROCESS struct subprocess unpack = SUBPROCESS_INIT;
 	struct fault *fault = j->ctx->fault;
@@ -245,12 +247,12 @@ static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 {
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MARIADB);
-	char path[sizeof(j->copy_path) + 64];
+	char path[sizeof(j->staged_datadir) + 64];
 	char *gtid;
 	int r = -ENOENT;
 
 	for (size_t i = 0; r == -ENOENT && i < ARRAY_SIZE(names); i++) {
-		(void)snprintf(path, sizeof(path), "%s/%s", j->copy_path, names[i]);
+		(void)snprintf(path, sizeof(path), "%s/%s", j->staged_datadir, names[i]);
 		r = file_read(path, BACKUP_INFO_BYTES_MAX, text);
 	}
 	gtid = r ? NULL : strchr(text->data, '\t');
@@ -296,7 +298,7 @@ static int joiner_mark_copy_complete(struct joiner *j)
 		   record_set(&copied, "position", position.data) ||
 		   record_set(&copied, "lineage", binlog_state.data)))
 		r = -ENOMEM;
-	return r ? fault_set_errno(ctx->fault, r, "%s", j->copy_path) :
+	return r ? fault_set_errno(ctx->fault, r, "%s", j->staged_datadir) :
 		   staging_mark_complete(&j->staging, &copied);
 }
 
@@ -384,7 +386,7 @@ static int joiner_clone_from_donor(struct joiner *j)
 {
 	AUTO_STAGING_DIRS struct staging sibling = STAGING_SIBLING_DIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
-	char path[sizeof(j->copy_path)];
+	char path[sizeof(j->staged_datadir)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
 
 	if (!r && j->staging.datadir_is_mount_point)

@@ -255,10 +255,10 @@ int tls_psk_receive(struct tls_psk_conn *tls, enum copy_message_type *ret_kind,
 
 static struct tls_psk_conn *tls_listener_detach_client(struct tls_listener *listener, size_t index)
 {
-	struct tls_psk_conn *client = listener->clients[index];
+	struct tls_psk_conn *client = listener->pending_clients[index];
 
-	for (listener->client_count--; index < listener->client_count; index++)
-		listener->clients[index] = listener->clients[index + 1];
+	for (listener->pending_client_count--; index < listener->pending_client_count; index++)
+		listener->pending_clients[index] = listener->pending_clients[index + 1];
 	return client;
 }
 
@@ -280,25 +280,25 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 		return 0;
 	if (fd < 0)
 		return fault_set_errno(fault, -errno, "cannot accept a connection on resync_port");
-	if (listener->client_count == TLS_LISTENER_CLIENTS_MAX)
+	if (listener->pending_client_count == TLS_LISTENER_CLIENTS_MAX)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
 	r = tls_psk_create(fd, &listener->options, fault,
-			   &listener->clients[listener->client_count]);
-	listener->client_count += !r;
+			   &listener->pending_clients[listener->pending_client_count]);
+	listener->pending_client_count += !r;
 	return r;
 }
 
 int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			struct tls_psk_conn **ret_tls)
 {
-	struct tls_psk_conn *const *clients = listener->clients;
+	struct tls_psk_conn *const *clients = listener->pending_clients;
 	int r = 0;
 
 	while (!r) {
 		struct pollfd polled[TLS_LISTENER_CLIENTS_MAX + 1] = {
 			{.fd = listener->fd, .events = POLLIN}};
-		const size_t count = listener->client_count;
+		const size_t count = listener->pending_client_count;
 
 		for (size_t i = 0; i < count; i++)
 			polled[i + 1] = (struct pollfd){.fd = clients[i]->fd,
@@ -329,7 +329,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 
 void tls_listener_close(struct tls_listener *listener)
 {
-	while (listener->client_count)
-		tls_psk_close(&listener->clients[--listener->client_count]);
+	while (listener->pending_client_count)
+		tls_psk_close(&listener->pending_clients[--listener->pending_client_count]);
 	cleanup_close(&listener->fd);
 }

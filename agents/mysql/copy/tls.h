@@ -66,8 +66,8 @@ struct tls_listener {
 	int fd; /* the non-blocking listening socket; owned */
 	struct tls_psk_options options;
 	const struct log *log;
-	struct tls_psk_conn *clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
-	size_t client_count;
+	struct tls_psk_conn *pending_clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
+	size_t pending_client_count;
 };
 
 /* Waits for an authenticated client, which the caller closes. Returns 0, or -errno with the fault set. */

@@ -312,7 +312,7 @@ static bool bootstrap_peer_needs_binlogs(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int binlog_is_complete_or_purged(struct context *ctx, const struct logfile_location *logs)
+static int binlog_is_complete_or_purged(struct context *ctx, const struct logfile_access *logs)
 {
 	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
@@ -384,7 +384,7 @@ static int bootstrap_purge_logs(struct context *ctx)
 int bootstrap_archive_binlogs(struct context *ctx)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
-	struct logfile_location logs;
+	struct logfile_access logs;
 	int r;
 
 	if (ctx->dialect->flavour != GTID_MARIADB)

@@ -16,16 +16,16 @@ long long eligibility_errant_count(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	if (!ctx->min_gtid_watermark.position || !status->has_source ||
+	if (!ctx->required_gtid_watermark.position || !status->has_source ||
 	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
-	    status->own_gtid_count <= ctx->min_gtid_watermark.own_gtid_count)
+	    status->own_gtid_count <= ctx->required_gtid_watermark.own_gtid_count)
 		return status->errant_count;
-	return status->own_gtid_count - ctx->min_gtid_watermark.own_gtid_count;
+	return status->own_gtid_count - ctx->required_gtid_watermark.own_gtid_count;
 }
 
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 {
-	const struct gtid_watermark *mark = &ctx->min_gtid_watermark;
+	const struct gtid_watermark *mark = &ctx->required_gtid_watermark;
 	struct datadir_facts facts = {.node = ctx->local_node,
 				      .cluster_repl_state = &ctx->repl,
 				      .datadir_repl_state = &ctx->datadir_state.repl,
@@ -85,7 +85,7 @@ static int watermark_save_position(const struct context *ctx, struct gtid_waterm
 				   const struct gtid_set *position, const struct gtid_set *durable,
 				   const struct gtid_watermark *previous)
 {
-	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
@@ -106,7 +106,7 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *position,
 				       const struct gtid_set *durable)
 {
-	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .own_gtid_count = current->position ?
 								      current->own_gtid_count :
@@ -146,14 +146,14 @@ static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 	const int r = watermark_save_position(ctx, mark, position, position, NULL);
 
 	if (!r)
-		watermark_load(&ctx->min_gtid_watermark, ctx->call->instance);
+		watermark_load(&ctx->required_gtid_watermark, ctx->call->instance);
 	return fault_set_errno(ctx->fault, r,
 			       "cannot store the GTID position of this node in /var/lib/quorate");
 }
 
 int watermark_mark_relay_log_lost(struct context *ctx)
 {
-	const struct gtid_watermark *current = &ctx->min_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 

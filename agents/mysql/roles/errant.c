@@ -49,10 +49,10 @@ struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
-	struct logfile_location binlog_location;
+	struct logfile_access binlog_access;
 	struct logfile_list binlog_files;
-	struct log_scan tail_scan; /* MariaDB's errant transactions */
-	char output_name[64];	   /* of the file from the last errant_create_file() */
+	struct log_scan tail_scan;  /* MariaDB's errant transactions */
+	char last_created_file[64]; /* of the file from the last errant_create_file() */
 };
 
 static void errant_job_release(struct errant_job *e)
@@ -80,18 +80,18 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 		return fault_set_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->datadir_gid = st.st_gid;
 	if (running) {
-		r = context_locate_logs(ctx, LOGFILE_BINARY, &e->binlog_location);
-		if (r || !*e->binlog_location.index_path)
+		r = context_locate_logs(ctx, LOGFILE_BINARY, &e->binlog_access);
+		if (r || !*e->binlog_access.index_path)
 			return r;
-		return logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
+		return logfile_list_read(&e->binlog_files, &e->binlog_access, ctx->fault);
 	}
 	r = untrusted_dir_read_file(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
+	(void)snprintf(e->binlog_access.index_path, sizeof(e->binlog_access.index_path), "%s",
 		       index.data);
-	e->binlog_location.server_uid = st.st_uid;
-	r = logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
+	e->binlog_access.server_uid = st.st_uid;
+	r = logfile_list_read(&e->binlog_files, &e->binlog_access, ctx->fault);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;
@@ -101,7 +101,7 @@ int save_binlog_index_path(struct context *ctx)
 {
 	AUTO_BUF struct buf kept = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
-	struct logfile_location logs;
+	struct logfile_access logs;
 	int r = context_locate_logs(ctx, LOGFILE_BINARY, &logs);
 
 	if (r || !*logs.index_path)
@@ -125,11 +125,11 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
 	for (int n = 1; r == -EEXIST && n <= ERRANT_FILE_COUNTER_MAX; n++) {
-		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
-			       timestamp, n, suffix);
-		r = untrusted_dir_create_file(e->datadir_fd, e->output_name, ret_fd);
+		(void)snprintf(e->last_created_file, sizeof(e->last_created_file),
+			       "quorate.errant-%s-%d.%s", timestamp, n, suffix);
+		r = untrusted_dir_create_file(e->datadir_fd, e->last_created_file, ret_fd);
 	}
-	return fault_set_errno(e->ctx->fault, r, "%s", e->output_name);
+	return fault_set_errno(e->ctx->fault, r, "%s", e->last_created_file);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -141,11 +141,12 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 		error = -errno;
 	if (!error) {
 		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
-			    e->output_name);
+			    e->last_created_file);
 		return 0;
 	}
-	(void)unlinkat(e->datadir_fd, e->output_name, 0);
-	return ctx->fault->kind ? error : fault_set_errno(ctx->fault, error, "%s", e->output_name);
+	(void)unlinkat(e->datadir_fd, e->last_created_file, 0);
+	return ctx->fault->kind ? error :
+				  fault_set_errno(ctx->fault, error, "%s", e->last_created_file);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -182,7 +183,7 @@ static int copy_binlogs(struct errant_job *e, size_t first, const char *suffix, 
 		AUTO_CLOSE int file = -1, log = -1;
 		struct stat st;
 
-		r = logfile_open(&e->binlog_location, name, &log);
+		r = logfile_open(&e->binlog_access, name, &log);
 		if (r || fstat(log, &st) < 0)
 			return fault_set_errno(e->ctx->fault, r ? r : -errno, "%s", name);
 		r = errant_create_file(e, suffix, &file);
@@ -252,7 +253,7 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 							 option, start, "--"};
 	struct spawn_options options = {.argv = argv,
 					.stdout_fd = output,
-					.user = e->binlog_location.server_uid,
+					.user = e->binlog_access.server_uid,
 					.group = e->datadir_gid};
 	AUTO_CLOSE int login = -1;
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
@@ -265,7 +266,7 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 	}
 	for (size_t i = 0; !r && !tail->encrypted && first + i < e->binlog_files.count; i++) {
 		argv[5 + i] = paths[i] =
-			logfile_path(&e->binlog_location, e->binlog_files.names[first + i]);
+			logfile_path(&e->binlog_access, e->binlog_files.names[first + i]);
 		r = paths[i] ? 0 : -ENOMEM;
 	}
 	options.stdin_fd = login;
@@ -333,7 +334,7 @@ int errant_save_from_stopped_server(struct context *ctx, const struct binlog_sta
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_beyond_history(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
+	r = log_scan_beyond_history(&e.tail_scan, &e.binlog_access, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
 		return r || !e.tail_scan.tail_trx_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
@@ -443,7 +444,7 @@ static int errant_reset_gtid_history(struct context *ctx, const struct server_st
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
 static const char *errant_why_no_flashback(const struct log_scan *tail, const char *image)
 {
-	if (tail->known_gtid_after_errant)
+	if (tail->has_known_after_errant)
 		return "replicated transactions were applied after the errant ones";
 	if (tail->has_unsafe_table_name)
 		return UNSAFE_TABLE_NAME_MESSAGE;
@@ -492,9 +493,9 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 {
 	const int r = errant_open_binlogs(e, true);
 
-	if (r || !*e->binlog_location.index_path)
+	if (r || !*e->binlog_access.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_beyond_history(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
+	return log_scan_beyond_history(&e->tail_scan, &e->binlog_access, &primary->binlog_state,
 				       e->ctx->fault);
 }
 
@@ -555,7 +556,7 @@ static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t
 
 	if (fstat(log, &st) < 0)
 		return -errno;
-	if (st.st_uid != e->binlog_location.server_uid || st.st_nlink != 1)
+	if (st.st_uid != e->binlog_access.server_uid || st.st_nlink != 1)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
@@ -575,7 +576,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	if (r || !e.binlog_files.count)
 		return r;
 	name = e.binlog_files.names[e.binlog_files.count - 1];
-	r = logfile_open(&e.binlog_location, name, &log);
+	r = logfile_open(&e.binlog_access, name, &log);
 	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
 		r = mysql_errant_tail_find(log, known, context_is_dual_primary(ctx), &tail);
@@ -620,7 +621,7 @@ static uint64_t count_maintenance_statements(struct errant_job *e, const struct 
 		struct mysql_errant_tail tail;
 		AUTO_CLOSE int fd = -1;
 
-		if (logfile_open(&e->binlog_location, files->names[files->count - i], &fd) ||
+		if (logfile_open(&e->binlog_access, files->names[files->count - i], &fd) ||
 		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance_trx_count;

@@ -118,14 +118,15 @@ static bool replica_rows_contain(const struct rows *replicas, const char *column
 /* One round of queries to the replicas. */
 struct replica_observation {
 	struct gtid_set primary_position; /* the primary's, taken first */
-	struct rows replica_rows;	  /* the server's list of connected replicas */
-	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
+	struct rows connected_replicas;	  /* the server's list of connected replicas */
+	struct node_names
+		possible_semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
 static void replica_observation_release(struct replica_observation *seen)
 {
 	gtid_release(&seen->primary_position);
-	rows_release(&seen->replica_rows);
+	rows_release(&seen->connected_replicas);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
@@ -152,14 +153,14 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	if (r)
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
-		node_names_remove(&seen->semisync_nodes, node->name);
+		node_names_remove(&seen->possible_semisync_nodes, node->name);
 	if (is_unfit_for_sync_set(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->unfit_replicas, node->name);
 	if (!peer_is_semisync_client(ctx, &theirs))
 		return 0;
-	(void)node_names_add(&facts->connected_nodes, node->name);
+	(void)node_names_add(&facts->acking_replicas, node->name);
 	/* A promotion would have ended its replication from this node. */
-	(void)node_names_add(&ctx->nodes_without_newer_state, node->name);
+	(void)node_names_add(&ctx->nodes_without_newer_repl, node->name);
 	if (!replica_has_position(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up_nodes, node->name);
@@ -167,8 +168,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (replica_rows_contain(&seen->replica_rows, identity, theirs.server_id_or_uuid))
-		(void)node_names_add(&seen->semisync_nodes, node->name);
+	if (replica_rows_contain(&seen->connected_replicas, identity, theirs.server_id_or_uuid))
+		(void)node_names_add(&seen->possible_semisync_nodes, node->name);
 	return 0;
 }
 
@@ -185,11 +186,11 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	long long known;
 	bool denied;
 
-	facts->requires_ack = ctx->status.semisync_source;
+	facts->required_ack_before_query = ctx->status.semisync_source;
 	if (!r && gtid_copy(&seen->primary_position, &ctx->status.executed_gtids))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &seen->replica_rows, "%s",
+		r = context_query(ctx, &seen->connected_replicas, "%s",
 				  ctx->dialect->connected_replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
@@ -202,15 +203,15 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 
 		if (!strcmp(node->name, ctx->local_node))
 			continue;
-		if (denied || replica_rows_contain(&seen->replica_rows, "Host", node->name))
-			(void)node_names_add(&seen->semisync_nodes, node->name);
+		if (denied || replica_rows_contain(&seen->connected_replicas, "Host", node->name))
+			(void)node_names_add(&seen->possible_semisync_nodes, node->name);
 		if (!node_names_has(&facts->nodes_unable_to_ack, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&
 		    (node_names_has(&ctx->cluster_members, node->name) ||
 		     node_names_has(&ctx->repl.ack_nodes, node->name)))
 			r = primary_observe_replica(ctx, node, seen, timeout_ms, facts);
 	}
-	known = (long long)seen->semisync_nodes.count;
+	known = (long long)seen->possible_semisync_nodes.count;
 	if (MAX(clients, ctx->status.semisync_clients) <= known) {
 		(void)node_names_add(&facts->nodes_unable_to_ack, EXTERNAL_REPLICA_NAME);
 	} else if (MIN(clients, ctx->status.semisync_clients) > known) {
@@ -275,7 +276,7 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
-	if (facts->requires_ack)
+	if (facts->required_ack_before_query)
 		context_log(ctx, LOG_WARNING,
 			    "no replica is in sync: commits no longer wait for an acknowledgement");
 	if (ctx->sql && dual_primary_must_stop_following(ctx))
@@ -292,14 +293,14 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 				long long timeout_ms)
 {
 	CLEANUP(replica_observation_release)
-	struct replica_observation seen = {.semisync_nodes.count = 0};
+	struct replica_observation seen = {.possible_semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync_set;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
 	int r = 0;
 
-	facts.requires_ack = ctx->status.semisync_source;
-	if (!facts.commits_stalled)
+	facts.required_ack_before_query = ctx->status.semisync_source;
+	if (!facts.commit_acks_stalled)
 		r = primary_observe_replicas(ctx, timeout_ms, &facts, &seen);
 	if (r)
 		return r;
@@ -313,10 +314,10 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 			    node_names_has_all(&ctx->repl.sync_set, &before) ? LOG_INFO :
 									       LOG_WARNING,
 			    "the in-sync set is now %s", names.data);
-	if (!r &&
-	    (dual_primary_must_stop_following(ctx) || (facts.requires_ack && !plan.requires_ack)))
+	if (!r && (dual_primary_must_stop_following(ctx) ||
+		   (facts.required_ack_before_query && !plan.requires_ack)))
 		return primary_stop_requiring_acks(ctx, &facts);
-	if (r || plan.requires_ack == facts.requires_ack)
+	if (r || plan.requires_ack == facts.required_ack_before_query)
 		return r;
 	r = source_set_semisync(ctx, true);
 	return r ? r : 1;
@@ -332,7 +333,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts
 	struct repl_state next;
 	int r;
 
-	if (!facts->commits_stalled && !node_names_has(&facts->nodes_unable_to_ack, first) &&
+	if (!facts->commit_acks_stalled && !node_names_has(&facts->nodes_unable_to_ack, first) &&
 	    !node_names_has(&facts->starting_nodes, first) &&
 	    !node_names_has(&facts->unfit_replicas, first))
 		return 0;
@@ -359,7 +360,7 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 		context_log(
 			ctx, LOG_WARNING,
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
-	if (!facts.commits_stalled)
+	if (!facts.commit_acks_stalled)
 		primary_read_watcher_reports(ctx, &facts);
 	r = primary_observe_membership(ctx, &facts);
 	if (!r)
@@ -451,11 +452,11 @@ static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE,
 				       ctx->status.commits_awaiting_ack > 0);
 	}
-	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
+	facts->commit_acks_stalled = primary_ack_is_overdue(ctx, stalled);
 	facts->reconnect_overdue = primary_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
 	facts->rejoin_delay_active = is_within_rejoin_delay(ctx, RECORD_REJOIN_DELAY_SINCE);
-	return stalled >= 0 && !facts->commits_stalled && ctx->config->ack_timeout;
+	return stalled >= 0 && !facts->commit_acks_stalled && ctx->config->ack_timeout;
 }
 
 /*
@@ -466,7 +467,7 @@ static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set
 static int primary_create_gtid_gap(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(ctx->dialect->flavour);
-	int r = gtid_parse(&lost, ctx->min_gtid_watermark.position);
+	int r = gtid_parse(&lost, ctx->required_gtid_watermark.position);
 
 	if (!r && lost.flavour == GTID_MYSQL)
 		return context_execute(ctx,
@@ -487,7 +488,7 @@ static int primary_create_gtid_gap(struct context *ctx)
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
-	int r = update_sync_set(ctx, (struct sync_set_facts){.commits_stalled = true}, 0);
+	int r = update_sync_set(ctx, (struct sync_set_facts){.commit_acks_stalled = true}, 0);
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
@@ -553,7 +554,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 {
 	const bool reset = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
 			   !context_is_dual_primary(ctx);
-	struct sync_set_facts facts = {.commits_stalled = false};
+	struct sync_set_facts facts = {.commit_acks_stalled = false};
 	int r;
 
 	/*
@@ -562,11 +563,11 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	 */
 	if ((update_stall_timers_should_wait(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
-	if (!thorough && !reset && !facts.commits_stalled && all_replicas_are_in_sync(ctx) &&
+	if (!thorough && !reset && !facts.commit_acks_stalled && all_replicas_are_in_sync(ctx) &&
 	    !run_record_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
 	r = primary_ensure_connected(ctx);
-	if (facts.commits_stalled) {
+	if (facts.commit_acks_stalled) {
 		context_log_and_clear_fault(ctx, LOG_INFO);
 		r = update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)

@@ -28,7 +28,7 @@
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	struct node_names non_committing_nodes; /* see voter_stopped_committing() */
+	struct node_names writes_stopped_nodes; /* see voter_stopped_committing() */
 	struct peer_report watcher_reports[NODE_NAMES_MAX];
 	size_t watcher_report_count;
 	struct node_names errant_nodes; /* voters that cannot be promoted */
@@ -95,9 +95,9 @@ static bool vote_is_final(const struct context *ctx, const struct votes *votes,
 {
 	if (!status->read_only || !status->may_vote || status->gtids_inconsistent)
 		return false;
-	for (size_t i = 0; status->receiving && i < votes->non_committing_nodes.count; i++)
+	for (size_t i = 0; status->receiving && i < votes->writes_stopped_nodes.count; i++)
 		if (replicates_from(status, config_find_node(&ctx->nodes,
-							     votes->non_committing_nodes.names[i])))
+							     votes->writes_stopped_nodes.names[i])))
 			return true;
 	return !status->receiving;
 }
@@ -147,7 +147,7 @@ static void query_voter(struct context *ctx, const struct config_node *node, str
 	if (status.errant_count)
 		(void)node_names_add(&votes->errant_nodes, node->name);
 	if (voter_stopped_committing(&status))
-		(void)node_names_add(&votes->non_committing_nodes, node->name);
+		(void)node_names_add(&votes->writes_stopped_nodes, node->name);
 	/*
 	 * The watcher's report is newer than relay_log_purge, which shows the agent's last check of
 	 * the data, so a negative report takes precedence.
@@ -212,7 +212,7 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 	const struct config_node *last = config_find_node(&ctx->nodes, ctx->repl.primary);
 
 	if (voter_stopped_committing(&ctx->status))
-		(void)node_names_add(&votes->non_committing_nodes, ctx->local_node);
+		(void)node_names_add(&votes->writes_stopped_nodes, ctx->local_node);
 	if (last && votes_should_query(ctx, last, votes))
 		query_voter(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -251,7 +251,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
 			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;
 		if (report->semisync_role != SEMISYNC_SOURCE)
-			(void)node_names_add(&votes->non_committing_nodes, node);
+			(void)node_names_add(&votes->writes_stopped_nodes, node);
 	}
 	votes_query_servers(ctx, votes);
 }
@@ -457,10 +457,10 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	struct repl_state next;
 	int r = save_binlog_index_path(ctx);
 
-	ctx->nodes_without_newer_state.count = 0;
+	ctx->nodes_without_newer_repl.count = 0;
 	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(&ctx->nodes_without_newer_state, votes->list[i].node);
-	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->nodes_without_newer_state);
+		(void)node_names_add(&ctx->nodes_without_newer_repl, votes->list[i].node);
+	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->nodes_without_newer_repl);
 	repl_state_set_min_position(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;

@@ -151,7 +151,7 @@ static void recovery_set_may_lack_commits(struct context *ctx, bool discards)
 {
 	AUTO_CLOSE int dir = -1;
 
-	if (!ctx->min_gtid_watermark.position || !*ctx->min_gtid_watermark.datadir_id ||
+	if (!ctx->required_gtid_watermark.position || !*ctx->required_gtid_watermark.datadir_id ||
 	    ctx->datadir_state.repl.sync_set.count < 2)
 		return;
 	ctx->datadir_state.may_lack_commits = discards;
@@ -197,7 +197,7 @@ int recovery_start_server(struct context *ctx)
 	struct server_start_options plan = {
 		.configured_options = &options,
 		.agent_log = &ctx->call->log,
-		.node = ctx->local_node,
+		.report_host = ctx->local_node,
 		.dual_primary_id = config_dual_primary_id(&ctx->nodes, ctx->local_node),
 		.uses_replication = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);

@@ -258,7 +258,7 @@ static void replica_record_target_position(struct context *ctx, const struct gti
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
 static int find_relay_logs_and_thread_count(struct context *ctx, struct rows *settings,
-					    struct logfile_location *logs)
+					    struct logfile_access *logs)
 {
 	const int r = context_locate_logs(ctx, LOGFILE_RELAY, logs);
 
@@ -279,7 +279,7 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	const char *text;
 	int r;
 
-	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.gtids_from_source))
+	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.replicated_gtids))
 		return 0;
 	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");
@@ -299,7 +299,7 @@ int replica_detect_unlogged_change(struct context *ctx)
 {
 	AUTO_LOG_SCAN struct log_scan pending = {.tail_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	struct logfile_location logs;
+	struct logfile_access logs;
 	uint64_t appliers;
 	int r = 0;
 
@@ -342,7 +342,7 @@ static int start_replay_from_relay_files(struct context *ctx)
 	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
-	struct logfile_location logs;
+	struct logfile_access logs;
 	int r = find_relay_logs_and_thread_count(ctx, &rows, &logs);
 
 	if (r || !*logs.index_path)

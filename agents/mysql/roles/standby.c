@@ -107,8 +107,8 @@ int standby_start(struct context *ctx)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
 		run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED,
-				    ctx->min_gtid_watermark.position &&
-					    *ctx->min_gtid_watermark.datadir_id);
+				    ctx->required_gtid_watermark.position &&
+					    *ctx->required_gtid_watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
@@ -427,7 +427,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 	return !status_has_errant(&ctx->status, theirs) &&
 	       (verdict == DATA_VERIFIED ||
 		(verdict == DATA_BELOW_WATERMARK &&
-		 status_has_received_position_str(theirs, ctx->min_gtid_watermark.position)));
+		 status_has_received_position_str(theirs, ctx->required_gtid_watermark.position)));
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)

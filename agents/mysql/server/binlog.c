@@ -41,7 +41,7 @@
 
 /* The index ------------------------------------------------------------------------------------ */
 
-int logfile_list_read(struct logfile_list *list, const struct logfile_location *logs,
+int logfile_list_read(struct logfile_list *list, const struct logfile_access *logs,
 		      struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
@@ -76,7 +76,7 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 	return i;
 }
 
-char *logfile_path(const struct logfile_location *logs, const char *name)
+char *logfile_path(const struct logfile_access *logs, const char *name)
 {
 	const char *slash = strrchr(logs->index_path, '/');
 	const int dir_length = *name == '/' || !slash ? 0 : (int)(slash + 1 - logs->index_path);
@@ -85,7 +85,7 @@ char *logfile_path(const struct logfile_location *logs, const char *name)
 	return asprintf(&path, "%.*s%s", dir_length, logs->index_path, name) < 0 ? NULL : path;
 }
 
-int logfile_open(const struct logfile_location *logs, const char *name, int *ret_fd)
+int logfile_open(const struct logfile_access *logs, const char *name, int *ret_fd)
 {
 	AUTO_FREE char *path = logfile_path(logs, name);
 
@@ -156,10 +156,10 @@ static int reader_init_and_check_magic(struct binlog_reader *reader)
 	return 0;
 }
 
-int binlog_reader_open(struct binlog_reader *reader, const struct logfile_location *logs,
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_access *logs,
 		       const char *name)
 {
-	*reader = (struct binlog_reader){.fd = -1, .log_location = logs, .file_name = name};
+	*reader = (struct binlog_reader){.fd = -1, .logfile_access = logs, .file_name = name};
 	return logfile_open(logs, name, &reader->fd);
 }
 
@@ -168,7 +168,7 @@ int binlog_reader_set_fault(const struct binlog_reader *reader, int error, struc
 	if (!error)
 		return 0;
 	return fault_set(fault, FAULT_GENERIC, error, "cannot read log %s: %s", reader->file_name,
-			 reader->fault.kind ? reader->fault.reason : strerror(-error));
+			 reader->query_fault.kind ? reader->query_fault.reason : strerror(-error));
 }
 
 /* Returns the size of the event at `position`, 0 if there is no complete one, or -errno. */
@@ -190,7 +190,7 @@ static int64_t binlog_reader_event_size(struct binlog_reader *reader, uint64_t p
 /* Queries the next events. The limit excludes an incomplete one, at which the server would fail. */
 static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 {
-	const struct logfile_location *logs = reader->log_location;
+	const struct logfile_access *logs = reader->logfile_access;
 	AUTO_BUF struct buf name = BUF_INIT;
 	uint64_t bytes = (uint64_t)size;
 	unsigned count = 1;
@@ -204,7 +204,8 @@ static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 	reader->show_events_index = 0;
 	if (buf_error(&name))
 		return -ENOMEM;
-	return sql_query(logs->sql, logs->deadline, &reader->fault, &reader->show_events_rows,
+	return sql_query(logs->decrypting_sql, logs->query_deadline, &reader->query_fault,
+			 &reader->show_events_rows,
 			 "SHOW %s EVENTS IN %s FROM %" PRIu64 " LIMIT %u",
 			 logs->kind == LOGFILE_RELAY ? "RELAYLOG" : "BINLOG", name.data,
 			 reader->position, count);
@@ -244,7 +245,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
 {
-	const struct logfile_location *logs = reader->log_location;
+	const struct logfile_access *logs = reader->logfile_access;
 	int r = reader->position ? 0 : reader_init_and_check_magic(reader);
 	const int64_t size = r ? r : binlog_reader_event_size(reader, reader->position);
 	const uint8_t *header = NULL;
@@ -268,7 +269,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
-	return reader->encrypted && !(logs && logs->sql) ? -EOPNOTSUPP : 1;
+	return reader->encrypted && !(logs && logs->decrypting_sql) ? -EOPNOTSUPP : 1;
 }
 
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
@@ -281,7 +282,7 @@ void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 
 void binlog_reader_release(struct binlog_reader *reader)
 {
-	if (reader->log_location)
+	if (reader->logfile_access)
 		cleanup_close(&reader->fd);
 	free(reader->buffer);
 	rows_release(&reader->show_events_rows);
@@ -481,8 +482,8 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 	return 0;
 }
 
-int db_creation_search_binlogs(struct db_creation_search *search,
-			       const struct logfile_location *logs, struct fault *fault)
+int db_creation_search_binlogs(struct db_creation_search *search, const struct logfile_access *logs,
+			       struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
@@ -529,7 +530,7 @@ int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_read
 	return r;
 }
 
-int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_location *logs,
+int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_access *logs,
 		      const char *file, uint64_t offset, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};

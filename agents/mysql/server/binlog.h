@@ -29,12 +29,13 @@ enum logfile_kind {
 	LOGFILE_RELAY,
 };
 
-struct logfile_location {
+struct logfile_access {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
 	uid_t server_uid;
 	enum logfile_kind kind;
-	struct sql_connection *sql; /* reads encrypted files; NULL if the server is stopped */
-	const struct deadline *deadline;
+	struct sql_connection
+		*decrypting_sql; /* reads encrypted files; NULL if the server is stopped */
+	const struct deadline *query_deadline;
 };
 
 /* The entries of an index, oldest first. */
@@ -45,7 +46,7 @@ struct logfile_list {
 };
 
 /* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
-int logfile_list_read(struct logfile_list *list, const struct logfile_location *logs,
+int logfile_list_read(struct logfile_list *list, const struct logfile_access *logs,
 		      struct fault *fault);
 void logfile_list_release(struct logfile_list *list);
 
@@ -58,10 +59,10 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name);
  * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
  * that the caller frees, or NULL if out of memory.
  */
-char *logfile_path(const struct logfile_location *logs, const char *name);
+char *logfile_path(const struct logfile_access *logs, const char *name);
 
 /* Opens a file listed in the index for reading; the caller closes it. Returns 0 or -errno. */
-int logfile_open(const struct logfile_location *logs, const char *name, int *ret_fd);
+int logfile_open(const struct logfile_access *logs, const char *name, int *ret_fd);
 
 /*
  * Reads the events of one binary or relay log file of MariaDB or MySQL.
@@ -113,18 +114,18 @@ struct binlog_reader {
 	uint8_t *buffer;
 	uint64_t buffer_file_start, buffer_file_end;
 	/* Set by binlog_reader_open(), which owns `fd`. */
-	const struct logfile_location *log_location;
+	const struct logfile_access *logfile_access;
 	const char *file_name;
 	bool encrypted;
 	struct rows show_events_rows; /* for the next encrypted events */
 	size_t show_events_index;
-	struct fault fault; /* the server's error */
+	struct fault query_fault; /* the server's error */
 };
 
 #define BINLOG_READER_INIT(file) ((struct binlog_reader){.fd = (file)})
 
 /* Opens an entry of the index; the arguments are borrowed. Returns 0 or -errno. */
-int binlog_reader_open(struct binlog_reader *reader, const struct logfile_location *logs,
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_access *logs,
 		       const char *name);
 
 /* Sets the fault for an error of a reader that binlog_reader_open() was called on. Returns `error`. */
@@ -206,8 +207,8 @@ int db_creation_search_file(struct db_creation_search *search, int fd);
  * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
  * or -errno with the fault set.
  */
-int db_creation_search_binlogs(struct db_creation_search *search,
-			       const struct logfile_location *logs, struct fault *fault);
+int db_creation_search_binlogs(struct db_creation_search *search, const struct logfile_access *logs,
+			       struct fault *fault);
 
 bool db_creation_search_found_all(const struct db_creation_search *search);
 
@@ -229,5 +230,5 @@ int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_read
  * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or
  * -errno with the fault set: -ENOENT if that file was purged.
  */
-int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_location *logs,
+int binlog_check_gaps(struct binlog_gap_check *check, const struct logfile_access *logs,
 		      const char *file, uint64_t offset, struct fault *fault);

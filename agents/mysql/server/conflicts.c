@@ -21,7 +21,7 @@
 #define UUID_SIZE 16
 
 struct row_conflict_reader {
-	const struct logfile_location *location;
+	const struct logfile_access *logfile_access;
 	struct row_conflict_cursor *cursor;
 	struct logfile_list files;
 	size_t file_index;
@@ -44,7 +44,8 @@ static void row_conflict_reader_open_file(struct row_conflict_reader *log)
 	uint64_t identity;
 
 	binlog_reader_release(&log->reader);
-	if (binlog_reader_open(&log->reader, log->location, log->files.names[log->file_index]) ||
+	if (binlog_reader_open(&log->reader, log->logfile_access,
+			       log->files.names[log->file_index]) ||
 	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
 	log->own_server_id = first.server_id;
@@ -56,9 +57,10 @@ static void row_conflict_reader_open_file(struct row_conflict_reader *log)
 	}
 	if (identity != cursor->file_identity &&
 	    (log->file_index == 0 ||
-	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
+	     strcmp(cursor->file_name, basename(log->files.names[log->file_index - 1])) != 0))
 		cursor->transaction.gtid_source_hash = 0; /* its remainder was in a deleted file */
-	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.file_name));
+	(void)snprintf(cursor->file_name, sizeof(cursor->file_name), "%s",
+		       basename(log->reader.file_name));
 	cursor->file_identity = identity;
 	cursor->offset = 0;
 	log->reader.position = first.position;
@@ -66,11 +68,12 @@ static void row_conflict_reader_open_file(struct row_conflict_reader *log)
 
 static bool row_conflict_reader_open(struct row_conflict_reader *log)
 {
-	if (logfile_list_read(&log->files, log->location, NULL) || !log->files.count)
+	if (logfile_list_read(&log->files, log->logfile_access, NULL) || !log->files.count)
 		return false;
-	log->file_index = logfile_list_find(&log->files, log->cursor->file);
+	log->file_index = logfile_list_find(&log->files, log->cursor->file_name);
 	if (log->file_index == log->files.count)
-		log->file_index = log->location->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
+		log->file_index = log->logfile_access->kind == LOGFILE_RELAY ? 0 :
+									       log->files.count - 1;
 	row_conflict_reader_open_file(log);
 	return true;
 }
@@ -94,7 +97,7 @@ static void hash_rows(struct row_conflict_cursor *cursor, const struct binlog_ev
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	t->seen_row_layouts_mask |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
+	t->column_bitmap_hash_mask |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	t->rows_hash = hash_update(t->rows_hash, body + rows, event->body_size - rows - trailer);
 }
@@ -118,7 +121,7 @@ static void row_conflict_digest_event(struct row_conflict_cursor *cursor,
 						       hash_update(HASH_SEED, body + 1, UUID_SIZE),
 			.sequence = binlog_read_le64(body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
-		t->complete = true;
+		t->commit_seen = true;
 	else if (t->gtid_source_hash &&
 		 (event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_DELETE_ROWS_V1 ||
 		  event->type == BINLOG_UPDATE_ROWS || event->type == BINLOG_DELETE_ROWS))
@@ -131,7 +134,7 @@ static bool read_transaction(struct row_conflict_reader *log, const struct deadl
 	struct row_conflict_cursor *cursor = log->cursor;
 	struct binlog_event event;
 
-	while (!cursor->transaction.gtid_source_hash || !cursor->transaction.complete) {
+	while (!cursor->transaction.gtid_source_hash || !cursor->transaction.commit_seen) {
 		if (deadline_passed(deadline))
 			return false;
 		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
@@ -149,13 +152,15 @@ static bool read_transaction(struct row_conflict_reader *log, const struct deadl
 }
 
 uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
-				    const struct logfile_location *relay,
-				    const struct logfile_location *binary,
+				    const struct logfile_access *relay,
+				    const struct logfile_access *binary,
 				    const struct deadline *deadline)
 {
 	CLEANUP(row_conflict_reader_close)
-	struct row_conflict_reader received = {.location = relay, .cursor = &scan->relay_cursor},
-				   applied = {.location = binary, .cursor = &scan->binlog_cursor};
+	struct row_conflict_reader received = {.logfile_access = relay,
+					       .cursor = &scan->relay_cursor},
+				   applied = {.logfile_access = binary,
+					      .cursor = &scan->binlog_cursor};
 	struct transaction_digest *theirs = &scan->relay_cursor.transaction,
 				  *ours = &scan->binlog_cursor.transaction;
 
@@ -173,7 +178,7 @@ uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->gtid_source_hash = 0;
-		if (ours->seen_row_layouts_mask == theirs->seen_row_layouts_mask &&
+		if (ours->column_bitmap_hash_mask == theirs->column_bitmap_hash_mask &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

@@ -15,19 +15,19 @@
 #include <stdint.h>
 
 struct deadline;
-struct logfile_location;
+struct logfile_access;
 
 /* A transaction of another server. */
 struct transaction_digest {
 	uint64_t gtid_source_hash; /* 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;		/* hash of the updated and deleted rows */
-	uint64_t seen_row_layouts_mask; /* one bit per hash; only equal sets compare */
-	bool complete;
+	uint64_t rows_hash;		  /* hash of the updated and deleted rows */
+	uint64_t column_bitmap_hash_mask; /* one bit per hash; only equal sets compare */
+	bool commit_seen;
 };
 
 struct row_conflict_cursor {
-	char file[NAME_MAX + 1];
+	char file_name[NAME_MAX + 1];
 	uint64_t file_identity; /* tells the file from a later one with the same name */
 	uint64_t offset;
 	bool has_checksums; /* events end in one */
@@ -44,6 +44,6 @@ struct row_conflict_scan {
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
 uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
-				    const struct logfile_location *relay,
-				    const struct logfile_location *binary,
+				    const struct logfile_access *relay,
+				    const struct logfile_access *binary,
 				    const struct deadline *deadline);

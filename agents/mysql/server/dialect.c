@@ -38,7 +38,7 @@ static const char *const dialect_mysql_options[] = {
 const struct dialect dialect_mariadb = {
 	.flavour = GTID_MARIADB,
 	.server_options = dialect_mariadb_options,
-	.auth_plugins = AUTH_PLUGINS_CHALLENGE,
+	.allowed_auth_plugins = AUTH_PLUGINS_CHALLENGE,
 	.position_query =
 		"SELECT @@global.gtid_binlog_pos AS executed, @@global.gtid_slave_pos AS applied, "
 		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity, "
@@ -61,9 +61,10 @@ const struct dialect dialect_mariadb = {
 	.enable_writes = "SET GLOBAL read_only=0",
 	.semisync_source_prefix = "rpl_semi_sync_master",
 	.semisync_replica_prefix = "rpl_semi_sync_slave",
-	.probe_insert_fragment =
+	.commit_probe_insert_fragment =
 		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
-	.probe_delete_fragment = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
+	.commit_probe_delete_fragment =
+		"mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
 	.max_semisync_timeout = "18446744073709551615",
 	.source_host_column = "Master_Host",
 	.source_port_column = "Master_Port",
@@ -76,7 +77,7 @@ const struct dialect dialect_mariadb = {
 #define DIALECT_MYSQL(source, replica)                                                                        \
 	.semisync_source_prefix = "rpl_semi_sync_" source,                                                    \
 	.semisync_replica_prefix = "rpl_semi_sync_" replica, .flavour = GTID_MYSQL,                           \
-	.auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                                              \
+	.allowed_auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                                      \
 	.position_query =                                                                                     \
 		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
 	.scheduler_events_query =                                                                             \
@@ -95,9 +96,9 @@ const struct dialect dialect_mariadb = {
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.probe_insert_fragment =                                                                              \
+	.commit_probe_insert_fragment =                                                                       \
 		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
-	.probe_delete_fragment = "mysql.time_zone_leap_second WHERE Transition_time",                         \
+	.commit_probe_delete_fragment = "mysql.time_zone_leap_second WHERE Transition_time",                  \
 	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
 	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
 	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \

@@ -24,7 +24,7 @@ struct dialect {
 	int option_defaults_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
 	const char *const *server_options; /* for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
-	const char *auth_plugins;
+	const char *allowed_auth_plugins;
 	const char *position_query; /* columns: executed, applied, lineage, identity */
 	/* Columns: db, name, definer, status, charset, collation_name. */
 	const char *scheduler_events_query;
@@ -40,7 +40,7 @@ struct dialect {
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
 	 * table. The server ID completes the key, which no real row has.
 	 */
-	const char *probe_insert_fragment, *probe_delete_fragment;
+	const char *commit_probe_insert_fragment, *commit_probe_delete_fragment;
 	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `replica_status_query` statement. */
 	const char *source_host_column, *source_port_column, *io_running_column,

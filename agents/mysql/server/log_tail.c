@@ -74,9 +74,9 @@ static int scan_finish_transaction(struct log_scan *scan)
 		if (!history_contains(scan->reference_history, &trx->gtid))
 			scan_add_tail_transaction(scan, text);
 		else if (scan->tail_trx_count)
-			scan->known_gtid_after_errant = true;
+			scan->has_known_after_errant = true;
 		else
-			scan->known_gtid_before_errant = true;
+			scan->has_known_before_errant = true;
 		return 0;
 	}
 	r = gtid_parse(&single, text);
@@ -136,7 +136,7 @@ int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader 
 	return r;
 }
 
-static int scan_read_file(struct log_scan *scan, const struct logfile_location *logs,
+static int scan_read_file(struct log_scan *scan, const struct logfile_access *logs,
 			  const char *name, struct fault *fault)
 {
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(-1);
@@ -152,7 +152,7 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_location *
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
-int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *logs,
+int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
 		       const struct gtid_set *executed, const struct binlog_state *history,
 		       struct fault *fault)
 {
@@ -179,7 +179,7 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Searches backward for the last file that starts with a transaction in `known`, then scans forward
  * from there: the errant transactions start in that file or a later one.
  */
-int log_scan_beyond_history(struct log_scan *scan, const struct logfile_location *logs,
+int log_scan_beyond_history(struct log_scan *scan, const struct logfile_access *logs,
 			    const struct binlog_state *known, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
@@ -192,7 +192,7 @@ int log_scan_beyond_history(struct log_scan *scan, const struct logfile_location
 		struct log_scan single = {.reference_history = known};
 
 		r = scan_read_file(&single, logs, files.names[--first], fault);
-		if (single.known_gtid_before_errant)
+		if (single.has_known_before_errant)
 			break;
 	}
 	for (; !r && first < files.count; first++)
@@ -224,7 +224,7 @@ static bool errant_tail_begin_transaction(struct mysql_errant_tail *tail,
 	(void)snprintf(id.uuid_and_tag, sizeof(id.uuid_and_tag), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
-	if (!(tail->include_known_gtids && tail->transaction_count) &&
+	if (!(tail->starts_at_first_errant && tail->transaction_count) &&
 	    gtid_contains(known, &(struct gtid_set){GTID_MYSQL, &id, 1})) {
 		tail->transaction_count = 0;
 		tail->irreversible = false;
@@ -276,7 +276,7 @@ int mysql_errant_tail_find(int fd, const struct gtid_set *known, bool include_kn
 	struct binlog_event event;
 	int r = 0;
 
-	*ret_tail = (struct mysql_errant_tail){.include_known_gtids = include_known};
+	*ret_tail = (struct mysql_errant_tail){.starts_at_first_errant = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
 		r = errant_tail_add_event(ret_tail, &current, &event, known);
 	ret_tail->file_size = reader.file_size;

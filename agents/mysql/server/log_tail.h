@@ -54,11 +54,11 @@ struct log_scan {
 	uint64_t maintenance_trx_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t first_irreversible_ordinal;
-	bool known_gtid_after_errant; /* a transaction in `reference_history` follows an errant one */
-	bool has_statement_events;  /* the tail contains statements, which flashback cannot undo */
-	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
-	bool known_gtid_before_errant; /* a transaction in `reference_history` precedes the first errant one */
-	bool encrypted;		       /* the server has described some of the events */
+	bool has_known_after_errant; /* a transaction in `reference_history` follows an errant one */
+	bool has_statement_events;   /* the tail contains statements, which flashback cannot undo */
+	bool has_unsafe_table_name;  /* control characters in a table name could inject SQL */
+	bool has_known_before_errant; /* a transaction in `reference_history` precedes the first errant one */
+	bool encrypted;		      /* the server has described some of the events */
 	char first_tail_gtid[64], last_tail_gtid[64];
 };
 
@@ -75,7 +75,7 @@ int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader 
  * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because
  * nothing was received), or -errno with the fault set: -ENOENT if a listed file is missing.
  */
-int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *logs,
+int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
 		       const struct gtid_set *executed, const struct binlog_state *history,
 		       struct fault *fault);
 
@@ -83,7 +83,7 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *log
  * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
  * with the fault set.
  */
-int log_scan_beyond_history(struct log_scan *scan, const struct logfile_location *logs,
+int log_scan_beyond_history(struct log_scan *scan, const struct logfile_access *logs,
 			    const struct binlog_state *known, struct fault *fault);
 
 #define AUTO_LOG_SCAN CLEANUP(log_scan_release)
@@ -108,7 +108,7 @@ struct mysql_errant_tail {
 	uint64_t file_size;
 	uint64_t transaction_count;
 	uint64_t maintenance_trx_count; /* errant ones in the whole file that change no data */
-	bool include_known_gtids;	/* the tail may include transactions in `known` */
+	bool starts_at_first_errant;	/* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */
 	char first_gtid[MYSQL_GTID_TEXT_MAX], last_gtid[MYSQL_GTID_TEXT_MAX];
 };

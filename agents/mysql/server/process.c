@@ -140,20 +140,20 @@ static int make_socket_pid_log_dirs(const struct mysql_config *config, const str
 				    struct fault *fault)
 {
 	const struct {
-		const char *parameter, *file, *selinux_type;
+		const char *parameter, *path, *selinux_type;
 	} files[] = {{"socket", config->socket, SELINUX_RUN_TYPE},
 		     {"pid", config->pid_file, SELINUX_RUN_TYPE},
 		     {"log", config->error_log, SELINUX_LOG_TYPE}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-		const char *slash = strrchr(files[i].file, '/');
+		const char *slash = strrchr(files[i].path, '/');
 		char path[PATH_MAX];
 		int r;
 
-		if (!slash || slash == files[i].file)
+		if (!slash || slash == files[i].path)
 			continue;
-		(void)snprintf(path, sizeof(path), "%.*s", (int)(slash - files[i].file),
-			       files[i].file);
+		(void)snprintf(path, sizeof(path), "%.*s", (int)(slash - files[i].path),
+			       files[i].path);
 		r = make_directory_for_server(path, user, config, files[i].selinux_type);
 		if (r)
 			return fault_set_errno(fault, r, "%s: cannot create directory %s",
@@ -187,7 +187,7 @@ int datadir_check_access(const struct mysql_config *config, const struct passwd 
 {
 	static const struct {
 		const char *name;
-		int mode;
+		int access_mode;
 	} files[] = {{".", R_OK | W_OK | X_OK},
 		     {"mysql", R_OK | W_OK | X_OK},
 		     {"ibdata1", R_OK | W_OK},
@@ -198,7 +198,7 @@ int datadir_check_access(const struct mysql_config *config, const struct passwd 
 		int r;
 
 		(void)snprintf(path, sizeof(path), "%s/%s", config->datadir, files[i].name);
-		r = access_as_user(path, files[i].mode, user);
+		r = access_as_user(path, files[i].access_mode, user);
 		if (r && r != -ENOENT)
 			return fault_set(fault, FAULT_PERM, r,
 					 "datadir: user '%.60s' cannot write to %s: %s",
@@ -555,7 +555,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	process_add_argument(args, "--log-error=%s", c->error_log);
 	if (geteuid() == 0)
 		process_add_argument(args, "--user=%s", c->user);
-	process_add_argument(args, "--report-host=%s", plan->node);
+	process_add_argument(args, "--report-host=%s", plan->report_host);
 	process_add_argument(args, "--read-only=1");
 	process_add_argument(args, "--relay-log-recovery=0");
 	process_add_argument(args, NO_RELAY_LOG_PURGE_OPTION);
@@ -588,7 +588,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 struct process_launch {
 	pid_t pid;
 	int pidfd, notify_fd, log_fd; /* a pidfd, the sd_notify(3) socket and the error log */
-	off_t log_offset;	      /* size of the log before the start */
+	off_t log_size_at_start;      /* size of the log before the start */
 	bool uses_sd_notify; /* the server uses sd_notify, so only READY=1 proves readiness */
 };
 
@@ -639,7 +639,7 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 	const char *const environment[] = {SERVER_ENV_PATH, notify_variable, resource_variable,
 					   NULL};
 	const struct launch_options plan = {.argv = (const char *const *)argv,
-					    .environment = environment,
+					    .envp = environment,
 					    .stdin_fd = -1,
 					    .stdout_fd = launch->log_fd,
 					    .stderr_fd = launch->log_fd,
@@ -749,7 +749,8 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 			return 0;
 		if (polled[1].revents) {
 			(void)waitpid(launch->pid, NULL, 0);
-			return error_log_explain_exit(launch->log_fd, launch->log_offset, fault);
+			return error_log_explain_exit(launch->log_fd, launch->log_size_at_start,
+						      fault);
 		}
 	}
 	return -EINPROGRESS;
@@ -773,7 +774,7 @@ static int process_start_as_user(const struct mysql_config *config,
 	const struct dialect *dialect = &dialect_mariadb;
 	char notify_variable[SD_NOTIFY_SOCKET_ENV_MAX];
 	struct deadline wait;
-	int r = error_log_create_or_open(config, fault, &launch.log_fd, &launch.log_offset);
+	int r = error_log_create_or_open(config, fault, &launch.log_fd, &launch.log_size_at_start);
 
 	if (!r)
 		r = process_detect_dialect(config, deadline, fault, &dialect);

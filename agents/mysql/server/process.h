@@ -57,8 +57,8 @@ struct server_start_options {
 	/* From settings_read(); they replace the agent's defaults. */
 	const struct rows *configured_options;
 	const struct log *agent_log;
-	const char *node;    /* identifies this node in replica lists */
-	int dual_primary_id; /* see config_dual_primary_id() */
+	const char *report_host; /* identifies this node in replica lists */
+	int dual_primary_id;	 /* see config_dual_primary_id() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool recover_as_replica;
 	bool event_scheduler_off;

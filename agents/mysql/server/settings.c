@@ -188,7 +188,7 @@ static int settings_run_program(const char *const argv[], const struct server_os
 {
 	const char *const environment[] = {SERVER_ENV_PATH, NULL};
 	struct spawn_options plan = {
-		.argv = argv, .environment = environment, .stdin_fd = -1, .stdout_fd = -1};
+		.argv = argv, .envp = environment, .stdin_fd = -1, .stdout_fd = -1};
 	int status = 0, r;
 
 	if (account) {
@@ -301,7 +301,7 @@ static const char *settings_find_rule_value(const struct setting_rule *rule,
 		    (rule->alias && settings_name_matches(name, rule->alias)))
 			return rows_get(settings, i, "Value");
 	}
-	if (scope->server_running ||
+	if (scope->checks_live_variables ||
 	    (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
 	     scope->option_defaults_version >= MYSQL_GTID_DEFAULT_ON_VERSION))
 		return NULL;
@@ -321,12 +321,12 @@ static bool rule_applies(const struct setting_rule *rule, const struct settings_
 		return true;
 	if ((rule->applies_to == APPLIES_TO_MYSQL_REPLICATION ||
 	     rule->applies_to == APPLIES_TO_CLONE_RESYNC) &&
-	    (!scope->server_running || scope->flavour != GTID_MYSQL))
+	    (!scope->checks_live_variables || scope->flavour != GTID_MYSQL))
 		return false;
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
 		return scope->uses_clone_plugin;
 	return scope->uses_replication &&
-	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->non_loopback_address);
+	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->node_addr_not_loopback);
 }
 
 static bool setting_is_valid(const struct setting_rule *rule, const char *value)
@@ -363,7 +363,8 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
 const char *settings_get(const struct rows *settings, const char *name)
 {
 	return settings_find_rule_value(&(struct setting_rule){.name = name}, settings,
-					&(struct settings_check_scope){.server_running = true});
+					&(struct settings_check_scope){.checks_live_variables =
+									       true});
 }
 
 bool settings_event_scheduler_is_on(const struct rows *options)

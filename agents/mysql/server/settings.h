@@ -22,12 +22,12 @@ struct mysql_config;
 
 struct settings_check_scope {
 	enum gtid_flavour flavour;
-	bool server_running;   /* variables of a running server; otherwise options, with defaults */
-	bool fatal_rules_only; /* check only required settings and plugins */
-	bool uses_replication; /* the resource has more than one node */
+	bool checks_live_variables; /* variables of a running server; otherwise options, with defaults */
+	bool fatal_rules_only;	    /* check only required settings and plugins */
+	bool uses_replication;	    /* the resource has more than one node */
 	bool uses_clone_plugin;	     /* resync=clone */
 	int option_defaults_version; /* MySQL's major version, which determines option defaults */
-	bool non_loopback_address; /* this node's address in node_list is not a loopback address */
+	bool node_addr_not_loopback; /* this node's address in node_list is not a loopback address */
 };
 
 struct setting_rule {

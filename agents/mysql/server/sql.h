@@ -69,10 +69,11 @@ struct sql_target {
 	long long connect_timeout_ms; /* for the TCP handshake; 0: only the deadline applies */
 	/* If NULL, taken from the option file; `user` defaults to the process's user name. */
 	const char *user, *password;
-	const char *option_file;  /* file whose [client] section is read; NULL: none */
-	const char *auth_plugins; /* allowed authentication plugins, comma-separated; NULL: any */
-	bool tls;		  /* use TLS; without a CA it is optional */
-	bool verify_host;	  /* the certificate must name the host */
+	const char *option_file; /* file whose [client] section is read; NULL: none */
+	const char *
+		allowed_auth_plugins; /* allowed authentication plugins, comma-separated; NULL: any */
+	bool tls;		      /* use TLS; without a CA it is optional */
+	bool verify_cert_hostname;    /* the certificate must name the host */
 	const char *tls_ca_file, *tls_cert_file, *tls_key_file;
 };
 

@@ -24,7 +24,7 @@ void peer_report_release(struct peer_report *report)
 const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
 
 static const struct {
-	const char *name, *text;
+	const char *name, *description;
 } primary_problems[PROBLEM_COUNT] = {
 	[PROBLEM_NONE] = {"none", ""},
 	[PROBLEM_SLOW_COMMITS] =
@@ -40,7 +40,7 @@ static const struct {
 
 const char *primary_problem_text(long long problem)
 {
-	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].text : "";
+	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].description : "";
 }
 
 const char *primary_problem_text_with_port(long long problem, const struct config_node *primary,
@@ -65,7 +65,7 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 vote->node, server_state_names[report->state], vote->epoch, vote->may_lack_commits,
 		 report->may_vote, report->ring_leader_id, report->ring_seq,
 		 report->in_reply_to.sender_id, report->in_reply_to.query_id, report->lag_s,
-		 semisync_role_names[report->semisync_role], report->waiting_commits);
+		 semisync_role_names[report->semisync_role], report->commits_awaiting_ack);
 	node_names_print(&report->sync_set, text);
 	buf_addf(text,
 		 " office=%s received=", *report->promotion_stats ? report->promotion_stats : "-");
@@ -158,7 +158,7 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 		parse_node_and_number(&f, "asked=", &report->in_reply_to.sender_id);
 	report->lag_s = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
 	report->semisync_role = fields_next_choice(&f, "semi=", semisync_role_names);
-	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
+	report->commits_awaiting_ack = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
 		return -EINVAL;
 	fields_copy_next(&f, "office=", report->promotion_stats, sizeof(report->promotion_stats));
@@ -234,7 +234,7 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 		entry->last_answered_query_id = report->in_reply_to.query_id;
 	entry->watcher_pid = pid;
 	entry->report = *report;
-	entry->received_at = clock_ms(CLOCK_MONOTONIC);
+	entry->received_at_ms = clock_ms(CLOCK_MONOTONIC);
 	report->vote.received_gtids = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
 }
@@ -242,7 +242,7 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 void peer_reports_snapshot_gtids(struct peer_reports *reports)
 {
 	for (struct peer_entry *e = reports->entries; e < reports->entries + reports->count; e++)
-		(void)gtid_copy(&e->gtids_snapshot, &e->report.vote.received_gtids);
+		(void)gtid_copy(&e->errant_check_gtids, &e->report.vote.received_gtids);
 }
 
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid)
@@ -252,7 +252,7 @@ void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t p
 	if (i == reports->count || reports->entries[i].watcher_pid != pid)
 		return;
 	peer_report_release(&reports->entries[i].report);
-	gtid_release(&reports->entries[i].gtids_snapshot);
+	gtid_release(&reports->entries[i].errant_check_gtids);
 	reports->count--;
 	memmove(&reports->entries[i], &reports->entries[i + 1],
 		(reports->count - i) * sizeof(reports->entries[0]));

@@ -79,7 +79,7 @@ struct peer_report {
 	long long longest_write_s;	  /* the primary's sessions_oldest_write_age_s() */
 	struct peer_health health;
 	enum semisync_role semisync_role;
-	long long waiting_commits; /* number of commits that wait for an acknowledgement */
+	long long commits_awaiting_ack; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
 	struct node_names sync_set;
 	/* The timing of this node's promotion (roles/promote.c), or "-". */
@@ -110,8 +110,8 @@ struct peer_entry {
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
 	long long last_answered_query_id;
-	struct gtid_set gtids_snapshot; /* owned; see peer_reports_snapshot_gtids() */
-	long long received_at; /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
+	struct gtid_set errant_check_gtids; /* owned; see peer_reports_snapshot_gtids() */
+	long long received_at_ms; /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
 };
 
 /* The latest report of every node's watcher, this node's included. */

@@ -240,8 +240,8 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 
 	return node_names_has(&copies->nodes_with_statedir_copy, claimed) ||
 	       !node_names_has(&copies->configured_nodes, claimed) ||
-	       (copies->writable_node && latest == &copies->attrd_copy &&
-		!strcmp(copies->writable_node, latest->primary));
+	       (copies->known_writable_node && latest == &copies->attrd_copy &&
+		!strcmp(copies->known_writable_node, latest->primary));
 }
 
 static struct repl_state repl_state_with_freshness(const struct repl_state *repl,

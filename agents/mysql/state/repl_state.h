@@ -138,8 +138,8 @@ struct repl_state_copies {
 	struct node_names attrd_up_to_date_nodes;   /* nodes that hold the announced version */
 	struct node_names nodes_with_statedir_copy; /* nodes that store a versioned copy */
 	struct node_names configured_nodes;
-	const char *writable_node; /* a node that is known to accept writes, or NULL */
-	bool no_local_copy;	   /* this node has stored no copy yet, as after an upgrade */
+	const char *known_writable_node; /* a node that is known to accept writes, or NULL */
+	bool no_local_copy;		 /* this node has stored no copy yet, as after an upgrade */
 };
 
 /* Add one node's copy of the replication state, read from its node attribute or from its disk. */

@@ -176,7 +176,7 @@ static int repl_store_await_attrd(const struct repl_store *store, const struct n
 {
 	for (int pause = ATTRD_POLL_INTERVAL_MS;;
 	     pause *= pause < ATTRD_POLL_MAX_INTERVAL_MS ? 2 : 1) {
-		struct repl_state_copies seen = {.writable_node = NULL};
+		struct repl_state_copies seen = {.known_writable_node = NULL};
 		const int r = repl_store_read_attribute(store, "current", &seen,
 							repl_state_copies_add_attrd);
 

@@ -42,14 +42,14 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 
 	for (size_t i = 0; i < next->ack_nodes.count; i++) {
 		const char *node = next->ack_nodes.names[i];
-		const bool usable = !facts->commits_stalled &&
+		const bool usable = !facts->commit_acks_stalled &&
 				    !node_names_has(&facts->unfit_replicas, node) &&
 				    !node_names_has(&facts->starting_nodes, node);
 		const bool caught_up = node_names_has(&facts->caught_up_nodes, node);
 
 		if (!strcmp(node, next->primary))
 			continue;
-		if (!usable || !facts->requires_ack ||
+		if (!usable || !facts->required_ack_before_query ||
 		    ((left || facts->reconnect_overdue) && !caught_up))
 			node_names_remove(&next->sync_set, node);
 		if (!usable || facts->rejoin_delay_active)
@@ -58,13 +58,14 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		 * A replica joins in two steps: commits first start to wait for acknowledgements,
 		 * and a later call adds the replica if it has caught up since.
 		 */
-		if (caught_up && facts->requires_ack)
+		if (caught_up && facts->required_ack_before_query)
 			(void)repl_state_add_to_sync_set(next, next->primary, node);
-		plan.requires_ack |= caught_up || (facts->requires_ack &&
-						   node_names_has(&facts->connected_nodes, node));
+		plan.requires_ack |= caught_up || (facts->required_ack_before_query &&
+						   node_names_has(&facts->acking_replicas, node));
 	}
 	plan.requires_ack |= next->sync_set.count > 1;
-	if (facts->requires_ack && !plan.requires_ack && !sync_plan_may_skip_acks(next, facts))
+	if (facts->required_ack_before_query && !plan.requires_ack &&
+	    !sync_plan_may_skip_acks(next, facts))
 		return (struct sync_plan){.next_state = *repl, .requires_ack = true};
 	return plan;
 }

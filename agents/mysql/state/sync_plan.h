@@ -13,8 +13,8 @@
 #include "mysql/state/repl_state.h"
 
 struct sync_set_facts {
-	bool requires_ack; /* commits required an acknowledgement before the replicas were queried */
-	bool commits_stalled;	  /* commits have waited for too long */
+	bool required_ack_before_query; /* commits required an acknowledgement before the replicas were queried */
+	bool commit_acks_stalled; /* commits have waited for too long */
 	bool reconnect_overdue;	  /* an in-sync replica has been disconnected for too long */
 	bool rejoin_delay_active; /* commits stalled repeatedly, so no replica may join yet */
 	bool has_majority;	  /* no other partition can have quorum */
@@ -25,7 +25,7 @@ struct sync_set_facts {
 	struct node_names server_down_nodes;   /* its watcher sees no server */
 	struct node_names unclean_nodes;   /* has left the cluster and is not known to be down */
 	struct node_names unfit_replicas;  /* has errant transactions, or cannot replicate */
-	struct node_names connected_nodes; /* replicates from the primary and acknowledges */
+	struct node_names acking_replicas; /* replicates from the primary and acknowledges */
 	struct node_names caught_up_nodes; /* connected, and has received every commit */
 };
 

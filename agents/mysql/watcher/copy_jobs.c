@@ -175,7 +175,7 @@ void copy_jobs_init(struct watcher *w)
 	copy_job_init(&w->copy_jobs.joiner, w, "receive");
 	copy_job_init(&w->copy_jobs.reinit_check, w, "request");
 	copy_job_init(&w->copy_jobs.replica_repair, w, "repair");
-	if (w->clustered && w->config->resync == RESYNC_MARIABACKUP)
+	if (w->uses_elections && w->config->resync == RESYNC_MARIABACKUP)
 		loop_timer_set(&w->copy_jobs.donor.retry.timer, 0);
 }
 
@@ -191,7 +191,7 @@ int copy_jobs_set_copy_requested(struct watcher *w, bool requested)
 {
 	struct copy_jobs *jobs = &w->copy_jobs;
 
-	if (!w->clustered)
+	if (!w->uses_elections)
 		return -ENOENT;
 	if (requested && jobs->copy_awaits_install && !jobs->replica_repair.child)
 		return 0;
@@ -208,8 +208,8 @@ int copy_jobs_start_repair(struct watcher *w)
 {
 	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
-	if (!w->clustered || w->copy_jobs.replica_repair.child)
-		return w->clustered ? 0 : -ENOENT;
+	if (!w->uses_elections || w->copy_jobs.replica_repair.child)
+		return w->uses_elections ? 0 : -ENOENT;
 	(void)copy_jobs_set_copy_requested(w, false);
 	w->copy_jobs.copy_awaits_install = pending;
 	return copy_job_start(&w->copy_jobs.replica_repair);
@@ -247,7 +247,7 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 	const struct local_server *s = &w->server;
 	const char *refusal = NULL;
 
-	if (!w->clustered || w->config->resync == RESYNC_NONE)
+	if (!w->uses_elections || w->config->resync == RESYNC_NONE)
 		refusal = "set resync=backup (MariaDB) or resync=clone (MySQL) first";
 	else if (!s->has_status || s->poll_error)
 		refusal = "the local server does not answer";

@@ -41,19 +41,19 @@
 static bool health_check_is_due(const struct health_check *check)
 {
 	return !check->running &&
-	       clock_ms(CLOCK_MONOTONIC) - check->started_at >= HEALTH_CHECK_INTERVAL_MS;
+	       clock_ms(CLOCK_MONOTONIC) - check->started_at_ms >= HEALTH_CHECK_INTERVAL_MS;
 }
 
 static void health_check_mark_started(struct health_check *check, int error)
 {
 	check->running = !error;
-	check->started_at = clock_ms(CLOCK_MONOTONIC);
+	check->started_at_ms = clock_ms(CLOCK_MONOTONIC);
 }
 
 static void health_check_mark_ended(struct health_check *check, int result)
 {
-	*check = (struct health_check){.started_at = check->started_at,
-				       .ended_at = clock_ms(CLOCK_MONOTONIC),
+	*check = (struct health_check){.started_at_ms = check->started_at_ms,
+				       .ended_at_ms = clock_ms(CLOCK_MONOTONIC),
 				       .result = result};
 }
 
@@ -62,10 +62,11 @@ static int health_check_result(const struct health_check *check)
 {
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	if (check->running && now - check->started_at >= SLOW_CHECK_THRESHOLD_MS)
+	if (check->running && now - check->started_at_ms >= SLOW_CHECK_THRESHOLD_MS)
 		return CHECK_OVERDUE;
-	return check->ended_at && now - check->ended_at < HEALTH_RESULT_MAX_AGE_MS ? check->result :
-										     CHECK_UNKNOWN;
+	return check->ended_at_ms && now - check->ended_at_ms < HEALTH_RESULT_MAX_AGE_MS ?
+		       check->result :
+		       CHECK_UNKNOWN;
 }
 
 /* The commit probe ----------------------------------------------------------------------------- */
@@ -105,10 +106,10 @@ static int health_probe_commit(struct server_job *job)
 		r = context_execute(
 			ctx,
 			"INSERT INTO %s, %lld FROM DUAL WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
-			ctx->dialect->probe_insert_fragment, id, id);
+			ctx->dialect->commit_probe_insert_fragment, id, id);
 	if (!r)
 		r = context_execute(ctx, "DELETE FROM %s = %lld",
-				    ctx->dialect->probe_delete_fragment, id);
+				    ctx->dialect->commit_probe_delete_fragment, id);
 	return r ? r : context_execute(ctx, "COMMIT");
 }
 
@@ -125,7 +126,7 @@ static enum commit_probe_outcome classify_commit_probe(const struct server_job *
 
 static void health_record_commit(struct watcher *w)
 {
-	w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
+	w->health.last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 	w->health.no_commit_since_promotion = false;
 }
 
@@ -138,7 +139,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 						       moved;
 
 	if (!w->server.has_status)
-		w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
+		w->health.last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 	else if (committed && !last->read_only && !next->read_only)
 		health_record_commit(w);
 }
@@ -160,21 +161,21 @@ static bool is_writable_cluster_primary(const struct watcher *w)
 {
 	return w->peers && w->health.nodes.count > 1 && server_is_writable(w) &&
 	       w->server.node_state.server_state == STATE_PRIMARY &&
-	       w->write_fence.stopping_writes_since < 0;
+	       w->write_fence.stopping_writes_since_ms < 0;
 }
 
 void health_start_commit_probe(struct watcher *w)
 {
 	struct health *h = &w->health;
-	const bool idle = clock_ms(CLOCK_MONOTONIC) - h->committed_at >=
+	const bool idle = clock_ms(CLOCK_MONOTONIC) - h->last_commit_at_ms >=
 			  IDLE_BEFORE_COMMIT_PROBE_MS;
 	const struct server_job plan = {.run = health_probe_commit, .done = on_commit_probe_done};
 
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
 	    is_writable_cluster_primary(w) && !w->server.poll_error &&
-	    w->server.poll_results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
-	    health_check_is_due(&h->commit_probe))
+	    w->server.poll_results.data_verdict == DATA_VERIFIED &&
+	    !w->server.commit_acks_stalled && health_check_is_due(&h->commit_probe))
 		health_check_mark_started(&h->commit_probe,
 					  server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
 }
@@ -190,13 +191,13 @@ static int health_test_peer_login(struct server_job *job)
 	struct context *ctx = &job->ctx;
 
 	ctx->peer_connect_timeout_ms = HEALTH_CONNECT_TIMEOUT_MS;
-	return context_query_peer(ctx, &ctx->nodes.nodes[job->node_index], HEALTH_JOB_TIMEOUT_MS,
+	return context_query_peer(ctx, &ctx->nodes.nodes[job->peer_index], HEALTH_JOB_TIMEOUT_MS,
 				  "DO 0", NULL);
 }
 
 static void health_on_login_done(struct watcher *w, struct server_job *job)
 {
-	struct health_check *check = &w->health.login_tests[job->node_index];
+	struct health_check *check = &w->health.login_tests[job->peer_index];
 	const bool failed = job->result == -ECONNREFUSED;
 	const bool known = health_check_result(check) == failed;
 
@@ -213,7 +214,7 @@ static void health_start_login_tests(struct watcher *w, bool all)
 		struct health_check *check = &w->health.login_tests[i];
 		const struct server_job plan = {.run = health_test_peer_login,
 						.done = health_on_login_done,
-						.node_index = i};
+						.peer_index = i};
 
 		if (peer && strcmp(node, w->local_node) != 0 && health_check_is_due(check) &&
 		    (all || peer->report.state == STATE_PRIMARY))
@@ -282,8 +283,8 @@ static bool health_storage_test_is_pending(const struct health *h)
 static bool health_storage_failed_recently(const struct health *h)
 {
 	return health_storage_is_failing(h) ||
-	       (h->storage_failed_at &&
-		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at < RECENT_STORAGE_FAULT_MS);
+	       (h->storage_failed_at_ms &&
+		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at_ms < RECENT_STORAGE_FAULT_MS);
 }
 
 /* An action that has killed the server may have restarted it during the test, or asked for that. */
@@ -292,7 +293,7 @@ static void health_report_crash_if_due(struct watcher *w)
 	struct health *h = &w->health;
 
 	if (health_storage_is_failing(h))
-		h->storage_failed_at = clock_ms(CLOCK_MONOTONIC);
+		h->storage_failed_at_ms = clock_ms(CLOCK_MONOTONIC);
 	if (!h->crash_unreported || health_storage_test_is_pending(h))
 		return;
 	h->crash_unreported = false;
@@ -321,7 +322,7 @@ static void health_start_storage_test(struct watcher *w)
 	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
 				    w->server.poll_results.log_path_prefixes, NULL};
 	const struct child_options plan = {
-		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
+		.argv = argv, .envp = (const char *const[]){NULL}, .ops = &ops, .data = w};
 	struct child *child;
 
 	if (health_check_is_due(&w->health.storage_test))
@@ -334,7 +335,7 @@ void health_on_server_exit(struct watcher *w)
 	struct health_check *test = &w->health.storage_test;
 
 	if (!test->running) /* the last result is from before the crash */
-		test->started_at = test->ended_at = 0;
+		test->started_at_ms = test->ended_at_ms = 0;
 	w->health.crash_unreported = true;
 	health_start_storage_test(w);
 	health_report_crash_if_due(w);
@@ -405,13 +406,14 @@ static void health_evaluate(struct watcher *w)
 		.node_count = h->nodes.count,
 		.now_ms = now,
 		.health_timeout_ms = w->config->health_timeout,
-		.since_commit_ms = now - h->committed_at,
-		.ack_wait_ms = w->server.commits_stalled ? now - w->server.commit_acked_at : 0,
+		.since_commit_ms = now - h->last_commit_at_ms,
+		.ack_waited_ms =
+			w->server.commit_acks_stalled ? now - w->server.commit_acked_at_ms : 0,
 		.commit_probe_outcome = probe == CHECK_OVERDUE ? COMMIT_PROBE_OVERDUE :
 					probe == CHECK_UNKNOWN ? COMMIT_PROBE_NO_ERROR :
 								 (enum commit_probe_outcome)probe,
 		.storage_failed = health_storage_is_failing(h),
-		.storage_test_pending = health_storage_test_is_pending(h),
+		.first_storage_test_pending = health_storage_test_is_pending(h),
 		.committed_since_promotion = !h->no_commit_since_promotion,
 		.reachable_by_clients = h->max_session_id_at_outage >= 0 &&
 					max_session_id > h->max_session_id_at_outage,
@@ -433,18 +435,18 @@ static void health_evaluate(struct watcher *w)
 		h->max_session_id_at_outage = -1;
 	else if (h->max_session_id_at_outage < 0)
 		h->max_session_id_at_outage = max_session_id;
-	if (!next.problem_since || next.has_successor || h->local_primary_failing_at)
-		h->local_primary_failing_at = next.problem_since ? facts.now_ms : 0;
-	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
-				  facts.commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
-				  (h->commit_probe.running || facts.commit_probe_outcome)))
+	if (!next.problem_since || next.has_successor || h->local_primary_failing_at_ms)
+		h->local_primary_failing_at_ms = next.problem_since ? facts.now_ms : 0;
+	if (facts.ack_waited_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
+				    facts.commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
+				    (h->commit_probe.running || facts.commit_probe_outcome)))
 		health_start_storage_test(w);
 }
 
 bool health_recently_failed_as_primary(const struct watcher *w)
 {
-	return w->health.local_primary_failing_at &&
-	       clock_ms(CLOCK_MONOTONIC) - w->health.local_primary_failing_at <
+	return w->health.local_primary_failing_at_ms &&
+	       clock_ms(CLOCK_MONOTONIC) - w->health.local_primary_failing_at_ms <
 		       SUCCESSOR_WAIT_TIMEOUT_MS;
 }
 
@@ -486,7 +488,7 @@ void health_tick(struct watcher *w)
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};
-		h->committed_at = clock_ms(CLOCK_MONOTONIC);
+		h->last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 		h->no_commit_since_promotion |= w->server.has_status;
 	}
 	if (server_is_hung(w) || (w->server.poll_error && health_storage_failed_recently(h)))

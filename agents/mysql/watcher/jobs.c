@@ -23,12 +23,13 @@ bool server_is_writable(const struct watcher *w)
 
 bool server_is_hung(const struct watcher *w)
 {
-	return w->server.pid && clock_ms(CLOCK_MONOTONIC) - w->server.answered_at > POLL_TIMEOUT_MS;
+	return w->server.pid &&
+	       clock_ms(CLOCK_MONOTONIC) - w->server.answered_at_ms > POLL_TIMEOUT_MS;
 }
 
 void watcher_defer(struct watcher *w, unsigned tasks)
 {
-	w->deferred_tasks |= tasks;
+	w->deferred_task_mask |= tasks;
 	loop_timer_set(&w->defer_timer, 0);
 }
 
@@ -52,7 +53,7 @@ static void server_job_free(void *data)
 
 	context_close(&job->ctx);
 	record_release(&job->ocf_call.run_record);
-	cleanup_close(&job->pidfd);
+	cleanup_close(&job->new_server_pidfd);
 	job->watcher->server_job_count--;
 	free(job);
 }
@@ -99,7 +100,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->ocf_call.run_record = RECORD_INIT;
 	job->ocf_call.config_at_start = NULL;
 	job->ocf_call.fault = FAULT_INIT;
-	job->ocf_call.lock_fd = job->pidfd = -1;
+	job->ocf_call.lock_fd = job->new_server_pidfd = -1;
 	job->ocf_call.deadline = deadline_in(milliseconds);
 	w->server_job_count++;
 	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);

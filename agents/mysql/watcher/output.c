@@ -18,7 +18,7 @@
  */
 static bool report_is_stale(const struct cluster_status *s, const struct peer_entry *entry)
 {
-	if (s->clustered && !s->last_peer_query_id) /* the other nodes could not be queried */
+	if (s->uses_elections && !s->last_peer_query_id) /* the other nodes could not be queried */
 		return strcmp(entry->report.vote.node, s->local_node) != 0;
 	return entry->last_answered_query_id <
 	       (entry->report.may_vote ? s->first_peer_query_id : s->last_peer_query_id);
@@ -46,7 +46,7 @@ static struct output_row build_row(const struct cluster_status *s, const struct 
 	const struct peer_entry *sync_source =
 		primary ? primary : peer_reports_find(s->reports, s->local_node);
 	const struct peer_report *r = &entry->report;
-	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->gtids_snapshot.flavour);
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->errant_check_gtids.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
 				 .errant_count = (uint64_t)r->errant_count,
 				 .position = BUF_INIT,
@@ -65,7 +65,8 @@ static struct output_row build_row(const struct cluster_status *s, const struct 
 	 */
 	if (!primary || primary == entry || !primary->report.may_vote ||
 	    primary->last_answered_query_id < s->last_peer_query_id ||
-	    gtid_subtract(&entry->gtids_snapshot, &primary->report.vote.received_gtids, &errant))
+	    gtid_subtract(&entry->errant_check_gtids, &primary->report.vote.received_gtids,
+			  &errant))
 		return row;
 	gtid_print(&errant, &row.errant_position);
 	row.errant_count = MAX(row.errant_count, gtid_count_transactions(&errant));
@@ -75,7 +76,7 @@ static struct output_row build_row(const struct cluster_status *s, const struct 
 /* "7@1763790000:ledger=12,votes=3": the epoch, the time, and the milliseconds of each phase. */
 struct last_failover {
 	long long epoch;
-	long long promoted_at;
+	long long promoted_at_unix;
 	char phase_timings[PROMOTION_STATS_TEXT_MAX];
 };
 
@@ -83,7 +84,7 @@ static bool parse_last_failover(const struct peer_entry *primary, struct last_fa
 {
 	return primary &&
 	       sscanf(primary->report.promotion_stats, "%lld@%lld:%199s", &failover->epoch,
-		      &failover->promoted_at, failover->phase_timings) == 3;
+		      &failover->promoted_at_unix, failover->phase_timings) == 3;
 }
 
 static const char *output_format_time(time_t when, char text[40])
@@ -123,8 +124,9 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
 		buf_addf(text, ", %s", output_problem_text(s, r, problem));
-	if (r->waiting_commits)
-		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting_commits);
+	if (r->commits_awaiting_ack)
+		buf_addf(text, ", %lld commit(s) waiting for acknowledgement",
+			 r->commits_awaiting_ack);
 	if (r->unapplied_transactions)
 		buf_addf(text, ", %lld transaction(s) left to apply", r->unapplied_transactions);
 	if (r->longest_write_s)
@@ -147,7 +149,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
 		 primary ? "the primary is " : "there is no primary",
 		 primary ? primary->report.vote.node : "", peer_reports_max_epoch(s->reports),
-		 s->clustered && !s->quorate ? ", no quorum here" : "",
+		 s->uses_elections && !s->quorate ? ", no quorum here" : "",
 		 s->write_fenced ? ", writes were stopped on this node after quorum loss" : "");
 	if (*s->poll_error)
 		buf_addf(text, "  %s\n", s->poll_error);
@@ -161,12 +163,12 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 				*c = *c == ',' ? ';' : ' ';
 		buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n",
 			 primary->report.vote.node, failover.epoch,
-			 output_format_time((time_t)failover.promoted_at, when),
+			 output_format_time((time_t)failover.promoted_at_unix, when),
 			 failover.phase_timings);
 	}
-	if (s->server_exited_at > 0)
+	if (s->server_exited_at_unix > 0)
 		buf_addf(text, "the local server last exited at %s\n",
-			 output_format_time((time_t)s->server_exited_at, when));
+			 output_format_time((time_t)s->server_exited_at_unix, when));
 	if (*s->copy_progress_text)
 		buf_addf(text, "%s\n", s->copy_progress_text);
 }
@@ -189,7 +191,7 @@ static json_t *output_json_failover(const struct peer_entry *primary)
 	}
 	return json_pack("{s:o, s:I, s:I, s:o}", "node",
 			 json_sanitized_string(primary->report.vote.node), "epoch",
-			 (json_int_t)failover.epoch, "at", (json_int_t)failover.promoted_at,
+			 (json_int_t)failover.epoch, "at", (json_int_t)failover.promoted_at_unix,
 			 "milliseconds", phases);
 }
 
@@ -206,12 +208,13 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		semisync_role_names[r->semisync_role], "lag",
 		row.lag_s == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag_s),
 		"epoch", (json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
-		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant_count, "partial",
-		r->vote.may_lack_commits, "settled", r->may_vote, "copying", r->awaits_full_copy,
-		"transactions", (json_int_t)gtid_count_transactions(&r->vote.received_gtids),
-		"stale", row.stale, "backlog", (json_int_t)r->unapplied_transactions,
-		"longest_write", (json_int_t)r->longest_write_s, "problem",
-		output_problem_text(s, r, problem), "may_vote", r->may_vote);
+		(json_int_t)r->commits_awaiting_ack, "errant", (json_int_t)row.errant_count,
+		"partial", r->vote.may_lack_commits, "settled", r->may_vote, "copying",
+		r->awaits_full_copy, "transactions",
+		(json_int_t)gtid_count_transactions(&r->vote.received_gtids), "stale", row.stale,
+		"backlog", (json_int_t)r->unapplied_transactions, "longest_write",
+		(json_int_t)r->longest_write_s, "problem", output_problem_text(s, r, problem),
+		"may_vote", r->may_vote);
 }
 
 static json_t *output_json_full_copy(const struct copy_status *copy)
@@ -242,8 +245,8 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  output_json_full_copy(s->incoming_copy), "last_failover",
 			  output_json_failover(primary), "epoch",
 			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,
-			  "fenced", s->write_fenced, "died", s->server_exited_at, "nodes", nodes,
-			  "primary", json_sanitized_string(name)),
+			  "fenced", s->write_fenced, "died", s->server_exited_at_unix, "nodes",
+			  nodes, "primary", json_sanitized_string(name)),
 		JSON_COMPACT, text);
 }
 

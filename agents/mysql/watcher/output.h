@@ -11,8 +11,8 @@ struct cluster_status {
 	const struct peer_reports *reports;
 	/* The queries that were sent for the baseline and after it; 0 without a cluster. */
 	long long first_peer_query_id, last_peer_query_id;
-	bool clustered, quorate, write_fenced;
-	double server_exited_at; /* when the local server last died, in seconds since 1970; 0: never */
+	bool uses_elections, quorate, write_fenced;
+	double server_exited_at_unix; /* when the local server last died, in seconds since 1970; 0: never */
 	const char *poll_error;			 /* of the local server, or "" */
 	const char *copy_progress_text;		 /* of a full copy from or to this node, or "" */
 	const struct copy_status *incoming_copy; /* may be NULL */

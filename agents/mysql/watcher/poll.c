@@ -79,7 +79,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_gap_check check = {.last_gtids = &position};
-	struct logfile_location logs;
+	struct logfile_access logs;
 	long long resets = 0;
 	int r = gtid_parse(&position, last->gtid_binlog_pos);
 
@@ -177,7 +177,7 @@ static void collect_log_directories(struct server_job *job)
 static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan *scan)
 {
 	const struct deadline limit = deadline_capped(&ctx->deadline, ROW_CONFLICT_SCAN_TIMEOUT_MS);
-	struct logfile_location relay, binary;
+	struct logfile_access relay, binary;
 	uint64_t sequence;
 	int r;
 
@@ -224,8 +224,8 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	results->may_vote = eligibility_may_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
 	results->unapplied_transactions = replica_unapplied_count(ctx);
-	results->applier_caught_up = !results->unapplied_transactions &&
-				     replica_catch_up_pending(ctx);
+	results->catch_up_just_finished = !results->unapplied_transactions &&
+					  replica_catch_up_pending(ctx);
 	results->longest_write_s =
 		answers_peer && !ctx->status.read_only ? sessions_oldest_write_age_s(ctx) : 0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
@@ -273,13 +273,13 @@ static int inspect_server(struct server_job *job)
 				strtoll(io.data + 6, NULL, 10) / 1000000);
 	}
 	if (job->server_pid && job->server_pid != known)
-		job->pidfd = process_open_pidfd(ctx->config);
+		job->new_server_pidfd = process_open_pidfd(ctx->config);
 	if (!r)
-		r = sum_status_vars(ctx, "Threads_connected", &status->connections);
+		r = sum_status_vars(ctx, "Threads_connected", &status->threads_connected);
 	if (!r && !status->read_only)
 		r = sum_status_vars(ctx, "Com%event", &status->event_ddl_count);
 	status->max_connections_reached = status->max_connections &&
-					  status->connections >= status->max_connections;
+					  status->threads_connected >= status->max_connections;
 	if (!r)
 		r = inspect_and_adjust_replication(job);
 	if (!*job->poll_results.log_path_prefixes &&
@@ -303,7 +303,7 @@ static enum server_state classify_server_state(const struct watcher *w)
 
 	if (!w->server.pid || !w->server.has_status)
 		return STATE_DOWN;
-	if (w->write_fence.stopping_writes_since >= 0)
+	if (w->write_fence.stopping_writes_since_ms >= 0)
 		return STATE_DEMOTING;
 	if (!status->read_only)
 		return STATE_PRIMARY;
@@ -348,7 +348,7 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 	if (status->applier_stalled || !status->receiving)
 		report->unapplied_transactions = s->poll_results.unapplied_transactions;
 	report->longest_write_s = s->poll_results.longest_write_s;
-	report->waiting_commits = status->commits_awaiting_ack;
+	report->commits_awaiting_ack = status->commits_awaiting_ack;
 	return gtid_merge(&report->vote.received_gtids, &status->received_gtids);
 }
 
@@ -382,7 +382,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 {
 	struct watcher *w = data;
 
-	w->server.exited_at = (double)clock_ns(CLOCK_REALTIME) / 1e9;
+	w->server.exited_at_unix = (double)clock_ns(CLOCK_REALTIME) / 1e9;
 	log_line(&w->log, LOG_INFO, "server process %d has exited", (int)w->server.pid);
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
 	forget_server_process(w);
@@ -403,12 +403,12 @@ static void poll_detect_stalls(struct local_server *s, struct server_status *nex
 
 	if (!s->has_status || last->commits_awaiting_ack <= 0 || next->commits_awaiting_ack <= 0 ||
 	    next->acked_commits != last->acked_commits)
-		s->commit_acked_at = now;
+		s->commit_acked_at_ms = now;
 	if (!s->has_status || gtid_contains(&last->executed_gtids, &last->received_gtids) ||
 	    gtid_compare(&next->executed_gtids, &last->executed_gtids) != GTID_EQUAL)
-		s->applier_progress_at = now;
-	s->commits_stalled = now - s->commit_acked_at >= ACK_STALL_THRESHOLD_MS;
-	next->applier_stalled = now - s->applier_progress_at >= APPLIER_STALL_THRESHOLD_MS;
+		s->applier_progress_at_ms = now;
+	s->commit_acks_stalled = now - s->commit_acked_at_ms >= ACK_STALL_THRESHOLD_MS;
+	next->applier_stalled = now - s->applier_progress_at_ms >= APPLIER_STALL_THRESHOLD_MS;
 }
 
 static void poll_store_results(struct watcher *w, struct server_job *job)
@@ -420,7 +420,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	(void)STR_CONCAT(s->promotion_stats, promotion ? promotion : "");
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
-		s->answered_at = clock_ms(CLOCK_MONOTONIC);
+		s->answered_at_ms = clock_ms(CLOCK_MONOTONIC);
 	s->poll_fault = job->ocf_call.fault;
 	s->node_state = ctx->datadir_state;
 	s->repl = ctx->repl;
@@ -452,7 +452,7 @@ static bool nodes_may_need_sql_connections(const struct watcher *w)
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
 
-	if (!primary || s->commits_stalled || s->repl.ack_nodes.count > s->repl.sync_set.count)
+	if (!primary || s->commit_acks_stalled || s->repl.ack_nodes.count > s->repl.sync_set.count)
 		return true;
 	return primary->report.sync_set.count != w->reports.count ||
 	       (server_is_writable(w) &&
@@ -482,7 +482,7 @@ static void add_cluster_state_to_status(struct watcher *w)
  */
 static void poll_answer_requests(struct watcher *w)
 {
-	struct poll_queue *q = &w->poll_queue;
+	struct poll_queue *q = &w->server_poll_queue;
 	const struct local_server *s = &w->server;
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = s->poll_error || !q->request_count ? s->poll_error :
@@ -502,13 +502,13 @@ static void poll_answer_requests(struct watcher *w)
 
 static void poll_on_done(struct watcher *w, struct server_job *job)
 {
-	struct poll_queue *q = &w->poll_queue;
+	struct poll_queue *q = &w->server_poll_queue;
 
 	q->job = NULL;
-	if (job->pidfd >= 0) {
+	if (job->new_server_pidfd >= 0) {
 		forget_server_process(w);
 		w->server.pid = job->server_pid;
-		w->server.pidfd = TAKE_FD(job->pidfd);
+		w->server.pidfd = TAKE_FD(job->new_server_pidfd);
 		if (loop_watch(w->loop, w->server.pidfd, POLLIN, poll_on_server_exit, w))
 			log_line(&w->log, LOG_ERR, "cannot watch the server process");
 		else
@@ -536,7 +536,7 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 
 void poll_start(struct watcher *w, long long milliseconds)
 {
-	struct poll_queue *q = &w->poll_queue;
+	struct poll_queue *q = &w->server_poll_queue;
 	struct server_job plan = {.run = inspect_server,
 				  .done = poll_on_done,
 				  .poll_options = q->next_options,
@@ -560,7 +560,7 @@ void poll_start(struct watcher *w, long long milliseconds)
  */
 void poll_tick(struct watcher *w)
 {
-	struct poll_queue *q = &w->poll_queue;
+	struct poll_queue *q = &w->server_poll_queue;
 
 	q->may_start_background_monitor = true;
 	if (!q->job) {
@@ -581,7 +581,7 @@ void poll_tick(struct watcher *w)
 void poll_enqueue_request(struct watcher *w, struct control_request *request,
 			  long long milliseconds)
 {
-	struct poll_queue *q = &w->poll_queue;
+	struct poll_queue *q = &w->server_poll_queue;
 
 	if (q->request_count == PENDING_REQUESTS_MAX) {
 		control_send_answer(request, -EBUSY, "too many concurrent monitors");

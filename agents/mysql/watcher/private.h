@@ -59,7 +59,7 @@ struct poll_results {
 	char log_path_prefixes[2048];	  /* one path per line, of files that a commit may write */
 	long long unapplied_transactions; /* replica_unapplied_count() */
 	long long longest_write_s;	  /* only queried to answer a query */
-	bool applier_caught_up; /* the applier has finished the work that an action left to it */
+	bool catch_up_just_finished; /* the applier has finished the work that an action left to it */
 };
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
@@ -67,8 +67,8 @@ struct server_job {
 	struct context ctx;   /* ctx.fault points to ocf_call.fault */
 	struct call ocf_call; /* shares only `config` with the watcher's call */
 	pid_t server_pid;     /* updated by server_job_connect(); 0: none */
-	int pidfd;	      /* owned; set if a poll finds a new server, otherwise -1 */
-	size_t node_index;    /* index in node_list, for a job about another node */
+	int new_server_pidfd; /* owned; set if a poll finds a new server, otherwise -1 */
+	size_t peer_index;    /* index in node_list, for a job about another node */
 	struct poll_options poll_options;
 	struct poll_results poll_results;
 	int result;			    /* return value of run() */
@@ -83,9 +83,9 @@ struct local_server {
 	struct sql_connection *sql; /* cached between jobs */
 	pid_t pid;		    /* 0: no server */
 	int pidfd;
-	double exited_at;      /* when the server last exited, in seconds since 1970; 0: never */
-	int poll_error;	       /* of the last poll */
-	long long answered_at; /* when a poll last ended without a timeout */
+	double exited_at_unix;	  /* when the server last exited, in seconds since 1970; 0: never */
+	int poll_error;		  /* of the last poll */
+	long long answered_at_ms; /* when a poll last ended without a timeout */
 	struct fault poll_fault;
 	struct node_state node_state;
 	struct repl_state repl; /* this node's copy of the replication state */
@@ -93,9 +93,9 @@ struct local_server {
 	bool has_status; /* the remaining fields describe the current server process */
 	struct server_status status;
 	struct poll_results poll_results;
-	bool commits_stalled; /* commits are waiting, and none was acknowledged for a while */
+	bool commit_acks_stalled; /* commits are waiting, and none was acknowledged for a while */
 	/* When a commit was last acknowledged, and when the applier last advanced or was idle. */
-	long long commit_acked_at, applier_progress_at;
+	long long commit_acked_at_ms, applier_progress_at_ms;
 };
 
 struct poll_queue {
@@ -118,7 +118,7 @@ struct write_fence {
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
-	long long stopping_writes_since; /* -1: not in progress */
+	long long stopping_writes_since_ms; /* -1: not in progress */
 	struct async_attribute promotion_score;
 	char score_while_fenced[24];  /* its value after writes were stopped */
 	struct loop_timer kill_timer; /* expires after retire_timeout */
@@ -126,7 +126,7 @@ struct write_fence {
 
 struct health_check {
 	bool running;
-	long long started_at, ended_at;
+	long long started_at_ms, ended_at_ms;
 	int result;
 };
 
@@ -136,22 +136,22 @@ struct health {
 	struct health_check storage_test;		 /* result: whether it failed */
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_since_promotion;
-	long long committed_at;
+	long long last_commit_at_ms;
 	long long max_session_id_at_outage; /* when this node became unreachable; else -1 */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
-	long long local_primary_failing_at, last_epoch_as_primary;
-	long long storage_failed_at; /* 0: never */
-	bool crash_unreported;	     /* the server has died, and the storage test is pending */
+	long long local_primary_failing_at_ms, last_epoch_as_primary;
+	long long storage_failed_at_ms; /* 0: never */
+	bool crash_unreported;		/* the server has died, and the storage test is pending */
 };
 
 struct background_monitor {
 	struct child *child;
 	uint64_t state_hash_at_tick, state_hash_at_run; /* from hash_monitor_inputs() */
-	long long started_at;
+	long long started_at_ms;
 	const char *pending_failure; /* is reported when `child` has ended */
-	struct child *crm_resource_child;
-	struct child *fail_count_child; /* reads the fail count from before the report */
+	struct child *report_failure_child;
+	struct child *read_fail_count_child; /* reads the fail count from before the report */
 	long long prior_fail_count;
 };
 
@@ -186,8 +186,8 @@ struct peer_query_round {
 		long long first_round_query_id; /* the first query completed for it, or 0 */
 	} requests[PENDING_REQUESTS_MAX];
 	size_t request_count;
-	long long query_id;	 /* identifies the outstanding query; 0: none */
-	struct loop_timer timer; /* stops waiting for nodes that have not reported */
+	long long query_id;		       /* identifies the outstanding query; 0: none */
+	struct loop_timer reply_timeout_timer; /* stops waiting for nodes that have not reported */
 };
 
 /* Times are those of clock_ms(CLOCK_MONOTONIC). */
@@ -197,12 +197,12 @@ struct watcher {
 	struct call ocf_call;
 	const struct mysql_config *config;
 	char resource[200], local_node[NODE_NAME_MAX];
-	bool clustered; /* a promotable instance with a node_list */
+	bool uses_elections; /* a promotable instance with a node_list */
 	struct daemon_ctl daemon_ctl;
-	int lock_fd;
+	int daemon_lock_fd;
 	struct control_server *control_server;
 	struct loop_timer tick_timer, defer_timer;
-	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
+	unsigned deferred_task_mask; /* the tasks that `defer_timer` runs */
 
 	atomic_int server_job_count; /* including abandoned ones */
 	/* Only one job at a time may change the server. */
@@ -212,7 +212,7 @@ struct watcher {
 	struct write_fence write_fence;
 	struct health health;
 	struct local_server server;
-	struct poll_queue poll_queue;
+	struct poll_queue server_poll_queue;
 
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
@@ -368,7 +368,7 @@ void health_add_to_status(struct watcher *w, struct server_status *status);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
-/* Starts a poll that carries out w->poll_queue.next_options, or queues one if a poll is running. */
+/* Starts a poll that carries out w->server_poll_queue.next_options, or queues one if a poll is running. */
 void poll_start(struct watcher *w, long long milliseconds);
 
 /* Called every second. Starts a poll, or deals with one that the server does not answer. */

@@ -60,8 +60,8 @@ static uint64_t hash_monitor_inputs(const struct watcher *w)
 				 status->freeze_sync_set,
 				 step_down,
 				 status->repl_state_stale,
-				 s->commits_stalled,
-				 s->poll_results.applier_caught_up};
+				 s->commit_acks_stalled,
+				 s->poll_results.catch_up_just_finished};
 	uint64_t hash = hash_update(hash_text(status->copy_error), own, sizeof(own));
 
 	for (size_t i = 0; i < w->reports.count; i++) {
@@ -89,7 +89,7 @@ static long long background_monitor_interval(const struct watcher *w)
 		return s->status.repl_state_stale && s->repl.epoch == s->node_state.repl.epoch ?
 			       MONITOR_REPLICA_JOIN_INTERVAL_MS :
 			       MONITOR_REPLICA_INTERVAL_MS;
-	if (s->commits_stalled || s->status.semisync_clients < replicas ||
+	if (s->commit_acks_stalled || s->status.semisync_clients < replicas ||
 	    (replicas && !s->status.semisync_source))
 		return MONITOR_URGENT_INTERVAL_MS;
 	return s->status.semisync_clients > replicas ? MONITOR_REPLICA_JOIN_INTERVAL_MS :
@@ -126,10 +126,10 @@ void background_monitor_tick(struct watcher *w)
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
 	m->state_hash_at_tick = hash;
-	if (m->child || !(changed || now - m->started_at >= background_monitor_interval(w)))
+	if (m->child || !(changed || now - m->started_at_ms >= background_monitor_interval(w)))
 		return;
 	m->state_hash_at_run = hash;
-	m->started_at = now;
+	m->started_at_ms = now;
 	if (watcher_spawn_subcommand(w, plan, &m->child, &fault))
 		log_line(&w->log, LOG_WARNING,
 			 "cannot start the background monitor (quorate-mysql refresh): %s",
@@ -178,7 +178,7 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->background_monitor.crm_resource_child = NULL;
+	w->background_monitor.report_failure_child = NULL;
 	if (timed_out || status)
 		log_line(
 			&w->log, LOG_WARNING,
@@ -201,7 +201,7 @@ static void record_prior_fail_count(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->background_monitor.fail_count_child = NULL;
+	w->background_monitor.read_fail_count_child = NULL;
 	if (!timed_out && w->background_monitor.prior_fail_count >= 0)
 		run_record_set_number(&w->ocf_call, RECORD_FAIL_COUNT_BEFORE_REPORT,
 				      w->background_monitor.prior_fail_count);
@@ -225,8 +225,8 @@ static void query_prior_fail_count(struct watcher *w)
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
 	m->prior_fail_count = 0; /* a missing attribute prints nothing */
-	if (!m->fail_count_child)
-		(void)child_start(w->loop, &plan, &m->fail_count_child, NULL);
+	if (!m->read_fail_count_child)
+		(void)child_start(w->loop, &plan, &m->read_fail_count_child, NULL);
 }
 
 void report_resource_failure(struct watcher *w, const char *why)
@@ -247,7 +247,7 @@ void report_resource_failure(struct watcher *w, const char *why)
 		return;
 	}
 	call_load_record(&w->ocf_call);
-	if (m->crm_resource_child || !record_get(&w->ocf_call.run_record, "role") ||
+	if (m->report_failure_child || !record_get(&w->ocf_call.run_record, "role") ||
 	    context_is_repairing(&w->ocf_call) || lockfile_take(w->ocf_call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
@@ -255,6 +255,6 @@ void report_resource_failure(struct watcher *w, const char *why)
 		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, w->resource);
 	query_prior_fail_count(w);
-	if (child_start(w->loop, &plan, &m->crm_resource_child, &fault))
+	if (child_start(w->loop, &plan, &m->report_failure_child, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }

@@ -36,10 +36,10 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 		.reports = &w->reports,
 		.first_peer_query_id = waiting->first_round_query_id,
 		.last_peer_query_id = waiting->first_round_query_id ? w->query_round.query_id : 0,
-		.clustered = w->clustered,
+		.uses_elections = w->uses_elections,
 		.quorate = local_node_is_quorate(w),
 		.write_fenced = w->write_fence.fenced,
-		.server_exited_at = w->server.exited_at,
+		.server_exited_at_unix = w->server.exited_at_unix,
 		.poll_error = w->server.poll_error ? w->server.poll_fault.reason : "",
 		.incoming_copy = w->copy_jobs.joiner.transferring ? &w->copy_jobs.joiner.status :
 								    NULL,
@@ -87,7 +87,7 @@ static void start_peer_query_round(struct watcher *w)
 	r->query_id = query.query_id;
 	peer_query_print(&query, &text);
 	sent = !buf_error(&text) && !peers_send(w->peers, text.data, text.length);
-	loop_timer_set(&r->timer, sent ? PEER_REPORTS_TIMEOUT_MS : 0);
+	loop_timer_set(&r->reply_timeout_timer, sent ? PEER_REPORTS_TIMEOUT_MS : 0);
 }
 
 /*
@@ -100,7 +100,7 @@ static void end_peer_query_round(void *data)
 	struct peer_query_round *r = &w->query_round;
 	size_t kept = 0;
 
-	loop_timer_clear(&r->timer);
+	loop_timer_clear(&r->reply_timeout_timer);
 	for (size_t i = 0; i < r->request_count; i++) {
 		struct waiting_request *waiting = &r->requests[i];
 
@@ -166,7 +166,7 @@ static void requests_on_request(struct control_request *request, const char *lin
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
-	w->poll_queue.next_options.disable_semisync |= !strcmp(line, "release");
+	w->server_poll_queue.next_options.disable_semisync |= !strcmp(line, "release");
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
 		poll_enqueue_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
@@ -207,7 +207,7 @@ static void requests_on_request(struct control_request *request, const char *lin
 
 int control_socket_open(struct watcher *w, struct fault *fault)
 {
-	loop_timer_init(&w->query_round.timer, w->loop, end_peer_query_round, w);
+	loop_timer_init(&w->query_round.reply_timeout_timer, w->loop, end_peer_query_round, w);
 	return control_server_open(w->loop, w->daemon_ctl.socket_path, requests_on_request, w,
 				   &w->control_server, fault);
 }

@@ -22,11 +22,11 @@
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
 	if (f->stopping_writes_for_ms >= 0)
-		return f->stopping_writes_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
-									 WRITE_FENCE_NO_ACTION;
+		return f->stopping_writes_for_ms >= f->kill_server_after_ms ? WRITE_FENCE_KILL :
+									      WRITE_FENCE_NO_ACTION;
 	if (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced)
-		return f->writable && f->in_effect ? WRITE_FENCE_STOP_WRITES :
-						     WRITE_FENCE_NO_ACTION;
+		return f->writable && f->may_trigger ? WRITE_FENCE_STOP_WRITES :
+						       WRITE_FENCE_NO_ACTION;
 	return WRITE_FENCE_NO_ACTION;
 }
 
@@ -34,8 +34,9 @@ static const struct peer_report *find_recent_report(const struct health_facts *f
 {
 	const struct peer_entry *entry = peer_reports_find(f->reports, node);
 
-	return entry && f->now_ms - entry->received_at < HEALTH_REPORT_MAX_AGE_MS ? &entry->report :
-										    NULL;
+	return entry && f->now_ms - entry->received_at_ms < HEALTH_REPORT_MAX_AGE_MS ?
+		       &entry->report :
+		       NULL;
 }
 
 /* Returns whether other nodes report, and all of them have failed to connect to this one. */
@@ -112,7 +113,7 @@ static enum primary_problem diagnose_primary_problem(const struct health_facts *
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
 	/* ack_timeout covers a stall. */
-	if (!overdue || f->ack_wait_ms || probe == COMMIT_PROBE_NO_ERROR)
+	if (!overdue || f->ack_waited_ms || probe == COMMIT_PROBE_NO_ERROR)
 		return PROBLEM_NONE;
 	return probe == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
 	       probe == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
@@ -125,9 +126,10 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	bool overdue, keeps_role;
 
 	/* A change of the in-sync set would block on failed storage, with the instance lock. */
-	d.freeze_sync_set = d.problem == PROBLEM_STORAGE ||
-			    (f->ack_wait_ms && (f->ack_wait_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
-						f->storage_test_pending || f->storage_failed));
+	d.freeze_sync_set =
+		d.problem == PROBLEM_STORAGE ||
+		(f->ack_waited_ms && (f->ack_waited_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
+				      f->first_storage_test_pending || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
 	d.problem_since = since ? since : f->now_ms;
@@ -165,17 +167,17 @@ long long plan_max_connections(struct max_connections_override *o,
 	}
 	if (!o->needed_by_cluster) {
 		/* A limit below the open connections would also lock out the administrator. */
-		const long long lowest = MAX(status->connections, o->configured_limit);
+		const long long lowest = MAX(status->threads_connected, o->configured_limit);
 
 		if (lowest >= o->raised_limit)
 			return 0;
 		o->raised_limit = lowest;
 		return lowest;
 	}
-	if (!status->max_connections_reached || status->connections + EXTRA_CONNECTIONS_STEP >
+	if (!status->max_connections_reached || status->threads_connected + EXTRA_CONNECTIONS_STEP >
 							o->configured_limit + EXTRA_CONNECTIONS_MAX)
 		return 0;
-	o->raised_limit = status->connections + EXTRA_CONNECTIONS_STEP;
+	o->raised_limit = status->threads_connected + EXTRA_CONNECTIONS_STEP;
 	return o->raised_limit;
 }
 

@@ -8,12 +8,12 @@ struct server_status;
 
 struct write_fence_facts {
 	bool writable;
-	bool in_effect;		   /* write_fence is set, and this node is part of a cluster */
+	bool may_trigger;	   /* write_fence is set, and this node is part of a cluster */
 	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
 	bool quorum_grace_expired; /* quorum has been unconfirmed for too long */
 	bool primary_replaced;	   /* another node is the primary of a later epoch */
 	long long stopping_writes_for_ms; /* -1: not started */
-	long long kill_timeout_ms;	  /* the parameter retire_timeout */
+	long long kill_server_after_ms;	  /* the parameter retire_timeout */
 };
 
 enum write_fence_decision {
@@ -42,10 +42,10 @@ struct health_facts {
 	long long now_ms;	     /* comparable with the times of the reports */
 	long long health_timeout_ms; /* 0: only report */
 	long long since_commit_ms;
-	long long ack_wait_ms; /* how long commits have waited for an acknowledgement, or 0 */
+	long long ack_waited_ms; /* how long commits have waited for an acknowledgement, or 0 */
 	enum commit_probe_outcome commit_probe_outcome;
-	bool storage_failed;	   /* a test write fails or hangs */
-	bool storage_test_pending; /* the first test write is in progress */
+	bool storage_failed;		 /* a test write fails or hangs */
+	bool first_storage_test_pending; /* the first test write is in progress */
 	bool committed_since_promotion;
 	bool reachable_by_clients; /* a remote client has connected while no node could */
 };

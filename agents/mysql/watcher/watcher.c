@@ -38,9 +38,9 @@ static void watcher_on_tick(void *data)
 static void watcher_run_deferred(void *data)
 {
 	struct watcher *w = data;
-	const unsigned tasks = w->deferred_tasks;
+	const unsigned tasks = w->deferred_task_mask;
 
-	w->deferred_tasks = 0;
+	w->deferred_task_mask = 0;
 	if (tasks & TASK_WRITE_FENCE)
 		write_fence_evaluate(w);
 	if (tasks & TASK_BROADCAST_REPORT)
@@ -52,7 +52,7 @@ static void watcher_run_deferred(void *data)
 static void watcher_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct watcher *w = data;
-	struct poll_options *next = &w->poll_queue.next_options;
+	struct poll_options *next = &w->server_poll_queue.next_options;
 	struct peer_query query;
 	struct peer_report report = {.lag_s = 0};
 
@@ -73,7 +73,7 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	if (peer_reports_update(&w->reports, from.nodeid, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
-	if (server_is_writable(w) && !w->poll_queue.job &&
+	if (server_is_writable(w) && !w->server_poll_queue.job &&
 	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
@@ -112,7 +112,7 @@ static void on_quorum_changed(unsigned events, const struct quorum_status *quoru
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	write_fence_on_quorum_changed(w, events);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && server_is_writable(w)) {
-		w->poll_queue.next_options.read_repl_state = true;
+		w->server_poll_queue.next_options.read_repl_state = true;
 		poll_start(w, REPL_STATE_READ_TIMEOUT_MS);
 	}
 	write_fence_evaluate(w);
@@ -127,7 +127,7 @@ static int watcher_join_cluster(struct watcher *w, struct fault *fault)
 	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
-	if (!w->clustered)
+	if (!w->uses_elections)
 		return 0;
 	cpg_group_name("mysql", w->resource, group);
 	r = config_parse_nodes(w->config, &w->health.nodes, fault);
@@ -162,7 +162,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 		return r;
 	call_unsetenv_secrets(&w->ocf_call);
 	w->config = w->ocf_call.config;
-	w->clustered = w->ocf_call.promotable && w->config->node_list;
+	w->uses_elections = w->ocf_call.promotable && w->config->node_list;
 	(void)snprintf(w->resource, sizeof(w->resource), "%.*s",
 		       resource_name_length(w->ocf_call.instance), w->ocf_call.instance);
 	config_local_node_name(w->local_node);
@@ -170,21 +170,21 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	r = daemon_ctl_init(&w->daemon_ctl, base);
 	if (r)
 		return fault_set_errno(fault, r, "%.80s", base);
-	r = daemon_ctl_lock_at_startup(&w->daemon_ctl, &w->lock_fd, fault);
+	r = daemon_ctl_lock_at_startup(&w->daemon_ctl, &w->daemon_lock_fd, fault);
 	if (!r)
 		r = loop_new(&w->loop, fault);
 	if (r)
 		return r;
 	write_fence_init(w);
 	copy_jobs_init(w);
-	w->background_monitor.started_at = clock_ms(CLOCK_MONOTONIC);
+	w->background_monitor.started_at_ms = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_init(&w->tick_timer, w->loop, watcher_on_tick, w);
 	loop_timer_init(&w->defer_timer, w->loop, watcher_run_deferred, w);
 	r = watcher_join_cluster(w, fault);
 	if (!r)
 		r = control_socket_open(w, fault);
 	if (!r)
-		r = daemon_ctl_kill_predecessor(&w->daemon_ctl, &w->lock_fd, fault);
+		r = daemon_ctl_kill_predecessor(&w->daemon_ctl, &w->daemon_lock_fd, fault);
 	if (!r)
 		r = loop_add_signal_handler(w->loop, SIGTERM, watcher_on_sigterm, w);
 	loop_timer_set(&w->tick_timer, 0);
@@ -198,7 +198,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 int watcher_run(const struct command_line *line)
 {
 	struct watcher w = {
-		.lock_fd = -1, .server.pidfd = -1, .health.max_session_id_at_outage = -1};
+		.daemon_lock_fd = -1, .server.pidfd = -1, .health.max_session_id_at_outage = -1};
 	struct fault *fault = &w.ocf_call.fault;
 	const int r = watcher_open(&w, line->operands[0], fault);
 

@@ -30,7 +30,7 @@
 
 static void write_fence_mark_writes_stopped(struct watcher *w)
 {
-	w->write_fence.stopping_writes_since = -1;
+	w->write_fence.stopping_writes_since_ms = -1;
 	w->write_fence.server_killed = w->write_fence.primary_replaced = false;
 	w->write_fence.fenced = true;
 }
@@ -122,14 +122,14 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->primary_replaced ? "another node is the primary" :
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
-	f->stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&f->kill_timer, facts->kill_timeout_ms);
+	f->stopping_writes_since_ms = clock_ms(CLOCK_MONOTONIC);
+	loop_timer_set(&f->kill_timer, facts->kill_server_after_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(f->score_while_fenced, sizeof(f->score_while_fenced), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE_PTR(w->server.sql);
-	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->exclusive_server_job))
+	if (server_job_start(w, &plan, facts->kill_server_after_ms, &w->exclusive_server_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
 	f->run_record_outdated = true;
@@ -138,12 +138,12 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 
 static bool write_fence_is_in_effect(const struct watcher *w)
 {
-	return w->clustered && w->config->write_fence && w->write_fence.expects_quorum;
+	return w->uses_elections && w->config->write_fence && w->write_fence.expects_quorum;
 }
 
 bool write_fence_is_imminent(const struct watcher *w)
 {
-	return w->write_fence.stopping_writes_since >= 0 ||
+	return w->write_fence.stopping_writes_since_ms >= 0 ||
 	       (write_fence_is_in_effect(w) && !quorum_is_confirmed(w->quorum));
 }
 
@@ -151,16 +151,16 @@ void write_fence_evaluate(struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
 	struct write_fence *f = &w->write_fence;
-	const long long since = f->stopping_writes_since;
+	const long long since = f->stopping_writes_since_ms;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
-		.in_effect = write_fence_is_in_effect(w),
+		.may_trigger = write_fence_is_in_effect(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
 		.stopping_writes_for_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
-		.kill_timeout_ms = w->config->retire_timeout,
+		.kill_server_after_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
@@ -231,7 +231,7 @@ void write_fence_init(struct watcher *w)
 
 	/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
 	w->write_fence.expects_quorum = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
-	w->write_fence.stopping_writes_since = -1;
+	w->write_fence.stopping_writes_since_ms = -1;
 	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
 	async_attribute_init(&w->write_fence.promotion_score, w->loop, name);
 	loop_timer_init(&w->write_fence.kill_timer, w->loop, write_fence_on_timer, w);

@@ -177,7 +177,7 @@ static bool status_request_must_wait(const struct daemon *d, const struct status
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
 		if (node_table_entry_reply_pending(&d->cluster.node_table.entries[i],
-						   waiting->update_count_at_start))
+						   waiting->node_updates_at_start))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
@@ -195,9 +195,9 @@ static void requests_answer_status_if_due(void *data)
 		memmove(d->status_requests, d->status_requests + 1,
 			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.update_count_at_start, &text);
+			requests_print_status_json(d, oldest.node_updates_at_start, &text);
 		else
-			requests_print_status(d, oldest.update_count_at_start, &text);
+			requests_print_status(d, oldest.node_updates_at_start, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
@@ -214,7 +214,7 @@ static void on_status_request(struct control_request *request, const char *line,
 	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.update_count_at_start = d->cluster.node_table.update_count,
+		.node_updates_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_run_if_small_dir(&d->instance.unreplicated_scan);
@@ -288,7 +288,7 @@ static bool accept_would_promote(const struct daemon *d)
 static void on_accept_request(struct control_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
-	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.dir_rejected;
+	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.rejected_as_source;
 	struct fault fault = FAULT_INIT;
 	const int r = local_copy_accept(&d->local_copy, resumes || accept_would_promote(d), &fault);
 
@@ -427,12 +427,12 @@ static void daemon_on_corosync_connection(enum peers_state state, void *data)
 	struct daemon *d = data;
 
 	if (state == PEERS_DISCONNECTED)
-		d->attributes_lost = true;
+		d->attribute_resend_due = true;
 	publish_state(d);
-	if (state != PEERS_JOINED || !d->attributes_lost)
+	if (state != PEERS_JOINED || !d->attribute_resend_due)
 		return;
 	/* Corosync was restarted, and Pacemaker with it. */
-	d->attributes_lost = false;
+	d->attribute_resend_due = false;
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++)
 		async_attribute_resend(&d->attributes[i]);
 }
@@ -494,7 +494,7 @@ static void daemon_finish_reexec(struct daemon *d)
 	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->local_source).serving :
 						      ranked;
 
-	if (!resumed && d->reexec_resume_polls++ < REEXEC_RESUME_POLLS_MAX) {
+	if (!resumed && d->reexec_resume_poll_count++ < REEXEC_RESUME_POLLS_MAX) {
 		loop_timer_set(&d->reexec_timer, REEXEC_RESUME_POLL_INTERVAL_MS);
 		return;
 	}
@@ -562,8 +562,8 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
 	loop_timer_init(&d->status_request_timer, loop, requests_answer_status_if_due, d);
-	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
-	loop_timer_init(&d->role_change_timer, loop, role_change_advance, d);
+	loop_timer_init(&d->hooks_start_timer, loop, follower_run_hooks, d);
+	loop_timer_init(&d->role_change_step_timer, loop, role_change_advance, d);
 	loop_timer_init(&d->resume_serving_timer, loop, resume_serving_if_quorate, d);
 	loop_timer_init(&d->ready_timeout_timer, loop, publish_ready, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);

@@ -39,7 +39,7 @@ enum daemon_attribute {
 struct status_request {
 	struct control_request *request;
 	bool json;
-	uint64_t update_count_at_start; /* see node_table_entry_reply_pending() */
+	uint64_t node_updates_at_start; /* see node_table_entry_reply_pending() */
 	struct deadline deadline;
 };
 
@@ -48,7 +48,7 @@ struct daemon {
 	struct local_copy local_copy;
 	struct cluster cluster;
 	struct loop_timer tick_timer, ready_timeout_timer, resume_serving_timer;
-	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
+	bool attribute_resend_due; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
 	struct control_server *control_server;
@@ -65,15 +65,15 @@ struct daemon {
 	long long completed_renew_id; /* of the request that started this program, or -1 */
 	bool reexec_as_source;	      /* the source announces itself as a target meanwhile */
 	bool reexec_due;
-	int reexec_resume_polls;
+	int reexec_resume_poll_count;
 
 	/* role_change.c */
 	enum node_role role;
 	struct source *local_source;	/* while the node is the source and there is quorum */
-	uint32_t certificate_flags;	/* from certificate_identity_flags() */
+	uint32_t cert_identity_flags;	/* from certificate_identity_flags() */
 	bool checkpoint_on_next_change; /* because the membership has changed */
-	bool source_failing; /* the source has a problem, described in local_copy.source_error */
-	struct loop_timer role_change_timer;
+	bool local_source_failing; /* the source has a problem, described in local_copy.source_role_error */
+	struct loop_timer role_change_step_timer;
 	long long role_change_deadline; /* in monotonic seconds */
 	long long catch_up_deadline;	/* extends the demotion timeout; in monotonic seconds */
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
@@ -84,19 +84,19 @@ struct daemon {
 	struct sync_target *local_target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
-	uint64_t newer_sequence_sample, older_sequence_sample;
-	long long sequence_sampled_at; /* in monotonic seconds */
-	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
-	long long hooks_deadline;      /* in monotonic seconds; 0 if no hook is due */
-	char logged_error[256];	       /* the last error that was logged, or "" */
+	uint64_t newer_local_sequence, older_local_sequence;
+	long long sequence_sampled_at;	     /* in monotonic seconds */
+	struct loop_timer hooks_start_timer; /* runs the hooks when a burst of passes has ended */
+	long long hooks_start_deadline;	     /* in monotonic seconds; 0 if no hook is due */
+	char logged_error[256];		     /* the last error that was logged, or "" */
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t content_size_plus_one; /* 0: not known yet */
+	uint64_t size_rank_plus_one; /* 0: not known yet */
 	struct child *last_change_attr_query;
 	struct buf last_change_attr_output;
 	/* cluster.membership_changed_at when the last query ended */
-	long long membership_time_at_last_query;
+	long long membership_time_at_attr_query;
 
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;

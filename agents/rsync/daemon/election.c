@@ -29,7 +29,7 @@ struct content_size_job { /* owned by the thread until it is done */
 	struct daemon *daemon;
 	struct filter filter;
 	char *directory;
-	uint64_t content_size;
+	uint64_t size_rank;
 };
 
 static void content_size_job_free(void *data)
@@ -45,17 +45,17 @@ static void content_size_job_run(void *data)
 {
 	struct content_size_job *job = data;
 
-	job->content_size = guard_measure_content_size(job->directory, &job->filter);
+	job->size_rank = guard_measure_content_size(job->directory, &job->filter);
 }
 
 static void content_size_job_done(void *data)
 {
 	struct content_size_job *job = data;
 	struct daemon *d = job->daemon;
-	const bool changed = d->content_size_plus_one != job->content_size + 1;
+	const bool changed = d->size_rank_plus_one != job->size_rank + 1;
 
 	d->content_size_job = NULL;
-	d->content_size_plus_one = job->content_size + 1;
+	d->size_rank_plus_one = job->size_rank + 1;
 	content_size_job_free(job);
 	if (changed)
 		publish_state_and_score(d);
@@ -79,7 +79,7 @@ static void measure_content_size(struct daemon *d)
 
 static bool may_have_missed_changes(const struct daemon *d)
 {
-	return !d->local_copy.known_up_to_date && !d->local_copy.accepted_by_admin &&
+	return !d->local_copy.known_up_to_date && !d->local_copy.admin_accepted_as_source &&
 	       d->local_copy.state.lineage.position.generation;
 }
 
@@ -115,7 +115,7 @@ static void on_last_change_attr_query_done(int status, bool timed_out, void *dat
 	struct sync_position changed;
 
 	d->last_change_attr_query = NULL;
-	d->membership_time_at_last_query = d->cluster.membership_changed_at;
+	d->membership_time_at_attr_query = d->cluster.membership_changed_at;
 	while (may_have_missed_changes(d) && node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&

@@ -66,8 +66,8 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 	const long long settle = SOURCE_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
 	if (clock_sec(CLOCK_MONOTONIC) - d->sequence_sampled_at >= settle) {
-		d->older_sequence_sample = d->newer_sequence_sample;
-		d->newer_sequence_sample = own->position.sequence;
+		d->older_local_sequence = d->newer_local_sequence;
+		d->newer_local_sequence = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
 	own->last_change_position = copy->receipt_context.source_lineage.last_change_position;
@@ -104,10 +104,12 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	struct daemon *d = data;
 
 	if (hooks_due_or_running(&d->instance.hooks)) {
-		if (!d->hooks_deadline)
-			d->hooks_deadline = clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
-		if (!d->hooks_timer.is_armed || clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline)
-			loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
+		if (!d->hooks_start_deadline)
+			d->hooks_start_deadline =
+				clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
+		if (!d->hooks_start_timer.is_armed ||
+		    clock_sec(CLOCK_MONOTONIC) < d->hooks_start_deadline)
+			loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
 	}
 	follower_log_error(d, status);
 	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
@@ -116,10 +118,10 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 		update_position_after_pass(d, status);
 	}
 	if (status->in_sync)
-		d->local_copy.state.last_in_sync_at = time(NULL);
+		d->local_copy.state.last_in_sync_at_s = time(NULL);
 	publish_state_soon(d);
 	if (d->role == ROLE_PROMOTING)
-		loop_timer_set(&d->role_change_timer, 0);
+		loop_timer_set(&d->role_change_step_timer, 0);
 }
 
 void follower_run_hooks(void *data)
@@ -127,11 +129,11 @@ void follower_run_hooks(void *data)
 	struct daemon *d = data;
 
 	if (target_get_status(d->local_target).pass_running &&
-	    clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline) {
-		loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
+	    clock_sec(CLOCK_MONOTONIC) < d->hooks_start_deadline) {
+		loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
 		return;
 	}
-	d->hooks_deadline = 0;
+	d->hooks_start_deadline = 0;
 	hooks_run_due(&d->instance.ctx);
 }
 
@@ -167,17 +169,17 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		.sequence = same ? own->sequence : 0,
 		.copy_complete = same,
 		/* A directory that was never in sync contains local content. */
-		.may_have_conflicts = state->may_have_conflicts || state->was_source ||
-				      !own->generation || relation == LINEAGE_DESCENDANT ||
-				      relation == LINEAGE_DIVERGED,
-		.last_in_sync_at = state->last_in_sync_at};
+		.may_have_unique_files = state->may_have_unique_files || state->was_source ||
+					 !own->generation || relation == LINEAGE_DESCENDANT ||
+					 relation == LINEAGE_DIVERGED,
+		.last_in_sync_at_s = state->last_in_sync_at_s};
 
 	log_line(&d->instance.log, LOG_INFO,
 		 "replicating from %s, generation %llu; the local copy %s",
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
-	d->newer_sequence_sample = d->older_sequence_sample = local.sequence;
+	d->newer_local_sequence = d->older_local_sequence = local.sequence;
 	d->local_copy.receipt_context.lost_source_trusted_up_to = state->lost_source_trusted_up_to;
 	target_follow(d->local_target, &source, &local);
 }
@@ -191,7 +193,7 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 		return false;
 	if (source->lineage.position.generation >= copy->state.lineage.position.generation)
 		return true;
-	return !copy->accepted_by_admin &&
+	return !copy->admin_accepted_as_source &&
 	       (d->follows_source ||
 		clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
 			NEWER_COPY_PROMOTE_TIMEOUT_S);
@@ -230,7 +232,7 @@ void follower_update_source(struct daemon *d)
 	/* Change messages may have overtaken the source's last state. */
 	if (!same || entry->lineage.position.sequence >= source->position.sequence)
 		*source = entry->lineage;
-	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_conflicts &&
+	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_unique_files &&
 				   !state->was_source;
 	if (d->follows_source && same)
 		target_on_source_sequence(d->local_target, source->position.sequence);
@@ -254,10 +256,10 @@ void follower_on_source_lost(struct daemon *d)
 
 	if (!d->local_target || !source->position.generation)
 		return;
-	state->may_have_conflicts = true;
+	state->may_have_unique_files = true;
 	if (!state->lost_source_trusted_up_to.generation) {
 		state->lost_source_trusted_up_to = source->position;
-		state->lost_source_trusted_up_to.sequence = d->older_sequence_sample;
+		state->lost_source_trusted_up_to.sequence = d->older_local_sequence;
 	}
 	local_copy_write_state_or_log(&d->local_copy);
 }

@@ -182,8 +182,8 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	state->lineage = *lineage;
 	state->lost_source_trusted_up_to = state->missed_change_position =
 		(struct sync_position){.generation = 0};
-	state->was_source = state->may_have_conflicts = copy->receipt_context.unclean_shutdown =
-		copy->accepted_by_admin = false;
+	state->was_source = state->may_have_unique_files = copy->receipt_context.unclean_shutdown =
+		copy->admin_accepted_as_source = false;
 	copy->known_up_to_date = true;
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
 }
@@ -216,7 +216,8 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 	 * Nothing is known about the content of a rejected or new directory, so it starts a history of
 	 * its own. The sequence number only preserves its rank.
 	 */
-	if (generation && (raise || copy->dir_rejected || !state->lineage.position.generation)) {
+	if (generation &&
+	    (raise || copy->rejected_as_source || !state->lineage.position.generation)) {
 		const uint64_t sequence = state->lineage.position.sequence;
 		AUTO_CLOSE int receipts = receipts_open(directory, true);
 
@@ -228,7 +229,7 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 	state->highest_generation = MAX(state->highest_generation, generation);
 	state->missed_change_position.generation = 0;
 	copy->state_file_damaged = false;
-	copy->accepted_by_admin = true;
+	copy->admin_accepted_as_source = true;
 	return local_copy_checkpoint(copy, fault);
 }
 
@@ -258,7 +259,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 bool local_copy_update_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
-	const bool was_rejected = copy->dir_rejected, was_empty = copy->never_had_content;
+	const bool was_rejected = copy->rejected_as_source, was_empty = copy->never_had_content;
 	struct fault fault = FAULT_INIT;
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
@@ -272,14 +273,14 @@ bool local_copy_update_promotable(struct local_copy *copy)
 	else if (!r && !(config->mode == CONFIG_MODE_SNAPSHOT && !dir.exists))
 		r = guard_check_source_dir(config, &dir, copy->state.lineage.position.generation,
 					   &fault);
-	copy->dir_rejected = r != 0;
+	copy->rejected_as_source = r != 0;
 	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
 				  (!dir.exists || dir.empty);
-	if (copy->dir_rejected)
-		(void)snprintf(copy->source_error, sizeof(copy->source_error), "%.150s",
+	if (copy->rejected_as_source)
+		(void)snprintf(copy->source_role_error, sizeof(copy->source_role_error), "%.150s",
 			       fault.reason);
 	else if (was_rejected)
-		copy->source_error[0] = '\0';
-	return (!r && local_copy_rewind_if_restored(copy)) || was_rejected != copy->dir_rejected ||
-	       was_empty != copy->never_had_content;
+		copy->source_role_error[0] = '\0';
+	return (!r && local_copy_rewind_if_restored(copy)) ||
+	       was_rejected != copy->rejected_as_source || was_empty != copy->never_had_content;
 }

@@ -26,14 +26,14 @@ struct local_copy {
 	struct receipt_context receipt_context;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool known_up_to_date;
-	bool accepted_by_admin;
+	bool admin_accepted_as_source;
 	struct pass_history pass_history; /* used while this node is a target */
-	bool dir_rejected;		  /* the directory cannot be the source */
+	bool rejected_as_source;	  /* the directory cannot be the source */
 	/* the directory has never had content, so this node cannot be the source yet */
 	bool never_had_content;
 	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
 	/* why the directory cannot be the source, or why serving it fails */
-	char source_error[160];
+	char source_role_error[160];
 };
 
 /* Returns 0, even if the state file is corrupt, or -errno with the fault set. */

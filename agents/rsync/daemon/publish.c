@@ -40,14 +40,14 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 		(void)snprintf(s->message, sizeof(s->message), "%.40s %.110s",
 			       instance_node_name(&d->instance, source->node),
 			       error + strlen(prefix));
-	else if (!s->is_source && (*error || (*hook && !copy->dir_rejected)))
+	else if (!s->is_source && (*error || (*hook && !copy->rejected_as_source)))
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", *error ? error : hook);
-	else if (s->has_conflicts && !copy->dir_rejected && !(s->is_source && s->failing))
+	else if (s->has_conflicts && !copy->rejected_as_source && !(s->is_source && s->failing))
 		(void)snprintf(s->message, sizeof(s->message),
 			       "local files were saved as conflicts in %.120s",
 			       copy->pass_history.newest_conflict_dir);
 	else
-		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->source_error);
+		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->source_role_error);
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */
@@ -65,9 +65,9 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.is_source = serves,
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
 		.serving = source.serving,
-		.dir_rejected = target.dir_rejected || copy->dir_rejected,
+		.dir_rejected = target.dir_rejected || copy->rejected_as_source,
 		.deletions_held = target.deletions_held && !refilling,
-		.failing = serves ? d->source_failing :
+		.failing = serves ? d->local_source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
 					    *copy->pass_history.newest_conflict_dir ||
 					    daemon_awaits_newer_copy(d, NULL),
@@ -139,7 +139,7 @@ static uint32_t build_state_message_flags(const struct daemon *d, const struct r
 	       (d->local_copy.pass_history.paths_under_mounts ? NODE_FLAG_PATHS_UNDER_MOUNT : 0) |
 	       (source.dir_refilling ? NODE_FLAG_DIR_REFILLING : 0) |
 	       (source.dir_refilled ? NODE_FLAG_DIR_REFILLED : 0) |
-	       (status->is_source ? d->certificate_flags : 0);
+	       (status->is_source ? d->cert_identity_flags : 0);
 }
 
 void publish_state(void *data)
@@ -155,7 +155,7 @@ void publish_state(void *data)
 	struct lineage lineage = d->local_copy.state.lineage;
 
 	if (is_first_election(d))
-		lineage.position.sequence = d->content_size_plus_one;
+		lineage.position.sequence = d->size_rank_plus_one;
 	if (status.serving) {
 		state.address = d->instance.listen_address;
 		state.port = (uint16_t)d->instance.config->port;

@@ -71,7 +71,7 @@ static bool broadcast_file_changes(const struct changes *changes, void *data)
 		    peers_send(d->cluster.peers, bytes.data, bytes.length))
 			return false;
 		at->sequence++;
-		state->last_in_sync_at = time(NULL);
+		state->last_in_sync_at_s = time(NULL);
 	} while (from < changes->count && !changes->needs_full_sync);
 	if (!changes->needs_full_sync)
 		state->lineage.last_change_position = *at;
@@ -101,9 +101,9 @@ static void role_change_read_certificate(struct daemon *d)
 
 	if (i->config->transport != CONFIG_TRANSPORT_TLS)
 		return;
-	d->certificate_flags = certificate_identity_flags(i->config->tls_certificate_file, name,
-							  &i->listen_address);
-	if (!d->certificate_flags)
+	d->cert_identity_flags = certificate_identity_flags(i->config->tls_certificate_file, name,
+							    &i->listen_address);
+	if (!d->cert_identity_flags)
 		log_line(
 			&i->log, LOG_WARNING,
 			"certificate %s names neither %s nor %s, so targets accept any certificate of its CA as this source",
@@ -116,8 +116,8 @@ static void on_source_serving(void *data)
 	struct daemon *d = data;
 
 	role_change_read_certificate(d);
-	d->source_failing = false;
-	d->local_copy.source_error[0] = '\0';
+	d->local_source_failing = false;
+	d->local_copy.source_role_error[0] = '\0';
 	log_line(&d->instance.log, LOG_INFO, "serving %s, generation %llu",
 		 d->instance.config->directory,
 		 (unsigned long long)d->local_copy.state.lineage.position.generation);
@@ -129,26 +129,26 @@ static void on_source_failing(const struct fault *fault, void *data)
 {
 	struct daemon *d = data;
 
-	d->source_failing = true;
-	(void)snprintf(d->local_copy.source_error, sizeof(d->local_copy.source_error), "%.150s",
-		       fault->reason);
+	d->local_source_failing = true;
+	(void)snprintf(d->local_copy.source_role_error, sizeof(d->local_copy.source_role_error),
+		       "%.150s", fault->reason);
 	log_line(&d->instance.log, LOG_WARNING, "%s", fault->reason);
 	publish_state(d);
 	if (d->promote_request)
-		loop_timer_set(&d->role_change_timer, 0);
+		loop_timer_set(&d->role_change_step_timer, 0);
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
 static void on_source_dir_refill_change(void *data)
 {
 	struct daemon *d = data;
-	const char *text = d->local_copy.source_error;
+	const char *text = d->local_copy.source_role_error;
 	const struct source_status status = source_get_status(d->local_source);
 
-	*d->local_copy.source_error = '\0';
+	*d->local_copy.source_role_error = '\0';
 	if (status.dir_emptied)
 		(void)snprintf(
-			d->local_copy.source_error, sizeof(d->local_copy.source_error),
+			d->local_copy.source_role_error, sizeof(d->local_copy.source_role_error),
 			"%.80s is empty; waiting for new content before another node takes over",
 			d->instance.config->directory);
 	else if (status.dir_refilled)
@@ -167,8 +167,8 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 	struct daemon *d = data;
 
 	on_source_failing(fault, d);
-	d->local_copy.dir_rejected = true;
-	loop_timer_set(&d->role_change_timer, 0);
+	d->local_copy.rejected_as_source = true;
+	loop_timer_set(&d->role_change_step_timer, 0);
 }
 
 static int role_change_open_source(struct daemon *d, struct fault *fault)
@@ -224,7 +224,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	if (r)
 		return r;
 	d->role = ROLE_SOURCE;
-	d->source_failing = false;
+	d->local_source_failing = false;
 	log_line(
 		&d->instance.log, LOG_INFO,
 		"promoted to source, generation %llu; the local copy was generation %llu, sequence %llu",
@@ -266,7 +266,7 @@ static void role_change_abort_promotion(struct daemon *d, int result, const char
 {
 	source_stop(&d->local_source);
 	d->role = ROLE_TARGET;
-	d->source_failing = false;
+	d->local_source_failing = false;
 	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", reason);
 	answer_request(&d->promote_request, result, reason);
 	start_following_source(d);
@@ -281,7 +281,7 @@ static void role_change_try_to_promote(struct daemon *d)
 		publish_state_soon(d);
 	r = role_change_check_promotion(d, &fault);
 	if (r == -EAGAIN && clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline) {
-		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	if (!r)
@@ -296,11 +296,12 @@ static void role_change_await_rsyncd(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 
 	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline && d->local_source)
-		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 	else
-		role_change_abort_promotion(
-			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->local_copy.source_error),
-			fault.reason);
+		role_change_abort_promotion(d,
+					    fault_set(&fault, FAULT_GENERIC, -EIO, "%s",
+						      d->local_copy.source_role_error),
+					    fault.reason);
 }
 
 /* Answers the request when the promotion has completed or failed. */
@@ -318,7 +319,7 @@ void role_change_promote(struct daemon *d, struct control_request *request)
 	} else if (source_get_status(d->local_source).serving) {
 		answer_request(&d->promote_request, 0, NULL);
 	} else {
-		loop_timer_set(&d->role_change_timer, 0);
+		loop_timer_set(&d->role_change_step_timer, 0);
 	}
 }
 
@@ -333,7 +334,7 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 	source_stop(&d->local_source);
 	rsyncd_kill_inherited(d->instance.loop);
 	d->role = ROLE_TARGET;
-	d->local_copy.state.may_have_conflicts = conflicts;
+	d->local_copy.state.may_have_unique_files = conflicts;
 	d->local_copy.state.was_source = false;
 	local_copy_checkpoint_soon(&d->local_copy, true);
 }
@@ -389,11 +390,11 @@ static void role_change_try_to_demote(struct daemon *d)
 	shared = d->local_source && targets.total &&
 		 targets.with_pre_demote_writes == targets.total;
 	if (waits && d->local_source && quorum_is_confirmed(d->cluster.quorum)) {
-		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	role_change_become_target(d, !shared);
-	d->source_failing = false;
+	d->local_source_failing = false;
 	log_line(&d->instance.log, shared || !targets.total ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
 		 targets.with_pre_demote_writes, targets.total,
@@ -454,9 +455,9 @@ void role_change_advance(void *data)
 		 source->lineage.position.generation >
 			 d->local_copy.state.lineage.position.generation)
 		step_down_for_newer_source(d);
-	else if (d->promote_request && d->source_failing)
+	else if (d->promote_request && d->local_source_failing)
 		role_change_await_rsyncd(d);
-	else if (d->local_copy.dir_rejected && d->local_source)
+	else if (d->local_copy.rejected_as_source && d->local_source)
 		source_stop(&d->local_source);
 	else if (d->role == ROLE_DEMOTING)
 		role_change_try_to_demote(d);
@@ -498,7 +499,7 @@ void role_change_resume_serving(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 
 	role_change_advance(d);
-	if (d->role == ROLE_SOURCE && !d->local_source && !d->local_copy.dir_rejected &&
+	if (d->role == ROLE_SOURCE && !d->local_source && !d->local_copy.rejected_as_source &&
 	    role_change_open_source(d, &fault))
 		on_source_failing(&fault, d);
 }

@@ -20,8 +20,8 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 	const char *directory = d->instance.config->directory;
 	const struct local_copy *copy = &d->local_copy;
 
-	if (copy->dir_rejected)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->source_error);
+	if (copy->rejected_as_source)
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->source_role_error);
 	if (copy->never_had_content)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node", directory);
@@ -50,7 +50,7 @@ static bool better_source_may_exist(const struct daemon *d)
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
 	if (d->last_change_attr_query &&
-	    d->membership_time_at_last_query != d->cluster.membership_changed_at)
+	    d->membership_time_at_attr_query != d->cluster.membership_changed_at)
 		return true;
 	if (!is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)
 		return false;

@@ -166,7 +166,7 @@ static int inotify_resize_dirs(struct dir_watcher *watcher)
 	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->dir_count;
 	struct watched_dir *dirs;
 
-	watcher->dir_count = watcher->first_queued_index = 0;
+	watcher->dir_count = watcher->next_dir_to_list = 0;
 	for (size_t i = 0; i < count; i++)
 		if (watcher->dirs[i].name)
 			watcher->dirs[watcher->dir_count++] = watcher->dirs[i];
@@ -247,8 +247,8 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	w->add_entries_to_changes = report_entries ||
 				    (w->needs_listing && w->add_entries_to_changes);
 	w->needs_listing = true;
-	if (w < watcher->dirs + watcher->first_queued_index)
-		watcher->first_queued_index = (size_t)(w - watcher->dirs);
+	if (w < watcher->dirs + watcher->next_dir_to_list)
+		watcher->next_dir_to_list = (size_t)(w - watcher->dirs);
 }
 
 static void inotify_free_dirs(struct dir_watcher *watcher)
@@ -256,7 +256,7 @@ static void inotify_free_dirs(struct dir_watcher *watcher)
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
 	free(TAKE_PTR(watcher->dirs));
-	watcher->dir_count = watcher->dir_capacity = watcher->first_queued_index = 0;
+	watcher->dir_count = watcher->dir_capacity = watcher->next_dir_to_list = 0;
 	watcher->status.watches = watcher->status.memory_bytes = 0;
 }
 
@@ -370,9 +370,9 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 
 static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
 {
-	for (size_t done = 0; done < DIR_WATCHER_DIRS_PER_STEP &&
-			      watcher->first_queued_index < watcher->dir_count;) {
-		struct watched_dir *w = &watcher->dirs[watcher->first_queued_index++];
+	for (size_t done = 0;
+	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->next_dir_to_list < watcher->dir_count;) {
+		struct watched_dir *w = &watcher->dirs[watcher->next_dir_to_list++];
 		AUTO_BUF struct buf path = BUF_INIT;
 		int r;
 
@@ -391,7 +391,7 @@ static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes 
 		if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
 			inotify_drop_subtree(watcher, w, true);
 	}
-	return watcher->first_queued_index < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
+	return watcher->next_dir_to_list < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
 }
 
 /* fanotify ------------------------------------------------------------------------------------- */

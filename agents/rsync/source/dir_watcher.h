@@ -56,8 +56,8 @@ struct dir_watcher {
 	/* inotify: sorted by wd; the kernel assigns them in increasing order */
 	struct watched_dir *dirs;
 	size_t dir_count, dir_capacity;
-	size_t first_queued_index; /* no directory before this index is queued */
-	struct buf pending_dirs;   /* fanotify: moved-in directories to list, each after a NUL */
+	size_t next_dir_to_list; /* no directory before this index is queued */
+	struct buf pending_dirs; /* fanotify: moved-in directories to list, each after a NUL */
 };
 
 /*

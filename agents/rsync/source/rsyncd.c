@@ -57,12 +57,12 @@ struct rsyncd {
 	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX], secrets_copy_path[PATH_MAX];
 	struct stat secrets_stat; /* of secrets_file, when it was last read */
 	bool serves_cwd;	  /* the server's working directory is the one to serve */
-	bool secrets_copied;	  /* rsync reads a cleaned copy of the secrets */
+	bool uses_secrets_copy;	  /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct rsync_output output;
-	struct loop_timer startup_timer;      /* the next readiness check or restart */
-	struct loop_timer housekeeping_timer; /* set while it serves */
-	struct changes clientless_child_pids; /* found by the last check */
+	struct loop_timer ready_or_restart_timer; /* the next readiness check or restart */
+	struct loop_timer housekeeping_timer;	  /* set while it serves */
+	struct changes clientless_child_pids;	  /* found by the last check */
 	unsigned failures;
 	struct deadline failure_reset_at; /* after RSYNCD_STABLE_UPTIME_MS */
 };
@@ -116,7 +116,8 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 		buf_addf(&conf,
 			 "auth users = " RSYNC_AUTH_USER
 			 "\nsecrets file = %s\nstrict modes = yes\n",
-			 server->secrets_copied ? server->secrets_copy_path : config->secrets_file);
+			 server->uses_secrets_copy ? server->secrets_copy_path :
+						     config->secrets_file);
 	return rsyncd_write_file(server->conf_path, &conf, fault);
 }
 
@@ -157,10 +158,10 @@ static int rsyncd_write_secrets(struct rsyncd *server, struct fault *fault)
 	if (r)
 		return r;
 	r = file_read(path, SECRET_FILE_SIZE_MAX, &raw);
-	server->secrets_copied = r || strcmp(raw.data, secrets.text) != 0 ||
-				 !rsyncd_conf_can_contain_path(path);
+	server->uses_secrets_copy = r || strcmp(raw.data, secrets.text) != 0 ||
+				    !rsyncd_conf_can_contain_path(path);
 	explicit_bzero(raw.data, raw.length);
-	if (!server->secrets_copied)
+	if (!server->uses_secrets_copy)
 		return 0;
 	r = file_replace(server->secrets_copy_path, secrets.text, strlen(secrets.text));
 	return fault_set_errno(fault, r, "cannot write %s", server->secrets_copy_path);
@@ -321,7 +322,7 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 
 	if (server->ctx->config->transport != CONFIG_TRANSPORT_SSH &&
 	    (!rsyncd_port_is_used(server) || !process_has_socket(pid, socket_is_listening))) {
-		loop_timer_set(&server->startup_timer, RSYNCD_READY_CHECK_INTERVAL_MS);
+		loop_timer_set(&server->ready_or_restart_timer, RSYNCD_READY_CHECK_INTERVAL_MS);
 		return;
 	}
 	(void)snprintf(directory, sizeof(directory), "/proc/%d/cwd", (int)pid);
@@ -362,7 +363,7 @@ static void rsyncd_on_startup_timer(void *data)
 		rsyncd_probe_readiness(server);
 	} else if (rsyncd_spawn_or_adopt(server, &fault)) {
 		server->ops.failed(&fault, server->callback_data);
-		loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
+		loop_timer_set(&server->ready_or_restart_timer, retry_delay_ms(++server->failures));
 	}
 }
 
@@ -388,7 +389,7 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 			WIFSIGNALED(status) ? "signal" : "status",
 			WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 			*server->output.error ? ": " : "", server->output.error);
-	loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
+	loop_timer_set(&server->ready_or_restart_timer, retry_delay_ms(++server->failures));
 	server->ops.failed(&fault, server->callback_data);
 }
 
@@ -435,7 +436,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 	if (r)
 		child_kill(&server->child);
 	else
-		loop_timer_set(&server->startup_timer, 0);
+		loop_timer_set(&server->ready_or_restart_timer, 0);
 	return r;
 }
 
@@ -451,7 +452,8 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		return -ENOMEM;
 	*server = (struct rsyncd){
 		.ctx = ctx, .ops = *ops, .callback_data = data, .address = *address};
-	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_startup_timer, server);
+	loop_timer_init(&server->ready_or_restart_timer, ctx->loop, rsyncd_on_startup_timer,
+			server);
 	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_do_housekeeping, server);
 	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, prefix);
 	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX, prefix);
@@ -478,7 +480,7 @@ void rsyncd_kill_inherited(struct loop *loop)
 
 static void rsyncd_free(struct rsyncd *server)
 {
-	loop_timer_clear(&server->startup_timer);
+	loop_timer_clear(&server->ready_or_restart_timer);
 	loop_timer_clear(&server->housekeeping_timer);
 	rsync_output_release(&server->output);
 	changes_clear(&server->clientless_child_pids);

@@ -73,14 +73,14 @@ struct file_tracker {
 	bool replaced_list_dirty;
 	struct path_times new_directories; /* when directories have appeared */
 
-	struct loop_timer scan_timer; /* set during a scan */
+	struct loop_timer scan_step_timer; /* set during a scan */
 	struct dir_walk walk;
-	int receipts_fd;	      /* open during a scan */
-	int64_t full_announcement_at; /* FILE_TIME_CLOCK at the last full announcement */
+	int receipts_fd;		   /* open during a scan */
+	int64_t last_full_announcement_ns; /* FILE_TIME_CLOCK at the last full announcement */
 	bool rescan_due, scan_expires_receipts;
 	bool scan_finds_replaced_files; /* the scan completes `replaced_files` */
 	bool scan_issued_receipt;
-	size_t entry_count; /* counted by the last scan */
+	size_t scanned_entry_count; /* counted by the last scan */
 	size_t receipts_since_expiry;
 };
 
@@ -101,23 +101,23 @@ struct source {
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
 	 * had time to compare it.
 	 */
-	struct loop_timer refill_timer;
+	struct loop_timer dir_refill_phase_timer;
 	/* fires once deletions have stopped */
-	struct loop_timer generation_token_timer;
+	struct loop_timer generation_token_restore_timer;
 	struct dir_walk open_files_walk; /* the scan before a demotion */
 	struct changes open_files;	 /* files open for writing, found by `open_files_walk` */
-	struct loop_timer open_files_timer;
+	struct loop_timer open_files_step_timer;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
-	long long token_missing_since; /* the generation token */
-	long long emptied_at;	       /* since when the directory has been empty */
+	long long generation_token_lost_at; /* the generation token */
+	long long dir_empty_since;	    /* since when the directory has been empty */
 	long long content_reappeared_at;
 	long long deletions_delayed_since;
 	long long awaiting_dir_listing_since; /* the wait delays an announcement */
 	bool refilling;
 	bool refill_complete;
-	size_t last_deletion_count; /* number of unannounced deletions at the last check */
-	int watch_error;	    /* the last reported value of dir_watcher_status.watch_error */
+	size_t deletions_at_last_check; /* number of unannounced deletions at the last check */
+	int reported_watch_error; /* the last reported value of dir_watcher_status.reported_watch_error */
 };
 
 /* The file tracker ----------------------------------------------------------------------------- */
@@ -178,12 +178,12 @@ static void tracker_detect_replaced_files(struct file_tracker *t, const struct c
 
 static bool should_prune_receipts(const struct file_tracker *t)
 {
-	return t->receipts_since_expiry > t->entry_count + STALE_RECEIPTS_TOLERATED;
+	return t->receipts_since_expiry > t->scanned_entry_count + STALE_RECEIPTS_TOLERATED;
 }
 
 static void tracker_end_scan(struct file_tracker *t)
 {
-	loop_timer_clear(&t->scan_timer);
+	loop_timer_clear(&t->scan_step_timer);
 	walk_release(&t->walk);
 	cleanup_close(&t->receipts_fd);
 	t->receipts_fd = -1;
@@ -200,7 +200,7 @@ static void tracker_start_scan(struct file_tracker *t)
 	/* A deployment may have deleted the receipts; the source restores them with the token. */
 	t->receipts_fd = receipts_open(config->directory, false);
 	if (t->receipts_fd < 0) {
-		loop_timer_set(&t->scan_timer, SCAN_RETRY_DELAY_MS);
+		loop_timer_set(&t->scan_step_timer, SCAN_RETRY_DELAY_MS);
 		return;
 	}
 	receipts_set_current_position(t->receipts_fd, &t->ctx->lineage->position);
@@ -210,17 +210,17 @@ static void tracker_start_scan(struct file_tracker *t)
 		receipts_begin_expiry(t->receipts_fd);
 		t->receipts_since_expiry = 0;
 	}
-	t->entry_count = 0;
+	t->scanned_entry_count = 0;
 	t->scan_finds_replaced_files = t->replaced_files.scanning;
 	walk_start(&t->walk, t->top_dir_fd, "", t->ctx->filter);
-	loop_timer_set(&t->scan_timer, 0);
+	loop_timer_set(&t->scan_step_timer, 0);
 }
 
 static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 {
 	struct sync_position stamp;
 
-	t->entry_count++;
+	t->scanned_entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
 	if (t->scan_finds_replaced_files &&
 	    (entry_is_directory(e) ?
@@ -230,7 +230,7 @@ static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 	if (receipts_get_entry_position(t->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(t->ctx->lineage, &stamp)) {
 		receipts_renew(t->receipts_fd, e, &stamp, t->ctx->lineage);
-	} else if (statx_time_ns(e->st.stx_ctime) <= t->full_announcement_at &&
+	} else if (statx_time_ns(e->st.stx_ctime) <= t->last_full_announcement_ns &&
 		   !(t->demoting && entry_is_open_for_writing(e))) {
 		receipts_add(t->receipts_fd, e);
 		t->scan_issued_receipt = true;
@@ -249,7 +249,7 @@ static void tracker_scan_step(void *data)
 	while (walk_next_replicated(&t->walk)) {
 		tracker_scan_entry(t, &t->walk.entry);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&t->scan_timer, 1);
+			loop_timer_set(&t->scan_step_timer, 1);
 			return;
 		}
 	}
@@ -273,7 +273,7 @@ static void tracker_record_announced(struct file_tracker *t, const struct change
 
 	receipts_set_current_position(receipts, &t->ctx->lineage->position);
 	if (scan)
-		t->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
+		t->last_full_announcement_ns = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
 		    entry_open(t->top_dir_fd, changes->items[n].path, &e))
@@ -284,7 +284,7 @@ static void tracker_record_announced(struct file_tracker *t, const struct change
 			receipts_add(receipts, &e);
 		t->receipts_since_expiry++;
 	}
-	if (t->scan_timer.is_armed)
+	if (t->scan_step_timer.is_armed)
 		t->rescan_due = t->rescan_due || scan;
 	else if (scan || should_prune_receipts(t))
 		tracker_start_scan(t);
@@ -326,7 +326,7 @@ static void source_close_watcher(struct source *s)
 
 static void source_end_open_files_scan(struct source *s)
 {
-	loop_timer_clear(&s->open_files_timer);
+	loop_timer_clear(&s->open_files_step_timer);
 	walk_release(&s->open_files_walk);
 	s->scanning_open_files = false;
 	changes_clear(&s->open_files);
@@ -338,8 +338,8 @@ static void stop_watcher_and_server(struct source *s)
 	source_close_watcher(s);
 	source_end_open_files_scan(s);
 	loop_timer_clear(&s->announce_timer);
-	loop_timer_clear(&s->refill_timer);
-	loop_timer_clear(&s->generation_token_timer);
+	loop_timer_clear(&s->dir_refill_phase_timer);
+	loop_timer_clear(&s->generation_token_restore_timer);
 	s->refilling = false;
 }
 
@@ -362,7 +362,7 @@ static void source_begin_refilling(struct source *s)
 	s->refilling = true;
 	s->refill_complete = false;
 	s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
-	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 	s->ops->on_dir_refill_change(s->callback_data);
 }
 
@@ -371,12 +371,12 @@ static void schedule_generation_token_restore(struct source *s)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
-	if (!s->token_missing_since)
-		s->token_missing_since = now;
-	if (!s->generation_token_timer.is_armed ||
+	if (!s->generation_token_lost_at)
+		s->generation_token_lost_at = now;
+	if (!s->generation_token_restore_timer.is_armed ||
 	    (changes_count_kind(&s->changes, CHANGE_DELETED) &&
-	     now - s->token_missing_since < GENERATION_TOKEN_DELAY_MAX_S))
-		loop_timer_set(&s->generation_token_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	     now - s->generation_token_lost_at < GENERATION_TOKEN_DELAY_MAX_S))
+		loop_timer_set(&s->generation_token_restore_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
 static void restore_generation_token(void *data)
@@ -384,7 +384,7 @@ static void restore_generation_token(void *data)
 	struct source *s = data;
 	struct fault fault = FAULT_INIT;
 
-	s->token_missing_since = 0;
+	s->generation_token_lost_at = 0;
 	if (inspect_served_dir(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
 	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->callback_data);
@@ -403,8 +403,8 @@ static bool source_revalidate_directory(struct source *s)
 	}
 	if (r == SERVED_DIR_REPLACED || (r == SERVED_DIR_UNCHANGED && !s->watcher))
 		r = source_switch_directory(s, &fault);
-	if (r == SERVED_DIR_EMPTIED && s->emptied_at &&
-	    clock_sec(CLOCK_MONOTONIC) - s->emptied_at > SOURCE_REFILL_TIMEOUT_S)
+	if (r == SERVED_DIR_EMPTIED && s->dir_empty_since &&
+	    clock_sec(CLOCK_MONOTONIC) - s->dir_empty_since > SOURCE_REFILL_TIMEOUT_S)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
 			      s->ctx->config->directory, SOURCE_REFILL_TIMEOUT_S);
@@ -413,22 +413,22 @@ static bool source_revalidate_directory(struct source *s)
 		s->ops->on_directory_lost(&fault, s->callback_data);
 	}
 	if (r == SERVED_DIR_EMPTIED) {
-		if (!s->emptied_at) {
-			s->emptied_at = clock_sec(CLOCK_MONOTONIC);
+		if (!s->dir_empty_since) {
+			s->dir_empty_since = clock_sec(CLOCK_MONOTONIC);
 			source_begin_refilling(s);
-			loop_timer_clear(&s->refill_timer);
+			loop_timer_clear(&s->dir_refill_phase_timer);
 		}
 		loop_timer_set(&s->announce_timer, ANNOUNCE_RETRY_DELAY_MS);
 	}
 	if (r != SERVED_DIR_UNCHANGED)
 		return false;
-	if (!s->token_missing_since && s->tracker.replaced_list_dirty)
+	if (!s->generation_token_lost_at && s->tracker.replaced_list_dirty)
 		tracker_save_replaced_files(&s->tracker);
-	if (s->emptied_at) {
+	if (s->dir_empty_since) {
 		dir_watcher_set_baseline(s->watcher);
-		s->emptied_at = 0;
+		s->dir_empty_since = 0;
 		s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
-		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+		loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 		s->ops->on_dir_refill_change(s->callback_data);
 	}
 	return true;
@@ -447,14 +447,14 @@ static bool source_awaits_more_deletions(struct source *s)
 {
 	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
 	const bool more = deletions > IMMEDIATE_DELETIONS_MAX &&
-			  deletions != s->last_deletion_count;
+			  deletions != s->deletions_at_last_check;
 
 	if (!s->deletions_delayed_since)
 		s->deletions_delayed_since = clock_sec(CLOCK_MONOTONIC);
-	s->last_deletion_count = deletions;
+	s->deletions_at_last_check = deletions;
 	if (more && clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < DELETION_DELAY_MAX_S)
 		return true;
-	s->last_deletion_count = 0;
+	s->deletions_at_last_check = 0;
 	s->deletions_delayed_since = 0;
 	return false;
 }
@@ -540,7 +540,7 @@ static void source_on_announce_timer(void *data)
 	/* The wait is bounded, since a busy directory is never idle. */
 	if (s->refilling && !s->refill_complete &&
 	    clock_sec(CLOCK_MONOTONIC) - s->content_reappeared_at < SOURCE_REFILL_TIMEOUT_S)
-		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+		loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
 /*
@@ -560,7 +560,7 @@ static void source_on_refill_timer(void *data)
 	s->ops->on_dir_refill_change(s->callback_data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
-	loop_timer_set(&s->refill_timer, SOURCE_REFILL_GRACE_PERIOD_MS);
+	loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_GRACE_PERIOD_MS);
 }
 
 /* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
@@ -570,7 +570,7 @@ static void handle_watcher_status(struct source *s)
 	struct fault fault = FAULT_INIT;
 	const struct dir_watcher_status status = dir_watcher_get_status(s->watcher);
 
-	if (status.watch_error && status.watch_error != s->watch_error) {
+	if (status.watch_error && status.watch_error != s->reported_watch_error) {
 		(void)fault_set(
 			&fault, FAULT_GENERIC, -status.watch_error,
 			status.watch_error == ENOSPC ?
@@ -579,8 +579,8 @@ static void handle_watcher_status(struct source *s)
 			directory);
 		s->ops->on_failure(&fault, s->callback_data);
 	}
-	s->watch_error = status.watch_error;
-	if (status.content_replaced && !s->emptied_at &&
+	s->reported_watch_error = status.watch_error;
+	if (status.content_replaced && !s->dir_empty_since &&
 	    !replicated_dir_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);
 		source_begin_refilling(s);
@@ -605,7 +605,7 @@ static void source_read_watcher(void *data)
 	handle_watcher_status(s);
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->watcher_step_timer, 0);
-	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->emptied_at))
+	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->dir_empty_since))
 		return;
 	if (s->ctx->config->debounce || r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->announce_timer, s->ctx->config->debounce);
@@ -626,7 +626,7 @@ static void source_open_files_scan_step(void *data)
 		if (entry_is_open_for_writing(&s->open_files_walk.entry))
 			changes_add(&s->open_files, CHANGE_FILE, s->open_files_walk.entry.path);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&s->open_files_timer, 0);
+			loop_timer_set(&s->open_files_step_timer, 0);
 			return;
 		}
 	}
@@ -640,7 +640,7 @@ static void source_open_files_scan_step(void *data)
 		changes_add_all(&s->open_files, &s->changes);
 	if ((s->open_files.count && !announce_and_record(s, &s->open_files)) ||
 	    !announce_and_record(s, &full_sync_request)) {
-		loop_timer_set(&s->open_files_timer, ANNOUNCE_RETRY_DELAY_MS);
+		loop_timer_set(&s->open_files_step_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
 	changes_clear(&s->changes);
@@ -657,7 +657,7 @@ void source_prepare_demotion(struct source *s)
 	if (!s->scanning_open_files)
 		return;
 	walk_start(&s->open_files_walk, s->tracker.top_dir_fd, "", s->ctx->filter);
-	loop_timer_set(&s->open_files_timer, 0);
+	loop_timer_set(&s->open_files_step_timer, 0);
 }
 
 /* Starting and stopping ------------------------------------------------------------------------ */
@@ -734,10 +734,10 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
 	loop_timer_init(&s->watcher_step_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
-	loop_timer_init(&s->open_files_timer, ctx->loop, source_open_files_scan_step, s);
-	loop_timer_init(&s->generation_token_timer, ctx->loop, restore_generation_token, s);
-	loop_timer_init(&s->refill_timer, ctx->loop, source_on_refill_timer, s);
-	loop_timer_init(&s->tracker.scan_timer, ctx->loop, tracker_scan_step, &s->tracker);
+	loop_timer_init(&s->open_files_step_timer, ctx->loop, source_open_files_scan_step, s);
+	loop_timer_init(&s->generation_token_restore_timer, ctx->loop, restore_generation_token, s);
+	loop_timer_init(&s->dir_refill_phase_timer, ctx->loop, source_on_refill_timer, s);
+	loop_timer_init(&s->tracker.scan_step_timer, ctx->loop, tracker_scan_step, &s->tracker);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
 	r = start_watcher_and_server(s, fault);
 	if (!r)
@@ -775,7 +775,7 @@ struct source_status source_get_status(const struct source *s)
 		return (struct source_status){.serving = false};
 	return (struct source_status){
 		.serving = rsyncd_is_serving(s->rsyncd),
-		.dir_emptied = s->emptied_at != 0,
+		.dir_emptied = s->dir_empty_since != 0,
 		.dir_refilling = s->refilling,
 		.dir_refilled = s->refilling && s->refill_complete,
 		.scanning_open_files = s->scanning_open_files,

@@ -14,10 +14,10 @@
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->path_arrival_times);
-	path_times_release(&history->grace_period_start_times);
+	path_times_release(&history->relink_delete_grace_starts);
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->deferred_deletions);
-	changes_clear(&history->unverified_files);
+	changes_clear(&history->content_unverified_files);
 	blocking_job_abandon(&history->trash.sweep_job);
 }
 

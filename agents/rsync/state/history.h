@@ -21,13 +21,13 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times path_arrival_times;	    /* in monotonic seconds */
-	struct path_times grace_period_start_times; /* of links and deletions, in monotonic ns */
-	struct changes held_deletion_paths;	    /* deletions that wait for the administrator */
+	struct path_times path_arrival_times;	      /* in monotonic seconds */
+	struct path_times relink_delete_grace_starts; /* of links and deletions, in monotonic ns */
+	struct changes held_deletion_paths; /* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes deferred_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
-	struct changes unverified_files;
+	struct changes content_unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t path_count_before_hold;
 	long long deletions_held_since; /* in monotonic seconds */

@@ -38,8 +38,8 @@ static int check_other_resources(const char *own_record, const struct rsync_conf
 		struct daemon_ctl ctl;
 		long long port = 0;
 
-		if (record_load(&record, other->file_path) ||
-		    daemon_ctl_init(&ctl, other->file_path) || daemon_ctl_pid(&ctl) <= 0)
+		if (record_load(&record, other->run_file_path) ||
+		    daemon_ctl_init(&ctl, other->run_file_path) || daemon_ctl_pid(&ctl) <= 0)
 			continue;
 		(void)record_get_number(&record, "param.port", 1, 65535, &port);
 		config.port = (int)port;

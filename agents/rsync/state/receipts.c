@@ -21,7 +21,7 @@
 
 struct receipts_slot {
 	uint64_t key : 56;
-	uint64_t expiry_round : 8;
+	uint64_t renewed_in_round : 8;
 	uint32_t generation, generation_id;
 	uint64_t sequence;
 };
@@ -32,7 +32,8 @@ struct receipts_header {
 	uint64_t file_inode;
 	uint64_t verified_generation;
 	struct receipts_slot slot_template; /* the stamp and round of new receipts */
-	uint64_t oldest_expiry_round; /* equals slot_template.expiry_round, except during a round */
+	uint64_t
+		oldest_valid_round; /* equals slot_template.renewed_in_round, except during a round */
 };
 
 struct receipts_bucket {
@@ -103,8 +104,8 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 static bool slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key && receipts_bucket_index(slot->key, b->buckets_in_file) == b->index &&
-	       (slot->expiry_round == b->file_header.slot_template.expiry_round ||
-		slot->expiry_round == b->file_header.oldest_expiry_round);
+	       (slot->renewed_in_round == b->file_header.slot_template.renewed_in_round ||
+		slot->renewed_in_round == b->file_header.oldest_valid_round);
 }
 
 /*
@@ -265,7 +266,7 @@ void receipts_begin_expiry(int fd)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	header.slot_template.expiry_round = (uint8_t)(header.oldest_expiry_round + 1);
+	header.slot_template.renewed_in_round = (uint8_t)(header.oldest_valid_round + 1);
 	(void)receipts_write_header(fd, &header);
 }
 
@@ -273,7 +274,7 @@ void receipts_end_expiry(int fd)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	header.oldest_expiry_round = header.slot_template.expiry_round;
+	header.oldest_valid_round = header.slot_template.renewed_in_round;
 	(void)receipts_write_header(fd, &header);
 }
 

@@ -92,7 +92,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
 	output->deleted_count += item.kind == CHANGE_DELETED;
-	output->listed_count += item.kind != CHANGE_DELETED;
+	output->non_deletion_count += item.kind != CHANGE_DELETED;
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
 		output->on_item(&(struct rsync_output_item){.kind = CHANGE_DIRECTORY, .path = ""},

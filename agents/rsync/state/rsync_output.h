@@ -39,7 +39,7 @@ struct rsync_output {
 	void *callback_data;
 	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_WITH_SIZE; set it after rsync_output_init() */
 	struct buf partial_lines[2]; /* of stdout and stderr */
-	size_t listed_count;	     /* excluding deletions */
+	size_t non_deletion_count;   /* excluding deletions */
 	size_t deleted_count;
 	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
 	uint64_t created_count; /* "Number of created files" from --stats */

@@ -60,8 +60,8 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 		.lineage = lineage_from_legacy((uint64_t)values[0], (uint64_t)values[1]),
 		.highest_generation = (uint64_t)values[2],
 		.was_source = values[3],
-		.may_have_conflicts = values[5],
-		.last_in_sync_at = values[6],
+		.may_have_unique_files = values[5],
+		.last_in_sync_at_s = values[6],
 		.legacy_demoted_at_ns = source_until,
 	};
 	if ((record_get(&record, "version") && state_file_parse_v2_keys(&record, &state)) ||
@@ -79,8 +79,8 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 (unsigned long long)state->lineage.position.generation,
 		 (unsigned long long)state->lineage.position.sequence,
 		 (unsigned long long)state->highest_generation, state->was_source,
-		 state->lineage.position.generation != 0, state->may_have_conflicts,
-		 state->last_in_sync_at, state->legacy_demoted_at_ns, state->unclean_shutdown);
+		 state->lineage.position.generation != 0, state->may_have_unique_files,
+		 state->last_in_sync_at_s, state->legacy_demoted_at_ns, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
 	buf_adds(text, "\ndoubt=");
 	position_print(&state->lost_source_trusted_up_to, text);

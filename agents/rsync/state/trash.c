@@ -51,7 +51,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	const struct daemon_context *ctx; /* not for the thread */
 	int trash_fd;
 	time_t expire_before;
-	uint64_t size_limit, free_bytes_needed;
+	uint64_t size_limit, awaited_free_bytes;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
@@ -120,7 +120,7 @@ static uint64_t trash_entry_bytes(const struct fs_entry *e)
 static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 				       const struct trash_disk_space *d, uint64_t limit)
 {
-	const uint64_t rest = u->accounted_bytes - u->largest_set_bytes;
+	const uint64_t rest = u->accounted_bytes - u->largest_set_accounted_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
 
 	if (!limit && d->total_bytes)
@@ -242,11 +242,11 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 			}
 			if (!entry_is_directory(e))
 				(void)add_path_usage(s, path, i, cost);
-			s->usage.bytes += trash_entry_bytes(e);
+			s->usage.disk_bytes += trash_entry_bytes(e);
 			s->usage.accounted_bytes += cost;
 		}
-		s->usage.largest_set_bytes =
-			MAX(s->usage.largest_set_bytes, s->usage.accounted_bytes - newer_cost);
+		s->usage.largest_set_accounted_bytes = MAX(s->usage.largest_set_accounted_bytes,
+							   s->usage.accounted_bytes - newer_cost);
 	}
 	return discarded;
 }
@@ -279,7 +279,7 @@ static void trash_sweep_run(void *data)
 	struct trash_sweep *s = data;
 
 	s->evicted_entries =
-		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_needed, NULL);
+		trash_discard_oldest(s->trash_fd, s->expire_before, s->awaited_free_bytes, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -310,9 +310,9 @@ static void trash_sweep_done(void *data)
 
 	t->sweep_job = NULL;
 	t->measured_at = time(NULL);
-	t->usage.bytes += s->usage.bytes - s->usage_before.bytes;
+	t->usage.disk_bytes += s->usage.disk_bytes - s->usage_before.disk_bytes;
 	t->usage.accounted_bytes += s->usage.accounted_bytes - s->usage_before.accounted_bytes;
-	t->usage.largest_set_bytes = s->usage.largest_set_bytes;
+	t->usage.largest_set_accounted_bytes = s->usage.largest_set_accounted_bytes;
 	trash_warn_if_evicted(s->ctx, s->evicted_entries);
 	trash_sweep_free(s);
 }
@@ -333,7 +333,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
+	      disk.bytes_over_reserve < (int64_t)t->awaited_free_bytes ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
@@ -342,9 +342,9 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->free_bytes_needed = t->free_bytes_needed;
+	s->awaited_free_bytes = t->awaited_free_bytes;
 	s->usage_before = t->usage;
-	t->free_bytes_needed = 0;
+	t->awaited_free_bytes = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
@@ -361,12 +361,12 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 		return false;
 	disk = measure_disk(store, 0);
 	if ((disk.bytes_over_reserve >= (int64_t)bytes && disk.inodes_over_reserve >= 0) ||
-	    bytes > disk.free_bytes + t->usage.bytes)
+	    bytes > disk.free_bytes + t->usage.disk_bytes)
 		return false;
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_warn_if_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
-		t->free_bytes_needed = bytes;
+		t->awaited_free_bytes = bytes;
 	t->measured_at = 0;
 	trash_enforce_limits(ctx);
 	return evicted;
@@ -379,7 +379,7 @@ bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 
 	return !trash_open(ctx->config, false, &store, NULL) &&
 	       trash_make_room(ctx, (uint64_t)MAX(measure_disk(store, 0).bytes_over_reserve, 0) +
-					    t->usage.bytes / 4);
+					    t->usage.disk_bytes / 4);
 }
 
 int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
@@ -407,7 +407,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 		const uint64_t min_cost =
 			measure_disk(*store, config->trash_limit != 0).min_accounted_bytes;
 
-		t->usage.bytes += trash_entry_bytes(e);
+		t->usage.disk_bytes += trash_entry_bytes(e);
 		t->usage.accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
 	}
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */

@@ -27,16 +27,16 @@ struct fault;
 struct rsync_config;
 
 struct trash_usage {
-	uint64_t bytes;		  /* disk space */
+	uint64_t disk_bytes;	  /* disk space */
 	uint64_t accounted_bytes; /* counted against the size limit; small files are rounded up */
-	uint64_t largest_set_bytes;
+	uint64_t largest_set_accounted_bytes;
 };
 
 /* The state of expiry. Zero is the initial value. */
 struct trash {
 	struct trash_usage usage;	/* the last measurement, plus the files added since */
 	time_t measured_at, warned_at;	/* 0: never */
-	uint64_t free_bytes_needed;	/* free bytes that a transfer waits for */
+	uint64_t awaited_free_bytes;	/* free bytes that a transfer waits for */
 	struct blocking_job *sweep_job; /* the owner abandons it at the end */
 };
 

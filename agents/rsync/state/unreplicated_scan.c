@@ -83,7 +83,7 @@ static void unreplicated_scan_reset(struct unreplicated_scan *s)
 	cleanup_close(&s->top_fd);
 	s->top_fd = -1;
 	buf_clear(&s->paths_warning_draft);
-	s->path_count = 0;
+	s->unreplicated_count = 0;
 }
 
 static void unreplicated_scan_step(void *data)
@@ -102,7 +102,7 @@ static void unreplicated_scan_step(void *data)
 		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
-		if (reason && s->path_count++ < UNREPLICATED_LISTED_MAX)
+		if (reason && s->unreplicated_count++ < UNREPLICATED_LISTED_MAX)
 			buf_addf(&s->paths_warning_draft, "%s%s (%s)",
 				 s->paths_warning_draft.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
 				 s->walk.entry.path, reason);
@@ -112,9 +112,9 @@ static void unreplicated_scan_step(void *data)
 		loop_timer_set(&s->step_timer, WALK_TIME_SLICE_MS);
 		return;
 	}
-	if (s->path_count > UNREPLICATED_LISTED_MAX)
+	if (s->unreplicated_count > UNREPLICATED_LISTED_MAX)
 		buf_addf(&s->paths_warning_draft, " and %zu more",
-			 s->path_count - UNREPLICATED_LISTED_MAX);
+			 s->unreplicated_count - UNREPLICATED_LISTED_MAX);
 	replace_warning(s, &s->paths_warning, &s->paths_warning_draft);
 	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);

@@ -29,7 +29,7 @@ struct unreplicated_scan {
 	int top_fd; /* -1 between two scans */
 	struct dir_walk walk;
 	struct buf paths_warning_draft;
-	size_t path_count;
+	size_t unreplicated_count;
 	long long elapsed_ns;		   /* spent in the scan */
 	struct deadline db_warning_expiry; /* until then, the database counts as live */
 };

@@ -39,7 +39,7 @@ static enum deletion_class deletions_classify(const struct deletions *d, const s
 	if (changes_find(&history->held_deletion_paths, e->path))
 		return DELETION_HELD;
 	if (history_path_arrived_recently(history, e->path) ||
-	    (!d->missing_receipt_is_loss && !receipts_has(d->installer->receipts_fd, e)))
+	    (!d->data_loss_without_receipt && !receipts_has(d->installer->receipts_fd, e)))
 		return DELETION_HARMLESS;
 	return DELETION_DATA_LOSS;
 }
@@ -143,9 +143,9 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 	AUTO_FREE char *parent = entry_parent_path(root);
 
 	return parent && *parent &&
-	       (d->exempt_filter.count ||
-		!filter_add_patterns(&d->exempt_filter, patterns, NULL)) &&
-	       filter_excludes_path(&d->exempt_filter, parent, true);
+	       (d->limit_exempt_filter.count ||
+		!filter_add_patterns(&d->limit_exempt_filter, patterns, NULL)) &&
+	       filter_excludes_path(&d->limit_exempt_filter, parent, true);
 }
 
 static void deletions_classify_subtree(struct deletions *d, const char *root)
@@ -219,8 +219,8 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->installer->ctx->config;
-	const size_t recent = d->options->recent_data_loss_count;
-	const size_t earlier = recent + d->options->recent_old_release_count;
+	const size_t recent = d->options->recent_data_loss_deletions;
+	const size_t earlier = recent + d->options->recent_old_release_deletions;
 
 	if (losses && guard_check_deletion_limits(&limits, losses + recent,
 						  paths ? paths + recent : 0, fault))
@@ -264,8 +264,8 @@ static bool is_deployment(const struct deletions *d, size_t local_paths, size_t 
 {
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
-	const size_t before = local_paths + d->options->recent_data_loss_count +
-			      d->options->recent_old_release_count;
+	const size_t before = local_paths + d->options->recent_data_loss_deletions +
+			      d->options->recent_old_release_deletions;
 	const size_t new_paths = history_count_recent_arrivals(history);
 	const size_t shrinkage = history_track_net_deletions(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
@@ -334,15 +334,15 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	}
 	if (!d->options->ignore_delete_limits &&
 	    deletions_exceed_limits(d, d->data_loss_deletions + held, local_paths, &fault)) {
-		d->is_full_deployment = is_deployment(d, local_paths, source_paths);
-		if (!d->is_full_deployment) {
+		d->replaced_by_deployment = is_deployment(d, local_paths, source_paths);
+		if (!d->replaced_by_deployment) {
 			hold_if_over_limit(d, local_paths > held ? local_paths - held : 1,
 					   fault.reason);
 			return;
 		}
 	}
 	d->data_loss_deletions += held;
-	if (d->is_full_deployment)
+	if (d->replaced_by_deployment)
 		d->data_loss_deletions = d->old_release_deletions = 0;
 	reclassify_all(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_remember_held_paths(d);

@@ -710,7 +710,7 @@ int installer_remove_path(struct installer *in, const char *path, bool renamed)
 	if (!r)
 		r = entry_is_directory(&live) ? remove_live_directory(in, &live) :
 						remove_live_file(in, &live, renamed);
-	in->local_files_kept += r == -ENOBUFS;
+	in->conflicts_left_in_place += r == -ENOBUFS;
 	if (r == -ENOBUFS || r == -ENOTEMPTY || (r == -ENOENT && entry_stat(&live) == -ENOENT))
 		return 0;
 	if (r)

@@ -58,7 +58,7 @@ struct installer {
 	/* Results. */
 	size_t conflicts_saved;
 	size_t deleted_count;
-	size_t local_files_kept; /* local files that stay in place because the conflict store is full */
+	size_t conflicts_left_in_place; /* local files that stay in place because the conflict store is full */
 	int error;
 	struct fault fault;
 };

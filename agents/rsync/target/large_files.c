@@ -36,7 +36,8 @@ struct large_file {
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
 	bool added_in_latest_pass;
-	uint64_t sequence_when_queued; /* large_files.applied_sequence when it was first added */
+	uint64_t
+		sequence_when_queued; /* large_files.sequence_at_pass_start when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
 	uint64_t sequence_when_requeued;
 	unsigned failures;
@@ -55,10 +56,10 @@ struct large_files_slot {
 
 struct large_files {
 	const struct daemon_context *ctx;
-	void (*on_change)(bool overflowed, void *data);
+	void (*on_status_change)(bool overflowed, void *data);
 	void *callback_data;
 	struct pass_options pass_options; /* of the latest pass */
-	uint64_t applied_sequence; /* the last fully applied change message when it started */
+	uint64_t sequence_at_pass_start; /* the last fully applied change message when it started */
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
@@ -143,7 +144,7 @@ static void large_files_query_sizes(struct large_files *queue)
 	static const struct pull_ops ops = {.on_item = on_size, .done = on_size_query_done};
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
 					     .pass_options = &queue->pass_options,
-					     .directory = queue->ctx->config->directory,
+					     .local_dir = queue->ctx->config->directory,
 					     .paths = &queue->queried_paths};
 
 	if (queue->size_query)
@@ -192,7 +193,7 @@ static void on_file_done(const struct pass_result *result, void *data)
 					    .added_in_latest_pass = file->added_in_latest_pass,
 					    .sequence_when_queued = file->sequence_when_requeued};
 	loop_timer_set(&queue->run_queue_timer, 0);
-	queue->on_change(false, queue->callback_data);
+	queue->on_status_change(false, queue->callback_data);
 }
 
 static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
@@ -242,7 +243,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	options.large_file_options = (struct pass_large_file_options){
 		.dir_name = slot->dir_name,
 		.renamed_from = file->renamed_from,
-		.size = file->size,
+		.file_size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
 		.change_unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
 	changes_clear(&slot->pass_paths);
@@ -284,7 +285,7 @@ static void large_files_run_queue(void *data)
 
 	if (queue->overflowed && !queue->count) {
 		queue->overflowed = false;
-		queue->on_change(true, queue->callback_data);
+		queue->on_status_change(true, queue->callback_data);
 	}
 	if (queue->paused || !queue->count)
 		return;
@@ -303,7 +304,7 @@ static void large_files_run_queue(void *data)
 	if (!deadline_passed(&queue->next_progress_report))
 		return;
 	queue->next_progress_report = deadline_in(LARGE_FILES_TICK_INTERVAL_MS / 2);
-	queue->on_change(false, queue->callback_data);
+	queue->on_status_change(false, queue->callback_data);
 }
 
 int large_files_open(const struct daemon_context *ctx, void (*changed)(bool overflowed, void *data),
@@ -314,7 +315,7 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	if (!queue)
 		return -ENOMEM;
 	*queue = (struct large_files){.ctx = ctx,
-				      .on_change = changed,
+				      .on_status_change = changed,
 				      .callback_data = data,
 				      .slots = {{.queue = queue, .dir_name = "big0"},
 						{.queue = queue, .dir_name = "big1"}}};
@@ -373,7 +374,7 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		*file = (struct large_file){.path = TAKE_PTR(copy),
 					    .renamed_from = origin ? strdup(origin) : NULL,
 					    .queue_reason = cause,
-					    .sequence_when_queued = queue->applied_sequence};
+					    .sequence_when_queued = queue->sequence_at_pass_start};
 		queue->items[queue->count++] = file;
 	}
 	if (file->queue_reason != cause)
@@ -381,7 +382,7 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 	if (file->size_state == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
 	    file != queue->slots[1].file)
 		file->size_state = LARGE_FILE_SIZE_UNKNOWN;
-	file->sequence_when_requeued = queue->applied_sequence;
+	file->sequence_when_requeued = queue->sequence_at_pass_start;
 	file->added_in_latest_pass = true;
 	file->retry_at.at_ns = 0;
 	loop_timer_set(&queue->run_queue_timer, 0);
@@ -411,7 +412,7 @@ void large_files_before_pass(struct large_files *queue, const struct pass_option
 	if (!queue)
 		return;
 	queue->pass_options = *options;
-	queue->applied_sequence = sequence;
+	queue->sequence_at_pass_start = sequence;
 	for (size_t i = queue->count; i--;) {
 		queue->items[i]->added_in_latest_pass = false;
 		if (changes_has(options->announced_paths, CHANGE_DELETED, queue->items[i]->path) ||

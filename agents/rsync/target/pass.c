@@ -70,7 +70,7 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 	struct pull_options options = {
 		.kind = kind,
 		.pass_options = &p->options,
-		.directory = p->directory.data,
+		.local_dir = p->directory.data,
 		.staging_fd = p->installer.staging_fd,
 		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
 		.paths = paths,
@@ -90,7 +90,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	struct sync_pass *p = data;
 
 	p->pull = NULL;
-	p->transfer.pull_complete = outcome_has_usable_results(result->outcome);
+	p->transfer.pull_results_usable = outcome_has_usable_results(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
 	record_failure(p, result->outcome, result->failure_reason);
 	pass_run(p);
@@ -101,7 +101,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 	/* These values must match those in pass_start_pull(), or the prewarmed rsync will not be used. */
 	const struct pull_options pull = {.kind = PULL_FETCH_PATHS,
 					  .pass_options = options,
-					  .directory = ctx->config->directory,
+					  .local_dir = ctx->config->directory,
 					  .max_file_size =
 						  large_files_size_threshold(options->large_files)};
 
@@ -135,7 +135,7 @@ static int64_t legacy_replicated_before_ns(const struct daemon_context *ctx,
 					   const struct fs_entry *token)
 {
 	const int64_t served = ctx->pass_history->legacy_demoted_at_ns -
-			       2 * ctx->config->full_sync_interval * NS_PER_MS;
+			       2 * ctx->config->full_sync_interval_ms * NS_PER_MS;
 
 	return MAX(served, statx_time_ns(token->st.stx_mtime));
 }
@@ -150,12 +150,12 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 	static const struct receipt_context none;
 
 	p->receipt_context = p->ctx->receipt_context ? p->ctx->receipt_context : &none;
-	if (generation == p->options.source_generation && !p->options.may_have_conflicts &&
+	if (generation == p->options.source_generation && !p->options.may_have_unique_files &&
 	    !p->receipt_context->unclean_shutdown)
 		return false;
 	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_token &&
-	    !p->options.may_have_conflicts)
-		p->replicated_before_ns = legacy_replicated_before_ns(p->ctx, &token);
+	    !p->options.may_have_unique_files)
+		p->legacy_replicated_before_ns = legacy_replicated_before_ns(p->ctx, &token);
 	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }
@@ -166,11 +166,11 @@ static bool file_predates_receipts(const struct sync_pass *p, const struct fs_en
 	AUTO_FS_ENTRY struct fs_entry root = FS_ENTRY_INIT;
 	const struct change *obsolete;
 
-	if (statx_time_ns(e->st.stx_ctime) > p->replicated_before_ns)
+	if (statx_time_ns(e->st.stx_ctime) > p->legacy_replicated_before_ns)
 		return false;
 	obsolete = changes_find_removed_parent(&p->differing_paths, e->path);
 	return !obsolete || (!entry_open(p->installer.top_fd, obsolete->path, &root) &&
-			     statx_time_ns(root.st.stx_ctime) <= p->replicated_before_ns);
+			     statx_time_ns(root.st.stx_ctime) <= p->legacy_replicated_before_ns);
 }
 
 /* Returns whether the source's history includes the version that a receipt was issued for. */
@@ -179,7 +179,7 @@ static bool source_history_has_version(const struct sync_pass *p, const struct s
 	const struct receipt_context *validity = p->receipt_context;
 
 	if (!stamp->generation) /* it stands for the position of the whole copy */
-		return !p->options.may_have_conflicts;
+		return !p->options.may_have_unique_files;
 	if (stamp->generation != validity->source_lineage.position.generation &&
 	    validity->lost_source_trusted_up_to.generation &&
 	    position_is_after(stamp, &validity->lost_source_trusted_up_to))
@@ -198,7 +198,7 @@ static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *s
 		receipts_add(p->installer.receipts_fd, e);
 	if (equal && entry_is_file(e) && p->receipt_context->unclean_shutdown &&
 	    !position_is_after(&p->receipt_context->flushed_position, stamp)) {
-		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
+		changes_add(&p->ctx->pass_history->content_unverified_files, CHANGE_FILE, e->path);
 		changes_add(&p->differing_paths, CHANGE_FILE, e->path);
 	}
 }
@@ -226,13 +226,13 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 		receipts_remove(receipts, e);
 	}
 	suspect = p->options.local_generation &&
-		  (p->options.may_have_conflicts || p->receipt_context->unclean_shutdown);
+		  (p->options.may_have_unique_files || p->receipt_context->unclean_shutdown);
 	proven = equal && statx_time_ns(e->st.stx_ctime) < p->comparison_started_ns &&
 		 !(suspect && entry_is_file(e));
 	if ((proven || file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
-		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
+		changes_add(&p->ctx->pass_history->content_unverified_files, CHANGE_FILE, e->path);
 	return PASS_REVALIDATE_RECEIPTS;
 }
 
@@ -243,7 +243,7 @@ static void pass_queue_unverified_files(struct sync_pass *p)
 	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
-	changes_move(&files, &history->unverified_files);
+	changes_move(&files, &history->content_unverified_files);
 	for (size_t i = 0; i < files.count; i++) {
 		const char *path = files.items[i].path;
 		const bool equal = path_matches_source(p, path);
@@ -251,7 +251,7 @@ static void pass_queue_unverified_files(struct sync_pass *p)
 		if (equal && (entry_open(p->installer.top_fd, path, &e) || !entry_is_file(&e) ||
 			      receipts_has(p->installer.receipts_fd, &e)))
 			continue;
-		changes_add(&history->unverified_files, CHANGE_FILE, path);
+		changes_add(&history->content_unverified_files, CHANGE_FILE, path);
 		if (equal && !entry_is_open_for_writing(&e))
 			changes_add(&p->differing_paths, CHANGE_FILE, path);
 	}
@@ -286,7 +286,7 @@ static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
 {
 	char reason[192];
 
-	if (!p->options.may_have_conflicts || p->options.local_generation ||
+	if (!p->options.may_have_unique_files || p->options.local_generation ||
 	    p->options.ignore_delete_limits ||
 	    !guard_check_deletion_limits(p->ctx->config, extra, p->local_path_count, NULL))
 		return;
@@ -356,10 +356,10 @@ static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.done = pass_on_replaced_list_fetched};
 
-	if (p->options.changes_missed_since || p->ctx->config->checksum_percent)
+	if (p->options.changes_missed_since_s || p->ctx->config->checksum_percent)
 		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	p->replaced_files.scanning = false;
-	if (p->options.changes_missed_since)
+	if (p->options.changes_missed_since_s)
 		pass_start_pull(p, PULL_FETCH_PATHS, &p->checksum_files, &ops);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
@@ -368,11 +368,11 @@ static enum checksum_reason checksum_reason(const struct sync_pass *p, const str
 {
 	const uint64_t percent = (uint64_t)p->ctx->config->checksum_percent;
 	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
-	const long long since = p->options.changes_missed_since;
+	const long long since = p->options.changes_missed_since_s;
 
 	/* Pre-existing content never came from the source. */
 	if (since && replaced_list_latest_time(&p->replaced_files, file->path) >= since)
-		return p->options.may_have_conflicts && !p->options.local_generation ?
+		return p->options.may_have_unique_files && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
 	/* It may have been written twice within one tick of the kernel's clock, and pulled in between. */
@@ -449,13 +449,13 @@ static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const char *path;
 
-	if (p->announced_index == p->options.announced_paths->count) {
+	if (p->announced_path_index == p->options.announced_paths->count) {
 		pass_queue_unverified_files(p);
 		if (p->top_dir_differs)
 			pass_request_top_dir_attributes(p);
 		return PASS_SELECT_PATHS;
 	}
-	path = p->options.announced_paths->items[p->announced_index++].path;
+	path = p->options.announced_paths->items[p->announced_path_index++].path;
 	if (path_matches_source(p, path) && !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
 		changes_add(&p->differing_paths, CHANGE_FILE, path);
@@ -572,21 +572,22 @@ static enum pass_step pass_save_snapshot_conflicts(struct sync_pass *p)
 {
 	if (snapshot_save_local_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
-	if (p->pruned_snapshot.length && !p->installer.error)
-		pass_remove_snapshot(p, strrchr(p->pruned_snapshot.data, '/') + 1);
+	if (p->snapshot_to_prune.length && !p->installer.error)
+		pass_remove_snapshot(p, strrchr(p->snapshot_to_prune.data, '/') + 1);
 	return PASS_PRUNE_SNAPSHOTS;
 }
 
 static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 {
-	buf_clear(&p->pruned_snapshot);
+	buf_clear(&p->snapshot_to_prune);
 	if (!p->installer.error &&
 	    snapshot_find_next_to_prune(p->ctx->config->directory, p->snapshots_to_keep,
-					&p->pruned_snapshot))
+					&p->snapshot_to_prune))
 		record_failure(p, OUTCOME_FAILED, "cannot list the old snapshots");
-	if (!p->pruned_snapshot.length)
+	if (!p->snapshot_to_prune.length)
 		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_UNFINISHED_SNAPSHOT;
-	snapshot_save_local_start(&p->snapshot_walk, &p->installer, p->pruned_snapshot.data, true);
+	snapshot_save_local_start(&p->snapshot_walk, &p->installer, p->snapshot_to_prune.data,
+				  true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
@@ -598,7 +599,7 @@ static void pass_on_files_staged(void *data)
 	struct sync_pass *p = data;
 	bool more = !p->stopping && !p->transfer.skipped_large_files.count;
 
-	p->transfer.pull_complete = p->transfer.pull_had_errors = false;
+	p->transfer.pull_results_usable = p->transfer.pull_had_errors = false;
 	while (more && !deadline_passed(&slice))
 		more = transfer_install(p) == PASS_INSTALL;
 }
@@ -644,7 +645,7 @@ static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 	struct changes moved = CHANGES_INIT(0);
 
 	changes_move(&moved, &p->transfer.moved_files);
-	p->result.repaired_entries = 0; /* only what the comparison finds counts */
+	p->result.repaired_path_count = 0; /* only what the comparison finds counts */
 	p->options.full_pass = true;
 	transfer_release(&p->transfer);
 	transfer_init(p);
@@ -729,7 +730,7 @@ void pass_kill(struct sync_pass **pass)
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
 	changes_clear(&p->replaced_files.paths);
-	buf_release(&p->pruned_snapshot);
+	buf_release(&p->snapshot_to_prune);
 	buf_release(&p->directory);
 	free(p);
 }
@@ -741,15 +742,15 @@ static void pass_report_held_deletions(struct sync_pass *p)
 	if (!outcome_has_usable_results(result->outcome))
 		return;
 	result->withheld_deletions =
-		p->transfer.deletions.withheld_deletions + p->installer.local_files_kept;
+		p->transfer.deletions.withheld_deletions + p->installer.conflicts_left_in_place;
 	if (p->transfer.deletions.withheld_deletions)
 		(void)snprintf(result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
 			       "%s", p->transfer.deletions.hold_reason);
-	else if (p->installer.local_files_kept)
+	else if (p->installer.conflicts_left_in_place)
 		(void)snprintf(
 			result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
 			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
-			p->installer.local_files_kept);
+			p->installer.conflicts_left_in_place);
 }
 
 /* Names the first failed path, which rsync's message may not do. */
@@ -830,7 +831,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 				.step = options->full_pass ? PASS_SCAN_DIFFERENCES :
 							     PASS_SELECT_PATHS,
 				.directory = BUF_INIT,
-				.pruned_snapshot = BUF_INIT,
+				.snapshot_to_prune = BUF_INIT,
 				.snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
 	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);

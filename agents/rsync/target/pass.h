@@ -24,7 +24,7 @@ struct pull;
 struct pass_large_file_options {
 	const char *dir_name;	  /* as for installer_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
-	uint64_t size;
+	uint64_t file_size;
 	bool compare_checksum;	 /* compare by checksum if size and time are equal */
 	bool change_unannounced; /* no change was announced; see install_revoke_ambiguous_receipt() */
 };
@@ -39,8 +39,8 @@ struct pass_options {
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
 	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
-	size_t recent_data_loss_count, recent_old_release_count;
-	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
+	size_t recent_data_loss_deletions, recent_old_release_deletions;
+	bool may_have_unique_files; /* this node may have the only copy of files that it once received */
 	uint64_t source_generation;	 /* names the conflicts and the snapshot */
 	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
 	uint64_t last_source_path_count; /* paths counted by the last full pass; 0: unknown */
@@ -53,7 +53,7 @@ struct pass_options {
 	/* paths that earlier passes could not replicate; may be NULL */
 	const struct changes *failed_paths;
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
-	long long changes_missed_since;
+	long long changes_missed_since_s;
 	struct pass_large_file_options large_file_options;
 	struct pull **prewarmed_pull;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
@@ -66,7 +66,7 @@ struct pass_result {
 	bool trash_evicted;	   /* the disk was full, and the trash has given way */
 	size_t transferred_count, deleted_count;
 	size_t data_loss_deletions, old_release_deletions; /* these count against the limits */
-	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
+	size_t repaired_path_count; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a

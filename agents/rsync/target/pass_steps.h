@@ -23,13 +23,13 @@ struct rename_origin {
 	char *path; /* owned */
 	/* borrowed: the deleted file, or the deleted directory that contained it */
 	const char *deleted_root;
-	const char *path_suffix;
+	const char *path_suffix_key;
 };
 
 struct rename_origins {
 	struct rename_origin *items;
 	size_t count, indexed_count;
-	struct hash_index by_suffix;
+	struct hash_index by_path_suffix;
 };
 
 struct transfer_item {
@@ -56,16 +56,16 @@ struct deletions {
 	const struct changes *subtree_roots;
 	const struct changes *moved_files;
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
-	bool missing_receipt_is_loss;
+	bool data_loss_without_receipt;
 
 	struct changes entries;				   /* parents before their children */
 	struct buf entry_classes;			   /* one enum deletion_class per entry */
 	size_t data_loss_deletions, old_release_deletions; /* approved ones */
 	size_t withheld_deletions;
-	bool is_full_deployment; /* approved because a deployment has replaced the content */
-	char hold_reason[256];	 /* why entries are withheld */
+	bool replaced_by_deployment; /* approved because a deployment has replaced the content */
+	char hold_reason[256];	     /* why entries are withheld */
 
-	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
+	struct filter limit_exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct dir_walk walk;
 	bool walking;
 	size_t next_subtree_index;  /* in `subtree_roots` */
@@ -92,7 +92,7 @@ struct transfer {
 	/* the comparison may have listed the contents of a renamed directory as deleted */
 	bool comparison_had_skips;
 	bool top_dir_listed;
-	bool pull_complete; /* the last pull has handled every path that is not in `failed_paths` */
+	bool pull_results_usable; /* the last pull has handled every path that is not in `failed_paths` */
 	bool pull_had_errors;
 
 	/* Results. */
@@ -115,7 +115,7 @@ struct transfer {
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
-	struct changes deleted_link_targets;
+	struct changes link_targets_to_delete;
 	bool scanning_symlinks; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
@@ -124,7 +124,7 @@ struct transfer {
 	struct dir_walk walk;
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool has_new_files;
-	size_t select_index, subtree_scan_index, rename_match_index, seed_index,
+	size_t changed_path_index, subtree_scan_index, rename_match_index, basis_seed_index,
 		confirm_deletion_index, final_install_index, remove_index;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
@@ -164,15 +164,15 @@ struct sync_pass {
 	bool revalidates_receipts;
 	const struct receipt_context *receipt_context; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
-	int64_t replicated_before_ns;
+	int64_t legacy_replicated_before_ns;
 	struct buf directory; /* path of the directory that it works on */
 
 	struct changes differing_paths; /* found by a comparison */
 	struct changes checksum_files;
 	struct dir_walk walk;		      /* for revalidation, then to find the sample */
-	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
+	struct replaced_files replaced_files; /* only if options.changes_missed_since_s is set */
 	unsigned replaced_list_polls;
-	size_t announced_index;	       /* position in options.announced_paths */
+	size_t announced_path_index;   /* position in options.announced_paths */
 	size_t local_path_count;       /* number of local paths, according to the comparison */
 	int64_t comparison_started_ns; /* FILE_TIME_CLOCK before the comparison */
 	bool top_dir_differs;
@@ -180,8 +180,8 @@ struct sync_pass {
 	struct installer installer;
 	struct transfer transfer;
 	struct snapshot_walk snapshot_walk;
-	long snapshots_to_keep;	    /* old snapshots; 0 to free space */
-	struct buf pruned_snapshot; /* path of the snapshot that is being pruned, or "" */
+	long snapshots_to_keep;	      /* old snapshots; 0 to free space */
+	struct buf snapshot_to_prune; /* path of the snapshot that is being pruned, or "" */
 
 	struct pull *pull;
 	struct child *rm_child;

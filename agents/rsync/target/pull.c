@@ -74,15 +74,15 @@ struct pull {
 	char source_host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
 	const char *password_warning; /* a likely mistake in secrets_file, or NULL */
-	int work_dir_fd;	      /* rsync's working directory, outside which it cannot write */
+	int rsync_cwd_fd;	      /* rsync's working directory, outside which it cannot write */
 	struct buf file_list;
 	struct rsync_output output;
 	size_t next_checksum_index;
-	bool checksums_pending; /* a file waits for its checksum */
-	uint64_t bytes_needed;	/* space that a snapshot will need */
+	bool checksums_pending;		/* a file waits for its checksum */
+	uint64_t snapshot_bytes_needed; /* space that a snapshot will need */
 
-	bool prewarmed;	   /* the running rsync was started before its list was known */
-	bool unresponsive; /* it is being ended because it has not responded to the list */
+	bool prewarmed;		 /* the running rsync was started before its list was known */
+	bool response_timed_out; /* it is being ended because it has not responded to the list */
 	struct loop_timer idle_restart_timer, response_timer;
 	uint8_t path_states[]; /* one enum pull_path_state for each path of the list */
 };
@@ -296,7 +296,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 			     !item->over_max_size;
 
 	if (pull->current_run == PULL_RUN_SUM_SIZES) {
-		pull->bytes_needed += item->needs_transfer ? item->size : 0;
+		pull->snapshot_bytes_needed += item->needs_transfer ? item->size : 0;
 		return;
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
@@ -348,13 +348,14 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	 */
 	const bool ssh = config->transport == CONFIG_TRANSPORT_SSH;
 	const struct privileges all = {.capabilities = UINT64_MAX,
-				       .no_new_privs = ssh && selinux_has_label(pull->work_dir_fd)};
+				       .no_new_privs = ssh &&
+						       selinux_has_label(pull->rsync_cwd_fd)};
 	AUTO_FREE const char **argv = argv_split(&pull->argv);
 	AUTO_FREE const char **environment = argv_split(&pull->environment);
 	const struct child_options plan = {
 		.argv = argv,
-		.environment = environment,
-		.writable_dir_fd = &pull->work_dir_fd,
+		.envp = environment,
+		.writable_dir_fd = &pull->rsync_cwd_fd,
 		.stdin_data = pull->file_list.length ? pull->file_list.data : NULL,
 		.stdin_length = pull->file_list.length,
 		.stdin_is_written_later = pull->prewarmed,
@@ -393,7 +394,7 @@ static uint64_t pull_add_checksum_chunk(struct pull *pull)
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	const int top_fd = pull->options.kind == PULL_FETCH_PATHS ? pull->options.staging_fd :
-								    pull->work_dir_fd;
+								    pull->rsync_cwd_fd;
 	uint64_t bytes = 0;
 
 	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
@@ -426,14 +427,14 @@ static bool pull_make_room(struct pull *pull)
 	uint64_t free_bytes;
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
 
-	trash_make_room(pull->ctx, pull->bytes_needed);
-	free_bytes = disk_free_bytes(pull->options.directory);
-	if (pull->bytes_needed <= free_bytes)
+	trash_make_room(pull->ctx, pull->snapshot_bytes_needed);
+	free_bytes = disk_free_bytes(pull->options.local_dir);
+	if (pull->snapshot_bytes_needed <= free_bytes)
 		return true;
 	pull->outcome = OUTCOME_DISK_FULL;
 	(void)snprintf(pull->output.error, sizeof(pull->output.error),
 		       "the changes need %s, but only %s is free",
-		       disk_size_text(pull->bytes_needed, needed),
+		       disk_size_text(pull->snapshot_bytes_needed, needed),
 		       disk_size_text(free_bytes, free));
 	return false;
 }
@@ -521,12 +522,12 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	if (WIFSIGNALED(status) && !timed_out && !*output->error)
 		(void)snprintf(output->error, sizeof(output->error), "killed by signal %d",
 			       WTERMSIG(status));
-	if (pull->unresponsive) {
+	if (pull->response_timed_out) {
 		outcome = OUTCOME_NETWORK_ERROR;
 		timed_out = false;
 	}
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->prewarmed && outcome == OUTCOME_NETWORK_ERROR && !output->listed_count) {
+	if (pull->prewarmed && outcome == OUTCOME_NETWORK_ERROR && !output->non_deletion_count) {
 		pull_reset_output(pull);
 	} else {
 		/* The exit status for failed paths takes precedence over that for vanished ones. */
@@ -538,7 +539,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 			pull->outcome = OUTCOME_STOPPED;
 		r = pull_prepare_next_run(pull);
 	}
-	pull->prewarmed = pull->unresponsive = false;
+	pull->prewarmed = pull->response_timed_out = false;
 	if (r > 0 && !pull_spawn(pull, &pull_child_ops, &fault))
 		return;
 	if (r) {
@@ -590,7 +591,7 @@ static void pull_on_response_timeout(void *data)
 {
 	struct pull *pull = data;
 
-	pull->unresponsive = true;
+	pull->response_timed_out = true;
 	child_terminate_async(pull->child);
 }
 
@@ -600,7 +601,7 @@ static bool pull_can_reuse_prewarmed(const struct pull *idle, const struct pull 
 
 	return idle && idle->child && idle->prewarmed && argv_same(&idle->argv, &pull->argv) &&
 	       argv_same(&idle->environment, &pull->environment) &&
-	       !fstat(idle->work_dir_fd, &own) && !fstat(pull->work_dir_fd, &wanted) &&
+	       !fstat(idle->rsync_cwd_fd, &own) && !fstat(pull->rsync_cwd_fd, &wanted) &&
 	       own.st_dev == wanted.st_dev && own.st_ino == wanted.st_ino;
 }
 
@@ -614,7 +615,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	const bool snapshot = stages && !options->fetch_replaced_list &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
-	const uint64_t size = options->pass_options->large_file_options.size;
+	const uint64_t size = options->pass_options->large_file_options.file_size;
 	const struct inet *source = &options->pass_options->source_address;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
@@ -626,7 +627,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	*pull = (struct pull){.ctx = ctx,
 			      .options = *options,
 			      .current_run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
-			      .work_dir_fd = -1,
+			      .rsync_cwd_fd = -1,
 			      .environment = BUF_INIT,
 			      .file_list = BUF_INIT};
 	(void)snprintf(pull->source_host, sizeof(pull->source_host),
@@ -636,12 +637,12 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
 	if (!stages)
-		r = trusted_path_open(options->directory, &pull->work_dir_fd, fault);
+		r = trusted_path_open(options->local_dir, &pull->rsync_cwd_fd, fault);
 	else if (
 		!options->paths) /* a prewarmed rsync starts before the staging directory is opened */
-		r = private_dir_open(options->directory, "", &pull->work_dir_fd, fault);
-	else if ((pull->work_dir_fd = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
-		r = private_dir_set_fault(options->directory, "", -errno, fault);
+		r = private_dir_open(options->local_dir, "", &pull->rsync_cwd_fd, fault);
+	else if ((pull->rsync_cwd_fd = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
+		r = private_dir_set_fault(options->local_dir, "", -errno, fault);
 	if (r)
 		return r;
 	if (options->fetch_replaced_list)
@@ -698,7 +699,7 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 void pull_stop(struct pull *pull)
 {
 	loop_timer_clear(&pull->response_timer);
-	pull->unresponsive = false;
+	pull->response_timed_out = false;
 	child_terminate_async(pull->child);
 }
 
@@ -718,7 +719,7 @@ void pull_kill(struct pull **pull)
 	loop_timer_clear(&p->response_timer);
 	buf_release(&p->argv);
 	buf_release(&p->environment);
-	cleanup_close(&p->work_dir_fd);
+	cleanup_close(&p->rsync_cwd_fd);
 	buf_release(&p->file_list);
 	rsync_output_release(&p->output);
 	free(p);

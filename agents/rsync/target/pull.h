@@ -28,7 +28,7 @@ enum pull_kind {
 struct pull_options {
 	enum pull_kind kind;
 	const struct pass_options *pass_options; /* source, slot and prewarmed rsync; borrowed */
-	const char *directory; /* absolute path of the directory, or of a new snapshot */
+	const char *local_dir; /* absolute path of the directory, or of a new snapshot */
 	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
 	bool fetch_replaced_list; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */

@@ -194,7 +194,7 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 void snapshot_walk_release(struct snapshot_walk *s)
 {
 	walk_release(&s->walk);
-	cleanup_close(&s->top_fd);
+	cleanup_close(&s->snapshot_fd);
 	cleanup_close(&s->next_snapshot_fd);
 	*s = SNAPSHOT_WALK_INIT;
 }
@@ -205,7 +205,7 @@ static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *p
 		.preserve_owner = true, .acls = true, .xattrs = true};
 	AUTO_CLOSE int from = -1, to = -1;
 	struct stat st;
-	int r = entry_open_directory(s->top_fd, path, &from);
+	int r = entry_open_directory(s->snapshot_fd, path, &from);
 
 	if (!r)
 		r = entry_open_directory(s->next_snapshot_fd, path, &to);
@@ -223,7 +223,7 @@ static int snapshot_copy_entry(const struct snapshot_walk *s, const struct fs_en
 
 	if (s->walk.is_mount)
 		return -EXDEV;
-	if (s->hard_links_created)
+	if (s->all_entries_linked)
 		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
 	r = entry_open_directory(s->next_snapshot_fd, s->walk.parent_path.data, &to);
 	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
@@ -238,10 +238,10 @@ static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, st
 	int r = snapshot_open_store(directory, &store, fault);
 
 	if (!r)
-		r = trusted_path_open(directory, &s->top_fd, fault);
+		r = trusted_path_open(directory, &s->snapshot_fd, fault);
 	if (r)
 		return r;
-	walk_start(&s->walk, s->top_fd, "", NULL);
+	walk_start(&s->walk, s->snapshot_fd, "", NULL);
 	s->walk.skip_file_stat = true;
 	r = private_dir_make_subdir(store, SNAPSHOT_UNFINISHED_NAME, &s->next_snapshot_fd);
 	return r ? fault_set_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
@@ -252,16 +252,16 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 	const char *path = directory;
 	int r = 0;
 
-	if (s->top_fd < 0)
+	if (s->snapshot_fd < 0)
 		return snapshot_copy_open(s, directory, fault);
 	if (walk_next(&s->walk)) {
 		path = s->walk.entry.path;
 		r = snapshot_copy_entry(s, &s->walk.entry);
 	} else if (s->walk.error) {
 		r = s->walk.error;
-	} else if (!s->hard_links_created) {
-		s->hard_links_created = true;
-		walk_start(&s->walk, s->top_fd, "", NULL);
+	} else if (!s->all_entries_linked) {
+		s->all_entries_linked = true;
+		walk_start(&s->walk, s->snapshot_fd, "", NULL);
 		s->walk.skip_file_stat = true;
 	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
 		snapshot_walk_release(s);
@@ -284,13 +284,13 @@ static int64_t get_conflict_min_btime_ns(const struct snapshot_walk *s, const ch
 {
 	AUTO_FS_ENTRY struct fs_entry private_dir = FS_ENTRY_INIT;
 
-	if (!s->pruning) {
-		(void)utimensat(s->top_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
+	if (!s->prune_while_walking) {
+		(void)utimensat(s->snapshot_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
 		return 0;
 	}
 	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) ==
 		    s->installer->conflict_set.generation ||
-	    entry_open(s->top_fd, CONFIG_PRIVATE_DIR, &private_dir) ||
+	    entry_open(s->snapshot_fd, CONFIG_PRIVATE_DIR, &private_dir) ||
 	    !(private_dir.st.stx_mask & STATX_BTIME))
 		return 0;
 	return statx_time_ns(private_dir.st.stx_mtime);
@@ -316,18 +316,19 @@ void snapshot_save_local_start(struct snapshot_walk *s, struct installer *in, co
 
 	snapshot_walk_release(s);
 	s->installer = in;
-	s->pruning = pruning;
+	s->prune_while_walking = pruning;
 	if (pruning)
 		snapshot_open_successor(s, snapshot);
-	r = trusted_path_open(snapshot, &s->top_fd, NULL);
+	r = trusted_path_open(snapshot, &s->snapshot_fd, NULL);
 	if (r)
 		(void)installer_set_error(in, "open snapshot", snapshot, r);
 	/*
 	 * Skip snapshots made by a Quorate release without receipts: every old file version in them
 	 * would look like a local change.
 	 */
-	else if (entry_open(s->top_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) != -ENOENT)
-		walk_start(&s->walk, s->top_fd, "", NULL);
+	else if (entry_open(s->snapshot_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) !=
+		 -ENOENT)
+		walk_start(&s->walk, s->snapshot_fd, "", NULL);
 	s->conflict_min_btime_ns = r ? 0 : get_conflict_min_btime_ns(s, snapshot);
 }
 
@@ -339,10 +340,10 @@ static void link_excluded_into_current(const struct snapshot_walk *s, const stru
 {
 	AUTO_FS_ENTRY struct fs_entry current = FS_ENTRY_INIT;
 
-	if (s->pruning || old->st.stx_nlink > 1)
+	if (s->prune_while_walking || old->st.stx_nlink > 1)
 		return;
-	if (entry_open_creating_parents(s->installer->top_fd, old->path, s->top_fd, &current) !=
-		    -ENOENT ||
+	if (entry_open_creating_parents(s->installer->top_fd, old->path, s->snapshot_fd,
+					&current) != -ENOENT ||
 	    linkat(old->parent_fd, old->name, current.parent_fd, current.name, 0) < 0)
 		(void)install_save_snapshot_conflict(s->installer, old);
 }
@@ -371,9 +372,9 @@ static void save_and_prune_old_file(const struct snapshot_walk *s, struct fs_ent
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
 	 * would find the file without a receipt and save it as a conflict.
 	 */
-	if (s->pruning && !in->error && !entry_stat(old) &&
+	if (s->prune_while_walking && !in->error && !entry_stat(old) &&
 	    !snapshot_shares_inode(s->next_snapshot_fd, old) &&
-	    !install_prune_snapshot_file(in, s->top_fd, old))
+	    !install_prune_snapshot_file(in, s->snapshot_fd, old))
 		receipts_remove(in->receipts_fd, old);
 }
 

@@ -42,15 +42,15 @@ int snapshot_roll_back(const char *directory, struct fault *fault);
 
 /* A walk through a snapshot, either to copy it or to save its local files. */
 struct snapshot_walk {
-	int top_fd, next_snapshot_fd; /* the former is -1 if no walk is running */
+	int snapshot_fd, next_snapshot_fd; /* the former is -1 if no walk is running */
 	struct dir_walk walk;
-	bool hard_links_created; /* the copy has all entries, and its directories now get their attributes */
+	bool all_entries_linked; /* the copy has all entries, and its directories now get their attributes */
 	struct installer *installer; /* of the current snapshot; receives the errors */
-	bool pruning;
+	bool prune_while_walking;
 	int64_t conflict_min_btime_ns; /* files created before this time are skipped; 0 skips none */
 };
 
-#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .next_snapshot_fd = -1})
+#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.snapshot_fd = -1, .next_snapshot_fd = -1})
 
 /*
  * Copies one more entry of the current snapshot to SNAPSHOT_UNFINISHED_NAME, which must not exist before the first

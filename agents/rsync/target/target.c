@@ -63,7 +63,7 @@ struct manual_sync {
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *callback_data;
 	bool ignore_delete_limits;
-	uint64_t start_sequence; /* the latest change message when its pass started */
+	uint64_t sequence_at_pass_start; /* the latest change message when its pass started */
 	unsigned repeated_passes;
 };
 
@@ -83,9 +83,9 @@ struct sync_target {
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes failed_paths;   /* paths that could not be replicated */
 	bool has_missed_changes; /* paths that `pending_paths` does not list may have changed too */
-	long long changes_missed_since; /* for the next full pass */
-	uint64_t latest_sequence;	/* sequence number of the latest change message */
-	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
+	long long changes_missed_since_s; /* for the next full pass */
+	uint64_t latest_sequence;	  /* sequence number of the latest change message */
+	uint64_t applied_sequence;	  /* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t sequence_at_pass_start;
 
@@ -103,9 +103,9 @@ struct sync_target {
 
 	struct pull *prewarmed_pull;	 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
-	struct loop_timer retry_timer, verify_timer, defer_timer;
-	long long out_of_sync_since; /* in monotonic seconds; 0: in sync */
-	long long last_in_sync_at;   /* in seconds since the epoch */
+	struct loop_timer retry_timer, verify_timer, deferred_pass_timer;
+	long long out_of_sync_since_s; /* in monotonic seconds; 0: in sync */
+	long long last_in_sync_at_s;   /* in seconds since the epoch */
 	char failure_reason[256], path_failure_reason[256], deletion_hold_reason[256];
 };
 
@@ -128,10 +128,10 @@ static bool target_in_sync(const struct sync_target *t)
 static void target_update_lag(struct sync_target *t)
 {
 	if (target_in_sync(t)) {
-		t->out_of_sync_since = 0;
-		t->last_in_sync_at = time(NULL);
-	} else if (!t->out_of_sync_since) {
-		t->out_of_sync_since = clock_sec(CLOCK_MONOTONIC);
+		t->out_of_sync_since_s = 0;
+		t->last_in_sync_at_s = time(NULL);
+	} else if (!t->out_of_sync_since_s) {
+		t->out_of_sync_since_s = clock_sec(CLOCK_MONOTONIC);
 	}
 }
 
@@ -140,8 +140,8 @@ static void target_schedule_comparison(struct sync_target *t, enum target_due_wo
 {
 	t->due_work |= due;
 	t->has_missed_changes = t->has_missed_changes || due == TARGET_DUE_FULL_PASS;
-	if (!t->changes_missed_since)
-		t->changes_missed_since = t->last_in_sync_at - CLOCK_SKEW_MARGIN_S;
+	if (!t->changes_missed_since_s)
+		t->changes_missed_since_s = t->last_in_sync_at_s - CLOCK_SKEW_MARGIN_S;
 }
 
 /* Reporting ------------------------------------------------------------------------------------ */
@@ -171,7 +171,7 @@ static void target_advance_manual_sync(struct sync_target *t, const struct targe
 	} else if (t->deletions_held) {
 		target_answer_manual_sync(t, -EDQUOT, t->deletion_hold_reason);
 	} else if (t->unconverged_passes ||
-		   (!outstanding && t->manual_sync.start_sequence != t->latest_sequence &&
+		   (!outstanding && t->manual_sync.sequence_at_pass_start != t->latest_sequence &&
 		    t->manual_sync.repeated_passes++ < MANUAL_SYNC_REPEATS_MAX)) {
 		t->manual_sync.stage = MANUAL_SYNC_WAITING;
 		t->manual_sync.ignore_delete_limits = false;
@@ -227,8 +227,9 @@ struct target_status target_get_status(const struct sync_target *t)
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete ||
 				  (t->pass && t->copy_state == TARGET_COPY_UNCOMPARED)),
-		.lag_s = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since :
-						0,
+		.lag_s = t->out_of_sync_since_s ?
+				 clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since_s :
+				 0,
 	};
 
 	if (large.pending_count && large.applied_sequence < status.applied_sequence)
@@ -252,8 +253,8 @@ static void target_requeue_paths(struct sync_target *t)
 	changes_move(&t->pending_paths, &t->paths_in_pass);
 	if (t->pass_options.full_pass)
 		t->due_work |= TARGET_DUE_FULL_PASS;
-	if (t->pass_options.changes_missed_since)
-		t->changes_missed_since = t->pass_options.changes_missed_since;
+	if (t->pass_options.changes_missed_since_s)
+		t->changes_missed_since_s = t->pass_options.changes_missed_since_s;
 }
 
 static void target_on_pass_failed(struct sync_target *t)
@@ -339,9 +340,9 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 	if (!t->pass_options.full_pass)
 		return;
 	t->copy_state = TARGET_COPY_COMPARED;
-	t->local_state.may_have_conflicts = false;
+	t->local_state.may_have_unique_files = false;
 	t->checksum_sample_round++;
-	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval);
+	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval_ms);
 }
 
 /*
@@ -352,8 +353,8 @@ static bool target_check_convergence(struct sync_target *t)
 {
 	if (!t->pass_options.full_pass)
 		return true;
-	if (!t->last_result.repaired_entries || t->latest_sequence != t->sequence_at_pass_start ||
-	    changes_has_any(&t->paths_in_pass)) {
+	if (!t->last_result.repaired_path_count ||
+	    t->latest_sequence != t->sequence_at_pass_start || changes_has_any(&t->paths_in_pass)) {
 		t->unconverged_passes = 0;
 		return true;
 	}
@@ -364,7 +365,7 @@ static bool target_check_convergence(struct sync_target *t)
 	(void)snprintf(
 		t->last_result.failure_reason, sizeof(t->last_result.failure_reason),
 		"replication does not converge: %zu paths differ again after every pass; check for local writers",
-		t->last_result.repaired_entries);
+		t->last_result.repaired_path_count);
 	return false;
 }
 
@@ -419,9 +420,10 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 			t->path_failure_passes ||
 			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
 		.disk_was_full = t->disk_was_full,
-		.recent_data_loss_count = recent_deletions_sum(&t->data_loss_deletions, now),
-		.recent_old_release_count = recent_deletions_sum(&t->old_release_deletions, now),
-		.may_have_conflicts = t->local_state.may_have_conflicts,
+		.recent_data_loss_deletions = recent_deletions_sum(&t->data_loss_deletions, now),
+		.recent_old_release_deletions =
+			recent_deletions_sum(&t->old_release_deletions, now),
+		.may_have_unique_files = t->local_state.may_have_unique_files,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
 		.last_source_path_count = t->source_path_count,
@@ -431,7 +433,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.mid_pass_changes = &t->pending_paths,
 		.mid_pass_changes_missed = &t->has_missed_changes,
 		.failed_paths = &t->failed_paths,
-		.changes_missed_since = full ? t->changes_missed_since : 0,
+		.changes_missed_since_s = full ? t->changes_missed_since_s : 0,
 		.prewarmed_pull = &t->prewarmed_pull,
 		.large_files = t->large_files,
 		.checksum_sample_round = t->checksum_sample_round,
@@ -452,16 +454,16 @@ static void target_start_pass(struct sync_target *t, bool full)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
 	target_set_pass_options(t, full || t->paths_in_pass.needs_full_sync);
 	if (t->pass_options.full_pass)
-		t->changes_missed_since = 0;
+		t->changes_missed_since_s = 0;
 	if (t->manual_sync.stage == MANUAL_SYNC_WAITING) {
 		t->manual_sync.stage = MANUAL_SYNC_RUNNING;
-		t->manual_sync.start_sequence = t->latest_sequence;
+		t->manual_sync.sequence_at_pass_start = t->latest_sequence;
 	}
 	t->due_work = 0;
 	t->has_missed_changes = false;
 	t->sequence_at_pass_start = t->latest_sequence;
 	t->state = TARGET_PASS_RUNNING;
-	loop_timer_clear(&t->defer_timer);
+	loop_timer_clear(&t->deferred_pass_timer);
 	large_files_before_pass(t->large_files, &t->pass_options, t->applied_sequence);
 	if (!pass_start(t->ctx, &t->pass_options, target_on_pass_done, t, &t->pass, &fault))
 		return;
@@ -493,10 +495,10 @@ static void target_start_next_pass(struct sync_target *t)
 	} else {
 		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
-		if (t->deferred_paths.count && !t->defer_timer.is_armed &&
+		if (t->deferred_paths.count && !t->deferred_pass_timer.is_armed &&
 		    (t->passes_with_deferrals || t->last_result.deferred_for_grace_period ||
 		     !(t->failed_paths.count || large_files_pending_count(t->large_files))))
-			loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
+			loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
 		target_set_pass_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->pass_options);
 	}
@@ -565,7 +567,7 @@ int target_start(const struct daemon_context *ctx, target_status_callback *on_pa
 				  .paths_in_pass = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
-	loop_timer_init(&t->defer_timer, ctx->loop, target_resume_deferred, t);
+	loop_timer_init(&t->deferred_pass_timer, ctx->loop, target_resume_deferred, t);
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT &&
 	    large_files_open(ctx, target_on_large_files_changed, t, &t->large_files))
 		return fault_no_memory(fault);
@@ -584,7 +586,7 @@ static void target_unfollow(struct sync_target *t)
 	t->state = TARGET_NO_SOURCE;
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
-	loop_timer_clear(&t->defer_timer);
+	loop_timer_clear(&t->deferred_pass_timer);
 	pull_kill(&t->prewarmed_pull);
 	large_files_clear(t->large_files);
 	if (t->pass)
@@ -619,9 +621,10 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 			  t->source.port == source->port;
 
 	/* A copy that was never in sync has received nothing before now. */
-	if (source && !t->last_in_sync_at)
-		t->last_in_sync_at = local->last_in_sync_at ? local->last_in_sync_at : time(NULL);
-	if (!same && t->last_in_sync_at)
+	if (source && !t->last_in_sync_at_s)
+		t->last_in_sync_at_s = local->last_in_sync_at_s ? local->last_in_sync_at_s :
+								  time(NULL);
+	if (!same && t->last_in_sync_at_s)
 		target_unfollow(t);
 	if (!source)
 		return;
@@ -656,7 +659,7 @@ void target_on_source_changes(struct sync_target *t, const struct sync_message *
 		message_get_changes(changes, &t->pending_paths);
 	/* The old and the new name of a renamed file may be in different messages. */
 	if (changes->more_follows)
-		loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
+		loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
 	else
 		target_start_next_pass(t);
 }
@@ -694,7 +697,7 @@ void target_reload(struct sync_target *target)
 	target->pending_paths.max_paths = (size_t)target->ctx->config->max_queued_paths;
 	target->paths_in_pass.max_paths = target->pending_paths.max_paths;
 	if (target->verify_timer.is_armed)
-		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval);
+		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval_ms);
 	/* The new parameters may allow what the old ones refused. */
 	target_end_backoff(target);
 	target_start_next_pass(target);

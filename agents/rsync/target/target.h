@@ -61,14 +61,14 @@ void target_stop(struct sync_target **target); /* kills a running pass */
 /*
  * The local state with which target_follow() starts following a source. `local_generation` is the generation
  * in the state file. `copy_complete` means that the copy is complete up to `sequence`, so only later
- * changes are due. With `may_have_conflicts`, the next full pass saves the files that it overwrites or
+ * changes are due. With `may_have_unique_files`, the next full pass saves the files that it overwrites or
  * deletes.
  */
 struct target_local_state {
 	uint64_t local_generation, sequence;
-	bool copy_complete, may_have_conflicts;
+	bool copy_complete, may_have_unique_files;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
-	long long last_in_sync_at;
+	long long last_in_sync_at_s;
 };
 
 /* Follows a source, or none if `source` is NULL. Stops a pass from another source. */

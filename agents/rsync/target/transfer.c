@@ -75,17 +75,17 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->link_targets_in_use);
 	changes_clear(&t->final_install_visited);
 	changes_clear(&t->unannounced_deletions);
-	changes_clear(&t->deleted_link_targets);
+	changes_clear(&t->link_targets_to_delete);
 	changes_clear(&t->deletions.entries);
 	buf_release(&t->deletions.entry_classes);
-	filter_release(&t->deletions.exempt_filter);
+	filter_release(&t->deletions.limit_exempt_filter);
 	walk_release(&t->deletions.walk);
 	free(TAKE_PTR(t->resolved_directory));
 	free(TAKE_PTR(t->items));
 	for (size_t i = 0; i < t->rename_origins.count; i++)
 		free(t->rename_origins.items[i].path);
 	free(TAKE_PTR(t->rename_origins.items));
-	hash_index_release(&t->rename_origins.by_suffix);
+	hash_index_release(&t->rename_origins.by_path_suffix);
 	walk_release(&t->walk);
 }
 
@@ -149,16 +149,16 @@ static const struct rename_origin *take_origin_by_suffix(struct rename_origins *
 	const uint64_t hash = hash_text(key);
 	size_t examined = 0;
 
-	for (size_t i = hash_index_first(&r->by_suffix, hash); i < r->count;
-	     i = hash_index_next(&r->by_suffix, i)) {
-		if (!r->items[i].path_suffix || strcmp(r->items[i].path_suffix, key) != 0)
+	for (size_t i = hash_index_first(&r->by_path_suffix, hash); i < r->count;
+	     i = hash_index_next(&r->by_path_suffix, i)) {
+		if (!r->items[i].path_suffix_key || strcmp(r->items[i].path_suffix_key, key) != 0)
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
 		if (in_place && !renames_have_same_parent(r->items[i].deleted_root, path, key))
 			continue;
-		hash_index_remove(&r->by_suffix, hash, i);
-		r->items[i].path_suffix = NULL;
+		hash_index_remove(&r->by_path_suffix, hash, i);
+		r->items[i].path_suffix_key = NULL;
 		return &r->items[i];
 	}
 	return NULL;
@@ -169,9 +169,10 @@ static const struct rename_origin *take_rename_origin(struct rename_origins *r, 
 						      bool in_place)
 {
 	if (r->indexed_count != r->count) {
-		hash_index_allocate(&r->by_suffix, r->count);
+		hash_index_allocate(&r->by_path_suffix, r->count);
 		for (size_t i = r->count; i--;)
-			hash_index_add(&r->by_suffix, hash_text(r->items[i].path_suffix), i);
+			hash_index_add(&r->by_path_suffix, hash_text(r->items[i].path_suffix_key),
+				       i);
 		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
@@ -257,10 +258,10 @@ enum pass_step transfer_select_paths(struct sync_pass *p)
 
 	if (t->requested_paths.needs_full_sync)
 		return PASS_CONFIRM_DELETIONS;
-	if (count && t->select_index < 2 * count) {
-		const struct change *c = &t->changed_paths->items[t->select_index % count];
+	if (count && t->changed_path_index < 2 * count) {
+		const struct change *c = &t->changed_paths->items[t->changed_path_index % count];
 
-		if ((c->kind == CHANGE_DELETED) == (t->select_index++ < count))
+		if ((c->kind == CHANGE_DELETED) == (t->changed_path_index++ < count))
 			transfer_select_path(t, c);
 	} else if (t->walk_root) {
 		transfer_subtree_scan_step(t);
@@ -327,14 +328,14 @@ enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 	 * With hard_links=yes all paths form one chunk, because rsync recognizes hard links only
 	 * within one run.
 	 */
-	if (t->seed_index >= t->requested_paths.count ||
+	if (t->basis_seed_index >= t->requested_paths.count ||
 	    (t->chunk_paths.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
 		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
-	c = &t->requested_paths.items[t->seed_index];
+	c = &t->requested_paths.items[t->basis_seed_index];
 	/* A queued large file would otherwise be transferred twice. */
 	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
 		large_files_cancel_path(t->options->large_files, c->path);
-	seed_basis_file(t, c, &t->items[t->seed_index++]);
+	seed_basis_file(t, c, &t->items[t->basis_seed_index++]);
 	changes_add(&t->chunk_paths, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -399,8 +400,9 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->pull_complete && source_lacks(t, origin->deleted_root) ? origin->path :
-										     NULL;
+	return origin && t->pull_results_usable && source_lacks(t, origin->deleted_root) ?
+		       origin->path :
+		       NULL;
 }
 
 static void record_result(struct transfer *t, enum change_kind kind, const struct fs_entry *live,
@@ -430,7 +432,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 		return;
 	}
 	r = install_directory(t->installer, live->path);
-	t->result->repaired_entries += r > 0 && entry_is_directory(live);
+	t->result->repaired_path_count += r > 0 && entry_is_directory(live);
 	record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
@@ -449,7 +451,7 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 					     const struct fs_entry *live)
 {
 	const struct transfer_item *item = transfer_find_item(t, live->path);
-	const bool intact = t->pull_complete && staged_basis_is_intact(&item->basis, staged);
+	const bool intact = t->pull_results_usable && staged_basis_is_intact(&item->basis, staged);
 	const char *origin = transfer_rename_origin(t, live->path);
 	int r;
 
@@ -458,10 +460,10 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 	} else if (!item->renamed_from) {
 		const bool updated = changes_find(&t->attribute_only_paths, live->path);
 
-		if (t->pull_complete || item->basis.had_receipt)
+		if (t->pull_results_usable || item->basis.had_receipt)
 			install_mark_basis_verified(t->installer, &item->basis, staged, updated);
 		t->result->transferred_count += updated;
-		t->result->repaired_entries += updated;
+		t->result->repaired_path_count += updated;
 		(void)unlinkat(staged->parent_fd, staged->name, 0);
 	} else if (origin && intact) {
 		r = install_entry(t->installer, live->path);
@@ -494,7 +496,7 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 	if (staged->st.stx_ino == transfer_find_item(t, live->path)->basis.inode) {
 		transfer_install_unchanged_basis(t, staged, live);
 	} else if (link_or_special_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->history->grace_period_start_times, live->path);
+		path_times_drop(&t->history->relink_delete_grace_starts, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
 		changes_add(&t->final_install_paths, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
@@ -503,7 +505,7 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 		if (t->options->large_file_options.change_unannounced ||
 		    changes_find(&t->conflict_candidates, live->path))
 			install_revoke_ambiguous_receipt(t->installer, staged, live);
-		t->result->repaired_entries +=
+		t->result->repaired_path_count +=
 			live->st.stx_mode &&
 			statx_time_ns(staged->st.stx_mtime) <
 				clock_ns(FILE_TIME_CLOCK) - REPAIR_MIN_FILE_AGE_NS;
@@ -528,7 +530,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large_files, c->path))
 		note_large_file_deletions(t, &live);
-	else if ((r && t->pull_complete) ||
+	else if ((r && t->pull_results_usable) ||
 		 (found == -ENOTDIR && t->options->large_file_options.dir_name))
 		changes_add(t->pull_had_errors ? &t->failed_paths : &t->retry_paths, c->kind,
 			    c->path);
@@ -552,7 +554,7 @@ enum pass_step transfer_install(struct sync_pass *p)
 	} else if (t->overwrite_index < t->listed_by_rsync.count) {
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
-		if (t->top_dir_listed && t->pull_complete)
+		if (t->top_dir_listed && t->pull_results_usable)
 			t->result->transferred_count += install_directory(t->installer, "") > 0;
 		if (!p->pull) /* which borrows it */
 			changes_clear(&t->chunk_paths);
@@ -569,8 +571,8 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.missing_receipt_is_loss = p->revalidates_receipts &&
-					       !p->options.may_have_conflicts;
+	t->deletions.data_loss_without_receipt = p->revalidates_receipts &&
+						 !p->options.may_have_unique_files;
 	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
 	c = &t->requested_paths.items[t->confirm_deletion_index++];
@@ -731,7 +733,7 @@ static void find_unannounced_deletions(struct transfer *t)
 	const struct changes *roots = &t->to_delete;
 
 	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
-	    t->deletions.is_full_deployment)
+	    t->deletions.replaced_by_deployment)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
@@ -773,7 +775,7 @@ void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
 		add_pending_new_paths(t, newer);
 	add_pending_new_paths(t, &t->retry_paths);
 	t->expects_more_files =
-		options->may_defer_links_and_deletes && !t->deletions.is_full_deployment &&
+		options->may_defer_links_and_deletes && !t->deletions.replaced_by_deployment &&
 		(t->path_vanished || t->pending_new_paths.count ||
 		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
 	add_pending_new_paths(t, &t->skipped_large_files);
@@ -793,17 +795,17 @@ static void start_grace_period(const struct transfer *t, const char *path)
 {
 	const struct changes *paths = t->options->announced_paths;
 
-	if (!path_times_get(&t->history->grace_period_start_times, path) ||
+	if (!path_times_get(&t->history->relink_delete_grace_starts, path) ||
 	    !(paths->needs_full_sync || changes_find(paths, path)))
 		path_times_set(
-			&t->history->grace_period_start_times, path, clock_ns(CLOCK_MONOTONIC),
+			&t->history->relink_delete_grace_starts, path, clock_ns(CLOCK_MONOTONIC),
 			clock_ns(CLOCK_MONOTONIC) - DEPLOYMENT_REFILL_TIMEOUT_S * NS_PER_SEC);
 }
 
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
 static bool path_in_grace_period(const struct transfer *t, const char *path)
 {
-	const long long start = path_times_get(&t->history->grace_period_start_times, path);
+	const long long start = path_times_get(&t->history->relink_delete_grace_starts, path);
 	const bool lasts = start && t->started_ns < start + RELINK_DELETE_GRACE_MS * NS_PER_MS;
 
 	t->result->deferred_for_grace_period = t->result->deferred_for_grace_period || lasts;
@@ -879,7 +881,7 @@ static void final_install_or_defer(struct transfer *t, const struct change *chan
 		add_pending_new_path(t, change->path);
 		protect_symlink_target(t, &live);
 	} else if (r) {
-		path_times_drop(&t->history->grace_period_start_times, change->path);
+		path_times_drop(&t->history->relink_delete_grace_starts, change->path);
 	}
 }
 
@@ -894,7 +896,7 @@ static void defer_link_if_target_deleted(struct transfer *t, const struct fs_ent
 	if (!needed || !changes_find(&t->unannounced_deletions, needed))
 		return;
 	start_grace_period(t, live->path);
-	changes_add(&t->deleted_link_targets, CHANGE_DIRECTORY, needed);
+	changes_add(&t->link_targets_to_delete, CHANGE_DIRECTORY, needed);
 	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
 }
 
@@ -906,14 +908,14 @@ static bool deletion_may_break_symlink(const struct transfer *t, const char *roo
 {
 	return changes_has(&t->unannounced_deletions, CHANGE_DELETED, root) &&
 	       (!t->options->full_pass ||
-		changes_find_topmost_covering(&t->deleted_link_targets, root));
+		changes_find_topmost_covering(&t->link_targets_to_delete, root));
 }
 
 static bool deletion_may_be_rename(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
 	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
-	    t->deletions.is_full_deployment || changes_find(&t->skipped_large_files, root))
+	    t->deletions.replaced_by_deployment || changes_find(&t->skipped_large_files, root))
 		return false;
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
 	    (t->comparison_had_skips &&
@@ -990,8 +992,9 @@ void transfer_queue_large_files(const struct sync_pass *p)
 	for (size_t i = 0; !p->stopping && i < t->skipped_large_files.count; i++) {
 		const char *path = t->skipped_large_files.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
-		const bool by_content = origin || changes_find(p->options.announced_paths, path) ||
-					changes_find(&p->ctx->pass_history->unverified_files, path);
+		const bool by_content =
+			origin || changes_find(p->options.announced_paths, path) ||
+			changes_find(&p->ctx->pass_history->content_unverified_files, path);
 
 		large_files_add(p->options.large_files, path,
 				by_content ? LARGE_FILES_CAUSE_ANNOUNCED :
