@@ -33,12 +33,12 @@ END
 
 set_variable()
 {
-	edit_inventory vars "$@" || need "setup: the variable $1 is set in the Ansible inventory" false
+	edit_inventory vars "$@" || need "setup: the entry $1 is updated in the Ansible inventory" false
 }
 
 set_host()
 {
-	edit_inventory hosts "$@" || need "setup: the variable $1 is set in the Ansible inventory" false
+	edit_inventory hosts "$@" || need "setup: the entry $1 is updated in the Ansible inventory" false
 }
 
 # Moves the fence device's credentials from the nodes to the controller.

@@ -244,7 +244,7 @@ static void test_moves_gcp_route_to_this_instance(void **state)
 	",\"nextHopInstance\":\"https://g/projects/" project "/zones/z/instances/" instance "\"}"
 #define HERE HOP("ours", "1000", "p", "n1")
 
-static void test_finds_owner_among_competing_gcp_routes(void **state)
+static void test_gcp_route_priority_and_next_hop_determine_owner_and_traffic_state(void **state)
 {
 	static const struct {
 		const char *routes;
@@ -378,7 +378,7 @@ static void test_linode_address_can_be_assigned_but_not_released(void **state)
 	"{\"DescribeRouteTablesResponse\":{\"routeTableSet\":{\"item\":[{\"routeTableId\":\"rtb-1\",\"routeSet\":{\"item\":[" AWS_ROUTE( \
 		"10.9.0.0/24", "eni-1") "," route "]}}]}}}"
 
-static void test_detects_more_specific_aws_route(void **state)
+static void test_more_specific_aws_route_to_other_interface_is_reported_as_blocking(void **state)
 {
 	static const struct {
 		const char *table;
@@ -402,7 +402,7 @@ static void test_detects_more_specific_aws_route(void **state)
 	}
 }
 
-static void test_prefix_gives_range_only_for_network_address_otherwise_32(void **state)
+static void test_cloud_cidr_keeps_prefix_of_network_address_and_uses_32_for_host(void **state)
 {
 	const struct {
 		const char *ip, *range;
@@ -427,12 +427,15 @@ int main(void)
 		cmocka_unit_test(test_assigns_and_releases_aws_private_address),
 		cmocka_unit_test(test_aws_assign_creates_missing_route_and_replaces_existing_route),
 		cmocka_unit_test(test_moves_gcp_route_to_this_instance),
-		cmocka_unit_test(test_finds_owner_among_competing_gcp_routes),
+		cmocka_unit_test(
+			test_gcp_route_priority_and_next_hop_determine_owner_and_traffic_state),
 		cmocka_unit_test(test_detects_owner_of_azure_address),
 		cmocka_unit_test(test_releases_gcp_alias_address),
 		cmocka_unit_test(test_linode_address_can_be_assigned_but_not_released),
-		cmocka_unit_test(test_detects_more_specific_aws_route),
-		cmocka_unit_test(test_prefix_gives_range_only_for_network_address_otherwise_32),
+		cmocka_unit_test(
+			test_more_specific_aws_route_to_other_interface_is_reported_as_blocking),
+		cmocka_unit_test(
+			test_cloud_cidr_keeps_prefix_of_network_address_and_uses_32_for_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -401,7 +401,7 @@ static void test_power_request_progress_is_reported_as_running_failed_or_unknown
 }
 
 /* States in which a server does not run, but will or may run again without a further request. */
-static void test_classifies_transitional_power_states(void **state)
+static void test_busy_or_transitioning_server_is_not_reported_as_plain_on_or_off(void **state)
 {
 	static const struct {
 		const struct cloud_provider *provider;
@@ -453,7 +453,7 @@ static int cycle(const struct cloud_provider *provider)
 	return r;
 }
 
-static void test_power_cycle_is_refused_where_unsupported(void **state)
+static void test_power_cycle_returns_enotsup_unless_api_confirms_completion(void **state)
 {
 	static const char on[] = "{\"droplet\":{\"status\":\"active\"}}";
 
@@ -534,7 +534,7 @@ static void test_every_provider_sets_required_table_fields(void **state)
 }
 
 /* floatip offers every provider, so each must define address requests. */
-static void test_address_provider_list_matches_provider_tables(void **state)
+static void test_floatip_provider_names_are_the_providers_with_floating_ip_api(void **state)
 {
 	const char *const *name = cloud_provider_names;
 
@@ -550,7 +550,8 @@ int main(void)
 		cmocka_unit_test(test_name_lookup_searches_every_server_type),
 		cmocka_unit_test(test_server_name_with_exact_case_takes_precedence),
 		cmocka_unit_test(test_long_page_token_is_never_truncated),
-		cmocka_unit_test(test_classifies_transitional_power_states),
+		cmocka_unit_test(
+			test_busy_or_transitioning_server_is_not_reported_as_plain_on_or_off),
 		cmocka_unit_test(test_selects_server_by_id),
 		cmocka_unit_test(test_selects_server_by_name),
 		cmocka_unit_test(test_rejects_ambiguous_server_name),
@@ -559,10 +560,11 @@ int main(void)
 		cmocka_unit_test(test_lists_instances_of_all_aws_reservations),
 		cmocka_unit_test(
 			test_power_request_progress_is_reported_as_running_failed_or_unknown),
-		cmocka_unit_test(test_power_cycle_is_refused_where_unsupported),
+		cmocka_unit_test(test_power_cycle_returns_enotsup_unless_api_confirms_completion),
 		cmocka_unit_test(test_recognizes_server_id_formats),
 		cmocka_unit_test(test_every_provider_sets_required_table_fields),
-		cmocka_unit_test(test_address_provider_list_matches_provider_tables),
+		cmocka_unit_test(
+			test_floatip_provider_names_are_the_providers_with_floating_ip_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -120,7 +120,7 @@ static void test_successful_fencing_supersedes_earlier_failure(void **state)
 	assert_int_equal(json_array_size(stage.failures), 0);
 }
 
-static void test_parses_failed_list_action_of_fence_device(void **state)
+static void test_fence_agent_stderr_is_attributed_to_next_no_fence_device_failure(void **state)
 {
 	AUTO_EVENTS struct events events = EVENTS_INIT;
 
@@ -269,7 +269,8 @@ int main(void)
 		cmocka_unit_test(test_reports_fencing_errors_from_non_executing_node_log),
 		cmocka_unit_test(test_reports_why_fencing_failed),
 		cmocka_unit_test(test_successful_fencing_supersedes_earlier_failure),
-		cmocka_unit_test(test_parses_failed_list_action_of_fence_device),
+		cmocka_unit_test(
+			test_fence_agent_stderr_is_attributed_to_next_no_fence_device_failure),
 		cmocka_unit_test(test_reports_errors_of_only_the_latest_fencing_attempt),
 		cmocka_unit_test(test_finds_error_on_fence_agent_stdout),
 		cmocka_unit_test(test_status_metrics_and_why_commands_show_failed_fencing),

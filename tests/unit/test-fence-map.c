@@ -114,7 +114,7 @@ static void test_infers_targets_of_device_without_host_list(void **state)
 	mappings("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"5\"/>", "n1>n1|n2>n2|");
 }
 
-static void test_detects_rule_based_placement_of_fence_device(void **state)
+static void test_complex_placement_device_is_not_assumed_to_fence_unlisted_nodes(void **state)
 {
 	static const char *const placements[] = {
 		"<rsc_location rsc=\"d\"><rule/></rsc_location>",
@@ -175,7 +175,8 @@ int main(void)
 		cmocka_unit_test(test_host_map_escaping_depends_on_pacemaker_version),
 		cmocka_unit_test(test_plug_parameter_can_override_host_map),
 		cmocka_unit_test(test_infers_targets_of_device_without_host_list),
-		cmocka_unit_test(test_detects_rule_based_placement_of_fence_device),
+		cmocka_unit_test(
+			test_complex_placement_device_is_not_assumed_to_fence_unlisted_nodes),
 		cmocka_unit_test(test_finds_own_fence_device_in_cib),
 		cmocka_unit_test(test_plug_identifies_same_machine_on_devices_with_same_ip),
 	};

@@ -275,7 +275,7 @@ static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_
 }
 
 /* The device shows nothing of a power-on from elsewhere, but is too busy for the off request. */
-static void test_power_off_succeeds_while_device_is_busy_powering_on(void **state)
+static void test_power_off_is_retried_until_busy_device_has_finished_powering_on(void **state)
 {
 	device.plugs[0] = (struct plug){
 		.state = FENCE_OFF, .wanted = FENCE_ON, .left = 5, .switches_after = 2};
@@ -458,8 +458,9 @@ int main(void)
 		cmocka_unit_test_setup(test_aborted_power_request_is_repeated, setup),
 		cmocka_unit_test_setup(test_reboot_powers_off_then_on, setup),
 		cmocka_unit_test_setup(test_reboot_succeeds_even_if_power_on_fails, setup),
-		cmocka_unit_test_setup(test_power_off_succeeds_while_device_is_busy_powering_on,
-				       setup),
+		cmocka_unit_test_setup(
+			test_power_off_is_retried_until_busy_device_has_finished_powering_on,
+			setup),
 		cmocka_unit_test_setup_teardown(
 			test_power_off_waits_for_pending_power_on_from_this_node, scratch_setup,
 			scratch_teardown),

@@ -91,7 +91,7 @@ static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 	assert_int_equal(floatip_decide_role_state(&view, &reached), HEALTH_IP_OWNER_UNKNOWN);
 }
 
-static void test_monitor_queries_api_only_when_needed(void **state)
+static void test_monitor_skips_api_if_last_answer_is_recent_and_not_contradicted(void **state)
 {
 	static const struct {
 		enum metadata_ip_presence metadata;
@@ -131,7 +131,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_derives_resource_state_from_api_and_metadata),
 		cmocka_unit_test(test_zero_api_grace_tolerates_no_api_failure),
-		cmocka_unit_test(test_monitor_queries_api_only_when_needed),
+		cmocka_unit_test(
+			test_monitor_skips_api_if_last_answer_is_recent_and_not_contradicted),
 	};
 
 	return cmocka_run_group_tests_name("floatip-health", tests, NULL, NULL);

@@ -205,7 +205,7 @@ static void test_simpletcp_check_matches_expected_reply(void **state)
 	}
 }
 
-static void test_text_check_matches_short_reply_after_banner(void **state)
+static void test_simpletcp_check_matches_reply_received_separately_after_banner(void **state)
 {
 	static const char response[] = "a long banner\r\npong";
 	const struct lb_check check = TALK;
@@ -435,7 +435,8 @@ int main(void)
 		cmocka_unit_test(test_ftp_check_fetches_file_over_data_connection),
 		cmocka_unit_test(test_pop_and_imap_checks_evaluate_greeting_and_login),
 		cmocka_unit_test(test_simpletcp_check_matches_expected_reply),
-		cmocka_unit_test(test_text_check_matches_short_reply_after_banner),
+		cmocka_unit_test(
+			test_simpletcp_check_matches_reply_received_separately_after_banner),
 		cmocka_unit_test(test_agent_check_parses_state_and_weight),
 		cmocka_unit_test(test_udp_check_sends_payload_and_accepts_reply),
 		cmocka_unit_test(test_ldap_check_binds_anonymously),

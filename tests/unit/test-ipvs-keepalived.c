@@ -312,7 +312,7 @@ static void test_duplicate_keepalived_services_and_servers_are_merged(void **sta
 }
 
 /* Among many services and servers, each is found by its key, even after a skipped one. */
-static void test_finds_duplicate_servers_in_large_keepalived_file(void **state)
+static void test_duplicate_services_and_servers_are_merged_in_large_keepalived_file(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -578,7 +578,8 @@ int main(void)
 		cmocka_unit_test(test_keepalived_conditional_lines_apply_only_to_named_host),
 		cmocka_unit_test(test_accepts_keepalived_formatting_variants),
 		cmocka_unit_test(test_duplicate_keepalived_services_and_servers_are_merged),
-		cmocka_unit_test(test_finds_duplicate_servers_in_large_keepalived_file),
+		cmocka_unit_test(
+			test_duplicate_services_and_servers_are_merged_in_large_keepalived_file),
 		cmocka_unit_test(test_parses_health_check_blocks),
 		cmocka_unit_test(test_ssl_block_applies_to_tls_checks),
 		cmocka_unit_test(test_parses_misc_check_command_and_timeout),

@@ -462,7 +462,7 @@ static void visit_keyword(const struct keyword_doc *keyword, void *data)
 }
 
 /* Every listed keyword is parsed, and belongs to a block. */
-static void test_every_listed_ldirectord_keyword_is_parsed(void **state)
+static void test_no_supported_ldirectord_keyword_is_reported_as_unknown(void **state)
 {
 	struct seen seen = {.count = 0};
 
@@ -498,7 +498,7 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_fallbackcommand_becomes_quorum_down_command),
 		cmocka_unit_test(test_resolves_names_from_hosts_file),
-		cmocka_unit_test(test_every_listed_ldirectord_keyword_is_parsed),
+		cmocka_unit_test(test_no_supported_ldirectord_keyword_is_reported_as_unknown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

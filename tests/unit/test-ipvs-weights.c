@@ -325,7 +325,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 /*
  * The weights do not change without traffic, for a server that is down, or when a counter resets.
  */
-static void test_traffic_weight_of_only_active_server_survives_counter_reset(void **state)
+static void test_bytraffic_weights_stay_constant_if_only_one_server_gets_traffic(void **state)
 {
 	struct bytraffic_state balances[3] = {{0}};
 	uint64_t counter = 0;
@@ -359,7 +359,8 @@ int main(void)
 		cmocka_unit_test(test_stores_and_finds_drain_and_maintenance_overrides),
 		cmocka_unit_test(test_damaged_overrides_file_keeps_valid_lines),
 		cmocka_unit_test(test_traffic_converges_to_configured_ratio),
-		cmocka_unit_test(test_traffic_weight_of_only_active_server_survives_counter_reset),
+		cmocka_unit_test(
+			test_bytraffic_weights_stay_constant_if_only_one_server_gets_traffic),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

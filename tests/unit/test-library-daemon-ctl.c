@@ -133,7 +133,7 @@ static void init(struct daemon_ctl *daemon_ctl, void **state)
 	assert_int_equal(daemon_ctl_init(daemon_ctl, scratch_path(*state, "rsync-web")), 0);
 }
 
-static void test_tracks_daemon_from_start_to_stop(void **state)
+static void test_daemon_is_reported_as_running_only_between_start_and_stop(void **state)
 {
 	struct daemon_ctl daemon_ctl;
 	struct fault fault;
@@ -338,7 +338,7 @@ static void test_derives_daemon_lock_and_socket_paths(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_tracks_daemon_from_start_to_stop),
+		TEST(test_daemon_is_reported_as_running_only_between_start_and_stop),
 		TEST(test_detects_and_stops_unresponsive_daemon),
 		TEST(test_kills_daemon_that_ignores_sigterm),
 		TEST(test_daemon_stop_kills_orphaned_children),

@@ -101,7 +101,7 @@ static const struct row {
 	 -1},
 };
 
-static void test_computes_time_until_quorum_expiry(void **state)
+static void test_computes_time_left_until_unconfirmed_quorum_times_out(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct row *row = &rows[i];
@@ -115,7 +115,7 @@ static void test_computes_time_until_quorum_expiry(void **state)
 }
 
 /* The returned wait is exact: the check after it is neither too early nor needless. */
-static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
+static void test_unconfirmed_quorum_times_out_after_at_most_three_waits(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		long long now = PROOF, wait = 0;
@@ -138,8 +138,8 @@ static void test_only_long_process_stall_may_hide_a_membership_change(void **sta
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_computes_time_until_quorum_expiry),
-		cmocka_unit_test(test_quorum_expiry_needs_at_most_three_wakeups),
+		cmocka_unit_test(test_computes_time_left_until_unconfirmed_quorum_times_out),
+		cmocka_unit_test(test_unconfirmed_quorum_times_out_after_at_most_three_waits),
 		cmocka_unit_test(test_only_long_process_stall_may_hide_a_membership_change),
 	};
 

@@ -264,7 +264,7 @@ static void test_mysql_monitor_selects_repair_for_each_server_state(void **state
 	CHECK_ROWS(monitors);
 }
 
-static void test_probe_and_watcher_monitor_do_not_restart_replication(void **state)
+static void test_probe_or_monitor_run_by_watcher_leaves_replication_stopped(void **state)
 {
 	CHECK_ROWS(probes);
 }
@@ -338,7 +338,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_mysql_monitor_selects_repair_for_each_server_state),
-		cmocka_unit_test(test_probe_and_watcher_monitor_do_not_restart_replication),
+		cmocka_unit_test(test_probe_or_monitor_run_by_watcher_leaves_replication_stopped),
 		cmocka_unit_test(test_start_replicates_from_primary_or_prepares_election),
 		cmocka_unit_test(test_mysql_selects_actions_for_each_clone_notification),
 		cmocka_unit_test(test_monitor_does_not_interrupt_long_relay_log_catch_up),

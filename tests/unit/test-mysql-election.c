@@ -239,7 +239,7 @@ static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 }
 
 /* "b" runs an earlier release, was promoted, and has failed. Epoch 7 is still announced. */
-static void test_old_release_epoch_in_cib_is_current_only_if_a_node_stored_it(void **state)
+static void test_cib_epoch_from_old_release_is_current_only_if_a_node_stores_a_copy(void **state)
 {
 	struct repl_state_copies copies = {.no_local_copy = true};
 	struct repl_state previous;
@@ -306,7 +306,8 @@ int main(void)
 		cmocka_unit_test(test_first_election_tolerates_one_missing_node),
 		cmocka_unit_test(test_election_after_cold_start_needs_every_member),
 		cmocka_unit_test(test_returning_primary_yields_to_newer_epoch_in_cib),
-		cmocka_unit_test(test_old_release_epoch_in_cib_is_current_only_if_a_node_stored_it),
+		cmocka_unit_test(
+			test_cib_epoch_from_old_release_is_current_only_if_a_node_stores_a_copy),
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),
 		cmocka_unit_test(test_parses_only_consistent_replication_state),
 		cmocka_unit_test(test_election_enforces_minimum_position_with_long_gtid_set),

@@ -147,7 +147,7 @@ static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later(void **state)
+static void test_sync_set_may_shrink_after_long_ack_wait_if_one_replica_is_cut_off(void **state)
 {
 	struct scene s;
 
@@ -160,7 +160,7 @@ static void test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later(
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
-static void test_stalled_primary_freezes_sync_set_if_storage_is_suspect(void **state)
+static void test_stalled_primary_keeps_replicas_in_sync_set_if_storage_is_suspect(void **state)
 {
 	struct scene s;
 
@@ -289,8 +289,9 @@ int main(void)
 		cmocka_unit_test(test_failed_storage_demotes_one_of_two_primaries),
 		cmocka_unit_test(test_lock_waits_and_slow_commits_cause_no_failover),
 		cmocka_unit_test(
-			test_stalled_primary_reachable_by_one_peer_unfreezes_sync_set_later),
-		cmocka_unit_test(test_stalled_primary_freezes_sync_set_if_storage_is_suspect),
+			test_sync_set_may_shrink_after_long_ack_wait_if_one_replica_is_cut_off),
+		cmocka_unit_test(
+			test_stalled_primary_keeps_replicas_in_sync_set_if_storage_is_suspect),
 		cmocka_unit_test(test_unreachable_primary_keeps_replicas_in_sync_set),
 		cmocka_unit_test(test_unreachable_primary_is_not_demoted_while_commits_succeed),
 		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),

@@ -312,7 +312,7 @@ static void start_under_edited_option(bool restored)
 	assert_ptr_equal(world_primary(&w), restored ? NULL : candidate);
 }
 
-static void test_failover_keeps_relay_log_commit_of_replica_dropped_by_cib_edit(void **state)
+static void test_failover_loses_no_commit_after_cib_edit_drops_replica_from_sync_set(void **state)
 {
 	start_under_edited_option(false);
 }
@@ -328,7 +328,7 @@ int main(void)
 		cmocka_unit_test(test_replaced_primary_acknowledges_no_commit),
 		cmocka_unit_test(test_copied_datadir_does_not_prove_node_is_in_sync),
 		cmocka_unit_test(
-			test_failover_keeps_relay_log_commit_of_replica_dropped_by_cib_edit),
+			test_failover_loses_no_commit_after_cib_edit_drops_replica_from_sync_set),
 		cmocka_unit_test(test_node_restored_from_backup_cannot_vote_after_cib_edit),
 		cmocka_unit_test(test_crashes_and_partitions_lose_no_commit),
 		cmocka_unit_test(test_no_commit_is_lost_under_random_administrator_actions),

@@ -35,7 +35,7 @@ static void assert_plan(const char *before, const struct sync_set_facts *facts, 
 }
 
 /* The peer may have quorum too, and would then be promoted without the later commits. */
-static void test_primary_keeps_waiting_for_acks_of_unfenced_peer(void **state)
+static void test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 {
 	struct sync_set_facts facts = {.required_ack_before_query = true,
 				       .commit_acks_stalled = true,
@@ -55,7 +55,7 @@ static void test_primary_commits_without_acks_after_peer_has_stopped(void **stat
 }
 
 /* The stopped replica may have been the only one to acknowledge a commit. */
-static void test_replica_stays_in_sync_set_after_peer_stop_if_caught_up(void **state)
+static void test_only_caught_up_replica_stays_in_sync_set_when_other_replica_stops(void **state)
 {
 	struct sync_set_facts facts = {.required_ack_before_query = true,
 				       .nodes_unable_to_ack = nodes("c"),
@@ -82,9 +82,9 @@ static void test_replica_joins_sync_set_only_once_commits_require_acks(void **st
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_primary_keeps_waiting_for_acks_of_unfenced_peer),
+		TEST(test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_peer),
 		TEST(test_primary_commits_without_acks_after_peer_has_stopped),
-		TEST(test_replica_stays_in_sync_set_after_peer_stop_if_caught_up),
+		TEST(test_only_caught_up_replica_stays_in_sync_set_when_other_replica_stops),
 		TEST(test_replica_joins_sync_set_only_once_commits_require_acks),
 	};
 

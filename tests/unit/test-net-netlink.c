@@ -145,7 +145,7 @@ static void test_reads_netlink_dump_until_done(void **state)
 	assert_false(interrupted);
 }
 
-static void test_returns_error_at_end_of_netlink_dump(void **state)
+static void test_error_code_in_nlmsg_done_fails_netlink_dump(void **state)
 {
 	const int error = -ENOENT;
 	struct netlink_bytes bytes = {.length = 0};
@@ -365,7 +365,7 @@ int main(void)
 		cmocka_unit_test(test_eperm_is_reported_as_permission_error),
 		cmocka_unit_test(test_rejects_netlink_error_code_out_of_range),
 		cmocka_unit_test(test_reads_netlink_dump_until_done),
-		cmocka_unit_test(test_returns_error_at_end_of_netlink_dump),
+		cmocka_unit_test(test_error_code_in_nlmsg_done_fails_netlink_dump),
 		cmocka_unit_test(test_detects_interrupted_netlink_dump),
 		cmocka_unit_test(test_callback_error_aborts_netlink_dump),
 		cmocka_unit_test(test_ignores_netlink_messages_of_another_request),

@@ -99,7 +99,7 @@ static void test_long_instance_names_get_distinct_short_file_names(void **state)
 		}
 }
 
-static void test_long_instance_name_is_cut_between_characters(void **state)
+static void test_long_instance_name_is_truncated_at_utf8_character_boundary(void **state)
 {
 	struct fake *fake = *state;
 	char instance[1001] = "";
@@ -313,7 +313,7 @@ int main(void)
 		TEST(test_instance_name_defaults_to_identifying_parameter_then_agent_name),
 		TEST(test_instance_file_names_are_percent_encoded),
 		TEST(test_long_instance_names_get_distinct_short_file_names),
-		TEST(test_long_instance_name_is_cut_between_characters),
+		TEST(test_long_instance_name_is_truncated_at_utf8_character_boundary),
 		TEST(test_deadline_precedes_operation_timeout),
 		TEST(test_invalid_timeout_fails_start_but_not_monitor),
 		TEST(test_parses_ocf_check_level),

@@ -149,7 +149,7 @@ static void test_log_level_depends_on_exit_code(void **state)
 }
 
 /* Pacemaker keeps 128 bytes, and a partial character would corrupt its XML. */
-static void test_long_exit_reason_is_cut_between_characters(void **state)
+static void test_long_exit_reason_is_truncated_at_utf8_character_boundary(void **state)
 {
 	const size_t prefix = strlen("ocf-exit-reason:");
 	char said[1024], reason[201];
@@ -199,7 +199,7 @@ int main(void)
 		TEST(test_exit_reason_is_printed_and_logged),
 		TEST(test_successful_action_prints_no_exit_reason),
 		TEST(test_log_level_depends_on_exit_code),
-		TEST(test_long_exit_reason_is_cut_between_characters),
+		TEST(test_long_exit_reason_is_truncated_at_utf8_character_boundary),
 		TEST(test_terminal_shows_exit_reason_without_prefix),
 	};
 

@@ -404,7 +404,7 @@ static void test_failed_demote_keeps_active_role(void **state)
 	expect_told(fake, "");
 }
 
-static void test_demote_succeeds_without_service_or_run_record(void **state)
+static void test_demote_succeeds_if_only_service_or_only_run_record_exists(void **state)
 {
 	struct fake *fake = *state;
 
@@ -460,7 +460,7 @@ int main(void)
 		TEST(test_failed_start_is_rolled_back),
 		TEST(test_failed_promote_returns_to_standby),
 		TEST(test_failed_demote_keeps_active_role),
-		TEST(test_demote_succeeds_without_service_or_run_record),
+		TEST(test_demote_succeeds_if_only_service_or_only_run_record_exists),
 		TEST(test_stop_of_an_orphan_deletes_its_score),
 		TEST(test_master_max_marks_clone_as_promotable),
 	};

@@ -40,7 +40,7 @@ static size_t records(struct fake *fake)
 	return scratch_count(fake->scratch, ".state");
 }
 
-static void test_failed_activation_is_rolled_back(void **state)
+static void test_failed_start_of_primitive_stops_partly_started_service(void **state)
 {
 	static const enum role_state halves[] = {ROLE_ABSENT, ROLE_FAILED, ROLE_ACTIVE};
 	struct fake *fake = *state;
@@ -207,7 +207,7 @@ static void test_unwritable_run_record_fails_start_but_not_monitor_or_stop(void 
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 }
 
-static void test_monitor_and_stop_survive_lost_record(void **state)
+static void test_monitor_and_stop_succeed_with_missing_or_corrupt_run_record(void **state)
 {
 	static const char *const ruins[] = {NULL,
 					    "",
@@ -301,7 +301,7 @@ static void test_action_times_out_on_held_lock(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_failed_activation_is_rolled_back),
+		TEST(test_failed_start_of_primitive_stops_partly_started_service),
 		TEST(test_failed_rollback_of_start_keeps_run_record_for_stop),
 		TEST(test_failed_host_check_fails_start_but_not_monitor_or_stop),
 		TEST(test_failed_stop_keeps_run_record),
@@ -311,7 +311,7 @@ int main(void)
 		TEST(test_unusable_secret_file_fails_start_but_not_monitor_or_stop),
 		TEST(test_start_creates_missing_run_directory),
 		TEST(test_unwritable_run_record_fails_start_but_not_monitor_or_stop),
-		TEST(test_monitor_and_stop_survive_lost_record),
+		TEST(test_monitor_and_stop_succeed_with_missing_or_corrupt_run_record),
 		TEST(test_action_waits_for_resource_lock),
 		TEST(test_action_times_out_on_held_lock),
 	};

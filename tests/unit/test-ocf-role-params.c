@@ -112,7 +112,7 @@ static void test_monitor_accepts_record_of_a_later_release(void **state)
 }
 
 /* The parameters that identify the service suffice, whether current or recorded. */
-static void test_stop_uses_only_valid_parameters(void **state)
+static void test_stop_ignores_invalid_parameter_and_stops_the_service(void **state)
 {
 	static const char said[] =
 		"WARNING: stopping with only the valid parameters: size must be a "
@@ -275,7 +275,7 @@ static void test_demote_with_new_parameters_stops_old_instance(void **state)
 }
 
 /* Pacemaker passes a change to a demoted instance only through its monitor. */
-static void test_monitor_reloads_parameters_after_demote(void **state)
+static void test_monitor_of_demoted_instance_applies_changed_reloadable_parameter(void **state)
 {
 	struct fake *fake = *state;
 	char text[64];
@@ -293,7 +293,7 @@ static void test_monitor_reloads_parameters_after_demote(void **state)
 	       "reason:cannot reload: a change of name needs a restart");
 }
 
-static void test_demote_fails_if_old_instance_keeps_running(void **state)
+static void test_demote_with_new_parameters_fails_if_old_instance_does_not_stop(void **state)
 {
 	struct fake *fake = *state;
 
@@ -325,7 +325,7 @@ int main(void)
 		TEST(test_monitor_and_stop_use_start_parameters_if_new_ones_are_invalid),
 		TEST(test_stop_fails_if_record_and_parameters_are_invalid),
 		TEST(test_monitor_accepts_record_of_a_later_release),
-		TEST(test_stop_uses_only_valid_parameters),
+		TEST(test_stop_ignores_invalid_parameter_and_stops_the_service),
 		TEST(test_start_with_new_parameters_stops_old_instance),
 		TEST(test_reloadable_change_does_not_restart),
 		TEST(test_start_fails_if_old_instance_keeps_running),
@@ -333,8 +333,8 @@ int main(void)
 		TEST(test_stop_stops_instances_with_old_and_new_parameters),
 		TEST(test_stop_tries_old_and_new_instance_and_fails_if_either_remains),
 		TEST(test_demote_with_new_parameters_stops_old_instance),
-		TEST(test_monitor_reloads_parameters_after_demote),
-		TEST(test_demote_fails_if_old_instance_keeps_running),
+		TEST(test_monitor_of_demoted_instance_applies_changed_reloadable_parameter),
+		TEST(test_demote_with_new_parameters_fails_if_old_instance_does_not_stop),
 		TEST(test_promote_with_new_parameters_stops_old_instance),
 	};
 

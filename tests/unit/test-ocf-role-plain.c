@@ -55,7 +55,7 @@ static void test_primitive_starts_monitors_and_stops(void **state)
 /*
  * The view of check_host is passed to the steps that directly follow, and discarded after a change.
  */
-static void test_host_check_cache_is_dropped_before_stop_or_standby(void **state)
+static void test_host_check_data_is_reused_by_start_but_not_by_stop_or_standby(void **state)
 {
 	struct fake *fake = *state;
 
@@ -244,7 +244,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_primitive_starts_monitors_and_stops),
-		TEST(test_host_check_cache_is_dropped_before_stop_or_standby),
+		TEST(test_host_check_data_is_reused_by_start_but_not_by_stop_or_standby),
 		TEST(test_monitor_maps_state_to_exit_code),
 		TEST(test_start_succeeds_from_every_state),
 		TEST(test_stop_succeeds_from_every_state),

@@ -83,7 +83,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-static void test_quorum_lasts_twice_token_plus_consensus_if_corosync_responds(void **state)
+static void test_unconfirmed_quorum_lasts_two_ring_formations_if_corosync_responds(void **state)
 {
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
@@ -151,7 +151,7 @@ static void test_quorum_confirmation_resets_expiry_timer(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_quorum_lasts_twice_token_plus_consensus_if_corosync_responds),
+		TEST(test_unconfirmed_quorum_lasts_two_ring_formations_if_corosync_responds),
 		TEST(test_quorum_expires_after_token_plus_consensus_if_corosync_hangs),
 		TEST(test_refused_corosync_connection_counts_as_no_response),
 		TEST(test_quorum_expires_as_if_corosync_hung_if_query_thread_cannot_start),

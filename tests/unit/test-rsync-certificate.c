@@ -79,7 +79,7 @@ static void test_detects_whether_certificate_contains_node_name_or_address(void 
 	assert_int_equal(certificate_identity_flags("/no/such/file", "n1", &address), 0);
 }
 
-static void test_openssl_verify_option_matches_certificate_identity(void **state)
+static void test_certificate_contents_select_openssl_verify_ip_or_verify_hostname(void **state)
 {
 	static const struct {
 		uint32_t flags;
@@ -110,7 +110,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_detects_whether_certificate_contains_node_name_or_address,
 			scratch_setup, scratch_teardown),
-		cmocka_unit_test(test_openssl_verify_option_matches_certificate_identity),
+		cmocka_unit_test(
+			test_certificate_contents_select_openssl_verify_ip_or_verify_hostname),
 	};
 
 	return cmocka_run_group_tests_name("rsync-certificate", tests, NULL, NULL);

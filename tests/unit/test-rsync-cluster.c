@@ -205,7 +205,7 @@ static void test_lost_corosync_connection_clears_member_list(void **state)
 }
 
 /* A member with another release may send messages that this one cannot parse. */
-static void test_waiting_for_state_of_silent_member_times_out(void **state)
+static void test_node_table_counts_as_complete_after_5_seconds_despite_silent_member(void **state)
 {
 	struct world *w = *state;
 
@@ -229,8 +229,9 @@ int main(void)
 			teardown),
 		cmocka_unit_test_setup_teardown(test_lost_corosync_connection_clears_member_list,
 						setup, teardown),
-		cmocka_unit_test_setup_teardown(test_waiting_for_state_of_silent_member_times_out,
-						setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			test_node_table_counts_as_complete_after_5_seconds_despite_silent_member,
+			setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

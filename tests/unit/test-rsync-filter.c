@@ -66,7 +66,7 @@ static void test_matches_paths_against_exclude_patterns(void **state)
 	}
 }
 
-static void test_excludes_contents_of_excluded_and_private_directories(void **state)
+static void test_excludes_dot_quorate_and_contents_of_excluded_directories(void **state)
 {
 	AUTO_FILTER struct filter filter = FILTER_INIT;
 	const struct rsync_config config = {.exclude = " cache/  *.o\n"};
@@ -141,8 +141,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_matches_paths_against_exclude_patterns,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(
-			test_excludes_contents_of_excluded_and_private_directories, scratch_setup,
-			scratch_teardown),
+			test_excludes_dot_quorate_and_contents_of_excluded_directories,
+			scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_applies_rules_from_filter_file, scratch_setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_matches_paths_against_hook_patterns,

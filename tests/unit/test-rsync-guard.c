@@ -49,7 +49,7 @@ static void test_deletions_above_limit_need_approval(void **state)
 
 #define WITH_TOKEN(number) .has_generation_token = true, .generation = (number)
 
-static void test_refuses_unsafe_source_directory(void **state)
+static void test_refuses_missing_unmounted_emptied_or_outdated_source_directory(void **state)
 {
 	static const struct {
 		struct directory_state view;
@@ -286,8 +286,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_deletions_above_limit_need_approval,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_refuses_unsafe_source_directory, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_refuses_missing_unmounted_emptied_or_outdated_source_directory,
+			scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(
 			test_source_directory_may_be_emptied_but_not_unmounted, scratch_setup,
 			scratch_teardown),

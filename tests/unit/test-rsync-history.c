@@ -42,7 +42,7 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 	assert_int_equal(path_times_get(&times, "r1"), 1000000);
 }
 
-static void test_tracks_recently_received_files(void **state)
+static void test_received_path_is_reported_as_recent_until_its_entry_is_removed(void **state)
 {
 	struct pass_history history = {.legacy_demoted_at_ns = 0};
 
@@ -58,7 +58,7 @@ static void test_tracks_recently_received_files(void **state)
 }
 
 /* The limit uses the directory's size before the deletions were held, not later additions. */
-static void test_path_count_drop_is_measured_from_before_deletions_were_held(void **state)
+static void test_net_deletions_are_counted_from_path_count_when_deletions_were_held(void **state)
 {
 	struct pass_history history = {.legacy_demoted_at_ns = 0};
 
@@ -76,8 +76,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_stores_and_expires_timestamps_per_path),
-		cmocka_unit_test(test_tracks_recently_received_files),
-		cmocka_unit_test(test_path_count_drop_is_measured_from_before_deletions_were_held),
+		cmocka_unit_test(
+			test_received_path_is_reported_as_recent_until_its_entry_is_removed),
+		cmocka_unit_test(
+			test_net_deletions_are_counted_from_path_count_when_deletions_were_held),
 	};
 
 	return cmocka_run_group_tests_name("rsync-history", tests, NULL, NULL);

@@ -359,7 +359,7 @@ static void test_computes_large_file_size_threshold(void **state)
 	assert_int_equal(large_files_size_threshold(w->large_files), 2 * MB);
 }
 
-static void test_bandwidth_limit_pauses_transfers(void **state)
+static void test_bwlimit_pauses_large_file_transfer_while_a_sync_runs(void **state)
 {
 	static const struct measured film = {"film", 700 * MB};
 	struct world *w = *state;
@@ -387,7 +387,7 @@ int main(void)
 		WITH_WORLD(test_deleted_large_file_leaves_transfer_queue),
 		WITH_WORLD(test_large_file_queue_overflow_requests_another_sync),
 		WITH_WORLD(test_computes_large_file_size_threshold),
-		WITH_WORLD(test_bandwidth_limit_pauses_transfers),
+		WITH_WORLD(test_bwlimit_pauses_large_file_transfer_while_a_sync_runs),
 	};
 
 	return cmocka_run_group_tests_name("rsync-large-files", tests, NULL, NULL);

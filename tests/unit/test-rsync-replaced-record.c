@@ -47,7 +47,7 @@ static void test_malformed_replaced_file_records_are_rejected(void **state)
 	assert_true(r.scanning);
 }
 
-static void test_overflowing_list_never_reports_too_early_a_replacement_time(void **state)
+static void test_overflowing_replaced_file_list_reports_actual_time_or_later(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
 	struct replaced_files r = {.all_replaced_at = 0};
@@ -71,7 +71,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_file_inherits_replacement_time_of_its_directory),
 		cmocka_unit_test(test_malformed_replaced_file_records_are_rejected),
-		cmocka_unit_test(test_overflowing_list_never_reports_too_early_a_replacement_time),
+		cmocka_unit_test(test_overflowing_replaced_file_list_reports_actual_time_or_later),
 	};
 
 	return cmocka_run_group_tests_name("rsync-replaced-record", tests, NULL, NULL);

@@ -82,7 +82,7 @@ static void assert_refused(const struct world *w, int result, const char *why)
  * The generation is higher than any node's, and the request is answered only once the source
  * serves.
  */
-static void test_promotion_starts_source_with_highest_generation(void **state)
+static void test_promotion_assigns_generation_number_above_all_known_ones(void **state)
 {
 	struct world *w = *state;
 
@@ -205,7 +205,7 @@ static void test_promotion_records_parent_generation(void **state)
 	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
 }
 
-static void test_promoting_copy_with_paths_under_a_mount_resets_history(void **state)
+static void test_promotion_discards_generation_history_if_a_mount_hides_source_paths(void **state)
 {
 	struct world *w = *state;
 
@@ -245,7 +245,7 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	be_source(w);
 }
 
-static void test_demotion_cancels_promotion_before_source_is_serving(void **state)
+static void test_demotion_cancels_promotion_that_waits_for_rsync_server_to_start(void **state)
 {
 	struct world *w = *state;
 
@@ -389,7 +389,7 @@ static void test_demotion_without_targets_enables_conflict_saving(void **state)
 	assert_true(kept(w).may_have_unique_files);
 }
 
-static void test_demotion_cancels_pending_promotion(void **state)
+static void test_demotion_cancels_promotion_that_waits_for_quorum(void **state)
 {
 	struct world *w = *state;
 
@@ -480,23 +480,24 @@ static void test_snapshot_rollback_needs_snapshot_mode_and_source_role(void **st
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WITH_WORLD(test_promotion_starts_source_with_highest_generation),
+		WITH_WORLD(test_promotion_assigns_generation_number_above_all_known_ones),
 		WITH_WORLD(test_promotion_writes_generation_token_before_state_file),
 		WITH_WORLD(test_promotion_waits_for_quorum_old_source_demotion_and_running_sync),
 		WITH_WORLD(test_promotion_times_out_without_quorum_or_with_old_source),
 		WITH_WORLD(test_unmounted_empty_or_older_copy_is_not_promoted),
 		WITH_WORLD(test_promotion_records_parent_generation),
-		WITH_WORLD(test_promoting_copy_with_paths_under_a_mount_resets_history),
+		WITH_WORLD(
+			test_promotion_discards_generation_history_if_a_mount_hides_source_paths),
 		WITH_WORLD(test_copy_that_missed_a_change_is_not_promoted),
 		WITH_WORLD(test_promotion_fails_if_rsync_server_cannot_start),
-		WITH_WORLD(test_demotion_cancels_promotion_before_source_is_serving),
+		WITH_WORLD(test_demotion_cancels_promotion_that_waits_for_rsync_server_to_start),
 		WITH_WORLD(test_change_announcements_advance_sequence_number),
 		WITH_WORLD(test_demotion_waits_for_targets_to_catch_up),
 		WITH_WORLD(test_demotion_stops_waiting_for_lagging_target_at_timeout),
 		WITH_WORLD(test_demotion_with_lagging_target_enables_conflict_saving),
 		WITH_WORLD(test_demotion_without_quorum_enables_conflict_saving),
 		WITH_WORLD(test_demotion_without_targets_enables_conflict_saving),
-		WITH_WORLD(test_demotion_cancels_pending_promotion),
+		WITH_WORLD(test_demotion_cancels_promotion_that_waits_for_quorum),
 		WITH_WORLD(test_source_steps_down_for_newer_generation),
 		WITH_WORLD(test_quorum_loss_suspends_source),
 		WITH_WORLD(test_source_stops_when_its_directory_is_unmounted),

@@ -603,7 +603,7 @@ static void test_unreadable_paths_are_retried_once_per_interval(void **state)
 }
 
 /* Only a full pass that succeeds ends the doubt in size and time, and a periodic one has none. */
-static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **state)
+static void test_start_time_of_missed_changes_is_kept_until_full_sync_succeeds(void **state)
 {
 	struct world *w = *state;
 	long long since;
@@ -683,7 +683,7 @@ int main(void)
 		WITH_WORLD(test_failing_path_does_not_block_sync_of_other_paths),
 		WITH_WORLD(test_deletion_triggers_retry_of_sync_failed_on_full_disk),
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),
-		WITH_WORLD(test_missed_changes_are_rechecked_until_full_sync_succeeds),
+		WITH_WORLD(test_start_time_of_missed_changes_is_kept_until_full_sync_succeeds),
 		WITH_WORLD(test_new_changes_do_not_reset_retry_backoff),
 		WITH_WORLD(test_deletion_limit_counts_deletions_of_all_syncs_in_last_minute),
 	};
