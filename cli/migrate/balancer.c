@@ -188,7 +188,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 	own = find_toplevel_rsc(plan, rsc);
 	for (size_t i = 0; i < plan->constraint_count && !first; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
-		    !strcmp(plan->constraints[i].clone_node_or_attr, balancer))
+		    !strcmp(plan->constraints[i].target, balancer))
 			first = find_toplevel_rsc(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
@@ -320,8 +320,7 @@ static bool runs_with_nat_balancer(const struct plan *plan, const char *rsc)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].rsc, rsc) &&
-		    json_object_get(plan->nat_real_servers,
-				    plan->constraints[i].clone_node_or_attr))
+		    json_object_get(plan->nat_real_servers, plan->constraints[i].target))
 			return true;
 	return false;
 }

@@ -24,8 +24,8 @@ static void print_parameters(struct buf *text, const struct plan_resource *resou
 static void print_track_rule_expr(struct buf *text, const struct plan_constraint *constraint,
 				  const char *uname)
 {
-	shell_format(text, "%s %s %d", constraint->clone_node_or_attr,
-		     constraint->score ? "eq" : "ne", !constraint->invert_track_attr);
+	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
+		     !constraint->invert_track_attr);
 	if (constraint->only_node) {
 		buf_addf(text, " and %s eq ", uname);
 		shell_quote(text, constraint->only_node);
@@ -60,7 +60,7 @@ static void print_pcs_resource(const struct plan_resource *resource, struct buf 
 
 static void print_pcs_constraint(const struct plan_constraint *constraint, struct buf *text)
 {
-	const char *rsc = constraint->rsc, *target = constraint->clone_node_or_attr;
+	const char *rsc = constraint->rsc, *target = constraint->target;
 
 	switch (constraint->kind) {
 	case COLOCATE_WITH_PROMOTED:
@@ -220,8 +220,7 @@ static void print_crm_location(const struct plan_constraint *constraint, size_t 
 {
 	buf_addf(text, "location %s-place-%zu %s ", constraint->rsc, number, constraint->rsc);
 	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE) {
-		buf_addf(text, "rule %s: defined %s\n", constraint->clone_node_or_attr,
-			 constraint->clone_node_or_attr);
+		buf_addf(text, "rule %s: defined %s\n", constraint->target, constraint->target);
 		return;
 	}
 	buf_adds(text, constraint->kind == LOCATION_IF_TRACK_ATTR ? "rule " : "");
@@ -232,13 +231,13 @@ static void print_crm_location(const struct plan_constraint *constraint, size_t 
 	if (constraint->kind == LOCATION_IF_TRACK_ATTR)
 		print_track_rule_expr(text, constraint, "#uname");
 	else
-		shell_format(text, "%s\n", constraint->clone_node_or_attr);
+		shell_format(text, "%s\n", constraint->target);
 }
 
 static void print_crm_constraint(const struct plan_constraint *constraint, size_t number,
 				 struct buf *text)
 {
-	const char *rsc = constraint->rsc, *target = constraint->clone_node_or_attr;
+	const char *rsc = constraint->rsc, *target = constraint->target;
 
 	if (constraint->kind == COLOCATE_WITH_PROMOTED)
 		buf_addf(text,

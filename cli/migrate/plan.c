@@ -210,7 +210,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->invert_track_attr,
-				       constraint->rsc, constraint->clone_node_or_attr,
+				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 
 	if (!plan_mark_if_unseen(plan, "link", key))

@@ -48,19 +48,18 @@ struct plan_toplevel_rsc {
 
 /* What a constraint says about `rsc`. */
 enum constraint_kind {
-	COLOCATE_WITH_PROMOTED, /* runs where the clone `clone_node_or_attr` is promoted, and starts after that */
-	ORDER_AFTER_CLONE, /* starts after the clone `clone_node_or_attr` if both are starting */
-	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `clone_node_or_attr` is 1 */
-	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `clone_node_or_attr` */
-	LOCATION_PREFERS, /* prefers the node `clone_node_or_attr` */
-	LOCATION_AVOIDS,  /* is banned from the node `clone_node_or_attr` */
-	PROMOTE_CLONE_WITH_RSC, /* the clone `clone_node_or_attr` is promoted and demoted after the resource starts and stops */
+	COLOCATE_WITH_PROMOTED, /* runs where the clone `target` is promoted, and starts after that */
+	ORDER_AFTER_CLONE,	/* starts after the clone `target` if both are starting */
+	LOCATION_IF_TRACK_ATTR, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
+	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
+	LOCATION_PREFERS,	  /* prefers the node `target` */
+	LOCATION_AVOIDS,	  /* is banned from the node `target` */
+	PROMOTE_CLONE_WITH_RSC, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct plan_constraint {
 	enum constraint_kind kind;
-	const char *rsc,
-		*clone_node_or_attr; /* the target is a clone, a node or an attribute: see above */
+	const char *rsc, *target; /* the target is a clone, a node or an attribute: see above */
 	int score;
 	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
 	const char *only_node;	/* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */

@@ -488,7 +488,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 	plan_add_constraint(unit->plan,
 			    &(struct plan_constraint){.kind = LOCATION_IF_TRACK_ATTR,
 						      .rsc = unit->rsc_id,
-						      .clone_node_or_attr = tracker->id,
+						      .target = tracker->id,
 						      .score = abs(tracker->weight),
 						      .invert_track_attr = tracker->reverse,
 						      .only_node = everywhere ? NULL : peer->node});

@@ -76,7 +76,7 @@ struct lb_config_index {
 
 struct lb_config {
 	struct lb_service *services; /* owned */
-	/* total_server_count is the total over all services, including fallbacks */
+	/* total_server_count includes the fallback servers */
 	size_t service_count, total_server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
 	long timeout_tcp_s, timeout_fin_s, timeout_udp_s;
