@@ -142,7 +142,10 @@ host_state() {
 	ip -6 rule show
 	ip addrlabel show
 	grep -r . /proc/sys/net/ipv4/conf /proc/sys/net/ipv6/conf
-	find /run -mindepth 1 -not -name '*.lock' -not -path /run/quorate -printf '%p %y %m %s\n' | sort
+	# mysql's watcher adds a timer to the run record on its own schedule, so that line does not count towards the size.
+	# shellcheck disable=SC2016 # expanded by the inner shell
+	find /run -mindepth 1 -not -name '*.lock' -not -path /run/quorate -printf '%p %y %m ' \
+		\( -name '*.state' -exec sh -c 'grep -v ^sent_since= "$1" | wc -c' sh {} \; -o -printf '%s\n' \) | sort
 	state
 } 2>/dev/null
 
