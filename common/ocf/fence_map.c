@@ -111,7 +111,7 @@ const char *fence_map_find_node(const struct fence_map *map, const char *name)
 	return count == 1 ? similar : NULL;
 }
 
-static bool map_has_node(const struct fence_map *map, const char *name)
+static bool is_known_node(const struct fence_map *map, const char *name)
 {
 	const char *node = fence_map_find_node(map, name);
 
@@ -156,7 +156,7 @@ static int map_add_mapping(struct fence_map *map, const struct fence_device *dev
 			.device = device, .node = name, .is_statically_listed = listed};
 	}
 	if (!mapped)
-		mapped = map_has_node(map, node) ? fence_map_find_node(map, node) : node;
+		mapped = is_known_node(map, node) ? fence_map_find_node(map, node) : node;
 	free(mapping->plug);
 	mapping->plug = strdup(device_effective_plug(device, mapped));
 	return mapping->plug ? 0 : -ENOMEM;
@@ -436,7 +436,7 @@ static void map_read_node(struct fence_map *map, const char *tag, const char *at
 	AUTO_BUF struct buf name = BUF_INIT;
 
 	read_xml_attribute(tag, attribute, &name);
-	if (*name.data && !map_has_node(map, name.data))
+	if (*name.data && !is_known_node(map, name.data))
 		buf_add(&map->nodes, name.data, name.length);
 }
 
@@ -505,7 +505,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->can_fence_node = map_has_node(map, mapping->node) &&
+		mapping->can_fence_node = is_known_node(map, mapping->node) &&
 					  fencing_levels_allow_mapping(&cluster, mapping) &&
 					  location_bans_allow_mapping(map, &cluster, mapping);
 	}

@@ -19,7 +19,7 @@
 static const struct write_fence_facts healthy = {
 	.writable = true,
 	.may_trigger = true,
-	.stopping_writes_for_ms = -1,
+	.stop_writes_elapsed_ms = -1,
 	.kill_server_after_ms = 10000,
 };
 
@@ -61,12 +61,12 @@ static void test_write_fence_kills_server_after_timeout(void **state)
 	struct write_fence_facts v = healthy;
 
 	v.quorum_lost = true;
-	v.stopping_writes_for_ms = 0;
+	v.stop_writes_elapsed_ms = 0;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.quorum_lost = false;
-	v.stopping_writes_for_ms = 9999;
+	v.stop_writes_elapsed_ms = 9999;
 	expect(&v, WRITE_FENCE_NO_ACTION);
-	v.stopping_writes_for_ms = 10000;
+	v.stop_writes_elapsed_ms = 10000;
 	expect(&v, WRITE_FENCE_KILL);
 }
 

@@ -27,7 +27,7 @@
 #define HEALTH_RESULT_MAX_AGE_MS 5000
 #define HEALTH_JOB_TIMEOUT_MS 3600000
 /* For a primary that has stepped down. */
-#define SUCCESSOR_WAIT_TIMEOUT_MS 60000
+#define NEW_PRIMARY_WAIT_TIMEOUT_MS 60000
 /* How long a storage fault explains a server's failure. MariaDB retries a write only every 60 s. */
 #define RECENT_STORAGE_FAULT_MS 90000
 
@@ -447,7 +447,7 @@ bool health_recently_failed_as_primary(const struct watcher *w)
 {
 	return w->health.local_primary_failing_at_ms &&
 	       clock_ms(CLOCK_MONOTONIC) - w->health.local_primary_failing_at_ms <
-		       SUCCESSOR_WAIT_TIMEOUT_MS;
+		       NEW_PRIMARY_WAIT_TIMEOUT_MS;
 }
 
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */

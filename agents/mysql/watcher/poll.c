@@ -447,7 +447,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 }
 
 /* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */
-static bool nodes_may_need_sql_connections(const struct watcher *w)
+static bool cluster_needs_spare_connections(const struct watcher *w)
 {
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
@@ -472,7 +472,7 @@ static void add_cluster_state_to_status(struct watcher *w)
 	health_add_to_status(w, &s->status);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
 	s->poll_results.max_connections_override.needed_by_cluster =
-		nodes_may_need_sql_connections(w);
+		cluster_needs_spare_connections(w);
 	(void)STR_CONCAT(s->status.copy_error, copy_jobs_joiner_error(&w->copy_jobs));
 }
 

@@ -21,8 +21,8 @@
 
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
-	if (f->stopping_writes_for_ms >= 0)
-		return f->stopping_writes_for_ms >= f->kill_server_after_ms ? WRITE_FENCE_KILL :
+	if (f->stop_writes_elapsed_ms >= 0)
+		return f->stop_writes_elapsed_ms >= f->kill_server_after_ms ? WRITE_FENCE_KILL :
 									      WRITE_FENCE_NO_ACTION;
 	if (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced)
 		return f->writable && f->may_trigger ? WRITE_FENCE_STOP_WRITES :

@@ -12,7 +12,7 @@ struct write_fence_facts {
 	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
 	bool quorum_grace_expired; /* quorum has been unconfirmed for too long */
 	bool primary_replaced;	   /* another node is the primary of a later epoch */
-	long long stopping_writes_for_ms; /* -1: not started */
+	long long stop_writes_elapsed_ms; /* -1: not started */
 	long long kill_server_after_ms;	  /* the parameter retire_timeout */
 };
 

@@ -159,13 +159,13 @@ void write_fence_evaluate(struct watcher *w)
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
-		.stopping_writes_for_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
+		.stop_writes_elapsed_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
 		.kill_server_after_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
-	if (facts.writable && facts.stopping_writes_for_ms < 0) {
+	if (facts.writable && facts.stop_writes_elapsed_ms < 0) {
 		async_attribute_release(&f->promotion_score);
 		f->run_record_outdated = false;
 	}

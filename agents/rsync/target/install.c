@@ -343,7 +343,7 @@ int install_prune_snapshot_file(struct installer *in, int top_fd, const struct f
  * Checks an entry again after it was moved out of the replicated directory: a program may have
  * replaced it or written to it since back_up_entry(), or may still write to it.
  */
-static int install_recheck_displaced(struct installer *in, struct fs_entry *e)
+static int install_save_removed_entry(struct installer *in, struct fs_entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
 	int r = entry_is_open_for_writing(e) ? install_save_conflict(in, e, CONFLICT_LIMIT_NONE) :
@@ -383,7 +383,7 @@ static int back_up_children(struct installer *in, const char *path, enum dir_rep
 			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_LIMIT_FOR_OVERWRITE);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
-		else if (!(r = install_recheck_displaced(in, &walk.entry)))
+		else if (!(r = install_save_removed_entry(in, &walk.entry)))
 			in->deleted_count += (size_t)install_mark_hooks_due(in, walk.entry.path);
 	}
 	return r < 0 ? r : walk.error;
@@ -443,7 +443,7 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 	if (!r && entry_is_directory(staged))
 		r = back_up_children(in, staged->path, DIR_REPLACE_RECHECK);
 	if (!r)
-		r = install_recheck_displaced(in, staged);
+		r = install_save_removed_entry(in, staged);
 	if (r)
 		(void)exchange_staged_and_live(in, staged, live);
 	else
@@ -678,7 +678,7 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 		return r;
 	r = entry_stat(&displaced);
 	if (!r)
-		r = install_recheck_displaced(in, &displaced);
+		r = install_save_removed_entry(in, &displaced);
 	if (!r && unlinkat(displaced.parent_fd, displaced.name, 0) < 0)
 		r = -errno;
 	if (r)
