@@ -72,7 +72,7 @@ static void describe_range_bound(const struct param *param, const char *prefix, 
 				 struct buf *text)
 {
 	static const struct {
-		const char *name;
+		const char *unit_suffix;
 		long ms_per_unit;
 	} units[] = {{"h", 3600000}, {"min", 60000}, {"s", 1000}, {"ms", 1}};
 	size_t i = 0;
@@ -80,7 +80,8 @@ static void describe_range_bound(const struct param *param, const char *prefix, 
 	while (value % units[i].ms_per_unit)
 		i++;
 	if (param->type == PARAM_DURATION && value)
-		buf_addf(text, "%s%ld%s", prefix, value / units[i].ms_per_unit, units[i].name);
+		buf_addf(text, "%s%ld%s", prefix, value / units[i].ms_per_unit,
+			 units[i].unit_suffix);
 	else
 		buf_addf(text, "%s%ld", prefix, value);
 }

@@ -98,7 +98,8 @@ static void print_actions(const struct agent *agent, struct buf *page)
 }
 
 /* Appends the section of one cloud provider's agent, with only what differs from the common table. */
-static void print_variant(const struct agent *common, const struct agent *variant, struct buf *page)
+static void print_symlink_agent(const struct agent *common, const struct agent *variant,
+				struct buf *page)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *shared = strstr(common->help, "\n\n");
@@ -128,12 +129,12 @@ static void print_variant(const struct agent *common, const struct agent *varian
 
 int markdown_render(const struct agent *agent, struct buf *page)
 {
-	struct agent_variant variant;
+	struct symlink_agent variant;
 
 	buf_addf(page, "<!-- " GENERATED_NOTICE " -->\n\n# %s%s\n",
 		 agent->fence_ops ? "" : "ocf:" QUORATE_PROVIDER ":", agent->name);
 	markdown_paragraphs(page, agent->help);
-	if (agent->get_variant)
+	if (agent->get_symlink)
 		markdown_paragraphs(page,
 				    "Each provider's agent is this program under another name. "
 				    "The sections after the actions describe the differences.");
@@ -143,7 +144,7 @@ int markdown_render(const struct agent *agent, struct buf *page)
 			print_parameter(agent, p, page);
 	print_deprecated_parameters(agent, page);
 	print_actions(agent, page);
-	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++)
-		print_variant(agent, &variant.agent, page);
+	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &variant); n++)
+		print_symlink_agent(agent, &variant.agent, page);
 	return buf_error(page);
 }

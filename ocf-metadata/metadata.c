@@ -221,17 +221,17 @@ static int compare_agent_names(const char *one, const char *two)
 }
 
 /* Finds the variant that sorts next after name. Returns false if there is none. */
-static bool next_variant_in_order(const struct agent *agent, const char *name,
-				  struct agent_variant *ret_next)
+static bool next_symlink_by_name(const struct agent *agent, const char *name,
+				 struct symlink_agent *ret_next)
 {
-	struct agent_variant variant;
+	struct symlink_agent variant;
 	bool found = false;
 
-	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++) {
+	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &variant); n++) {
 		if (compare_agent_names(variant.agent.name, name) <= 0 ||
 		    (found && compare_agent_names(variant.agent.name, ret_next->agent.name) >= 0))
 			continue;
-		found = agent->get_variant(n, ret_next);
+		found = agent->get_symlink(n, ret_next);
 	}
 	return found;
 }
@@ -239,12 +239,12 @@ static bool next_variant_in_order(const struct agent *agent, const char *name,
 static void add_fence_agent(struct xml_builder *builder, xmlNodePtr root)
 {
 	const struct agent *a = builder->agent;
-	struct agent_variant link;
+	struct symlink_agent link;
 	const char *action;
 	xmlNodePtr list;
 
 	add_attributes(builder, root, XML_ATTRS("name", a->name, "shortdesc", a->brief));
-	for (const char *name = ""; next_variant_in_order(a, name, &link); name = link.agent.name)
+	for (const char *name = ""; next_symlink_by_name(a, name, &link); name = link.agent.name)
 		add_xml_element(builder, root, "symlink", NULL,
 				XML_ATTRS("name", link.agent.name, "shortdesc", link.agent.brief));
 	add_description_element(builder, root, "longdesc", a->help);

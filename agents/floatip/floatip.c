@@ -217,8 +217,8 @@ static void unassigned_marker_remove(const struct call *call, const struct float
 		file_remove(path);
 }
 
-static const char *floatip_record_key(const struct floatip_config *config, const char *prefix,
-				      char key[RECORD_KEY_SIZE])
+static const char *per_ip_state_key(const struct floatip_config *config, const char *prefix,
+				    char key[RECORD_KEY_SIZE])
 {
 	char ip[INET_TEXT_MAX];
 
@@ -226,12 +226,12 @@ static const char *floatip_record_key(const struct floatip_config *config, const
 	return key;
 }
 
-static const char *floatip_record_get(const struct call *call, const struct floatip_config *config,
-				      const char *prefix)
+static const char *per_ip_state_get(const struct call *call, const struct floatip_config *config,
+				    const char *prefix)
 {
 	char key[RECORD_KEY_SIZE];
 
-	return record_get(&call->run_record, floatip_record_key(config, prefix, key));
+	return record_get(&call->run_record, per_ip_state_key(config, prefix, key));
 }
 
 /* This server's IDs do not change while the resource is started, so they are cached in the run record. */
@@ -281,7 +281,7 @@ static bool action_is_either(const struct call *call, const char *one, const cha
 static int floatip_metadata_timeout_ms(const struct call *call)
 {
 	if (action_is_either(call, "stop", "demote"))
-		return METADATA_RETRY_UNTIL_DEADLINE;
+		return METADATA_RETRY_UNTIL_DEADLINE_MS;
 	return call->is_probe ? METADATA_RETRY_BRIEFLY_MS : FLOATIP_METADATA_TIMEOUT_MS;
 }
 
@@ -317,14 +317,14 @@ static int floatip_resolve_ids(struct floatip_session *f, struct call *call,
 	int r = metadata_identify_this_server(&f->cloud, &call->fault);
 
 	if (!f->cloud_config.ip_id)
-		f->cloud_config.ip_id = floatip_record_get(call, config, RECORD_KEY_IP_ID);
+		f->cloud_config.ip_id = per_ip_state_get(call, config, RECORD_KEY_IP_ID);
 	known = f->cloud_config.ip_id;
 	if (!r)
 		r = address_resolve_id(&f->cloud, &call->fault);
 	/* If a probe created a run record, the resource would count as started. */
 	if (!r && !known && *f->cloud.variables.ip_id &&
 	    (!call->is_probe || record_get(&call->run_record, "role")))
-		call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_ID, key),
+		call_store_in_record(call, per_ip_state_key(config, RECORD_KEY_IP_ID, key),
 				     f->cloud.variables.ip_id);
 	if (!r && record_get(&call->run_record, "role"))
 		floatip_save_server_ids(f, call);
@@ -338,13 +338,13 @@ static void save_owner(struct call *call, const struct floatip_config *config, c
 	if (strcmp(owner, "other") != 0 || !strcmp(call->action, "stop"))
 		unassigned_marker_remove(call, config);
 	(void)snprintf(text, sizeof(text), "%s %lld", owner, clock_sec(CLOCK_MONOTONIC));
-	call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_OWNER, key), text);
+	call_store_in_record(call, per_ip_state_key(config, RECORD_KEY_IP_OWNER, key), text);
 }
 
 static void floatip_load_owner(const struct call *call, const struct floatip_config *config,
 			       struct health_observation *observed)
 {
-	const char *text = floatip_record_get(call, config, RECORD_KEY_IP_OWNER);
+	const char *text = per_ip_state_get(call, config, RECORD_KEY_IP_OWNER);
 	const char *space = text ? strchr(text, ' ') : NULL;
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long when;
@@ -361,7 +361,7 @@ static void floatip_load_owner(const struct call *call, const struct floatip_con
  * An address that was deleted from the account has no owner, so stop and demote succeed. After a failed
  * stop Pacemaker would fence the node.
  */
-static bool ignore_deleted_address_error(struct call *call, int result)
+static bool clear_deleted_address_error(struct call *call, int result)
 {
 	if (result != -EADDRNOTAVAIL || !action_is_either(call, "stop", "demote"))
 		return false;
@@ -376,7 +376,7 @@ static bool ignore_deleted_address_error(struct call *call, int result)
  */
 static bool known_not_assigned_here(const struct call *call, const struct floatip_config *config)
 {
-	const char *last = floatip_record_get(call, config, RECORD_KEY_IP_OWNER);
+	const char *last = per_ip_state_get(call, config, RECORD_KEY_IP_OWNER);
 
 	if (unassigned_marker_exists(call, config))
 		return true;
@@ -432,11 +432,11 @@ static int floatip_query_owner(struct floatip_session *f, struct call *call,
 	f->deadline = outer;
 	if (!r || !(stopping || stopped))
 		return r;
-	if (ignore_deleted_address_error(call, r)) {
+	if (clear_deleted_address_error(call, r)) {
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
 	}
-	if (!floatip_record_get(call, config, RECORD_KEY_IP_OWNER))
+	if (!per_ip_state_get(call, config, RECORD_KEY_IP_OWNER))
 		unassigned = unassigned || open_result || call->fault.kind == FAULT_ARGS ||
 			     call->fault.kind == FAULT_CONFIGURED;
 	if (!unassigned || address_find_in_metadata_once(&f->cloud, query) == METADATA_LISTS_IP)
@@ -466,7 +466,7 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	 * Do not update the time of the last API response, so that each monitor queries the API
 	 * until traffic arrives again.
 	 */
-	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_NEEDS_REASSIGN &&
+	if (owner == ADDRESS_OURS && f->cloud.ip_delivery_state >= IP_DELIVERY_NEEDS_REASSIGN &&
 	    observed->assigned_or_requested)
 		return;
 	save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
@@ -481,16 +481,17 @@ static enum role_state role_state_of_assigned_ip(const struct cloud *cloud, stru
 	 * assignment, repairs it or fails.
 	 */
 	if (action_is_either(call, "start", "promote"))
-		return cloud->traffic_state == TRAFFIC_OK && !api->verify_assignment ? ROLE_ACTIVE :
-										       ROLE_FAILED;
-	if (cloud->traffic_state < TRAFFIC_NEEDS_REASSIGN)
+		return cloud->ip_delivery_state == IP_DELIVERY_OK && !api->verify_assignment ?
+			       ROLE_ACTIVE :
+			       ROLE_FAILED;
+	if (cloud->ip_delivery_state < IP_DELIVERY_NEEDS_REASSIGN)
 		return ROLE_ACTIVE;
-	call->fault = cloud->traffic_problem;
+	call->fault = cloud->ip_delivery_problem;
 	/*
 	 * Report "degraded" where a restart would not help: it does not lift a provider's block,
 	 * and a failed update at Azure leaves the previous configuration in effect.
 	 */
-	if (cloud->traffic_state == TRAFFIC_BLOCKED || api->shows_change_before_applied)
+	if (cloud->ip_delivery_state == IP_DELIVERY_BLOCKED || api->shows_change_before_applied)
 		return ROLE_ACTIVE_DEGRADED;
 	return ROLE_FAILED;
 }
@@ -565,9 +566,9 @@ static bool floatip_can_skip_api_query(const struct call *call, const struct flo
 	if (call->agent_cache == config) /* floatip_unassign() has succeeded */
 		return true;
 	floatip_load_owner(call, config, &observed);
-	if (!strcmp(call->action, "demote")) /* floatip_stop_instance() follows */
+	if (!strcmp(call->action, "demote")) /* floatip_stop_resource() follows */
 		return observed.assigned_or_requested && record_get(&call->run_record, "role");
-	/* floatip_ensure_active() follows, or floatip_stop_instance() has just rolled it back */
+	/* floatip_ensure_active() follows, or floatip_stop_resource() has just rolled it back */
 	return action_is_either(call, "start", "promote") && !observed.assigned_or_requested;
 }
 
@@ -619,7 +620,7 @@ static int floatip_ensure_active(struct call *call, const void *config)
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
 	const bool unassigned = !stop_leaves_ip_assigned(c) && known_not_assigned_here(call, c);
-	const char *known = floatip_record_get(call, c, RECORD_KEY_IP_OWNER);
+	const char *known = per_ip_state_get(call, c, RECORD_KEY_IP_OWNER);
 	AUTO_FREE char *before = known ? strdup(known) : NULL;
 	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
 	int r = local_interface_check_up(call, c);
@@ -632,7 +633,7 @@ static int floatip_ensure_active(struct call *call, const void *config)
 		save_owner(call, c, "asked");
 		r = address_acquire(&f.cloud, &call->fault);
 		if (r && unassigned && !f.cloud.assign_maybe_accepted) {
-			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_IP_OWNER, key),
+			call_store_in_record(call, per_ip_state_key(c, RECORD_KEY_IP_OWNER, key),
 					     before);
 			unassigned_marker_create(call, c);
 		}
@@ -668,7 +669,7 @@ static int floatip_unassign(struct floatip_session *f, struct call *call,
 	return 0;
 }
 
-static int floatip_stop_instance(struct call *call, const void *config)
+static int floatip_stop_resource(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
@@ -693,7 +694,7 @@ static int floatip_stop_instance(struct call *call, const void *config)
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
 		unassigned_marker_create(call, c);
-	return ignore_deleted_address_error(call, r) ? 0 : r;
+	return clear_deleted_address_error(call, r) ? 0 : r;
 }
 
 /*
@@ -708,7 +709,7 @@ static int floatip_ensure_standby(struct call *call, const void *config)
 	int r;
 
 	if (action_is_either(call, "demote", "promote"))
-		return floatip_stop_instance(call, config);
+		return floatip_stop_resource(call, config);
 	r = floatip_session_open(&f, call, c);
 	if (!r)
 		r = floatip_resolve_ids(&f, call, c);
@@ -728,7 +729,7 @@ static int floatip_check_host(struct call *call, const void *config)
 	int r = local_interface_check_up(call, config);
 
 	if (!strcmp(call->action, "start") && !stop_leaves_ip_assigned(config) &&
-	    !floatip_record_get(call, config, RECORD_KEY_IP_OWNER))
+	    !per_ip_state_get(call, config, RECORD_KEY_IP_OWNER))
 		unassigned_marker_create(call, config);
 	if (!r)
 		r = floatip_session_open(&f, call, config);
@@ -739,7 +740,7 @@ static const struct role_ops floatip_role_ops = {
 	.observe = floatip_observe,
 	.ensure_active = floatip_ensure_active,
 	.ensure_standby = floatip_ensure_standby,
-	.stop_instance = floatip_stop_instance,
+	.stop_instance = floatip_stop_resource,
 };
 
 static const struct action floatip_actions[] = {

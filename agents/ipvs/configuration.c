@@ -324,8 +324,8 @@ static int parse_server_node_mappings(const struct config_reader *at, const char
 			return -ENOMEM;
 		if (reader_parse_address(at, address, &node.server_address))
 			return -EINVAL;
-		if (!POOL_PUSH(lb_config, lb_config->node_mappings, lb_config->node_mapping_count,
-			       node))
+		if (!POOL_PUSH(lb_config, lb_config->server_node_map,
+			       lb_config->server_node_map_count, node))
 			return -ENOMEM;
 		text += length;
 	}
@@ -338,7 +338,7 @@ static int apply_common_params(const struct ipvs_config *config, struct config_r
 	struct lb_config *lb_config = at->lb_config;
 	int r;
 
-	lb_config->ignores_node_loss = !config->membership;
+	lb_config->ignores_cluster_membership = !config->membership;
 	lb_config->ignores_cluster_quorum = config->no_quorum != 0;
 	lb_config->expire_quiescent_template_given = config->expire_quiescent_template !=
 						     PARAM_UNSET;

@@ -53,7 +53,7 @@ bool health_should_restart_daemon(const struct health_inputs *health);
 
 bool health_should_restart_sync(const struct health_inputs *health);
 
-bool health_should_restore_setting(const struct health_inputs *health);
+bool health_should_restore_kernel_setting(const struct health_inputs *health);
 
 bool health_needs_repair(const struct health_inputs *health);
 

@@ -172,8 +172,8 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
  * may have failed since its last health check. The requests get only half of the remaining time,
  * so that a real server that hangs cannot make the monitor time out.
  */
-static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths,
-			       struct health_inputs *health, struct buf *answer)
+static int send_service_test_requests(struct call *call, const struct ipvs_paths *paths,
+				      struct health_inputs *health, struct buf *answer)
 {
 	const struct deadline limit =
 		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
@@ -219,8 +219,8 @@ static int query_desired_table(const struct call *call, const struct ipvs_paths 
 }
 
 /* With ip_forward=1, enables forwarding on the interfaces that NAT needs. A failure is only logged. */
-static void ipvs_enable_forwarding(struct call *call, const struct ipvs_config *config,
-				   const struct ipvs_paths *paths)
+static void enable_nat_link_forwarding(struct call *call, const struct ipvs_config *config,
+				       const struct ipvs_paths *paths)
 {
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
@@ -281,7 +281,8 @@ static int observe_with_daemon(struct call *call, const void *config, struct ipv
 	if (health->role_is_active && !health->down_service &&
 	    call->check_level >= IPVS_SERVICE_PROBE_CHECK_LEVEL &&
 	    (findings->repairs.repair_attempted || !health_needs_repair(health)))
-		r = ipvs_probe_services(call, paths, health, &findings->unresponsive_service);
+		r = send_service_test_requests(call, paths, health,
+					       &findings->unresponsive_service);
 	return r;
 }
 
@@ -362,14 +363,14 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	return r;
 }
 
-static struct state_decision ipvs_decide_state(const void *config, const void *observation,
-					       struct fault *fault)
+static struct role_state_verdict ipvs_decide_state(const void *config, const void *observation,
+						   struct fault *fault)
 {
 	const struct health_inputs *health =
 		&((const struct ipvs_observation *)observation)->health;
 
-	return (struct state_decision){.state = health_decide_role_state(health, fault),
-				       .needs_repair = health_needs_repair(health)};
+	return (struct role_state_verdict){.state = health_decide_role_state(health, fault),
+					   .needs_repair = health_needs_repair(health)};
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
@@ -396,8 +397,8 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 	struct fault fault = FAULT_INIT;
 	char now[24];
 
-	if (daemon_ctl_ensure_running(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix,
-				      &call->deadline, &fault)) {
+	if (daemon_ctl_ensure_responsive(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix,
+					 &call->deadline, &fault)) {
 		findings->repairs.daemon_restart_error = fault;
 		return 0;
 	}
@@ -409,7 +410,7 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 }
 
 /* Restores the sysctls, IPVS timeouts and sync daemon. A failure leaves the resource degraded. */
-static int ipvs_repair_settings_and_sync(struct call *call, const void *config,
+static int repair_settings_and_conn_sync(struct call *call, const void *config,
 					 const struct ipvs_paths *paths,
 					 struct ipvs_observation *findings)
 {
@@ -418,11 +419,11 @@ static int ipvs_repair_settings_and_sync(struct call *call, const void *config,
 	struct fault fault = FAULT_INIT;
 	const int r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 
-	if (!r && health_should_restore_setting(&findings->health)) {
+	if (!r && health_should_restore_kernel_setting(&findings->health)) {
 		repairs->kernel_setting_diff = findings->kernel_setting_diff;
 		if (kernel_settings_reapply(call, &ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
-		ipvs_enable_forwarding(call, config, paths);
+		enable_nat_link_forwarding(call, config, paths);
 	}
 	if (r || !health_should_restart_sync(&findings->health))
 		return r;
@@ -453,8 +454,9 @@ static int ipvs_repair(struct call *call, const void *config, void *observation)
 		       sizeof(repairs->first_table_diff));
 		repairs->table_repaired = ipvs_repair_table(call, &paths);
 	}
-	if (!r && (health_should_restart_sync(health) || health_should_restore_setting(health)))
-		r = ipvs_repair_settings_and_sync(call, config, &paths, findings);
+	if (!r &&
+	    (health_should_restart_sync(health) || health_should_restore_kernel_setting(health)))
+		r = repair_settings_and_conn_sync(call, config, &paths, findings);
 	repairs->repair_attempted = true;
 	return r;
 }
@@ -495,8 +497,8 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	if (!r)
 		r = shared_kernel_state_claim(call, &ipvs, config, active);
 	if (!r) /* the kernel keeps its table while the daemon is replaced */
-		r = daemon_ctl_ensure_running(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
-					      &call->deadline, &call->fault);
+		r = daemon_ctl_ensure_responsive(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
+						 &call->deadline, &call->fault);
 	if (r)
 		return r;
 	/*
@@ -505,7 +507,7 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	 */
 	if (!strcmp(call->action, "promote") || !strcmp(call->action, "demote"))
 		(void)ipvs_repair_table(call, &paths);
-	ipvs_enable_forwarding(call, config, &paths);
+	enable_nat_link_forwarding(call, config, &paths);
 	/* The services work without sync, and its interface may appear later; monitors retry. */
 	if (sync_daemon_start_or_stop(call, &ipvs, config, false, &fault))
 		log_line(&call->log, LOG_WARNING, "connections are not synchronized: %s",

@@ -52,7 +52,7 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 				config->expire_quiescent_template, config->conn_reuse_mode};
 	struct kernel_needs needs = {
 		.role_is_active = active,
-		.ignores_cluster_quorum = config->no_quorum != 0,
+		.keeps_sync_without_quorum = config->no_quorum != 0,
 		.sync_daemon = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
 				.sync_id = (uint32_t)config->sync_id,
 				.max_packet_size = (uint16_t)config->sync_maxlen,
@@ -70,11 +70,11 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 	return needs;
 }
 
-int kernel_needs_store(const struct kernel_needs *needs, struct record *record)
+int kernel_needs_to_run_record(const struct kernel_needs *needs, struct record *record)
 {
 	const char *role = !needs ? NULL : needs->role_is_active ? "active" : "standby";
 	char timeouts[72];
-	int r = record_set(record, RECORD_KEY_IPVS_ROLE, role);
+	int r = record_set(record, RECORD_KEY_DIRECTOR_ROLE, role);
 
 	if (needs)
 		(void)snprintf(timeouts, sizeof(timeouts), "%ld %ld %ld",
@@ -120,7 +120,7 @@ static void append_needs_of_resource(struct kernel_needs_list *list, const struc
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = record_load(&record, sibling->run_file_path) ?
 				   NULL :
-				   record_get(&record, RECORD_KEY_IPVS_ROLE);
+				   record_get(&record, RECORD_KEY_DIRECTOR_ROLE);
 	struct kernel_needs *needs = &list->items[list->count];
 	void *config = NULL;
 
@@ -133,11 +133,11 @@ static void append_needs_of_resource(struct kernel_needs_list *list, const struc
 	params_release(agent, config);
 }
 
-int kernel_needs_read_others(const struct agent *agent, const char *record_path,
-			     struct kernel_needs_list *ret_list, struct fault *fault)
+int kernel_needs_of_other_resources(const struct agent *agent, const char *record_path,
+				    struct kernel_needs_list *ret_list, struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
-	const int r = sibling_files_list(record_path, &records, fault);
+	const int r = siblings_list_by_agent(record_path, &records, fault);
 
 	*ret_list = KERNEL_NEEDS_LIST_INIT;
 	if (r || !records.count)
@@ -161,7 +161,7 @@ int check_service_conflicts(const char *table_path, const struct ipvs_table *nee
 {
 	AUTO_SIBLINGS struct sibling_resources tables = SIBLING_RESOURCES_INIT;
 	char text[IPVS_KEY_TEXT_MAX];
-	int r = sibling_files_list(table_path, &tables, fault);
+	int r = siblings_list_by_agent(table_path, &tables, fault);
 
 	for (size_t i = 0; !r && i < tables.count; i++) {
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;

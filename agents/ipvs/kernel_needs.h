@@ -21,10 +21,10 @@ struct fault;
 struct ipvs_config;
 struct record;
 
-/* Keys in the resource's run record. Its needs apply while RECORD_KEY_IPVS_ROLE is set. */
+/* Keys in the resource's run record. Its needs apply while RECORD_KEY_DIRECTOR_ROLE is set. */
 
 /* "active" or "standby"; a demote updates this key before the record's "role" key */
-#define RECORD_KEY_IPVS_ROLE "side"
+#define RECORD_KEY_DIRECTOR_ROLE "side"
 /*
  * IPVS connection timeouts as "TCP FIN UDP", in seconds. They are stored because they may come from
  * a configuration file, which can change later.
@@ -50,7 +50,7 @@ enum kernel_setting_id {
 struct kernel_needs {
 	char resource_name[IPVS_RESOURCE_NAME_MAX]; /* for messages */
 	bool role_is_active;
-	bool ignores_cluster_quorum;
+	bool keeps_sync_without_quorum;
 	/* SETTING_ANY_VALUE if the resource accepts any value */
 	long required_settings[KERNEL_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
@@ -72,7 +72,7 @@ struct kernel_needs kernel_needs_from_params(const struct ipvs_config *config,
 					     const struct record *record, bool active);
 
 /* Removes the needs from the run record if `needs` is NULL. Returns 0 or -ENOMEM. */
-int kernel_needs_store(const struct kernel_needs *needs, struct record *record);
+int kernel_needs_to_run_record(const struct kernel_needs *needs, struct record *record);
 
 /*
  * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
@@ -82,8 +82,8 @@ int kernel_state_lock(const char *path, const struct deadline *deadline, int *re
 		      struct fault *fault);
 
 /* Reads the needs of all other resources. Returns 0, or -errno with the fault set. */
-int kernel_needs_read_others(const struct agent *agent, const char *record_path,
-			     struct kernel_needs_list *ret_list, struct fault *fault);
+int kernel_needs_of_other_resources(const struct agent *agent, const char *record_path,
+				    struct kernel_needs_list *ret_list, struct fault *fault);
 void kernel_needs_list_release(struct kernel_needs_list *list);
 
 /*

@@ -36,7 +36,7 @@
 #define IPVS_SYSCTL_DIR "/proc/sys/net/ipv4/vs/"
 
 static const struct kernel_setting {
-	const char *parameter;
+	const char *agent_param_name;
 	const char *path; /* NULL for a timeout */
 } kernel_settings[KERNEL_SETTING_COUNT] = {
 	[SETTING_IP_FORWARD] = {"ip_forward", "/proc/sys/net/ipv4/ip_forward"},
@@ -93,7 +93,8 @@ static int setting_write(struct ipvs_socket *ipvs, size_t id, long value, struct
 	}
 	(void)snprintf(text, sizeof(text), "%ld", value);
 	r = file_write_existing(setting->path, text);
-	return fault_set_errno(fault, r, "%s: cannot write %s", setting->parameter, setting->path);
+	return fault_set_errno(fault, r, "%s: cannot write %s", setting->agent_param_name,
+			       setting->path);
 }
 
 /* Returns 0, or -EBUSY with the fault set if another resource requires a different value. */
@@ -111,7 +112,7 @@ static int kernel_settings_check_conflict(const struct kernel_needs *own,
 				return fault_set(
 					fault, FAULT_GENERIC, -EBUSY,
 					"%s=%ld conflicts with the value %ld of resource %s: resources on a node must use the same value",
-					kernel_settings[i].parameter, ours, theirs,
+					kernel_settings[i].agent_param_name, ours, theirs,
 					others->items[n].resource_name);
 		}
 	return 0;
@@ -166,7 +167,8 @@ static int kernel_settings_check_drift(struct ipvs_socket *ipvs, const struct ke
 		r = setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->required_settings[i])
 			r = fault_set(fault, FAULT_GENERIC, 1, "%s is %ld and should be %ld",
-				      kernel_settings[i].path ?: kernel_settings[i].parameter,
+				      kernel_settings[i].path ?:
+								kernel_settings[i].agent_param_name,
 				      value, own->required_settings[i]);
 	}
 	return r;
@@ -308,8 +310,8 @@ static int sync_params_check_conflict(const struct kernel_needs *own,
 }
 
 /* With backup_only=1 the kernel balances no traffic at all while a backup daemon runs. */
-static int resolve_backup_only_conflict(struct ipvs_socket *ipvs, const struct kernel_needs *own,
-					const struct kernel_needs_list *others, struct fault *fault)
+static int prevent_backup_only_outage(struct ipvs_socket *ipvs, const struct kernel_needs *own,
+				      const struct kernel_needs_list *others, struct fault *fault)
 {
 	struct ipvs_sync_daemon backup;
 	int r;
@@ -345,7 +347,7 @@ static int sync_daemon_ensure_running(struct ipvs_socket *ipvs, const struct ker
 {
 	const struct kernel_needs *user;
 	struct ipvs_sync_daemon running;
-	int r = resolve_backup_only_conflict(ipvs, own, others, fault);
+	int r = prevent_backup_only_outage(ipvs, own, others, fault);
 
 	if (r || !own->sync_daemon.interface[0])
 		return r;
@@ -394,7 +396,7 @@ static int stop_master_on_quorum_loss(struct ipvs_socket *ipvs, const struct ker
 	if (r || !sync_meets_needs(&master, own))
 		return r;
 	for (size_t i = 0; i < others->count; i++)
-		if (others->items[i].ignores_cluster_quorum &&
+		if (others->items[i].keeps_sync_without_quorum &&
 		    sync_meets_needs(&master, &others->items[i]))
 			return 0;
 	return sync_daemon_stop(ipvs, IPVS_SYNC_MASTER, fault);
@@ -435,7 +437,7 @@ static int sync_daemon_check(struct ipvs_socket *ipvs, const struct kernel_needs
 
 bool recorded_role_is_active(const struct call *call)
 {
-	const char *role = record_get(&call->run_record, RECORD_KEY_IPVS_ROLE);
+	const char *role = record_get(&call->run_record, RECORD_KEY_DIRECTOR_ROLE);
 
 	return role ? !strcmp(role, "active") : !call->promotable;
 }
@@ -460,12 +462,14 @@ static int sync_daemons_release(struct call *call, struct ipvs_socket *ipvs,
 	return r;
 }
 
-static int lock_and_read_others(const struct call *call, int *ret_lock,
-				struct kernel_needs_list *ret_others, struct fault *fault)
+static int lock_and_read_other_resources(const struct call *call, int *ret_lock,
+					 struct kernel_needs_list *ret_others, struct fault *fault)
 {
 	const int r = kernel_state_lock(call->record_path, &call->deadline, ret_lock, fault);
 
-	return r ? r : kernel_needs_read_others(call->agent, call->record_path, ret_others, fault);
+	return r ? r :
+		   kernel_needs_of_other_resources(call->agent, call->record_path, ret_others,
+						   fault);
 }
 
 int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
@@ -475,14 +479,14 @@ int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
 	struct fault conflict = FAULT_INIT;
 	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = lock_and_read_others(call, &lock, &others, &call->fault);
+	int r = lock_and_read_other_resources(call, &lock, &others, &call->fault);
 
 	/*
 	 * A conflict is only logged, because the resource can work with the other's values and a
 	 * failed start would ban it from the node.
 	 */
 	if (!r && !strcmp(call->action, "start") &&
-	    !record_get(&call->run_record, RECORD_KEY_IPVS_ROLE)) {
+	    !record_get(&call->run_record, RECORD_KEY_DIRECTOR_ROLE)) {
 		if (kernel_settings_check_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
 		if (sync_params_check_conflict(&own, &others, &conflict))
@@ -494,7 +498,7 @@ int shared_kernel_state_claim(struct call *call, struct ipvs_socket *ipvs,
 		r = sync_daemons_release(call, ipvs, &own, own.sync_daemon.interface[0], &others);
 	if (r)
 		return r;
-	r = kernel_needs_store(&own, &call->run_record);
+	r = kernel_needs_to_run_record(&own, &call->run_record);
 	if (!r)
 		r = record_save(&call->run_record, call->record_path);
 	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
@@ -507,7 +511,7 @@ int kernel_settings_reapply(struct call *call, struct ipvs_socket *ipvs,
 		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
 	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = lock_and_read_others(call, &lock, &others, fault);
+	int r = lock_and_read_other_resources(call, &lock, &others, fault);
 
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
@@ -520,13 +524,13 @@ int sync_daemon_start_or_stop(struct call *call, struct ipvs_socket *ipvs,
 	AUTO_CLOSE int lock = -1;
 	const char *role;
 	struct kernel_needs own;
-	int r = lock_and_read_others(call, &lock, &others, fault);
+	int r = lock_and_read_other_resources(call, &lock, &others, fault);
 
 	if (r)
 		return r;
 	/* The daemon calls this without the instance lock, so the role may have just changed. */
 	(void)record_load(&record, call->record_path);
-	role = record_get(&record, RECORD_KEY_IPVS_ROLE);
+	role = record_get(&record, RECORD_KEY_DIRECTOR_ROLE);
 	own = kernel_needs_from_params(
 		config, &record, role ? !strcmp(role, "active") : recorded_role_is_active(call));
 	return paused ? stop_master_on_quorum_loss(ipvs, &own, &others, fault) :
@@ -539,11 +543,12 @@ int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,
 	const struct kernel_needs own =
 		kernel_needs_from_params(config, &call->run_record, recorded_role_is_active(call));
 	AUTO_KERNEL_NEEDS_LIST struct kernel_needs_list others = KERNEL_NEEDS_LIST_INIT;
-	int r = kernel_needs_read_others(call->agent, call->record_path, &others, &call->fault);
+	int r = kernel_needs_of_other_resources(call->agent, call->record_path, &others,
+						&call->fault);
 
 	if (!r)
 		r = sync_daemons_release(call, ipvs, &own, false, &others);
-	if (r || !record_get(&call->run_record, RECORD_KEY_IPVS_ROLE))
+	if (r || !record_get(&call->run_record, RECORD_KEY_DIRECTOR_ROLE))
 		return r;
 	/*
 	 * Apply the other resources' settings that were blocked by a conflict with this one. If
@@ -554,7 +559,7 @@ int shared_kernel_state_release(struct call *call, struct ipvs_socket *ipvs,
 			    &own, &(struct kernel_needs_list){&others.items[i], 1}, NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
-	if (!kernel_needs_store(NULL, &call->run_record))
+	if (!kernel_needs_to_run_record(NULL, &call->run_record))
 		(void)record_save(&call->run_record, call->record_path);
 	return 0;
 }
@@ -573,7 +578,7 @@ int shared_kernel_state_check(struct call *call, struct ipvs_socket *ipvs,
 	 * conflict instead of the difference.
 	 */
 	if (kernel_settings_check_drift(ipvs, &own, setting) > 0 &&
-	    !kernel_needs_read_others(call->agent, call->record_path, &others, NULL))
+	    !kernel_needs_of_other_resources(call->agent, call->record_path, &others, NULL))
 		(void)kernel_settings_check_conflict(&own, &others, setting);
 	return sync_daemon_check(ipvs, &own, sync, &call->fault);
 }

@@ -86,7 +86,7 @@ static struct settings_check_scope make_settings_check_scope(const struct contex
 
 	return (struct settings_check_scope){
 		.flavour = dialect->flavour,
-		.option_defaults_version = dialect->option_defaults_version,
+		.mysql_version_for_defaults = dialect->mysql_version_for_defaults,
 		.uses_replication = context_uses_replication(ctx),
 		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
 		.node_addr_not_loopback = self && strncmp(self->address, "127.", 4) != 0,
@@ -166,7 +166,7 @@ static int check_resync_port_is_unique(struct call *call, const struct mysql_con
 {
 	AUTO_SIBLINGS struct sibling_resources others = SIBLING_RESOURCES_INIT;
 
-	(void)sibling_files_list(call->record_path, &others, NULL);
+	(void)siblings_list_by_agent(call->record_path, &others, NULL);
 	for (size_t i = 0; i < others.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 		const char *resync, *text, *datadir;

@@ -14,14 +14,14 @@
 #include "base/secret.h"
 #include "mysql/state/store.h"
 
-#define DEFAULT_APPLY_TIMEOUT_MS 1000
+#define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
 #define DATA_TAINTED_MARKER_FILE "quorate.tainted"
 #define MAKE_REPL_STORE(ctx)                                                                       \
 	(&(const struct repl_store){(ctx)->call->instance, (ctx)->local_node, &(ctx)->deadline,    \
 				    (ctx)->fault})
 
-int context_read_password(struct context *ctx)
+int context_read_repl_password(struct context *ctx)
 {
 	const char *file = ctx->config->replication_passwd_file;
 	AUTO_SECRET struct secret secret = SECRET_INIT;
@@ -55,7 +55,7 @@ void context_load_state(struct context *ctx)
 		return;
 	ctx->data_tainted = dir >= 0 &&
 			    !fstatat(dir, DATA_TAINTED_MARKER_FILE, &st, AT_SYMLINK_NOFOLLOW);
-	watermark_load(&ctx->required_gtid_watermark, ctx->call->instance);
+	watermark_load(&ctx->datadir_required_gtids, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
 		ctx->repl = ctx->datadir_state.repl;
@@ -78,7 +78,7 @@ bool context_has_role(const struct context *ctx, const char *role)
 	return recorded && !strcmp(recorded, role);
 }
 
-bool context_is_repairing(const struct call *call)
+bool context_server_in_repair(const struct call *call)
 {
 	const char *repair = record_get(&call->run_record, RECORD_REPAIR_STATE);
 
@@ -154,11 +154,11 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
 	ctx->deadline = deadline_minus_ms(&call->deadline, CONTEXT_DEADLINE_MARGIN_MS);
-	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
+	ctx->apply_timeout_ms = DEFAULT_RELAY_APPLY_TIMEOUT_MS;
 	config_local_node_name(ctx->local_node);
 	r = config->node_list ? config_parse_nodes(config, &ctx->nodes, ctx->fault) : 0;
 	if (!r) {
-		r = context_read_password(ctx);
+		r = context_read_repl_password(ctx);
 		/*
 		 * The password file can be missing briefly, for example while an editor saves it. That
 		 * must not stop a running server, so only start and promote fail without it.
@@ -178,7 +178,7 @@ void context_close(struct context *ctx)
 {
 	sql_close(&ctx->sql);
 	status_release(&ctx->status);
-	watermark_release(&ctx->required_gtid_watermark);
+	watermark_release(&ctx->datadir_required_gtids);
 	explicit_bzero(ctx->repl_password, sizeof(ctx->repl_password));
 }
 
@@ -285,7 +285,7 @@ int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logf
 	struct stat home;
 
 	*logs = (struct logfile_access){
-		.kind = kind, .decrypting_sql = ctx->sql, .query_deadline = &ctx->deadline};
+		.kind = kind, .decrypting_connection = ctx->sql, .query_deadline = &ctx->deadline};
 	if (r || !path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
@@ -352,32 +352,32 @@ int context_read_repl_state(struct context *ctx)
 		return r;
 	ctx->repl = repl_state_select_latest(&copies);
 	ctx->cib_repl_state_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
-	ctx->nodes_without_newer_repl = copies.nodes_with_statedir_copy;
-	(void)node_names_add(&ctx->nodes_without_newer_repl, ctx->local_node);
-	ctx->nodes_with_latest_repl = copies.attrd_up_to_date_nodes;
+	ctx->no_newer_repl_state_nodes = copies.nodes_with_statedir_copy;
+	(void)node_names_add(&ctx->no_newer_repl_state_nodes, ctx->local_node);
+	ctx->same_repl_state_nodes = copies.attrd_up_to_date_nodes;
 	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
-		ctx->nodes_with_latest_repl.count = 0;
+		ctx->same_repl_state_nodes.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_safe_to_save(&ctx->repl))
 		return copies.statedir_copy.epoch ?
-			       repl_store_publish_statedir_copy(store, &copies.statedir_copy) :
+			       repl_store_statedir_copy_to_attrd(store, &copies.statedir_copy) :
 			       0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
-	    !ctx->nodes_with_latest_repl.count || ctx->call->is_probe ||
+	    !ctx->same_repl_state_nodes.count || ctx->call->is_probe ||
 	    context_is_action(ctx, "start"))
-		return repl_store_publish_statedir_copy(store, &ctx->repl);
+		return repl_store_statedir_copy_to_attrd(store, &ctx->repl);
 	return 0;
 }
 
-int context_require_latest_state(struct context *ctx)
+int context_require_latest_repl_state(struct context *ctx)
 {
 	const char *absent =
-		repl_state_node_to_wait_for(&ctx->repl, &ctx->nodes_without_newer_repl);
+		repl_state_possibly_newer_node(&ctx->repl, &ctx->no_newer_repl_state_nodes);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -391,12 +391,12 @@ int context_require_latest_state(struct context *ctx)
 int context_require_quorum(struct context *ctx)
 {
 	return query_partition_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names,
-				       &ctx->cluster_members);
+				       &ctx->partition_members);
 }
 
 void context_unpublish_repl_state(struct context *ctx)
 {
-	if (repl_store_publish_statedir_copy(MAKE_REPL_STORE(ctx), NULL))
+	if (repl_store_statedir_copy_to_attrd(MAKE_REPL_STORE(ctx), NULL))
 		context_log_and_clear_fault(ctx, LOG_INFO);
 }
 
@@ -406,7 +406,7 @@ int context_save_node_state(struct context *ctx, enum server_state state)
 	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	/* The node has found the option's primary writable, and takes part in its epoch from now on. */
-	if (ctx->repl.freshness == FRESHNESS_CIB_ONLY) {
+	if (ctx->repl.freshness == FRESHNESS_ONLY_IN_CIB) {
 		ctx->repl.freshness = FRESHNESS_CURRENT;
 		(void)context_save_local_repl_state(ctx);
 	}
@@ -421,7 +421,7 @@ int context_save_node_state(struct context *ctx, enum server_state state)
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 {
 	const bool first = !ctx->repl.revision;
-	int r = context_require_latest_state(ctx);
+	int r = context_require_latest_repl_state(ctx);
 
 	if (r)
 		return r;
@@ -429,18 +429,19 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    strcmp(next->promotion_min_position, ctx->repl.promotion_min_position) ||
 	    next->promotion_min_transactions != ctx->repl.promotion_min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
-	    !node_names_has_all(&ctx->nodes_with_latest_repl, &ctx->cluster_members)) {
+	    !node_names_has_all(&ctx->same_repl_state_nodes, &ctx->partition_members)) {
 		struct repl_state announced = *next;
 
-		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->cluster_members, &announced);
+		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members,
+					   &announced);
 		if (r)
 			return r;
 		ctx->cib_repl_state_stale |= !repl_state_same_topology(&announced, &ctx->repl);
 		ctx->repl = announced;
-		ctx->nodes_with_latest_repl = ctx->cluster_members;
+		ctx->same_repl_state_nodes = ctx->partition_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
-			r = repl_store_publish_statedir_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
+			r = repl_store_statedir_copy_to_attrd(MAKE_REPL_STORE(ctx), &ctx->repl);
 	}
 	if (!r && ctx->cib_repl_state_stale)
 		r = repl_store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
@@ -510,10 +511,10 @@ bool context_try_query_peer_status(struct context *ctx, const struct config_node
 	return answered;
 }
 
-bool context_peer_meets_promotion_min(const struct context *ctx, const struct server_status *theirs)
+bool context_peer_has_promotion_gtids(const struct context *ctx, const struct server_status *theirs)
 {
 	return status_has_received_position_str(theirs, ctx->repl.promotion_min_position) &&
-	       repl_state_min_position_reached(&ctx->repl, &theirs->received_gtids);
+	       repl_state_promotion_min_reached(&ctx->repl, &theirs->received_gtids);
 }
 
 bool context_remote_primary_writable(struct context *ctx)
@@ -526,7 +527,7 @@ bool context_remote_primary_writable(struct context *ctx)
 
 	if (r) /* a server that refuses the login is running */
 		return r == -EACCES || r == -EPERM || r == -EUSERS;
-	return !theirs.read_only && context_peer_meets_promotion_min(ctx, &theirs);
+	return !theirs.read_only && context_peer_has_promotion_gtids(ctx, &theirs);
 }
 
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,

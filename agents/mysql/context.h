@@ -32,21 +32,21 @@ struct context {
 	struct node_state datadir_state; /* from quorate.state */
 	bool data_tainted;		 /* see context_set_data_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
-	struct gtid_watermark required_gtid_watermark;
+	struct gtid_watermark datadir_required_gtids;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names nodes_with_latest_repl; /* their attribute holds this version of `repl` */
-	struct node_names nodes_without_newer_repl; /* known to have written no later version */
-	bool cib_repl_state_stale;	   /* the cluster option in the CIB differs from `repl` */
-	struct node_names login_denied_by; /* replicas that denied the login of the primary */
-	struct node_names cluster_members; /* from context_require_quorum() */
+	struct node_names same_repl_state_nodes; /* their attribute holds this version of `repl` */
+	struct node_names no_newer_repl_state_nodes; /* known to have written no later version */
+	bool cib_repl_state_stale;	     /* the cluster option in the CIB differs from `repl` */
+	struct node_names login_denied_by;   /* replicas that denied the login of the primary */
+	struct node_names partition_members; /* from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
 #define RECORD_UNPROMOTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC_REASON "resync"	  /* why the node waits for a full copy */
 #define RECORD_REINIT_REQUESTED "reinit"  /* the administrator has requested a full copy */
-#define RECORD_REPAIR_STATE "repair"	  /* "yes" during repair_replica_via_start(), or "failed" */
+#define RECORD_REPAIR_STATE "repair" /* "yes" during repair_rerun_start_action(), or "failed" */
 #define RECORD_FAIL_COUNT_BEFORE_REPORT "fail_count" /* before the watcher reported a failure */
 #define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
 #define RECORD_PRIMARY_CRASHED "crashed" /* see dual_primary_needs_peer_vote() */
@@ -64,7 +64,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 void context_close(struct context *ctx);
 
 /* The part of context_open() that fills ctx->repl_password. Needs only ctx->config and ctx->fault. */
-int context_read_password(struct context *ctx);
+int context_read_repl_password(struct context *ctx);
 
 /* Reloads from disk: quorate.state, the taint marker, the watermark and the replication state. */
 void context_load_state(struct context *ctx);
@@ -73,8 +73,8 @@ void context_load_state(struct context *ctx);
 bool context_is_action(const struct context *ctx, const char *action);
 bool context_has_role(const struct context *ctx, const char *role);
 
-/* Returns whether the server belongs to a repair (see repair_replica_via_start()), which every action except stop respects. */
-bool context_is_repairing(const struct call *call);
+/* Returns whether the server belongs to a repair (see repair_rerun_start_action()), which every action except stop respects. */
+bool context_server_in_repair(const struct call *call);
 
 /* Returns a value of the run record, or NULL. */
 const char *run_record_value(const struct context *ctx, const char *key);
@@ -153,10 +153,10 @@ int context_execute_with_literal(struct context *ctx, const char *statement, con
  */
 int context_read_repl_state(struct context *ctx);
 
-/* Returns -EAGAIN if a node outside ctx->nodes_without_newer_repl may have written a later state. */
-int context_require_latest_state(struct context *ctx);
+/* Returns -EAGAIN if a node outside ctx->no_newer_repl_state_nodes may have written a later state. */
+int context_require_latest_repl_state(struct context *ctx);
 
-/* Reads ctx->cluster_members. Returns -EPERM if this partition has no quorum. */
+/* Reads ctx->partition_members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
 
 /* Deletes the node attribute that shows this node's stored replication state. Called at a stop. */
@@ -164,13 +164,13 @@ void context_unpublish_repl_state(struct context *ctx);
 
 /*
  * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
- * context_require_quorum() first. Fails like context_require_latest_state().
+ * context_require_quorum() first. Fails like context_require_latest_repl_state().
  */
 int context_write_repl_state(struct context *ctx, const struct repl_state *next);
 
 /*
  * Writes `state` and ctx->repl to quorate.state in the data directory. This accepts a
- * FRESHNESS_CIB_ONLY state, and stores it: first verify that its primary accepts writes.
+ * FRESHNESS_ONLY_IN_CIB state, and stores it: first verify that its primary accepts writes.
  */
 int context_save_node_state(struct context *ctx, enum server_state state);
 
@@ -188,7 +188,7 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
 bool context_try_query_peer_status(struct context *ctx, const struct config_node *node,
 				   struct server_status *ret_status);
 
-bool context_peer_meets_promotion_min(const struct context *ctx,
+bool context_peer_has_promotion_gtids(const struct context *ctx,
 				      const struct server_status *theirs);
 
 /* Returns whether another node is the primary and is running as one; may set the fault. */

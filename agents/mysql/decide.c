@@ -103,9 +103,9 @@ static bool detect_primary_failure(const struct observation *o, struct fault *fa
 	 * If the agent itself started this primary, missing transactions mean that its GTID history
 	 * was reset, not that data was lost. That is repaired without failing the resource.
 	 */
-	if (o->data_verdict != DATA_VERIFIED &&
-	    !(o->started_by_agent && o->data_verdict == DATA_BELOW_WATERMARK))
-		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
+	if (o->data_consistency != DATA_COMPLETE &&
+	    !(o->started_by_agent && o->data_consistency == DATA_LACKS_TRANSACTIONS))
+		return REPORT_FAULT(fault, "%s", data_consistency_message(o->data_consistency));
 	/* Only the first of two primaries can record such a client in the replication state. */
 	if (context_remote_primary(ctx) && ctx->status.semisync_clients > 1)
 		return REPORT_FAULT(fault, EXTERNAL_REPLICA_ACKS_MESSAGE);
@@ -160,16 +160,17 @@ static bool detect_primary_warning(const struct observation *o, struct fault *fa
 	return false;
 }
 
-static struct state_decision decide_primary_state(const struct observation *o, struct fault *fault)
+static struct role_state_verdict decide_primary_state(const struct observation *o,
+						      struct fault *fault)
 {
 	if (detect_primary_failure(o, fault))
-		return (struct state_decision){
+		return (struct role_state_verdict){
 			.state = ROLE_FAILED, .needs_repair = context_has_role(&o->ctx, "standby")};
-	struct state_decision health = {.state = ROLE_ACTIVE_DEGRADED,
-					.needs_repair =
-						primary_needs_reconcile(&o->ctx) ||
-						o->data_verdict != DATA_VERIFIED ||
-						run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
+	struct role_state_verdict health = {.state = ROLE_ACTIVE_DEGRADED,
+					    .needs_repair =
+						    primary_needs_reconcile(&o->ctx) ||
+						    o->data_consistency != DATA_COMPLETE ||
+						    run_record_value(&o->ctx, RECORD_REPAIR_ERROR)};
 
 	/* Exit code 191 would stay in the status after the problem has ended. */
 	if (*primary_problem_text(o->ctx.status.primary_problem)) {
@@ -197,7 +198,7 @@ static bool applier_needs_restart(const struct observation *o)
 	return status->has_source && !status->applying && status->sql_errno &&
 	       !status->errant_count &&
 	       !(context_uses_elections(&o->ctx) &&
-		 replica_has_data_error(status, o->data_verdict));
+		 replica_has_data_error(status, o->data_consistency));
 }
 
 static bool decide_may_repair(const struct observation *o)
@@ -258,7 +259,7 @@ static bool detect_fixable_replica_problem(const struct observation *o, struct f
 					    status->copy_error) :
 			       REPORT_FAULT(fault,
 					    "waiting for a full copy; see quorate-mysql status");
-	if (replica_has_data_error(status, o->data_verdict) || applier_needs_restart(o))
+	if (replica_has_data_error(status, o->data_consistency) || applier_needs_restart(o))
 		return REPORT_FAULT(fault, "the applier has stopped: %s", status->last_repl_error);
 	if (replica_catch_up_pending(ctx) && status->applying)
 		return REPORT_FAULT(
@@ -266,8 +267,8 @@ static bool detect_fixable_replica_problem(const struct observation *o, struct f
 			"applying the relay log; this node can be promoted afterwards (see quorate-mysql status)");
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
-	if (o->data_verdict != DATA_VERIFIED)
-		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
+	if (o->data_consistency != DATA_COMPLETE)
+		return REPORT_FAULT(fault, "%s", data_consistency_message(o->data_consistency));
 	if (!context_remote_primary(ctx) || status->primary_reported_unwritable)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
@@ -302,21 +303,22 @@ static bool detect_replica_warning(const struct observation *o, struct fault *fa
 	       REPORT_FAULT(fault, "%s", o->watcher_start_fault.reason);
 }
 
-static struct state_decision decide_replica_state(const struct observation *o, struct fault *fault)
+static struct role_state_verdict decide_replica_state(const struct observation *o,
+						      struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
-	struct state_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
+	struct role_state_verdict decision = {.state = ROLE_STANDBY, .warning_only = true};
 
 	if (detect_replica_failure(o, fault))
-		return (struct state_decision){.state = ROLE_FAILED};
+		return (struct role_state_verdict){.state = ROLE_FAILED};
 	if (!context_uses_elections(ctx))
 		return decision;
 	if (observed_pending_promotion(o)) {
 		(void)REPORT_FAULT(
 			fault,
 			"promoted, but read-only until the relay log is applied (see quorate-mysql status)");
-		return (struct state_decision){ROLE_ACTIVE_DEGRADED, .needs_repair = true,
-					       .warning_only = true};
+		return (struct role_state_verdict){ROLE_ACTIVE_DEGRADED, .needs_repair = true,
+						   .warning_only = true};
 	}
 	decision.needs_repair = detect_fixable_replica_problem(o, fault);
 	if (decision.needs_repair || detect_replica_warning(o, fault))
@@ -349,7 +351,7 @@ static struct decision decide_primary_action(const struct observation *o, enum r
 bool decide_may_discard_data(const struct observation *o)
 {
 	return !o->ctx.repl.revision || !context_is_in_sync_set(&o->ctx) ||
-	       o->data_verdict != DATA_VERIFIED;
+	       o->data_consistency != DATA_COMPLETE;
 }
 
 /* A stopped applier is left to the administrator, because backup tools stop it on purpose. */
@@ -360,7 +362,7 @@ static bool needs_to_follow_primary(const struct observation *o)
 
 	if (!replication_source_is_current(ctx) || status->has_apply_delay ||
 	    replica_catch_up_pending(ctx) || status_may_reorder_commits(status) ||
-	    o->data_verdict != DATA_VERIFIED)
+	    o->data_consistency != DATA_COMPLETE)
 		return true;
 	if (!status->receiving)
 		return !status_is_reconnecting(status);
@@ -388,7 +390,7 @@ static struct decision decide_at_start(const struct observation *o)
 			       DECISION(PREPARE_FOR_ELECTION, "there is no primary");
 	case FOLLOW_OK:
 		if (context_is_dual_primary(ctx) || !context_is_in_sync_set(ctx) ||
-		    o->data_verdict != DATA_VERIFIED)
+		    o->data_consistency != DATA_COMPLETE)
 			return DECISION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	case FOLLOW_DIVERGED:
@@ -447,7 +449,7 @@ static struct decision decide_promotability(const struct observation *o)
 	    (ctx->status.applying ? !replica_unapplied_count(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
 	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_is_in_sync_set(ctx) &&
-	    o->data_verdict == DATA_VERIFIED)
+	    o->data_consistency == DATA_COMPLETE)
 		return DECISION(MARK_PROMOTABLE, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION_NO_ACTION;
@@ -471,7 +473,7 @@ static struct decision decide_after_follow(const struct observation *o)
 	if (o->follow_result == FOLLOW_PREEXISTING_DATA)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow_result == FOLLOW_DIVERGED &&
-	    !replica_has_data_error(status, o->data_verdict)) {
+	    !replica_has_data_error(status, o->data_consistency)) {
 		if (status->io_errno != IO_ERRNO_SOURCE_FATAL || status->errant_count)
 			return decide_repair_or_fail(o,
 						     "the replica has diverged from the primary");
@@ -520,8 +522,9 @@ static struct decision decide_replica_action(const struct observation *o)
 		return DECISION(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
 	if (run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
-	if (o->full_copy_ready && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
-	    !o->primary_reported_unwritable && !ctx->repl.election_forced)
+	if (o->full_copy_awaits_install && !*ctx->status.copy_error &&
+	    o->trigger == TRIGGER_MONITOR && !o->primary_reported_unwritable &&
+	    !ctx->repl.election_forced)
 		return decide_repair_or_fail(o, "a full copy is ready to be installed");
 	if (standby_awaits_full_copy(ctx))
 		return DECISION(KEEP_OR_CANCEL_COPY, "a full copy was requested");
@@ -529,7 +532,7 @@ static struct decision decide_replica_action(const struct observation *o)
 	 * A replica with a data error keeps running, so that the administrator can repair it. A
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
-	if (replica_has_data_error(&ctx->status, o->data_verdict))
+	if (replica_has_data_error(&ctx->status, o->data_consistency))
 		return context_is_in_sync_set(ctx) ?
 			       DECISION_NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
@@ -546,7 +549,7 @@ static struct decision decide_replica_action(const struct observation *o)
  * copy of the replication state with the cluster's.
  */
 static struct decision decide_next_action(const struct observation *o,
-					  const struct state_decision *health)
+					  const struct role_state_verdict *health)
 {
 	const bool repairing = o->done_action_mask & ~(1U << ACTION_START_WATCHER);
 
@@ -575,7 +578,7 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 	const struct server_status *status = &o->ctx.status;
 	const bool promoted = context_has_role(&o->ctx, "active");
 	const bool answers = o->server_pid && !o->query_error;
-	const bool repairing = context_is_repairing(o->ctx.call);
+	const bool repairing = context_server_in_repair(o->ctx.call);
 	const bool needs_restart =
 		normal.state == ROLE_ABSENT || normal.state == ROLE_FAILED ||
 		normal.action == ACTION_FAIL ||
@@ -599,14 +602,14 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 
 struct decision decide_state_and_action(const struct observation *o, struct fault *problem)
 {
-	struct state_decision health = {.state = ROLE_FAILED};
+	struct role_state_verdict health = {.state = ROLE_FAILED};
 	struct decision decision = DECISION_NO_ACTION;
 
-	if (context_is_repairing(o->ctx.call) && o->trigger != TRIGGER_START) {
+	if (context_server_in_repair(o->ctx.call) && o->trigger != TRIGGER_START) {
 		(void)REPORT_FAULT(problem,
 				   "the replica is being repaired; see the log of this node");
-		health = (struct state_decision){.state = ROLE_STANDBY_DEGRADED,
-						 .warning_only = true};
+		health = (struct role_state_verdict){.state = ROLE_STANDBY_DEGRADED,
+						     .warning_only = true};
 		if (o->trigger == TRIGGER_MONITOR && !o->server_start_pending &&
 		    !o->done_action_mask)
 			decision =
@@ -646,8 +649,9 @@ enum promotion_score_level decide_score(const struct observation *o, enum role_s
 		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
-	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync_set(ctx)) ||
-	    replica_has_data_error(status, o->data_verdict))
+	if (o->data_consistency != DATA_COMPLETE ||
+	    (ctx->repl.epoch && !context_is_in_sync_set(ctx)) ||
+	    replica_has_data_error(status, o->data_consistency))
 		return SCORE_UNPROMOTABLE;
 	if (ctx->datadir_state.may_lack_commits || o->disk_full)
 		return SCORE_LAST_RESORT;
@@ -680,14 +684,14 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 	if (o->query_error == -EUSERS)
 		return READABLE_DURING_GRACE;
 	if (state == ROLE_FAILED || !o->server_pid || o->query_error ||
-	    o->data_verdict != DATA_VERIFIED || standby_awaits_full_copy(ctx) ||
+	    o->data_consistency != DATA_COMPLETE || standby_awaits_full_copy(ctx) ||
 	    lag_exceeds_limit(ctx) || (status->has_source && !status->applying))
 		return READABLE_NO;
 	if (!context_uses_elections(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;
 	/* Receiving the minimum position is enough to join the in-sync set, but not to serve reads. */
 	if (receives_from_primary(ctx) && context_is_in_sync_set(ctx) &&
-	    repl_state_min_position_reached(&ctx->repl, &status->executed_gtids))
+	    repl_state_promotion_min_reached(&ctx->repl, &status->executed_gtids))
 		return READABLE_YES;
 	return READABLE_DURING_GRACE;
 }

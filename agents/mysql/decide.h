@@ -55,10 +55,10 @@ struct observation {
 	bool watcher_config_stale;
 	bool disk_full;
 	enum storage_state storage_state; /* only examined by a monitor that has found a problem */
-	bool full_copy_ready;		  /* the requested full copy can be installed */
+	bool full_copy_awaits_install;	  /* the requested full copy can be installed */
 	bool test_table_failed;		  /* test_table cannot be read; the fault is set */
 	bool commit_acks_stalled; /* commits have been waiting for a replica since an earlier monitor */
-	enum data_verdict data_verdict;
+	enum data_consistency data_consistency;
 	bool may_vote;
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
 	bool primary_reported_unwritable; /* according to the watchers, the recorded primary accepts no writes */
@@ -104,7 +104,7 @@ enum reconcile_action {
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW_PRIMARY,
 	ACTION_APPLY_RELAY_LOG,
-	ACTION_REQUEST_REPAIR, /* hand the replica over to the watcher; see repair_replica_via_start() */
+	ACTION_REQUEST_REPAIR, /* hand the replica over to the watcher; see repair_rerun_start_action() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
 	ACTION_KILL_AND_DEFER_START, /* see recovery_kill_and_defer_start() */
@@ -128,7 +128,7 @@ struct decision {
 	enum reconcile_action action;
 	const char *reason; /* for the action; a string literal */
 	enum role_state state;
-	bool warning_only; /* see struct state_decision */
+	bool warning_only; /* see struct role_state_verdict */
 };
 
 /*

@@ -6,7 +6,7 @@
  *    tainted (see context_read_server_status()) and keeps its timers in the run record.
  * 2. While decide_state_and_action() returns an action, repair_instance() executes it under the
  *    instance lock. Starts and notifications use the same loop, decide_and_act().
- * 3. publish_monitor_result() sets the reader attribute, the promotion score and the watermark.
+ * 3. publish_node_attributes() sets the reader attribute, the promotion score and the watermark.
  */
 
 #include "mysql/monitor.h"
@@ -27,17 +27,17 @@
 
 #define QUORUM_WAIT_TIMEOUT_MS 5000
 #define QUORUM_POLL_INTERVAL_MS 50
-#define CANDIDATE_APPLY_TIMEOUT_MS 10000 /* the default --max-lag of quorate switchover */
+#define CANDIDATE_RELAY_APPLY_TIMEOUT_MS 10000 /* the default --max-lag of quorate switchover */
 
 /* Keys of the resource's run record. */
 #define RECORD_READER_ATTRIBUTE "reader"	     /* the last value of the reader attribute */
-#define RECORD_READER_GRACE_SINCE "grace_since"	     /* a timer for its grace period */
+#define RECORD_SERVE_READS_GRACE_SINCE "grace_since" /* a timer for its grace period */
 #define RECORD_ATTRIBUTES_SENT_AT "sent_since"	     /* when the attributes were last resent */
-#define RECORD_FIRST_FAILOVER_WARNING "grace_reason" /* the first warning of the grace period */
+#define RECORD_FROZEN_WARNING_TEXT "grace_reason"    /* the first warning of the grace period */
 #define RECORD_PENDING_SCORE "rank" /* passes this monitor's score to promotion_score() */
 
-#define READER_GRACE_PERIOD_MS 20000
-#define FAILOVER_WARNING_HOLD_MS 10000
+#define SERVE_READS_GRACE_PERIOD_MS 20000
+#define WARNING_TEXT_FREEZE_MS 10000
 #define ATTRIBUTE_RESEND_INTERVAL_MS 25000
 #define ATTRIBUTE_DELIVERY_DELAY_MS 1000 /* for a node attribute to reach the controller */
 
@@ -49,7 +49,7 @@
  * without an answer is added up across monitors.
  */
 #define REPLICA_QUERY_TIMEOUT_MS 3000
-#define UNRESPONSIVE_QUERY_TIMEOUT_MS 1000
+#define HUNG_SERVER_QUERY_TIMEOUT_MS 1000
 #define COMMIT_STALL_THRESHOLD_MS 1500
 
 #define RECORD_STARTUP_IDLE_SINCE "idle_since" /* a timer: a starting server does no I/O */
@@ -72,12 +72,12 @@ static long long server_query_timeout_ms(const struct observation *o)
 
 	if (o->trigger == TRIGGER_OTHER_ACTION)
 		return unresponsive && context_is_action(ctx, "demote") ?
-			       UNRESPONSIVE_QUERY_TIMEOUT_MS :
+			       HUNG_SERVER_QUERY_TIMEOUT_MS :
 			       deadline_left_ms(&ctx->deadline) / 4;
 	if (o->trigger != TRIGGER_MONITOR_BY_WATCHER &&
 	    !(context_uses_elections(ctx) && context_has_role(ctx, "standby")))
 		return deadline_left_ms(&ctx->deadline);
-	return unresponsive ? UNRESPONSIVE_QUERY_TIMEOUT_MS : REPLICA_QUERY_TIMEOUT_MS;
+	return unresponsive ? HUNG_SERVER_QUERY_TIMEOUT_MS : REPLICA_QUERY_TIMEOUT_MS;
 }
 
 /*
@@ -160,7 +160,7 @@ static void observe_unresponsive(struct observation *o)
 		return;
 	if (o->storage_state == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart_or_clear(call, RECORD_UNRESPONSIVE_SINCE, true);
-	spare_ms = deadline_left_ms(&ctx->deadline) - UNRESPONSIVE_QUERY_TIMEOUT_MS;
+	spare_ms = deadline_left_ms(&ctx->deadline) - HUNG_SERVER_QUERY_TIMEOUT_MS;
 	if (context_has_role(ctx, "standby"))
 		o->query_timeout_tolerated = !deadline_passed(&ctx->deadline) &&
 					     timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) <
@@ -184,7 +184,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		o->trigger = call->is_probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
 	else if (context_is_action(ctx, WATCHER_MONITOR_ACTION))
 		o->trigger = TRIGGER_MONITOR_BY_WATCHER;
-	if (context_is_repairing(call)) {
+	if (context_server_in_repair(call)) {
 		o->server_pid = 0;
 		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 		o->storage_state = observe_storage(o);
@@ -210,13 +210,14 @@ int observe_instance(struct call *call, const void *config, void *observation)
 					  config_replication_hash(config);
 	o->primary_reported_unwritable = ctx->status.primary_reported_unwritable;
 	o->primary_reported_writable = ctx->status.primary_reported_writable;
-	o->full_copy_ready = standby_awaits_full_copy(ctx) && staging_has_complete_copy(config);
+	o->full_copy_awaits_install = standby_awaits_full_copy(ctx) &&
+				      staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
 	if (o->disk_full || ctx->status.sql_errno || run_record_value(ctx, RECORD_REPAIR_STATE))
 		o->storage_state = observe_storage(o);
 	o->commit_acks_stalled = primary_commits_stalled_for_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
-	o->data_verdict = eligibility_data_verdict(ctx);
+	o->data_consistency = eligibility_data_consistency(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));
 	o->test_table_failed = test_table_is_unreadable(o);
@@ -236,7 +237,7 @@ int set_promotion_score(struct call *call, int value)
 }
 
 /* A failure is only reported: the instance works without a watcher. */
-static int act_start_watcher(struct observation *o)
+static int do_start_watcher(struct observation *o)
 {
 	struct call *call = o->ctx.call;
 
@@ -247,7 +248,7 @@ static int act_start_watcher(struct observation *o)
 	return 0;
 }
 
-static int act_stop_writes(struct observation *o)
+static int do_stop_writes(struct observation *o)
 {
 	const int r =
 		context_connect_read_status_within(&o->ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
@@ -256,7 +257,7 @@ static int act_stop_writes(struct observation *o)
 	return r ? r : demote_stop_writes(&o->ctx, o->server_pid);
 }
 
-static int act_finish_start(struct context *ctx)
+static int do_finish_start(struct context *ctx)
 {
 	int r = context_read_repl_state(ctx);
 
@@ -267,7 +268,7 @@ static int act_finish_start(struct context *ctx)
 }
 
 /* A replica's monitor also updates whether the server may vote under the new state. */
-static int act_read_repl_state(struct observation *o)
+static int do_read_repl_state(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
@@ -282,7 +283,7 @@ static int act_read_repl_state(struct observation *o)
 	return r;
 }
 
-static enum follow_result act_follow_primary(struct context *ctx)
+static enum follow_result do_follow_primary(struct context *ctx)
 {
 	switch (follow_primary(ctx, context_remote_primary(ctx))) {
 	case 0:
@@ -302,7 +303,7 @@ static enum follow_result act_follow_primary(struct context *ctx)
 }
 
 /* After a success, the fault still says why the node does not replicate. */
-static int act_apply_relay_log(struct context *ctx)
+static int do_apply_relay_log(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 
@@ -316,7 +317,7 @@ static int act_apply_relay_log(struct context *ctx)
  * follows a restart of the cluster stack, and holds a regular election to verify that no other node
  * was promoted in the meantime. Pacemaker promotes no node before it has the probe's result.
  */
-static int act_lift_write_fence(struct context *ctx)
+static int do_lift_write_fence(struct context *ctx)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, QUORUM_WAIT_TIMEOUT_MS);
 	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
@@ -354,24 +355,24 @@ static bool candidate_needs_local_relay_log(struct observation *o)
 	return needed;
 }
 
-static int act_finalize_vote(struct observation *o)
+static int do_finalize_own_vote(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	int r = replica_stop_receiver(ctx);
 
 	/* The readers' grace period starts with the stop of the receiver; a monitor may come late. */
-	(void)timer_track_condition(ctx->call, RECORD_READER_GRACE_SINCE, true);
+	(void)timer_track_condition(ctx->call, RECORD_SERVE_READS_GRACE_SINCE, true);
 	if (!r && ctx->status.applying)
 		r = replica_publish_may_vote(ctx);
 	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_local_relay_log(o))
 		return r;
-	r = sessions_unblock_applier(ctx);
+	r = sessions_kill_all_to_unblock(ctx);
 	if (r || !ctx->status.applying || ctx->status.has_apply_delay ||
 	    !node_names_has(&o->nodes_to_promote, ctx->local_node))
 		return r;
 	/* The promote action would wait for the applier anyway, but could no longer decline. */
 	ctx->promoting = true;
-	context_set_apply_timeout(ctx, CANDIDATE_APPLY_TIMEOUT_MS);
+	context_set_apply_timeout(ctx, CANDIDATE_RELAY_APPLY_TIMEOUT_MS);
 	r = replica_catch_up(ctx);
 	if (r != -EINPROGRESS)
 		return r;
@@ -404,7 +405,7 @@ static bool is_promotion_candidate(struct context *ctx)
 }
 
 /* Without a primary: applies the relay log, and finds out whether this node can be elected. */
-static int act_prepare_for_election(struct context *ctx)
+static int do_prepare_for_election(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 	int r;
@@ -417,7 +418,7 @@ static int act_prepare_for_election(struct context *ctx)
 		r = replica_publish_may_vote(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
 	if (r && r != -ESTALE && r != -EINPROGRESS &&
-	    !replica_has_data_error(&ctx->status, eligibility_data_verdict(ctx)))
+	    !replica_has_data_error(&ctx->status, eligibility_data_consistency(ctx)))
 		return r;
 	/*
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
@@ -438,7 +439,7 @@ static int act_prepare_for_election(struct context *ctx)
 }
 
 /* Stops replication and requests a full copy. The server keeps its data until that is complete. */
-static int act_request_copy(struct observation *o, const char *reason)
+static int do_request_copy(struct observation *o, const char *reason)
 {
 	struct context *ctx = &o->ctx;
 	const struct fault cause = *ctx->fault;
@@ -468,7 +469,7 @@ static int act_request_copy(struct observation *o, const char *reason)
  * Cancels the full copy after a forced election, and if this node is in sync (the copy was
  * requested with reinit) and the primary is gone, so that the node can take part in the failover.
  */
-static int act_keep_or_cancel_copy(struct observation *o)
+static int do_keep_or_cancel_copy(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 
@@ -487,7 +488,7 @@ static int act_keep_or_cancel_copy(struct observation *o)
  * While a primary is running, the replication error is kept, because it is more useful than the
  * reason why an election would fail.
  */
-static int act_check_promotable(struct context *ctx, bool live_primary)
+static int do_check_promotable(struct context *ctx, bool live_primary)
 {
 	const struct fault replication = *ctx->fault;
 
@@ -497,7 +498,7 @@ static int act_check_promotable(struct context *ctx, bool live_primary)
 	}
 	*ctx->fault = FAULT_INIT;
 	if (replica_catch_up_pending(ctx))
-		return sessions_unblock_applier(ctx);
+		return sessions_kill_all_to_unblock(ctx);
 	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
 	if (live_primary)
 		*ctx->fault = replication;
@@ -505,7 +506,7 @@ static int act_check_promotable(struct context *ctx, bool live_primary)
 }
 
 /* After a refusal, the fault still says why the replica needs a repair. */
-static int act_request_repair(struct context *ctx, const char *reason)
+static int do_request_repair(struct context *ctx, const char *reason)
 {
 	const struct fault cause = *ctx->fault;
 	int r = call_store_in_record(ctx->call, RECORD_REPAIR_STATE, "yes");
@@ -534,24 +535,24 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_NONE:
 		break;
 	case ACTION_START_WATCHER:
-		return act_start_watcher(o);
+		return do_start_watcher(o);
 	case ACTION_STOP_WRITES:
-		return act_stop_writes(o);
+		return do_stop_writes(o);
 	case ACTION_FINISH_START:
-		return act_finish_start(ctx);
+		return do_finish_start(ctx);
 	case ACTION_READ_REPL_STATE:
-		return act_read_repl_state(o);
+		return do_read_repl_state(o);
 	case ACTION_RECORD_DEMOTION:
 		call_store_in_record(ctx->call, "role", "standby");
 		run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
 		break;
 	case ACTION_FOLLOW_PRIMARY:
-		o->follow_result = act_follow_primary(ctx);
+		o->follow_result = do_follow_primary(ctx);
 		break;
 	case ACTION_APPLY_RELAY_LOG:
-		return act_apply_relay_log(ctx);
+		return do_apply_relay_log(ctx);
 	case ACTION_REQUEST_REPAIR:
-		return act_request_repair(ctx, decision->reason);
+		return do_request_repair(ctx, decision->reason);
 	case ACTION_FAIL:
 		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
 	case ACTION_KILL_AND_DEFER_START:
@@ -563,19 +564,19 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_FINISH_PROMOTION:
 		return promote_or_defer(ctx);
 	case ACTION_LIFT_WRITE_FENCE:
-		return act_lift_write_fence(ctx);
+		return do_lift_write_fence(ctx);
 	case ACTION_STOP_RECEIVER:
 		return replica_stop_receiver(ctx);
 	case ACTION_FINALIZE_VOTE:
-		return act_finalize_vote(o);
+		return do_finalize_own_vote(o);
 	case ACTION_PREPARE_FOR_ELECTION:
-		return act_prepare_for_election(ctx);
+		return do_prepare_for_election(ctx);
 	case ACTION_REQUEST_COPY:
-		return act_request_copy(o, decision->reason);
+		return do_request_copy(o, decision->reason);
 	case ACTION_KEEP_OR_CANCEL_COPY:
-		return act_keep_or_cancel_copy(o);
+		return do_keep_or_cancel_copy(o);
 	case ACTION_CHECK_PROMOTABLE:
-		return act_check_promotable(ctx, o->primary_reported_writable);
+		return do_check_promotable(ctx, o->primary_reported_writable);
 	case ACTION_MARK_PROMOTABLE:
 	case ACTION_MARK_UNPROMOTABLE:
 		run_record_set_flag(ctx, RECORD_UNPROMOTABLE,
@@ -595,7 +596,7 @@ int decide_and_act(struct observation *o)
 		struct fault problem = FAULT_INIT;
 		struct decision decision;
 
-		o->data_verdict = eligibility_data_verdict(&o->ctx);
+		o->data_consistency = eligibility_data_consistency(&o->ctx);
 		decision = decide_state_and_action(o, &problem);
 		if (decision.action == ACTION_NONE)
 			break;
@@ -648,26 +649,26 @@ void reset_reader_attribute(struct call *call, const struct mysql_config *config
 
 static bool should_serve_reads(struct call *call, enum read_eligibility readable)
 {
-	const long long grace = timer_track_condition(call, RECORD_READER_GRACE_SINCE,
+	const long long grace = timer_track_condition(call, RECORD_SERVE_READS_GRACE_SINCE,
 						      readable == READABLE_DURING_GRACE);
 	const char *last = record_get(&call->run_record, RECORD_READER_ATTRIBUTE);
 
 	if (readable != READABLE_DURING_GRACE)
 		return readable == READABLE_YES;
-	return last && !strcmp(last, "1") && grace < READER_GRACE_PERIOD_MS;
+	return last && !strcmp(last, "1") && grace < SERVE_READS_GRACE_PERIOD_MS;
 }
 
 /* The warning is a node attribute, and every change of it aborts Pacemaker's transition. */
-static void keep_first_failover_warning(struct call *call)
+static void freeze_warning_during_failover(struct call *call)
 {
-	const char *first = record_get(&call->run_record, RECORD_FIRST_FAILOVER_WARNING);
-	const long long grace = timer_elapsed_ms(call, RECORD_READER_GRACE_SINCE);
-	const bool steady = call->fault.kind && grace >= 0 && grace < FAILOVER_WARNING_HOLD_MS;
+	const char *first = record_get(&call->run_record, RECORD_FROZEN_WARNING_TEXT);
+	const long long grace = timer_elapsed_ms(call, RECORD_SERVE_READS_GRACE_SINCE);
+	const bool steady = call->fault.kind && grace >= 0 && grace < WARNING_TEXT_FREEZE_MS;
 
 	if (steady && first)
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
 	else if (steady || first)
-		call_store_in_record(call, RECORD_FIRST_FAILOVER_WARNING,
+		call_store_in_record(call, RECORD_FROZEN_WARNING_TEXT,
 				     steady ? call->fault.reason : NULL);
 }
 
@@ -682,8 +683,8 @@ static bool watcher_may_set_attributes(const struct observation *o, enum role_st
 						 "standby");
 }
 
-int publish_monitor_result(struct call *call, const void *config, const void *observation,
-			   enum role_state state)
+int publish_node_attributes(struct call *call, const void *config, const void *observation,
+			    enum role_state state)
 {
 	const struct observation *o = observation;
 
@@ -707,11 +708,11 @@ int publish_monitor_result(struct call *call, const void *config, const void *ob
 	}
 	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->query_error == -ETIMEDOUT);
 	if (o->server_pid && !o->query_error && !o->watcher_answered)
-		watermark_advance(&o->ctx);
+		watermark_raise_required_gtids(&o->ctx);
 	publish_reader_attribute(call, config,
 				 should_serve_reads(call, decide_read_eligibility(o, state)));
 	if (o->ctx.repl.epoch)
-		keep_first_failover_warning(call);
+		freeze_warning_during_failover(call);
 	(void)record_set_number(&call->run_record, RECORD_PENDING_SCORE, decide_score(o, state));
 	return 0;
 }

@@ -23,8 +23,8 @@ int decide_and_act(struct observation *observation);
 int repair_instance(struct call *call, const void *config, void *observation);
 
 /* The role_ops.publish_state and role_ops.promotion_score callbacks. */
-int publish_monitor_result(struct call *call, const void *config, const void *observation,
-			   enum role_state state);
+int publish_node_attributes(struct call *call, const void *config, const void *observation,
+			    enum role_state state);
 int promotion_score(struct call *call, const void *config, enum role_state state);
 
 /* Sets the reader attribute to 0, if it was ever set. */

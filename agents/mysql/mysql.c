@@ -18,8 +18,8 @@
 
 #define STOP_STEP_TIMEOUT_MS 3000	   /* timeout of each step before the server's shutdown */
 #define HUNG_PRIMARY_QUERY_TIMEOUT_MS 1000 /* for a silent primary that has stepped down */
-#define START_APPLY_TIMEOUT_MS 5000
-#define PROMOTE_APPLY_TIMEOUT_MS 30000
+#define START_RELAY_APPLY_TIMEOUT_MS 5000
+#define PROMOTE_RELAY_APPLY_TIMEOUT_MS 30000
 
 /* Opens the context, and connects if a server is running. */
 static int open_context_and_connect(struct context *ctx, struct call *call,
@@ -48,7 +48,7 @@ static int mysql_start_and_join(struct observation *o, int (*prepare)(struct con
 		return r;
 	o->server_pid = sql_server_pid(o->ctx.sql);
 	o->watcher_answered = watcher_is_installed(); /* it starts next */
-	context_set_apply_timeout(&o->ctx, START_APPLY_TIMEOUT_MS);
+	context_set_apply_timeout(&o->ctx, START_RELAY_APPLY_TIMEOUT_MS);
 	return decide_and_act(o);
 }
 
@@ -64,7 +64,7 @@ static int start_or_demote_server(struct observation *o, struct call *call,
 	const bool demote = context_is_action(ctx, "demote");
 	const bool start = context_is_action(ctx, "start");
 
-	if (!start && context_is_repairing(call))
+	if (!start && context_server_in_repair(call))
 		return 0;
 	run_record_set_flag(ctx, RECORD_WRITE_FENCED, false);
 	run_record_set_flag(ctx, RECORD_PENDING_PROMOTION_EPOCH, false);
@@ -122,7 +122,7 @@ static int mysql_ensure_active(struct call *call, const void *config)
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	int r = open_context_and_connect(&ctx, call, config, deadline_left_ms(&call->deadline));
 
-	if (context_is_repairing(call))
+	if (context_server_in_repair(call))
 		return context_fail(&ctx, -EBUSY, "cannot promote: the replica is being repaired");
 	if (!r && !ctx.sql && !call->promotable)
 		r = standby_start(&ctx);
@@ -132,7 +132,7 @@ static int mysql_ensure_active(struct call *call, const void *config)
 		return r;
 	if (context_uses_elections(&ctx)) {
 		r = ctx.status.read_only ? 0 : demote_stop_writes(&ctx, sql_server_pid(ctx.sql));
-		context_set_apply_timeout(&ctx, PROMOTE_APPLY_TIMEOUT_MS);
+		context_set_apply_timeout(&ctx, PROMOTE_RELAY_APPLY_TIMEOUT_MS);
 		if (!r)
 			r = promote_or_defer(&ctx);
 		if (r)
@@ -158,7 +158,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	if (answers && ctx->status.read_only && !replica_stop_receiver(ctx)) {
 		if (!dual_primary_needs_peer_vote(ctx)) /* the next start must know of the crash */
-			watermark_save_final_position(ctx);
+			watermark_finalize_required_gtids(ctx);
 		if (demote_publish_final_position(ctx))
 			context_log_and_clear_fault(ctx, LOG_INFO);
 	}
@@ -235,11 +235,11 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
  * repeats these steps, or fails.
  */
 
-#define NOTIFY_RECOVERY_TIMEOUT_MS 5000
+#define CRASH_RECOVERY_WAIT_MS 5000
 #define NOTIFY_POLL_INTERVAL_MS 50
-#define NOTIFY_ON_PRIMARY_TIMEOUT_MS 10000   /* for a whole notification on a primary */
-#define NOTIFY_REPLICA_QUERY_TIMEOUT_MS 3000 /* how long a replica's server may take to answer */
-#define NOTIFY_HUNG_QUERY_TIMEOUT_MS 300     /* the same limit, if it failed to answer last time */
+#define PRIMARY_NOTIFY_ACTION_TIMEOUT_MS 10000 /* for a whole notification on a primary */
+#define NOTIFY_REPLICA_QUERY_TIMEOUT_MS 3000   /* how long a replica's server may take to answer */
+#define NOTIFY_HUNG_REPLICA_TIMEOUT_MS 300 /* the same limit, if it failed to answer last time */
 
 /* Returns whether a meta attribute, which is a space-separated list, contains the word. */
 static bool notify_list_contains(const char *attribute, const char *word)
@@ -310,11 +310,11 @@ static void notify_read_node_lists(struct observation *o)
  * that briefly, so that it replicates before its next monitor. Otherwise the wait would only delay
  * the other replicas and the resources that follow the promotion. Returns whether the server is up.
  */
-static bool notify_await_recovery(const struct context *ctx)
+static bool await_crash_recovery(const struct context *ctx)
 {
 	struct deadline wait = deadline_capped(
 		&ctx->call->deadline,
-		notification_matches("post", "promote") ? NOTIFY_RECOVERY_TIMEOUT_MS : 0);
+		notification_matches("post", "promote") ? CRASH_RECOVERY_WAIT_MS : 0);
 
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
@@ -337,17 +337,17 @@ static bool notify_await_recovery(const struct context *ctx)
  * Connects to the local server, and limits the waits for it: the whole cluster waits for a
  * notification to finish, even for a failover, and the next monitor makes up for a missed one.
  */
-static int notify_connect(struct context *ctx, pid_t server)
+static int connect_for_notify_action(struct context *ctx, pid_t server)
 {
 	const bool unresponsive = run_record_value(ctx, RECORD_UNRESPONSIVE_SINCE);
 	int r;
 
 	if (context_has_role(ctx, "active"))
-		ctx->deadline = deadline_capped(&ctx->deadline, NOTIFY_ON_PRIMARY_TIMEOUT_MS);
+		ctx->deadline = deadline_capped(&ctx->deadline, PRIMARY_NOTIFY_ACTION_TIMEOUT_MS);
 	if (!context_has_role(ctx, "standby"))
 		return context_connect_read_status(ctx, server);
 	r = context_connect_read_status_within(ctx, server,
-					       unresponsive ? NOTIFY_HUNG_QUERY_TIMEOUT_MS :
+					       unresponsive ? NOTIFY_HUNG_REPLICA_TIMEOUT_MS :
 							      NOTIFY_REPLICA_QUERY_TIMEOUT_MS);
 	(void)timer_track_condition(ctx->call, RECORD_UNRESPONSIVE_SINCE, r == -ETIMEDOUT);
 	return r;
@@ -361,7 +361,7 @@ static int mysql_notify(struct call *call)
 
 	if (!call->config)
 		return -EINVAL;
-	if (context_is_repairing(call))
+	if (context_server_in_repair(call))
 		return 0;
 	/*
 	 * Skip notifications that do not concern the role in the run record, without querying the
@@ -371,7 +371,7 @@ static int mysql_notify(struct call *call)
 	    (context_has_role(ctx, "active") || o.trigger == TRIGGER_OTHER_NOTIFY))
 		return 0;
 	r = context_open(ctx, call, call->config);
-	if (r || !context_uses_elections(ctx) || !notify_await_recovery(ctx))
+	if (r || !context_uses_elections(ctx) || !await_crash_recovery(ctx))
 		return r;
 	o.server_pid = process_find(call->config);
 	if (!o.server_pid || run_record_value(ctx, RECORD_IN_CRASH_RECOVERY))
@@ -379,7 +379,7 @@ static int mysql_notify(struct call *call)
 	r = role_lock_and_load_record(call);
 	context_load_state(ctx);
 	if (!r)
-		r = notify_connect(ctx, o.server_pid);
+		r = connect_for_notify_action(ctx, o.server_pid);
 	notify_read_node_lists(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
 	    node_names_has(&o.nodes_to_promote, ctx->local_node))
@@ -398,14 +398,14 @@ static int mysql_notify(struct call *call)
 
 /* The table ------------------------------------------------------------------------------------ */
 
-static struct state_decision mysql_decide_state(const void *config, const void *observation,
-						struct fault *fault)
+static struct role_state_verdict mysql_decide_state(const void *config, const void *observation,
+						    struct fault *fault)
 {
 	const struct decision decision = decide_state_and_action(observation, fault);
 
-	return (struct state_decision){.state = decision.state,
-				       .needs_repair = decision.action != ACTION_NONE,
-				       .warning_only = decision.warning_only};
+	return (struct role_state_verdict){.state = decision.state,
+					   .needs_repair = decision.action != ACTION_NONE,
+					   .warning_only = decision.warning_only};
 }
 
 static const struct role_ops mysql_role_ops = {
@@ -414,14 +414,14 @@ static const struct role_ops mysql_role_ops = {
 	.observe = observe_instance,
 	.decide_state = mysql_decide_state,
 	.repair = repair_instance,
-	.publish_state = publish_monitor_result,
+	.publish_state = publish_node_attributes,
 	.ensure_active = mysql_ensure_active,
 	.ensure_standby = mysql_ensure_standby,
 	.stop_instance = mysql_stop_instance,
 	.reload = mysql_reload,
 	.promotion_score = promotion_score,
 	.promote_skips_score_update = true,
-	.standby_is_observable = true,
+	.unpromoted_visible_on_host = true,
 };
 
 static const struct action mysql_actions[] = {

@@ -247,7 +247,7 @@ static const struct command force_election_command = {
 };
 
 #define FULL_COPY_SUBCOMMAND(word, work)                                                           \
-	(&(const struct copy_command){{.name = (word), .run = copy_process_run}, work}.command)
+	(&(const struct copy_subcommand){{.name = (word), .run = copy_process_run}, work}.command)
 
 static const struct command *const commands[] = {
 	&status_command,
@@ -262,7 +262,7 @@ static const struct command *const commands[] = {
 	FULL_COPY_SUBCOMMAND("donate", donor_listen_and_serve),
 	FULL_COPY_SUBCOMMAND("receive", joiner_receive_copy),
 	FULL_COPY_SUBCOMMAND("request", joiner_request_reinit),
-	FULL_COPY_SUBCOMMAND("repair", repair_replica_via_start),
+	FULL_COPY_SUBCOMMAND("repair", repair_rerun_start_action),
 	FULL_COPY_SUBCOMMAND("layout", copy_check_installable),
 	&(const struct command){.name = "test-storage",
 				.operand_usage = "USER DATADIR PREFIXES",

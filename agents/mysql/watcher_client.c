@@ -16,10 +16,10 @@
 #define WATCHER_PROGRAM "quorate-mysql"
 #define WATCHER_PING_TIMEOUT_MS 1000
 #define FAIL_COUNT_UPDATE_TIMEOUT_MS 3000
-#define STORAGE_QUERY_TIMEOUT_MS 3000 /* longer than a test may take */
+#define STORAGE_HEALTH_TIMEOUT_MS 3000 /* longer than a test may take */
 #define WATCHER_RETRY_INTERVAL_MS 5
-#define VOTES_OR_REPAIR_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
-#define REPLY_DEADLINE_MARGIN_MS 20	/* reserved for the reply to arrive */
+#define SLOW_REQUEST_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
+#define REPLY_DEADLINE_MARGIN_MS 20  /* reserved for the reply to arrive */
 
 bool watcher_is_installed(void)
 {
@@ -28,7 +28,7 @@ bool watcher_is_installed(void)
 	return !daemon_find_program(WATCHER_PROGRAM, program, NULL);
 }
 
-static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_ensure_running) *start)
+static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_ensure_responsive) *start)
 {
 	const struct mysql_config *config = call->config;
 	struct daemon_ctl daemon_ctl;
@@ -53,7 +53,7 @@ static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_ensure_
 
 int watcher_client_ensure_running(struct call *call)
 {
-	return watcher_client_start(call, daemon_ctl_ensure_running);
+	return watcher_client_start(call, daemon_ctl_ensure_responsive);
 }
 
 int watcher_client_replace_daemon(struct call *call)
@@ -103,7 +103,7 @@ bool watcher_client_query_bool(const struct call *call, const char *query)
 
 enum storage_state watcher_client_query_storage(const struct call *call)
 {
-	const struct deadline wait = deadline_capped(&call->deadline, STORAGE_QUERY_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&call->deadline, STORAGE_HEALTH_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	int r;
 
@@ -140,8 +140,8 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 int watcher_client_request_replica_repair(const struct call *call)
 {
 	return watcher_client_query(call, "repair",
-				    deadline_capped(&call->deadline, VOTES_OR_REPAIR_TIMEOUT_MS),
-				    NULL, NULL);
+				    deadline_capped(&call->deadline, SLOW_REQUEST_TIMEOUT_MS), NULL,
+				    NULL);
 }
 
 int watcher_client_disable_semisync(struct call *call, const struct deadline *deadline)
@@ -158,7 +158,7 @@ int watcher_client_disable_semisync(struct call *call, const struct deadline *de
 size_t watcher_client_query_votes(const struct context *ctx,
 				  struct peer_report reports[NODE_NAMES_MAX])
 {
-	const struct deadline wait = deadline_capped(&ctx->deadline, VOTES_OR_REPAIR_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&ctx->deadline, SLOW_REQUEST_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
 	if (watcher_client_query(ctx->call, "votes", wait, &answer, NULL))

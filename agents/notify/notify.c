@@ -184,26 +184,26 @@ static int notify_observe(struct call *call, const void *config, void *observati
 	return 0;
 }
 
-static struct state_decision notify_decide_state(const void *config, const void *observation,
-						 struct fault *fault)
+static struct role_state_verdict notify_decide_state(const void *config, const void *observation,
+						     struct fault *fault)
 {
 	static const enum role_state role_by_state[NOTIFY_STATE_COUNT] = {
 		ROLE_ABSENT, ROLE_STANDBY, ROLE_STANDBY, ROLE_ACTIVE};
 	const struct notify_observation *observed = observation;
 
-	return (struct state_decision){.state = role_by_state[observed->recorded_state],
-				       .needs_repair = observed->wanted_state !=
-						       observed->recorded_state};
+	return (struct role_state_verdict){.state = role_by_state[observed->recorded_state],
+					   .needs_repair = observed->wanted_state !=
+							   observed->recorded_state};
 }
 
-static int notify_repair(struct call *call, const void *config, void *observation)
+static int enter_wanted_state(struct call *call, const void *config, void *observation)
 {
 	enter_state(call, config, ((const struct notify_observation *)observation)->wanted_state);
 	return 0;
 }
 
 /* keepalived never changes from FAULT directly to MASTER. */
-static int notify_ensure_active(struct call *call, const void *config)
+static int enter_master_state(struct call *call, const void *config)
 {
 	if (notify_recorded_state(call) == NOTIFY_FAULT)
 		enter_state(call, config, NOTIFY_BACKUP);
@@ -211,13 +211,13 @@ static int notify_ensure_active(struct call *call, const void *config)
 	return 0;
 }
 
-static int notify_ensure_standby(struct call *call, const void *config)
+static int enter_backup_or_fault_state(struct call *call, const void *config)
 {
 	enter_state(call, config, notify_query_standby_state(call, config, NOTIFY_BACKUP));
 	return 0;
 }
 
-static int notify_stop_instance(struct call *call, const void *config)
+static int enter_stop_state(struct call *call, const void *config)
 {
 	enter_state(call, config, NOTIFY_STOP);
 	return 0;
@@ -227,7 +227,7 @@ static int notify_stop_instance(struct call *call, const void *config)
  * The promotion score is the same on all nodes, so that only the colocation constraint decides
  * which instance is promoted.
  */
-static int notify_promotion_score(struct call *call, const void *config, enum role_state state)
+static int constant_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	return 1;
 }
@@ -236,11 +236,11 @@ static const struct role_ops notify_role_ops = {
 	.observation_size = sizeof(struct notify_observation),
 	.observe = notify_observe,
 	.decide_state = notify_decide_state,
-	.repair = notify_repair,
-	.ensure_active = notify_ensure_active,
-	.ensure_standby = notify_ensure_standby,
-	.stop_instance = notify_stop_instance,
-	.promotion_score = notify_promotion_score,
+	.repair = enter_wanted_state,
+	.ensure_active = enter_master_state,
+	.ensure_standby = enter_backup_or_fault_state,
+	.stop_instance = enter_stop_state,
+	.promotion_score = constant_promotion_score,
 };
 
 static const struct action notify_actions[] = {

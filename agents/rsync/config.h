@@ -53,7 +53,7 @@ struct rsync_config {
 	bool keep_partial_files;
 	bool preserve_owner, acls, xattrs, hard_links;
 	bool fanotify;
-	long checksum_percent; /* percentage of files checksummed in each periodic pass */
+	long checksum_files_percent; /* percentage of files checksummed in each periodic pass */
 	long long lag_degraded, lag_fail;
 };
 
@@ -81,9 +81,9 @@ extern const struct param rsync_params[];
 int rsync_check_config(const void *config, struct fault *fault);
 
 /* Checks each file that ssh or openssl reads, up to the first error. `path` is NULL if it is not set. */
-typedef int transport_file_check_fn(const char *parameter, const char *path, struct fault *fault);
-int config_check_transport_files(const struct rsync_config *config, transport_file_check_fn *check,
-				 struct fault *fault);
+typedef int key_or_cert_check_fn(const char *parameter, const char *path, struct fault *fault);
+int config_check_keys_and_certs(const struct rsync_config *config, key_or_cert_check_fn *check,
+				struct fault *fault);
 
 /*
  * Builds the configuration from the "param." entries of an instance's run record (ocf/record.h),

@@ -17,7 +17,7 @@ int rsync_status_print(const struct rsync_status *s, struct buf *text)
 	buf_addf(text,
 		 "source=%d quorate=%d serving=%d sick=%d held=%d failing=%d generation=%llu "
 		 "sequence=%llu lag=%lld pending=%llu score=%d conflicts=%d\n%s\n",
-		 s->is_source, s->quorate, s->serving, s->dir_rejected, s->deletions_held,
+		 s->is_source, s->quorate, s->serving, s->dir_check_failed, s->deletions_held,
 		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
 		 s->lag_s, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
 		 s->message);
@@ -40,7 +40,7 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 	(void)snprintf(line, sizeof(line), "%.*s\n", (int)length, text);
 	for (char *blank = line; (blank = strchr(blank, ' '));)
 		*blank = '\n';
-	r = record_parse(&record, line, length + 1);
+	r = record_parse_kv(&record, line, length + 1);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(keys); i++)
 		r = record_get_number(&record, keys[i], !strcmp(keys[i], "score") ? -1000000 : 0,
 				      INT64_MAX, &values[i]);
@@ -50,7 +50,7 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 	*ret_status = (struct rsync_status){.is_source = values[0],
 					    .quorate = values[1],
 					    .serving = values[2],
-					    .dir_rejected = values[3],
+					    .dir_check_failed = values[3],
 					    .deletions_held = values[4],
 					    .failing = values[5],
 					    .has_conflicts = conflicts,
@@ -68,7 +68,7 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 
 static enum role_state health_evaluate_source(const struct rsync_status *s, struct fault *fault)
 {
-	if (s->dir_rejected) {
+	if (s->dir_check_failed) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 		return ROLE_FAILED;
 	}
@@ -95,7 +95,7 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag_s,
 				*s->message ? ": " : "", s->message);
-	else if (s->deletions_held || s->dir_rejected || s->failing)
+	else if (s->deletions_held || s->dir_check_failed || s->failing)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 	else
 		return ROLE_STANDBY;

@@ -17,13 +17,13 @@ struct fault;
 struct rsync_config;
 
 struct rsync_status {
-	bool is_source;	     /* false: a target */
-	bool quorate;	     /* without quorum nothing is pulled and nothing is served */
-	bool serving;	     /* the source's rsync server accepts connections */
-	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
-	bool deletions_held; /* deletions over the limit wait for the administrator */
-	bool failing;	     /* the last pass, the watcher or a hook failed; see `message` */
-	bool has_conflicts;  /* the conflict store is not empty; earlier releases omit this key */
+	bool is_source;	       /* false: a target */
+	bool quorate;	       /* without quorum nothing is pulled and nothing is served */
+	bool serving;	       /* the source's rsync server accepts connections */
+	bool dir_check_failed; /* the checks of rsync/state/guard.h have rejected the directory */
+	bool deletions_held;   /* deletions over the limit wait for the administrator */
+	bool failing;	       /* the last pass, the watcher or a hook failed; see `message` */
+	bool has_conflicts;    /* the conflict store is not empty; earlier releases omit this key */
 	uint64_t generation, sequence;
 	long long lag_s;	/* seconds since this node was last in sync; 0: in sync */
 	uint64_t pending_paths; /* changed paths that are not here yet */

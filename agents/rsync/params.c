@@ -124,7 +124,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "checksum_slice",
-		CONFIG_FIELD(PARAM_INTEGER, checksum_percent),
+		CONFIG_FIELD(PARAM_INTEGER, checksum_files_percent),
 		.default_value = "0",
 		.max = 100,
 		.reloadable = true,
@@ -444,8 +444,8 @@ static int config_check_shell_safe(const char *name, const char *path, struct fa
 			 "%s may contain only letters, digits and /._+-, not '%.60s'", name, path);
 }
 
-int config_check_transport_files(const struct rsync_config *c, transport_file_check_fn *check,
-				 struct fault *fault)
+int config_check_keys_and_certs(const struct rsync_config *c, key_or_cert_check_fn *check,
+				struct fault *fault)
 {
 	int r = check("ssh_key_file", c->ssh_key_file, fault);
 
@@ -510,7 +510,7 @@ int rsync_check_config(const void *config, struct fault *fault)
 	if (!r)
 		r = config_fail_if(config_transport_error(c), fault);
 	if (!r)
-		r = config_check_transport_files(c, config_check_shell_safe, fault);
+		r = config_check_keys_and_certs(c, config_check_shell_safe, fault);
 	if (!r)
 		r = config_fail_if(config_combination_error(c), fault);
 	if (!r) /* filter_file is checked on each host */

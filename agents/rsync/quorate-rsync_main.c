@@ -38,7 +38,7 @@
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
 struct conflicts_command {
-	bool use_trash;
+	bool from_trash;
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
 	int destination_fd;
@@ -62,14 +62,14 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	if (!r && source)
 		r = control_query(daemon_ctl->socket_path, "demote", deadline, &answer, fault);
 	if (!r)
-		r = adopt_daemon_context(daemon, fault);
+		r = adopt_daemon_exec_environment(daemon, fault);
 	if (!r)
 		r = daemon_ctl_stop(daemon_ctl, deadline, fault);
 	if (!r && source)
 		(void)setenv(REEXEC_ENV_VAR, "sequence=0", 1);
 	return r ? r :
-		   daemon_ctl_ensure_running(daemon_ctl, CLI_PROGRAM, daemon->run_base_path,
-					     deadline, fault);
+		   daemon_ctl_ensure_responsive(daemon_ctl, CLI_PROGRAM, daemon->run_base_path,
+						deadline, fault);
 }
 
 /* Implements daemon_kind.replace_daemon, for "quorate-rsync renew". */
@@ -228,10 +228,10 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, const 
 	if (v->restore_path && !(v->since && !strcmp(v->restore_path, ".")) &&
 	    !cli_path_matches(v->since ? path : e->path, v->restore_path))
 		return;
-	if ((directory && !(v->use_trash && v->restore_path)) ||
+	if ((directory && !(v->from_trash && v->restore_path)) ||
 	    changes_find(&v->restored_paths, path))
 		return;
-	if (v->use_trash && !directory && trash_entry_was_modified(e))
+	if (v->from_trash && !directory && trash_entry_was_modified(e))
 		print_sanitized(stderr, "warning: modified through a hard link while in the trash:",
 				e->path);
 	if (!v->restore_path) {
@@ -248,7 +248,7 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, const 
 }
 
 /* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
-static void cli_visit_store(struct conflicts_command *v, int store, bool legacy)
+static void list_or_restore_saved_files(struct conflicts_command *v, int store, bool legacy)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
@@ -266,7 +266,7 @@ static void cli_visit_store(struct conflicts_command *v, int store, bool legacy)
 	}
 	if (r && !v->first_error)
 		v->first_error = fault_set_errno(v->fault, r, "cannot read the %s",
-						 v->use_trash ? "trash" : "conflict store");
+						 v->from_trash ? "trash" : "conflict store");
 }
 
 static int cli_list_or_restore(const struct rsync_config *config, struct conflicts_command *v)
@@ -275,7 +275,7 @@ static int cli_list_or_restore(const struct rsync_config *config, struct conflic
 	AUTO_CLOSE int store = -1, trash = -1, top_fd = -1;
 	int r = conflicts_open(config, true, &store, v->fault);
 
-	if (v->use_trash)
+	if (v->from_trash)
 		r = trash_open(config, false, &trash, v->fault);
 	if (r && r != -ENOENT)
 		return r;
@@ -285,14 +285,14 @@ static int cli_list_or_restore(const struct rsync_config *config, struct conflic
 		return r;
 	v->destination_fd = top_fd;
 	if (store >= 0)
-		cli_visit_store(v, store, v->use_trash);
+		list_or_restore_saved_files(v, store, v->from_trash);
 	if (trash >= 0)
-		cli_visit_store(v, trash, false);
+		list_or_restore_saved_files(v, trash, false);
 	if (!v->restore_path || v->restored_paths.count || v->first_error)
 		return v->first_error;
 	return fault_set(
 		v->fault, FAULT_GENERIC, -ENOENT,
-		v->use_trash ?
+		v->from_trash ?
 			"the trash does not contain %s; see quorate-rsync conflicts --trash" :
 			"no conflict is named %s; see quorate-rsync conflicts",
 		v->restore_path);
@@ -330,7 +330,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
-	struct conflicts_command v = {.use_trash = command_has_option(line, "trash"),
+	struct conflicts_command v = {.from_trash = command_has_option(line, "trash"),
 				      .since = command_option_value(line, "since"),
 				      .to_directory = command_option_value(line, "to"),
 				      .restore_path = name ? name : conflict,

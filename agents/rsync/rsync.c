@@ -120,14 +120,15 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 }
 
 /* A healthy source reports a message only for unresolved conflicts, which are not a failure. */
-static struct state_decision rsync_decide_state(const void *config, const void *observation,
-						struct fault *fault)
+static struct role_state_verdict rsync_decide_state(const void *config, const void *observation,
+						    struct fault *fault)
 {
 	const enum role_state state = *(const enum role_state *)observation;
 
 	if (state == ROLE_ACTIVE && fault->kind)
-		return (struct state_decision){.state = ROLE_ACTIVE_DEGRADED, .warning_only = true};
-	return (struct state_decision){.state = state};
+		return (struct role_state_verdict){.state = ROLE_ACTIVE_DEGRADED,
+						   .warning_only = true};
+	return (struct role_state_verdict){.state = state};
 }
 
 static int ensure_daemon_and_send(struct call *call, const char *request)
@@ -137,18 +138,18 @@ static int ensure_daemon_and_send(struct call *call, const char *request)
 	int r = rsync_init_daemon_ctl(call, &ctl);
 
 	if (!r)
-		r = daemon_ctl_ensure_running(&ctl, DAEMON_PROGRAM, call->record_path,
-					      &call->deadline, &call->fault);
+		r = daemon_ctl_ensure_responsive(&ctl, DAEMON_PROGRAM, call->record_path,
+						 &call->deadline, &call->fault);
 	return r ? r :
 		   control_query(ctl.socket_path, request, &call->deadline, &answer, &call->fault);
 }
 
-static int rsync_ensure_active(struct call *call, const void *config)
+static int rsync_ensure_promoted(struct call *call, const void *config)
 {
 	return ensure_daemon_and_send(call, "promote");
 }
 
-static int rsync_ensure_standby(struct call *call, const void *config)
+static int rsync_ensure_unpromoted(struct call *call, const void *config)
 {
 	char request[32];
 	int r;
@@ -196,8 +197,8 @@ static void recover_killed_source_position(const char *directory, const char *pa
  * Tells the other nodes the last change in this stopped instance's copy (rsync/daemon/election.c).
  * The attribute is private, so it neither enters the CIB nor aborts a transition.
  */
-static void rsync_publish_last_change(const struct call *call, const struct rsync_config *config,
-				      bool same_boot)
+static void publish_last_change_position(const struct call *call, const struct rsync_config *config,
+					 bool same_boot)
 {
 	const struct deadline deadline = deadline_capped(&call->deadline, ATTRD_UPDATE_TIMEOUT_MS);
 	AUTO_BUF struct buf value = BUF_INIT;
@@ -222,14 +223,14 @@ static int rsync_publish_state(struct call *call, const void *config, const void
 			       enum role_state state)
 {
 	if (call->is_probe && state == ROLE_ABSENT)
-		rsync_publish_last_change(call, config, false);
+		publish_last_change_position(call, config, false);
 	return 0;
 }
 
 static int rsync_stop_instance(struct call *call, const void *config)
 {
 	/* Files that a killed daemon leaves behind; only earlier releases wrote the last one. */
-	static const char *const leftovers[] = {RSYNCD_CONF_SUFFIX, RSYNCD_TLS_CONF_SUFFIX,
+	static const char *const leftovers[] = {RSYNCD_CONF_SUFFIX, RSYNCD_STUNNEL_CONF_SUFFIX,
 						RSYNCD_SECRETS_SUFFIX, ".rules"};
 	char path[sizeof(call->record_path) + 32];
 	struct daemon_ctl ctl;
@@ -245,7 +246,7 @@ static int rsync_stop_instance(struct call *call, const void *config)
 		(void)snprintf(path, sizeof(path), "%s%s", call->record_path, leftovers[i]);
 		file_remove(path);
 	}
-	rsync_publish_last_change(call, config, same_boot);
+	publish_last_change_position(call, config, same_boot);
 	return 0;
 }
 
@@ -269,7 +270,7 @@ static int rsync_require_program(struct call *call, const char *program, const c
 			 program, package);
 }
 
-static int check_transport_file(const char *parameter, const char *path, struct fault *fault)
+static int check_key_or_cert_file(const char *parameter, const char *path, struct fault *fault)
 {
 	int r = 0;
 
@@ -318,7 +319,7 @@ static int rsync_check_host(struct call *call, const void *config)
 	if (!r)
 		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
-		r = config_check_transport_files(c, check_transport_file, &call->fault);
+		r = config_check_keys_and_certs(c, check_key_or_cert_file, &call->fault);
 	return r ? r : filter_load_from_config(c, &filter, &call->fault);
 }
 
@@ -327,8 +328,8 @@ static const struct role_ops rsync_role_ops = {
 	.observe = rsync_observe,
 	.decide_state = rsync_decide_state,
 	.publish_state = rsync_publish_state,
-	.ensure_active = rsync_ensure_active,
-	.ensure_standby = rsync_ensure_standby,
+	.ensure_active = rsync_ensure_promoted,
+	.ensure_standby = rsync_ensure_unpromoted,
 	.stop_instance = rsync_stop_instance,
 	.reload = rsync_reload,
 	.promotion_score = rsync_promotion_score,

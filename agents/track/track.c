@@ -67,7 +67,7 @@ static int track_run_script(const struct call *call, const struct track_config *
 	return 0;
 }
 
-static void track_update_health(struct call *call, const struct track_config *config)
+static void run_script_and_store_health(struct call *call, const struct track_config *config)
 {
 	struct fault fault = FAULT_INIT;
 	const struct track_health before = recorded_health(call);
@@ -112,7 +112,7 @@ static int track_check_and_publish(struct call *call, const void *config, const 
 	if (state != ROLE_ACTIVE)
 		return 0;
 	if (!call->is_probe)
-		track_update_health(call, c);
+		run_script_and_store_health(call, c);
 	(void)cached_attribute_set(call, c->attribute, recorded_health(call).passing ? "1" : "0");
 	return 0;
 }

@@ -29,7 +29,7 @@ int reannounce_addrs(struct call *call, const struct vip_config *config);
 int start_check_network_ready(struct call *call, const void *config);
 
 /* Remembers the default routes that a later start on this node needs. Call it only in a cluster's probe. */
-void remember_routes_for_start(struct call *call, const struct vip_config *config);
+void save_routes_required_by_start(struct call *call, const struct vip_config *config);
 
 /*
  * Deletes every copy of the addresses, whatever its prefix, interface or label, together with the routes,

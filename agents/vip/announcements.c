@@ -24,7 +24,7 @@
 #define ANNOUNCE_SEND_TIMEOUT_MS 1000
 
 /* Extends the default schedule to 60 s. The spanning tree protocol blocks a port for up to 50 s. */
-#define ANNOUNCE_COUNT_IN_RECOVERY 16
+#define ANNOUNCE_COUNT_AFTER_VIP_FAILURE 16
 
 /* Limits of RFC 9131 for advertisements to routers: MAX_NEIGHBOR_ADVERTISEMENT and RetransTimer. */
 #define ALL_ROUTERS_SEND_COUNT_MAX 3
@@ -42,7 +42,7 @@ struct announcements {
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
-static bool all_routers_rate_limit_allows(struct announcements *a)
+static bool try_consume_all_routers_quota(struct announcements *a)
 {
 	if (a->all_routers_send_count == ALL_ROUTERS_SEND_COUNT_MAX ||
 	    !deadline_passed(&a->next_all_routers_send))
@@ -60,7 +60,7 @@ static int announcements_send_once(struct announcements *a, struct netlink *netl
 				   const struct deadline *deadline, struct fault *fault)
 {
 	const struct wanted_addr_list *wanted = a->wanted_addrs;
-	const bool to_routers = all_routers_rate_limit_allows(a);
+	const bool to_routers = try_consume_all_routers_quota(a);
 	struct link_list *links = &a->snapshot->links;
 	struct inet *addresses = a->scratch_addrs;
 	int r = 0;
@@ -79,7 +79,7 @@ static int announcements_send_once(struct announcements *a, struct netlink *netl
 					    &links->items[link - links->items]);
 		r = announce_send(a->packet_fd, link, addresses, count, deadline, fault);
 		if (!r && to_routers)
-			r = announce_send_to_routers(a->packet_fd, link, addresses, count, deadline,
+			r = announce_ipv6_to_routers(a->packet_fd, link, addresses, count, deadline,
 						     fault);
 	}
 	return r < 0 ? r : 0;
@@ -136,7 +136,7 @@ static long announcements_planned_count(const struct call *call, const struct vi
 	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
 	    !failure_cleanup_pending(call))
 		return config->arp_count;
-	return ANNOUNCE_COUNT_IN_RECOVERY;
+	return ANNOUNCE_COUNT_AFTER_VIP_FAILURE;
 }
 
 static void announcements_send_repeats(struct announcements *a, long count)

@@ -13,7 +13,7 @@
 int connection_list_add(struct connection_list *list, const struct socket_endpoints *connection)
 {
 	if (list->count == CONNECTION_LIST_MAX) {
-		list->dropped_count++;
+		list->overflow_count++;
 		return 0;
 	}
 	if (!ARRAY_APPEND(list->items, list->count))

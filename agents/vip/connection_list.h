@@ -21,7 +21,7 @@ struct buf;
 struct connection_list {
 	struct socket_endpoints *items; /* owned */
 	size_t count;
-	size_t dropped_count; /* connections that exceeded CONNECTION_LIST_MAX */
+	size_t overflow_count; /* connections that exceeded CONNECTION_LIST_MAX */
 };
 
 #define CONNECTION_LIST_INIT ((struct connection_list){.items = NULL})

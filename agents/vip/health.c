@@ -48,7 +48,7 @@ static int health_expected_link(const struct vip_config *config, const struct he
 	return -1;
 }
 
-static bool health_is_standby_addr(const struct health_input *input, const struct addr *addr)
+static bool is_lvs_loopback_addr(const struct health_input *input, const struct addr *addr)
 {
 	return input->lo_addr_is_standby && addr->ifindex == LOOPBACK_LINK_INDEX &&
 	       input->nic_index != LOOPBACK_LINK_INDEX;
@@ -64,7 +64,7 @@ static const struct addr *health_find_addr(const struct health_input *input,
 	const struct addr *found = NULL;
 
 	for (const struct addr *a = NULL; (a = addr_list_find_next(input->addrs, address, 0, a));) {
-		if (health_is_standby_addr(input, a))
+		if (is_lvs_loopback_addr(input, a))
 			continue;
 		if (!found || a->ifindex == expected)
 			found = a;
@@ -74,9 +74,9 @@ static const struct addr *health_find_addr(const struct health_input *input,
 
 #define FAIL_WITH_REASON(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
 
-static enum role_state health_of_placement(const struct health_input *input,
-					   const struct addr *addr, int expected,
-					   struct fault *fault)
+static enum role_state health_of_addr_interface(const struct health_input *input,
+						const struct addr *addr, int expected,
+						struct fault *fault)
 {
 	char text[INET_TEXT_MAX], link_name[32], other_name[32];
 	const char *name = inet_text_no_prefix(&addr->inet, text);
@@ -91,7 +91,7 @@ static enum role_state health_of_placement(const struct health_input *input,
 					health_link_name(input, expected, other_name));
 	for (const struct addr *a = NULL;
 	     (a = addr_list_find_next(input->addrs, &addr->inet, 0, a));) {
-		if (health_is_standby_addr(input, a) || a == addr)
+		if (is_lvs_loopback_addr(input, a) || a == addr)
 			continue;
 		if (a->ifindex != addr->ifindex)
 			return FAIL_WITH_REASON("%s is also on %s", name,
@@ -176,7 +176,7 @@ static enum role_state health_of_address(const struct vip_config *config,
 	link = link_list_find(input->links, addr->ifindex);
 	if (prefix == INET_NO_PREFIX && input->placements && *input->placements[i].link_name)
 		prefix = input->placements[i].prefix_length;
-	state = health_of_placement(input, addr, expected, fault);
+	state = health_of_addr_interface(input, addr, expected, fault);
 	if (state == ROLE_ACTIVE)
 		state = health_of_addr_attributes(config, addr, link, prefix, fault);
 	if (state == ROLE_FAILED)

@@ -20,7 +20,7 @@ int other_resources_list_active(struct call *call, struct net_snapshot *snapshot
 	int r = net_snapshot_reread_addrs(snapshot, call);
 
 	if (!r)
-		r = sibling_files_list(call->record_path, &records, &call->fault);
+		r = siblings_list_by_agent(call->record_path, &records, &call->fault);
 	if (r || !records.count)
 		return r;
 	others->items = calloc(records.count, sizeof(*others->items));
@@ -34,11 +34,11 @@ int other_resources_list_active(struct call *call, struct net_snapshot *snapshot
 			(struct call){.agent = call->agent, .lock_fd = -1, .original_netns_fd = -1};
 		(void)STR_CONCAT(other->record_path, records.items[i].run_file_path);
 		(void)STR_CONCAT(other->instance, records.items[i].name);
-		call_load_record(other);
+		call_load_state_file(other);
 		theirs = other->config_at_start;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
 		    (vip_has_active_address(theirs, &snapshot->addrs) ||
-		     vip_has_active_address(theirs, &snapshot->foreign_duplicates)))
+		     vip_has_active_address(theirs, &snapshot->unowned_on_other_links)))
 			others->count++;
 		else
 			call_release(other);

@@ -437,7 +437,7 @@ static int check_iflabel(const struct vip_config *c, struct fault *fault)
 	return 0;
 }
 
-static int check_misc_params(const struct vip_config *c, struct fault *fault)
+static int check_syntax_and_support(const struct vip_config *c, struct fault *fault)
 {
 	struct inet inet;
 
@@ -483,7 +483,7 @@ int vip_check_params(const void *config, struct fault *fault)
 	if (!r)
 		r = check_iflabel(c, fault);
 	if (!r)
-		r = check_misc_params(c, fault);
+		r = check_syntax_and_support(c, fault);
 	if (!r && vip_has_routing(c)) /* this check touches 26 KiB of stack */
 		r = routing_check_syntax(c, fault);
 	return r;

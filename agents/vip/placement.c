@@ -15,8 +15,8 @@
 #include "vip/config.h"
 
 #define PLACEMENT_KEY_PREFIX "home."
-#define PLACEMENT_LINK_KEY_PREFIX "link."
-#define PLACEMENT_VALUE_MAX (LINK_ADDRESS_TEXT_MAX + 24)
+#define INTERFACE_IDS_KEY_PREFIX "link."
+#define INTERFACE_INFO_TEXT_MAX (LINK_ADDRESS_TEXT_MAX + 24)
 
 const char *addr_record_key(const char *prefix, const struct inet *address,
 			    char key[VIP_RECORD_KEY_MAX])
@@ -29,22 +29,23 @@ const char *addr_record_key(const char *prefix, const struct inet *address,
 }
 
 /* Returns the recorded index, VRF and hardware address of an interface, or NULL. */
-static const char *placement_recorded_link_text(const struct record *record, const char *name)
+static const char *recorded_ifindex_vrf_mac(const struct record *record, const char *name)
 {
 	char key[VIP_RECORD_KEY_MAX];
 
-	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, name);
-	return record_has_version(record, PLACEMENT_FORMAT_VERSION) ? record_get(record, key) :
-								      NULL;
+	(void)STR_CONCAT(key, INTERFACE_IDS_KEY_PREFIX, name);
+	return record_has_file_format(record, PLACEMENT_FORMAT_VERSION) ? record_get(record, key) :
+									  NULL;
 }
 
-void placement_clear(struct call *call)
+void placement_forget_addrs(struct call *call)
 {
 	record_remove_by_prefix(&call->run_record, PLACEMENT_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, PLACEMENT_LINK_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, INTERFACE_IDS_KEY_PREFIX);
 }
 
-static const char *placement_format_link(const struct link *link, char value[PLACEMENT_VALUE_MAX])
+static const char *format_ifindex_vrf_mac(const struct link *link,
+					  char value[INTERFACE_INFO_TEXT_MAX])
 {
 	char index[24], vrf[24], hardware[LINK_ADDRESS_TEXT_MAX];
 	const char *const pieces[] = {index, " ", vrf, " ", hardware, NULL};
@@ -52,13 +53,13 @@ static const char *placement_format_link(const struct link *link, char value[PLA
 	(void)num_format((unsigned int)link->index, index);
 	(void)num_format((unsigned int)link->vrf_index, vrf);
 	(void)link_mac_text(link->mac, link->mac_length, hardware);
-	(void)str_concat(value, PLACEMENT_VALUE_MAX, pieces);
+	(void)str_concat(value, INTERFACE_INFO_TEXT_MAX, pieces);
 	return value;
 }
 
 int placement_store(struct call *call, const struct addr *addr, const struct link *link)
 {
-	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX], text[INET_TEXT_MAX];
+	char key[VIP_RECORD_KEY_MAX], value[INTERFACE_INFO_TEXT_MAX], text[INET_TEXT_MAX];
 	int r;
 
 	if (!link)
@@ -71,33 +72,33 @@ int placement_store(struct call *call, const struct addr *addr, const struct lin
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
-	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
-	(void)record_set(&call->run_record, key, placement_format_link(link, value));
+	(void)STR_CONCAT(key, INTERFACE_IDS_KEY_PREFIX, link->name);
+	(void)record_set(&call->run_record, key, format_ifindex_vrf_mac(link, value));
 	return 0;
 }
 
 bool placement_link_changed(const struct record *record, const struct link *link)
 {
-	char value[PLACEMENT_VALUE_MAX];
-	const char *known = placement_recorded_link_text(record, link->name);
+	char value[INTERFACE_INFO_TEXT_MAX];
+	const char *known = recorded_ifindex_vrf_mac(record, link->name);
 
-	return known && strcmp(known, placement_format_link(link, value)) != 0;
+	return known && strcmp(known, format_ifindex_vrf_mac(link, value)) != 0;
 }
 
-void placement_record_link(struct call *call, const struct link *link)
+void placement_save_link_ids(struct call *call, const struct link *link)
 {
-	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX];
+	char key[VIP_RECORD_KEY_MAX], value[INTERFACE_INFO_TEXT_MAX];
 
-	(void)STR_CONCAT(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
-	(void)call_store_in_record(call, key, placement_format_link(link, value));
+	(void)STR_CONCAT(key, INTERFACE_IDS_KEY_PREFIX, link->name);
+	(void)call_store_in_record(call, key, format_ifindex_vrf_mac(link, value));
 }
 
-bool placement_read_link(const struct record *record, const char *name, struct link *ret_link)
+bool placement_read_link_ids(const struct record *record, const char *name, struct link *ret_link)
 {
-	char value[PLACEMENT_VALUE_MAX], *rest = value;
+	char value[INTERFACE_INFO_TEXT_MAX], *rest = value;
 	long long index, vrf;
 
-	(void)STR_CONCAT(value, placement_recorded_link_text(record, name) ?: "");
+	(void)STR_CONCAT(value, recorded_ifindex_vrf_mac(record, name) ?: "");
 	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
 	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
 		return false;
@@ -120,14 +121,14 @@ struct addr_placement placement_of_address(const struct record *record, const st
 	return placement;
 }
 
-bool placement_is_on_link(const struct record *record, const struct inet *address,
-			  const struct link *link)
+bool placement_uses_interface(const struct record *record, const struct inet *address,
+			      const struct link *link)
 {
 	const struct addr_placement placement = placement_of_address(record, address);
 	struct link recorded;
 
 	return !strcmp(placement.link_name, link->name) ||
-	       (placement_read_link(record, placement.link_name, &recorded) &&
+	       (placement_read_link_ids(record, placement.link_name, &recorded) &&
 		recorded.index == link->index);
 }
 
@@ -145,12 +146,12 @@ bool placed_by_other_resource(const struct call *call, const struct vip_config *
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 
-	(void)sibling_files_list(call->record_path, &records, NULL);
+	(void)siblings_list_by_agent(call->record_path, &records, NULL);
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
 		if (placement_load_other_record(records.items[i].run_file_path, config, &other) &&
-		    placement_is_on_link(&other, address, link))
+		    placement_uses_interface(&other, address, link))
 			return true;
 	}
 	return false;
@@ -177,7 +178,7 @@ int placement_check_no_other_owner(const struct call *call, const struct vip_con
 	char nic[128], text[INET_TEXT_MAX];
 
 	if (record_lists_any_vip(&call->run_record, config, NULL) ||
-	    sibling_files_list(call->record_path, &records, NULL))
+	    siblings_list_by_agent(call->record_path, &records, NULL))
 		return 0;
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;

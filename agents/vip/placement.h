@@ -36,7 +36,7 @@ int placement_store(struct call *call, const struct addr *addr, const struct lin
  * Removes the placements from the in-memory run record, so that this resource no longer counts as
  * the owner of the addresses.
  */
-void placement_clear(struct call *call);
+void placement_forget_addrs(struct call *call);
 
 struct addr_placement {
 	char link_name[LINK_NAME_MAX]; /* "" if none is recorded */
@@ -46,21 +46,21 @@ struct addr_placement {
 struct addr_placement placement_of_address(const struct record *record, const struct inet *address);
 
 /* Returns whether the run record places the address on this interface, under its current or a former name. */
-bool placement_is_on_link(const struct record *record, const struct inet *address,
-			  const struct link *link);
+bool placement_uses_interface(const struct record *record, const struct inet *address,
+			      const struct link *link);
 
 /* Returns whether the run record of another resource in this network namespace does so. */
 bool placed_by_other_resource(const struct call *call, const struct vip_config *config,
 			      const struct inet *address, const struct link *link);
 
 /* Reads the index and the VRF that an interface had at the start. Returns whether they are recorded. */
-bool placement_read_link(const struct record *record, const char *name, struct link *ret_link);
+bool placement_read_link_ids(const struct record *record, const char *name, struct link *ret_link);
 
 /* Returns whether the interface is recorded with another index, VRF or hardware address. */
 bool placement_link_changed(const struct record *record, const struct link *link);
 
 /* Records the current state of the interface, unless another operation holds the instance lock. */
-void placement_record_link(struct call *call, const struct link *link);
+void placement_save_link_ids(struct call *call, const struct link *link);
 
 /*
  * Checks whether another resource's run record lists one of our addresses, as happens when a

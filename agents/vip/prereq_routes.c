@@ -16,12 +16,12 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define START_CHECK_KEY_PREFIX "start." /* precedes a key that only a start checks */
+#define NEXT_START_ONLY_KEY_PREFIX "start." /* precedes a key that only a start checks */
 #define PREREQ_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define PREREQ_ROUTES_MAX 8 /* each costs the monitor one request */
 #define ROUTES_FILE_PATH_MAX 520
-#define REQUIRED_ROUTES_FILE_SUFFIX ".lost"
-#define OPTIONAL_ROUTES_FILE_SUFFIX ".waived"
+#define NEXT_START_ROUTES_FILE_SUFFIX ".lost"
+#define IGNORED_ROUTES_FILE_SUFFIX ".waived"
 
 /* Leaves *routes empty if the file is missing or has another version. */
 static void load_routes_file(const struct call *call, const char *suffix, struct record *routes)
@@ -29,7 +29,8 @@ static void load_routes_file(const struct call *call, const char *suffix, struct
 	char path[ROUTES_FILE_PATH_MAX];
 
 	(void)STR_CONCAT(path, call->record_path, suffix);
-	if (record_load(routes, path) || !record_has_version(routes, PREREQ_ROUTES_FORMAT_VERSION))
+	if (record_load(routes, path) ||
+	    !record_has_file_format(routes, PREREQ_ROUTES_FORMAT_VERSION))
 		record_release(routes);
 }
 
@@ -71,7 +72,7 @@ static bool parse_route_key(const struct record *record, const char *key, struct
 	const size_t length = strlen(ROUTE_KEY_PREFIX);
 
 	return !strncmp(key, ROUTE_KEY_PREFIX, length) &&
-	       record_has_version(record, PREREQ_ROUTES_FORMAT_VERSION) &&
+	       record_has_file_format(record, PREREQ_ROUTES_FORMAT_VERSION) &&
 	       !inet_parse(key + length, ret_network);
 }
 
@@ -210,7 +211,8 @@ static void record_ipv6_subnet_route(struct call *call, struct net_snapshot *sna
 	const struct link *link = net_snapshot_link(snapshot, host->ifindex);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
-	(void)STR_CONCAT(key, START_CHECK_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
+	(void)STR_CONCAT(key, NEXT_START_ONLY_KEY_PREFIX ROUTE_KEY_PREFIX,
+			 inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
 	    !stop_could_remove_route(call, snapshot->config, &route))
 		(void)record_set(&call->run_record, key, link->name);
@@ -223,7 +225,7 @@ void prereq_routes_record_current(struct call *call, struct net_snapshot *snapsh
 
 	(void)record_set(&call->run_record, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_CHECK_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, NEXT_START_ONLY_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
@@ -250,14 +252,14 @@ void prereq_routes_record_at_start(struct call *call, struct net_snapshot *snaps
 	char path[ROUTES_FILE_PATH_MAX];
 
 	if (prereq_routes_verify_for_start(call, snapshot->config, snapshot))
-		prereq_routes_set_optional(call, true);
+		prereq_routes_ignore_lost(call, true);
 	call->fault = fault;
-	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
 	file_remove(path);
 	prereq_routes_record_current(call, snapshot, wanted);
 }
 
-int prereq_routes_verify_running(struct call *call, struct net_snapshot *snapshot)
+int prereq_routes_verify_recorded(struct call *call, struct net_snapshot *snapshot)
 {
 	struct inet network;
 	const char *name = NULL;
@@ -279,30 +281,30 @@ static bool route_needed_for_start(const struct call *call, const struct vip_con
 	       (!network->prefix || (!call->promotable && !network_is_vip_subnet(config, network)));
 }
 
-void prereq_routes_save_for_start(struct call *call, struct net_snapshot *snapshot)
+void prereq_routes_save_for_next_start(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	char path[ROUTES_FILE_PATH_MAX];
 	struct inet network;
 
-	load_routes_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
+	load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t i = 0; i < call->run_record.count; i++) {
-		const struct record_entry *entry = &call->run_record.entries[i];
+		const struct record_kv_pair *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
-		if (!strncmp(key, START_CHECK_KEY_PREFIX, strlen(START_CHECK_KEY_PREFIX)))
-			key += strlen(START_CHECK_KEY_PREFIX);
+		if (!strncmp(key, NEXT_START_ONLY_KEY_PREFIX, strlen(NEXT_START_ONLY_KEY_PREFIX)))
+			key += strlen(NEXT_START_ONLY_KEY_PREFIX);
 		if (parse_route_key(&call->run_record, key, &network) &&
 		    (route_needed_for_start(call, snapshot->config, &network) ||
 		     route_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
-	(void)STR_CONCAT(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_CHECK_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, NEXT_START_ONLY_KEY_PREFIX);
 }
 
 /*
@@ -332,7 +334,7 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 	int r = 0;
 
 	if (config->check_link_status)
-		load_routes_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
+		load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t next = 0; (name = next_missing_route(&lost, snapshot, &next, &network));) {
 		const struct link *link = net_snapshot_link_by_name(snapshot, name);
 		const bool down = link && !link_is_up(link);
@@ -348,24 +350,24 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 	return r;
 }
 
-void prereq_routes_set_optional(struct call *call, bool optional)
+void prereq_routes_ignore_lost(struct call *call, bool optional)
 {
 	char required_path[ROUTES_FILE_PATH_MAX], optional_path[ROUTES_FILE_PATH_MAX];
 
-	(void)STR_CONCAT(required_path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
-	(void)STR_CONCAT(optional_path, call->record_path, OPTIONAL_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(required_path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
+	(void)STR_CONCAT(optional_path, call->record_path, IGNORED_ROUTES_FILE_SUFFIX);
 	(void)(optional ? rename(required_path, optional_path) :
 			  rename(optional_path, required_path));
 }
 
-bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config)
+bool prereq_routes_ignored_still_lost(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	AUTO_RECORD struct record optional = RECORD_INIT;
 	struct inet network;
 
 	if (config->check_link_status)
-		load_routes_file(call, OPTIONAL_ROUTES_FILE_SUFFIX, &optional);
+		load_routes_file(call, IGNORED_ROUTES_FILE_SUFFIX, &optional);
 	if (!optional.count ||
 	    netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;

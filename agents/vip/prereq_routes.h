@@ -27,10 +27,10 @@ void prereq_routes_record_at_start(struct call *call, struct net_snapshot *snaps
 				   const struct wanted_addr_list *wanted);
 
 /* Checks the routes of a running resource. Returns 0 or PREREQ_ROUTE_LOST. */
-int prereq_routes_verify_running(struct call *call, struct net_snapshot *snapshot);
+int prereq_routes_verify_recorded(struct call *call, struct net_snapshot *snapshot);
 
 /* Lists the routes that the next start requires, and removes all from the in-memory run record. For a stop or probe. */
-void prereq_routes_save_for_start(struct call *call, struct net_snapshot *snapshot);
+void prereq_routes_save_for_next_start(struct call *call, struct net_snapshot *snapshot);
 
 /* Replaces the routes in the in-memory run record with the present ones. */
 void prereq_routes_record_current(struct call *call, struct net_snapshot *snapshot,
@@ -44,7 +44,7 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 				   struct net_snapshot *snapshot);
 
 /* Allows the resource to run without the lost routes, or requires them again. */
-void prereq_routes_set_optional(struct call *call, bool optional);
+void prereq_routes_ignore_lost(struct call *call, bool optional);
 
 /* Returns whether an optional route is still missing, other than one that the addresses create. */
-bool prereq_routes_optional_missing(struct call *call, const struct vip_config *config);
+bool prereq_routes_ignored_still_lost(struct call *call, const struct vip_config *config);

@@ -38,7 +38,7 @@
 
 #define COROSYNC_JOIN_TIMEOUT_MS 2000 /* how long the agent's start waits for Corosync */
 
-#define TRACKER_NETLINK_TIMEOUT_MS 5000 /* timeout of the netlink requests of one poll */
+#define TCP_TRACKER_NETLINK_TIMEOUT_MS 5000 /* timeout of the netlink requests of one poll */
 
 #define TICKLE_TCP_WINDOW 1024 /* any value but 0, which would pause a live connection */
 
@@ -46,11 +46,11 @@
 #define TICKLE_ACK_BUFFER_BYTES (CONNECTION_LIST_MAX * 1024)
 
 struct tcp_tracker {
-	struct call call;
+	struct call ocf_call;
 	struct loop *loop;
 	struct control_server *control_server;
 	struct peers *peers;
-	struct loop_timer cpg_join_timer, poll_timer, tickle_timer;
+	struct loop_timer join_timeout_timer, poll_timer, tickle_timer;
 	int lock_fd;
 	bool reported_ready; /* the agent has been told that the start has succeeded */
 	bool holds_vips;     /* the addresses were on this node at the last poll */
@@ -155,11 +155,11 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 }
 
 /* Reads the addresses, and the run record that tells which of them are this resource's. */
-static int tracker_read_addresses(struct call *call, struct net_snapshot *snapshot)
+static int read_host_addrs_and_record(struct call *call, struct net_snapshot *snapshot)
 {
-	call->deadline = deadline_in(TRACKER_NETLINK_TIMEOUT_MS);
+	call->deadline = deadline_in(TCP_TRACKER_NETLINK_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
-	call_load_record(call);
+	call_load_state_file(call);
 	return net_snapshot_take(snapshot, call, call->config);
 }
 
@@ -175,8 +175,8 @@ static int tracker_add_connection(const struct socket_endpoints *connection, voi
  */
 static void tracker_publish_connections(struct tcp_tracker *tracker)
 {
-	const struct vip_config *config = tracker->call.config;
-	const struct deadline deadline = deadline_in(TRACKER_NETLINK_TIMEOUT_MS);
+	const struct vip_config *config = tracker->ocf_call.config;
+	const struct deadline deadline = deadline_in(TCP_TRACKER_NETLINK_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_CONNECTION_LIST struct connection_list list = CONNECTION_LIST_INIT;
 	AUTO_BUF struct buf message = BUF_INIT;
@@ -186,7 +186,7 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 	    sockets_for_each_open_tcp(&netlink, &config->ip, tracker_add_connection, &list,
 				      &tracker->poll_fault))
 		return;
-	if (list.dropped_count)
+	if (list.overflow_count)
 		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
 				"only the first %d TCP connections are tracked",
 				CONNECTION_LIST_MAX);
@@ -212,9 +212,9 @@ static void tracker_send_tickle_acks(void *data)
 {
 	struct tcp_tracker *tracker = data;
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	struct call *call = &tracker->call;
+	struct call *call = &tracker->ocf_call;
 
-	if (tracker_read_addresses(call, &snapshot) ||
+	if (read_host_addrs_and_record(call, &snapshot) ||
 	    tickle_ack_send(&tracker->inherited_conns, &snapshot.addrs, &call->fault))
 		log_line(&call->log, LOG_WARNING, "tickle_ack: %s", call->fault.reason);
 	if (tracker->tickle_round < ARRAY_SIZE(tickle_delays_ms))
@@ -224,17 +224,17 @@ static void tracker_send_tickle_acks(void *data)
 }
 
 /* Runs every tickle_interval, and when the agent has added or removed the addresses. */
-static void tracker_poll_addresses(void *data)
+static void poll_tickle_and_publish(void *data)
 {
 	struct tcp_tracker *tracker = data;
-	const struct vip_config *config = tracker->call.config;
+	const struct vip_config *config = tracker->ocf_call.config;
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
 	const bool held_vips = tracker->holds_vips;
 
 	loop_timer_set(&tracker->poll_timer, config->tickle_interval);
 	tracker->poll_fault = FAULT_INIT;
-	if (tracker_read_addresses(&tracker->call, &snapshot)) {
-		tracker->poll_fault = tracker->call.fault;
+	if (read_host_addrs_and_record(&tracker->ocf_call, &snapshot)) {
+		tracker->poll_fault = tracker->ocf_call.fault;
 		return;
 	}
 	tracker->holds_vips = vip_has_active_address(config, &snapshot.addrs);
@@ -242,7 +242,7 @@ static void tracker_poll_addresses(void *data)
 		buf_release(&tracker->last_sent_conns);
 	if (tracker->holds_vips && !held_vips && tracker->inherited_conns.count) {
 		log_line(
-			&tracker->call.log, LOG_INFO,
+			&tracker->ocf_call.log, LOG_INFO,
 			"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
 			tracker->inherited_conns.count,
 			tracker->inherited_conns.count > 1 ? "s" : "");
@@ -256,7 +256,7 @@ static void tracker_poll_addresses(void *data)
 		tracker_publish_connections(tracker);
 }
 
-static void tracker_on_message(struct peer from, const void *bytes, size_t length, void *data)
+static void on_peer_connection_list(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct tcp_tracker *tracker = data;
 
@@ -265,7 +265,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 		buf_release(&tracker->last_sent_conns);
 	else if (!tracker->holds_vips &&
 		 connection_list_decode(bytes, length, &tracker->inherited_conns))
-		log_line(&tracker->call.log, LOG_WARNING,
+		log_line(&tracker->ocf_call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
 			 from.nodeid);
 }
@@ -285,11 +285,11 @@ static void tracker_report_ready(void *data)
 	tracker->reported_ready = true;
 }
 
-static void tracker_on_cpg_state(enum peers_state state, void *data)
+static void tracker_on_cpg_state(enum peers_cpg_state state, void *data)
 {
 	if (state != PEERS_JOINED)
 		return;
-	tracker_poll_addresses(data);
+	poll_tickle_and_publish(data);
 	tracker_report_ready(data);
 }
 
@@ -297,19 +297,20 @@ static void tracker_on_cpg_state(enum peers_state state, void *data)
  * Handles the requests "poll" and "status". The reply is the tracker's current problem, if any, and
  * otherwise the number of connections in the list received from another node.
  */
-static void tracker_handle_request(struct control_request *request, const char *line, void *data)
+static void handle_poll_or_status_request(struct control_request *request, const char *line,
+					  void *data)
 {
 	struct tcp_tracker *tracker = data;
 	char text[48];
 
 	if (!strcmp(line, "poll")) {
-		tracker_poll_addresses(tracker);
+		poll_tickle_and_publish(tracker);
 	} else if (strcmp(line, "status") != 0) {
 		control_send_answer(request, -EINVAL, "unknown request");
 		return;
 	}
 	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_conns.count);
-	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
+	if (peers_cpg_state(tracker->peers) == PEERS_DISCONNECTED)
 		control_send_answer(request, -ENOTCONN,
 				    "quorate-vipd is not connected to Corosync");
 	else if (tracker->poll_fault.kind != FAULT_NONE)
@@ -329,16 +330,16 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 	static const struct privileges needed = {.capabilities = CAP_BIT(CAP_NET_RAW) |
 								 CAP_BIT(CAP_NET_ADMIN),
 						 .no_new_privs = true};
-	struct fault *fault = &tracker->call.fault;
-	static const struct peers_ops ops = {.on_message = tracker_on_message,
+	struct fault *fault = &tracker->ocf_call.fault;
+	static const struct peers_ops ops = {.on_message = on_peer_connection_list,
 					     .on_members_changed = tracker_on_members_changed,
 					     .on_state_changed = tracker_on_cpg_state};
 	char group[CPG_GROUP_NAME_MAX];
 	struct daemon_ctl daemon_ctl;
-	int r = call_init(&tracker->call, &agent, "daemon");
+	int r = call_init(&tracker->ocf_call, &agent, "daemon");
 
 	if (!r)
-		r = call_load_config(&tracker->call);
+		r = call_load_config(&tracker->ocf_call);
 	if (r)
 		return r;
 	r = daemon_ctl_init(&daemon_ctl, base);
@@ -351,19 +352,20 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 		r = loop_new(&tracker->loop, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->poll_timer, tracker->loop, tracker_poll_addresses, tracker);
+	loop_timer_init(&tracker->poll_timer, tracker->loop, poll_tickle_and_publish, tracker);
 	loop_timer_init(&tracker->tickle_timer, tracker->loop, tracker_send_tickle_acks, tracker);
-	cpg_group_name("vip", tracker->call.instance, group);
+	cpg_group_name("vip", tracker->ocf_call.instance, group);
 	r = peers_open(tracker->loop, group, &ops, tracker, &tracker->peers, fault);
 	if (r)
 		return r;
-	tracker_poll_addresses(tracker);
-	r = control_server_open(tracker->loop, daemon_ctl.socket_path, tracker_handle_request,
-				tracker, &tracker->control_server, fault);
+	poll_tickle_and_publish(tracker);
+	r = control_server_open(tracker->loop, daemon_ctl.socket_path,
+				handle_poll_or_status_request, tracker, &tracker->control_server,
+				fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->cpg_join_timer, tracker->loop, tracker_report_ready, tracker);
-	loop_timer_set(&tracker->cpg_join_timer, COROSYNC_JOIN_TIMEOUT_MS);
+	loop_timer_init(&tracker->join_timeout_timer, tracker->loop, tracker_report_ready, tracker);
+	loop_timer_set(&tracker->join_timeout_timer, COROSYNC_JOIN_TIMEOUT_MS);
 	r = loop_add_signal_handler(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
 	return fault_set_errno(fault, r, "cannot set up the event loop");
 }
@@ -383,8 +385,8 @@ int main(int argc, char **argv)
 	r = tracker_init(&tracker, argv[2]);
 	if (!r)
 		loop_run(tracker.loop);
-	else if (!report_startup_status(&tracker.call.fault))
-		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.call.fault.reason);
+	else if (!report_startup_status(&tracker.ocf_call.fault))
+		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.ocf_call.fault.reason);
 	control_server_close(&tracker.control_server);
 	if (tracker.peers) {
 		loop_timer_clear(&tracker.poll_timer);
@@ -394,6 +396,6 @@ int main(int argc, char **argv)
 	connection_list_release(&tracker.inherited_conns);
 	buf_release(&tracker.last_sent_conns);
 	loop_free(&tracker.loop);
-	call_release(&tracker.call);
+	call_release(&tracker.ocf_call);
 	return r ? 1 : 0;
 }

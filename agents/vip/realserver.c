@@ -115,7 +115,7 @@ static bool arp_settings_in_use(struct call *call, struct net_snapshot *snapshot
 }
 
 /* Restores the saved value of one sysctl, unless the administrator has changed it since. */
-static void arp_settings_restore_one(const struct record_entry *entry)
+static void arp_settings_restore_one(const struct record_kv_pair *entry)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {
 		const struct arp_setting *setting = &arp_settings[i];
@@ -144,7 +144,7 @@ void arp_settings_restore_if_unused(struct call *call, struct net_snapshot *snap
 	arp_settings_load_originals(snapshot->config, path, &originals);
 	/* Earlier releases stored the original values in the instance's run record. */
 	for (size_t i = 0; i < call->run_record.count; i++) {
-		const struct record_entry *entry = &call->run_record.entries[i];
+		const struct record_kv_pair *entry = &call->run_record.entries[i];
 
 		if (!strncmp(entry->key, ARP_KEY_PREFIX, strlen(ARP_KEY_PREFIX)) &&
 		    !record_get(&originals, entry->key))
@@ -260,7 +260,7 @@ int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot)
 	return 0;
 }
 
-int realserver_add_standby_addrs(struct call *call, struct net_snapshot *snapshot,
+int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted)
 {
 	AUTO_CLOSE int lock = -1;

@@ -29,7 +29,7 @@ int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot);
  * Sets up an unpromoted instance: raises the ARP settings of the addresses' interfaces, then adds
  * the addresses to lo. Returns 0, or -errno with the call's fault set.
  */
-int realserver_add_standby_addrs(struct call *call, struct net_snapshot *snapshot,
+int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot,
 				 const struct wanted_addr_list *wanted);
 
 /*

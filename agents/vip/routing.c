@@ -77,8 +77,8 @@ static int resolve_table(void *data, const char *name, uint32_t *ret_table)
 	return 0;
 }
 
-static int parse_and_resolve_tables(struct call *call, const struct vip_config *config,
-				    struct routes_and_rules *list)
+static int parse_routes_and_rules(struct call *call, const struct vip_config *config,
+				  struct routes_and_rules *list)
 {
 	const struct route_parse_context context = {config->ip.items[0].family, resolve_table,
 						    call};
@@ -190,7 +190,7 @@ int routing_check_tables(struct call *call, const void *config)
 {
 	struct routes_and_rules list;
 	char text[INET_TEXT_MAX];
-	const int r = parse_and_resolve_tables(call, config, &list);
+	const int r = parse_routes_and_rules(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++)
 		for (size_t k = 0; k < i; k++) {
@@ -238,7 +238,7 @@ static int save_original_route(struct call *call, size_t n, const struct route_s
 			       original_route_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_format((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
-		   call_save_record(call);
+		   call_save_state_file(call);
 }
 
 enum original_route_state {
@@ -300,7 +300,7 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 	return r;
 }
 
-int routing_set_prefsrc_exclusive(struct call *call, struct net_snapshot *snapshot, size_t n)
+int routing_set_prefsrc_if_unclaimed(struct call *call, struct net_snapshot *snapshot, size_t n)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	AUTO_CLOSE int lock = -1;
@@ -309,7 +309,7 @@ int routing_set_prefsrc_exclusive(struct call *call, struct net_snapshot *snapsh
 	int r;
 
 	if (routing_parse_src_param(snapshot->config, n, &wanted))
-		return ROUTING_END_OF_SRC_PARAM;
+		return ROUTING_NO_MORE_SRC_ROUTES;
 	r = node_lock_take(call, &lock);
 	if (!r)
 		r = other_resources_list_active(call, snapshot, &others);
@@ -337,9 +337,9 @@ static int routing_add_route(struct call *call, struct net_snapshot *snapshot,
 	int r;
 
 	/* Record the interface, so that stop finds it after a rename. */
-	if (link && !(placement_read_link(&call->run_record, link->name, &recorded) &&
+	if (link && !(placement_read_link_ids(&call->run_record, link->name, &recorded) &&
 		      recorded.index == link->index))
-		placement_record_link(call, link);
+		placement_save_link_ids(call, link);
 	r = route_add(&snapshot->netlink, &wanted->route, &call->fault);
 	if (r != ROUTE_EXISTS)
 		return r;
@@ -356,10 +356,10 @@ int routing_add(struct call *call, struct net_snapshot *snapshot)
 {
 	const size_t recorded = call->run_record.count;
 	struct routes_and_rules list;
-	int r = parse_and_resolve_tables(call, snapshot->config, &list);
+	int r = parse_routes_and_rules(call, snapshot->config, &list);
 
 	if (!r && call->run_record.count != recorded)
-		r = call_save_record(call);
+		r = call_save_state_file(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
 		r = routing_resolve_link(call, snapshot->config, snapshot, &list.routes[i]);
 		if (!r)
@@ -420,8 +420,8 @@ static bool rule_needed_by_others(const struct other_resources *others, struct r
 	struct routes_and_rules theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (parse_and_resolve_tables(&others->items[k], others->items[k].config_at_start,
-					     &theirs))
+		if (parse_routes_and_rules(&others->items[k], others->items[k].config_at_start,
+					   &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
 			if (rule_count_matches(&only, &theirs.rules[n]) &&
@@ -460,7 +460,7 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (parse_and_resolve_tables(other, other->config_at_start, &theirs))
+		if (parse_routes_and_rules(other, other->config_at_start, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routes_collide(ours, &theirs.routes[n].route) &&
@@ -538,8 +538,8 @@ static int remove_route_from_links(struct call *call, struct net_snapshot *snaps
 	if (!r)
 		r = remove_unshared_route(call, snapshot, others, &ours->route);
 	if ((r == -ENODEV || (r >= 0 && ours->route.ifindex)) &&
-	    placement_read_link(&call->run_record,
-				*ours->device ? ours->device : placement.link_name, &former) &&
+	    placement_read_link_ids(&call->run_record,
+				    *ours->device ? ours->device : placement.link_name, &former) &&
 	    former.index != ours->route.ifindex) {
 		ours->route.ifindex = former.index;
 		r = remove_unshared_route(call, snapshot, others, &ours->route);
@@ -571,7 +571,7 @@ int routing_remove(struct call *call, struct net_snapshot *snapshot)
 		(void)record_set(&call->run_record,
 				 original_route_key(sources, ROUTE_EXPIRY_KEY_SUFFIX, key), NULL);
 	}
-	r = parse_and_resolve_tables(call, config, &list);
+	r = parse_routes_and_rules(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
 		call->fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
@@ -592,7 +592,7 @@ int routing_verify(struct call *call, struct net_snapshot *snapshot)
 	struct configured_route source;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
-	int r = parse_and_resolve_tables(call, config, &list);
+	int r = parse_routes_and_rules(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);

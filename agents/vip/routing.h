@@ -12,8 +12,8 @@ struct call;
 struct net_snapshot;
 
 enum routing_outcome {
-	ROUTING_MISSING = 1,	  /* the fault names the missing route, rule or source address */
-	ROUTING_END_OF_SRC_PARAM, /* `src` has no further destination */
+	ROUTING_MISSING = 1,	    /* the fault names the missing route, rule or source address */
+	ROUTING_NO_MORE_SRC_ROUTES, /* `src` has no further destination */
 };
 
 /*
@@ -31,9 +31,9 @@ int routing_add(struct call *call, struct net_snapshot *snapshot);
 /*
  * Sets the source address of the route to the n-th destination in `src`, and takes the node lock
  * for that. Fails if another active resource sets the source of the same route. Returns 0,
- * ROUTING_END_OF_SRC_PARAM, or -errno with the call's fault set.
+ * ROUTING_NO_MORE_SRC_ROUTES, or -errno with the call's fault set.
  */
-int routing_set_prefsrc_exclusive(struct call *call, struct net_snapshot *snapshot, size_t n);
+int routing_set_prefsrc_if_unclaimed(struct call *call, struct net_snapshot *snapshot, size_t n);
 
 /*
  * Restores the source addresses, and deletes the rules and routes that no other active resource uses.

@@ -36,15 +36,15 @@ bool net_snapshot_get_expected_link(struct net_snapshot *snapshot, const struct 
 	const struct link *nic = net_snapshot_link(snapshot, snapshot->nic_index);
 
 	if (!nic)
-		return placement_read_link(
+		return placement_read_link_ids(
 			&call->run_record,
 			placement_of_address(&call->run_record, address).link_name, ret_link);
 	*ret_link = *nic;
 	return true;
 }
 
-static bool is_foreign_duplicate(struct net_snapshot *snapshot, const struct call *call,
-				 const struct addr *addr)
+static bool is_unowned_on_other_link(struct net_snapshot *snapshot, const struct call *call,
+				     const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
 	struct link expected = {.vrf_index = 0}, link;
@@ -54,7 +54,7 @@ static bool is_foreign_duplicate(struct net_snapshot *snapshot, const struct cal
 	    !net_snapshot_link(snapshot, addr->ifindex))
 		return false;
 	link = *net_snapshot_link(snapshot, addr->ifindex);
-	if (placement_is_on_link(&call->run_record, &addr->inet, &link))
+	if (placement_uses_interface(&call->run_record, &addr->inet, &link))
 		return false;
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
 	if (!net_snapshot_get_expected_link(snapshot, call, &addr->inet, &expected) &&
@@ -66,7 +66,7 @@ static bool is_foreign_duplicate(struct net_snapshot *snapshot, const struct cal
 
 static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *others = &snapshot->foreign_duplicates;
+	struct addr_list *addrs = &snapshot->addrs, *others = &snapshot->unowned_on_other_links;
 	size_t kept = 0;
 	int r;
 
@@ -74,7 +74,7 @@ static int net_snapshot_read_addrs(struct net_snapshot *snapshot, struct call *c
 	addr_list_release(others);
 	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
 	for (size_t i = 0; !r && i < addrs->count; i++) {
-		if (!is_foreign_duplicate(snapshot, call, &addrs->items[i]))
+		if (!is_unowned_on_other_link(snapshot, call, &addrs->items[i]))
 			addrs->items[kept++] = addrs->items[i];
 		else if (ARRAY_APPEND(others->items, others->count))
 			others->items[others->count - 1] = addrs->items[i];
@@ -170,8 +170,8 @@ static bool has_remaining_secondaries(const struct addr_list *addrs, const bool 
  * The first IPv4 address of a subnet on an interface is the primary, and the rest are secondaries. The kernel
  * deletes them with it unless the sysctl promote_secondaries is set, so this sets it temporarily.
  */
-static int delete_primary_addr(struct net_snapshot *snapshot, const struct addr *addr,
-			       struct fault *fault)
+static int delete_primary_keep_secondaries(struct net_snapshot *snapshot, const struct addr *addr,
+					   struct fault *fault)
 {
 	const struct link *link = net_snapshot_link(snapshot, addr->ifindex);
 	int all = 0, own = 0;
@@ -215,7 +215,7 @@ int delete_selected_addrs(struct net_snapshot *snapshot, const bool *selected, s
 			if (!selected[i] || primary != primaries)
 				continue;
 			if (primary && has_remaining_secondaries(addrs, selected, &subnets, addr))
-				r = delete_primary_addr(snapshot, addr, fault);
+				r = delete_primary_keep_secondaries(snapshot, addr, fault);
 			else
 				r = addr_delete(&snapshot->netlink, addr, fault);
 			if (!r && count)
@@ -228,7 +228,7 @@ void net_snapshot_release(struct net_snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
-	addr_list_release(&snapshot->foreign_duplicates);
+	addr_list_release(&snapshot->unowned_on_other_links);
 	link_list_release(&snapshot->links);
 	route_list_release(&snapshot->routes4);
 	route_list_release(&snapshot->routes6);

@@ -26,7 +26,7 @@ struct net_snapshot {
 	 * Addresses that equal a configured one but are not this resource's: link-local on another
 	 * interface, in another VRF, or on another interface where another resource has added them.
 	 */
-	struct addr_list foreign_duplicates;
+	struct addr_list unowned_on_other_links;
 	struct link_list links;		    /* only the interfaces queried so far */
 	struct route_list routes4, routes6; /* read only by a start */
 	int nic_index; /* interface index of the `nic` parameter; 0: not set; -1: does not exist */

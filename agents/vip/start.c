@@ -27,7 +27,7 @@
 
 #define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
-#define NETWORK_WAIT_SHARE_WINDOW_MS 15000
+#define NETWORK_WAIT_FILE_EXPIRY_MS 15000
 
 struct start_context {
 	struct call *call;
@@ -63,18 +63,19 @@ static void start_context_release(struct start_context *start)
  * and `expires` in milliseconds of the monotonic clock. The file is only a hint: if concurrent
  * writers damage it, one more start waits.
  */
-static long long update_shared_wait_left_ms(const char *path, long long limit)
+static long long join_node_network_wait_left_ms(const char *path, long long limit)
 {
 	AUTO_RECORD struct record shared = RECORD_INIT;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	long long since, expires, left;
 
-	if (record_load(&shared, path) || !record_has_version(&shared, NETWORK_WAIT_FILE_VERSION) ||
+	if (record_load(&shared, path) ||
+	    !record_has_file_format(&shared, NETWORK_WAIT_FILE_VERSION) ||
 	    record_get_number(&shared, "expires", now, LLONG_MAX, &expires) ||
 	    record_get_number(&shared, "since", 0, now, &since))
 		since = now;
 	left = since + limit > now ? since + limit - now : 0;
-	expires = now + left + NETWORK_WAIT_SHARE_WINDOW_MS;
+	expires = now + left + NETWORK_WAIT_FILE_EXPIRY_MS;
 	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
 	(void)record_set_number(&shared, "since", since);
 	(void)record_set_number(&shared, "expires", expires);
@@ -101,7 +102,7 @@ static int start_retry_until_network_up(struct start_context *start,
 		return r;
 	(void)STR_CONCAT(path, call_run_directory(), "/vip.wait");
 	if (call_local_node_name() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
-		limit = update_shared_wait_left_ms(path, limit);
+		limit = join_node_network_wait_left_ms(path, limit);
 	until = deadline_capped(&call->deadline, limit);
 	if (limit)
 		watch = addr_watch_open(RTMGRP_LINK | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE, NULL);
@@ -160,7 +161,7 @@ static int start_record_addr_placements(struct start_context *start)
 	const struct addr *addrs = start->wanted_addrs.items;
 	int r = 0;
 
-	placement_clear(start->call);
+	placement_forget_addrs(start->call);
 	for (size_t i = 0; !r && i < start->wanted_addrs.count; i++)
 		r = placement_store(start->call, &addrs[i],
 				    net_snapshot_link(&start->snapshot, addrs[i].ifindex));
@@ -330,7 +331,7 @@ static int start_recheck_addr_owner(struct start_context *start)
 			!addr_list_find_next(&before, &start->wanted_addrs.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
-	placement_clear(call);
+	placement_forget_addrs(call);
 	r = placement_check_no_other_owner(call, start->config, &call->fault);
 	return r ? r : start_record_addr_placements(start);
 }
@@ -358,7 +359,8 @@ static int start_add_addrs_and_routes(struct start_context *start)
 
 static int start_set_route_source(struct start_context *start)
 {
-	return routing_set_prefsrc_exclusive(start->call, &start->snapshot, start->src_param_index);
+	return routing_set_prefsrc_if_unclaimed(start->call, &start->snapshot,
+						start->src_param_index);
 }
 
 static int start_announce_addrs(struct start_context *start)
@@ -400,12 +402,12 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	if (r)
 		return r;
 	prereq_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
-	r = call_save_record(call);
+	r = call_save_state_file(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
 	for (; !r; start.src_param_index++)
 		r = start_retry_until_network_up(&start, start_set_route_source);
-	if (r == ROUTING_END_OF_SRC_PARAM)
+	if (r == ROUTING_NO_MORE_SRC_ROUTES)
 		r = start_announce_addrs(&start);
 	if (!r)
 		start_log_addresses(&start);
@@ -424,19 +426,19 @@ int start_check_network_ready(struct call *call, const void *config)
 	lost = prereq_routes_verify_for_start(call, config, &start.snapshot);
 	if (lost < 0)
 		return lost;
-	if (r || lost || prereq_routes_verify_running(call, &start.snapshot))
+	if (r || lost || prereq_routes_verify_recorded(call, &start.snapshot))
 		return READY_BUT_IMPAIRED;
-	return prereq_routes_optional_missing(call, config) ? READY_BUT_IMPAIRED : 0;
+	return prereq_routes_ignored_still_lost(call, config) ? READY_BUT_IMPAIRED : 0;
 }
 
-void remember_routes_for_start(struct call *call, const struct vip_config *config)
+void save_routes_required_by_start(struct call *call, const struct vip_config *config)
 {
 	AUTO_START_CONTEXT struct start_context start = START_CONTEXT_INIT(call, config);
 	const struct fault fault = call->fault;
 
 	if (!start_select_links(&start)) {
 		prereq_routes_record_current(call, &start.snapshot, &start.wanted_addrs);
-		prereq_routes_save_for_start(call, &start.snapshot);
+		prereq_routes_save_for_next_start(call, &start.snapshot);
 	}
 	call->fault = fault;
 }
@@ -468,7 +470,7 @@ int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *co
 	AUTO_START_CONTEXT struct start_context start;
 	int r = start_init_and_select_links(&start, call, config);
 
-	return r ? r : realserver_add_standby_addrs(call, &start.snapshot, &start.wanted_addrs);
+	return r ? r : realserver_set_up_lo_and_arp(call, &start.snapshot, &start.wanted_addrs);
 }
 
 int reannounce_addrs(struct call *call, const struct vip_config *config)

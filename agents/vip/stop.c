@@ -34,12 +34,12 @@ static int stop_delete_addrs(struct call *call, struct net_snapshot *snapshot, s
 }
 
 /* Returns the device that distinguishes the sockets of an address from those of another owner's copy. */
-static int socket_filter_ifindex(const struct call *call, struct net_snapshot *snapshot,
-				 const struct inet *address)
+static int own_sockets_bound_ifindex(const struct call *call, struct net_snapshot *snapshot,
+				     const struct inet *address)
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_list_find_next(&snapshot->foreign_duplicates, address, 0, NULL))
+	if (!addr_list_find_next(&snapshot->unowned_on_other_links, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
 	(void)net_snapshot_get_expected_link(snapshot, call, address, &expected);
 	return inet_is_ipv6_link_local(address) ? expected.index : expected.vrf_index;
@@ -59,7 +59,7 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 		const struct inet *address = &config->ip.items[i];
 
 		r = sockets_destroy(&netlink, address,
-				    socket_filter_ifindex(call, &snapshot, address), &fault,
+				    own_sockets_bound_ifindex(call, &snapshot, address), &fault,
 				    &count);
 	}
 	if (r == SOCKETS_DESTROY_UNSUPPORTED)
@@ -91,7 +91,7 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 	r = net_snapshot_take(&snapshot, call, config);
 	if (r)
 		return r;
-	prereq_routes_save_for_start(call, &snapshot);
+	prereq_routes_save_for_next_start(call, &snapshot);
 	/* A route that cannot be deleted fails the stop, but the addresses are still removed. */
 	routing_error = vip_has_routing(config) ? routing_remove(call, &snapshot) : 0;
 	routing_fault = call->fault;

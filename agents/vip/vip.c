@@ -2,7 +2,7 @@
 /*
  * The vip resource agent: one or more virtual IP addresses that move between cluster nodes.
  *
- * A monitor runs vip_observe(), vip_decide_state(), vip_repair_vipd() and vip_publish_state(), in this order. A
+ * A monitor runs vip_observe(), vip_decide_state(), vip_repair_vipd() and vip_announce_or_save_routes(), in this order. A
  * healthy one needs a few netlink requests and starts no process. The role changes follow them,
  * with their steps in start.c and stop.c.
  *
@@ -78,8 +78,8 @@ static int vipd_start(const struct call *call, struct fault *fault)
 	int r = vipd_client_init(call, &daemon_ctl, fault);
 
 	if (!r)
-		r = daemon_ctl_ensure_running(&daemon_ctl, "quorate-vipd", call->record_path,
-					      &deadline, fault);
+		r = daemon_ctl_ensure_responsive(&daemon_ctl, "quorate-vipd", call->record_path,
+						 &deadline, fault);
 	if (r)
 		fault_prepend(fault, "tickle_ack: cannot start quorate-vipd: ");
 	return r;
@@ -260,7 +260,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 	if (!r && state == ROLE_ACTIVE)
 		r = ipv6_addrlabel_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
-		r = prereq_routes_verify_running(call, snapshot);
+		r = prereq_routes_verify_recorded(call, snapshot);
 	if (!r && state == ROLE_ACTIVE && prereq_routes_verify_for_start(call, config, snapshot))
 		r = PREREQ_ROUTE_LOST;
 	if (!r && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
@@ -317,12 +317,12 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 	return 0;
 }
 
-static struct state_decision vip_decide_state(const void *config, const void *observation,
-					      struct fault *fault)
+static struct role_state_verdict vip_decide_state(const void *config, const void *observation,
+						  struct fault *fault)
 {
 	const struct vip_observation *observed = observation;
-	struct state_decision decision = {.state = observed->state,
-					  .needs_repair = observed->vipd_health == VIPD_DOWN};
+	struct role_state_verdict decision = {.state = observed->state,
+					      .needs_repair = observed->vipd_health == VIPD_DOWN};
 
 	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_ACTIVE_DEGRADED)
 		return decision;
@@ -347,8 +347,8 @@ static int vip_repair_vipd(struct call *call, const void *config, void *observat
  * Announces the addresses again if interfaces have changed, since neighbors would keep using a former
  * hardware address, and records the change. After a failure the next monitor retries.
  */
-static void monitor_announce_link_changes(struct call *call, const struct vip_config *config,
-					  const struct link_list *changed)
+static void reannounce_addrs_on_link_change(struct call *call, const struct vip_config *config,
+					    const struct link_list *changed)
 {
 	const struct fault fault = call->fault;
 
@@ -360,7 +360,7 @@ static void monitor_announce_link_changes(struct call *call, const struct vip_co
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 	else
 		for (size_t i = 0; i < changed->count; i++)
-			placement_record_link(call, &changed->items[i]);
+			placement_save_link_ids(call, &changed->items[i]);
 	call->fault = fault;
 }
 
@@ -385,16 +385,16 @@ static int monitor_refresh_arp(struct call *call, const struct vip_config *confi
 	return r < 0 ? r : 0;
 }
 
-static int vip_publish_state(struct call *call, const void *config, const void *observation,
-			     enum role_state state)
+static int vip_announce_or_save_routes(struct call *call, const void *config,
+				       const void *observation, enum role_state state)
 {
 	const struct vip_config *c = config;
 	const struct vip_observation *observed = observation;
 
 	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
-		remember_routes_for_start(call, c);
+		save_routes_required_by_start(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
-		monitor_announce_link_changes(call, c, &observed->links_to_reannounce);
+		reannounce_addrs_on_link_change(call, c, &observed->links_to_reannounce);
 	if (state != ROLE_ACTIVE || call->is_probe || !c->arp_count_refresh)
 		return 0;
 	return monitor_refresh_arp(call, c);
@@ -426,7 +426,7 @@ static bool links_and_routes_usable(struct call *call, const struct vip_config *
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct fault fault = call->fault;
-	const bool impaired = prereq_routes_optional_missing(call, config);
+	const bool impaired = prereq_routes_ignored_still_lost(call, config);
 	bool failed;
 	int readiness;
 
@@ -562,14 +562,14 @@ static const struct role_ops vip_role_ops = {
 	.observe = vip_observe,
 	.decide_state = vip_decide_state,
 	.repair = vip_repair_vipd,
-	.publish_state = vip_publish_state,
+	.publish_state = vip_announce_or_save_routes,
 	.ensure_active = vip_ensure_active,
 	.ensure_standby = vip_ensure_standby,
 	.stop_instance = vip_stop_instance,
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
 	.check_ready_to_serve = start_check_network_ready,
-	.allow_serving_impaired = prereq_routes_set_optional,
+	.allow_serving_impaired = prereq_routes_ignore_lost,
 };
 
 static const struct action vip_actions[] = {

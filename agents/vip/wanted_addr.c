@@ -72,7 +72,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config,
 			fault, FAULT_GENERIC, -EINVAL,
 			"nic must be given: the routes to %s through %s and %s match equally well",
 			name, ifindex_to_name(choice.ifindex, link_name),
-			ifindex_to_name(choice.tied_ifindex, other_name));
+			ifindex_to_name(choice.rival_ifindex, other_name));
 	if (r == ROUTE_NO_MATCH && snapshot->nic_index)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "cidr_netmask must be given: no connected route of %s contains %s",

@@ -53,7 +53,7 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 				 node);
 	r = program_read_output(argv, &input->tool_deadline, fault, &text);
 	if (!r)
-		r = record_parse(facts, text.data, text.length);
+		r = record_parse_kv(facts, text.data, text.length);
 	if (r)
 		return r;
 	if (record_get_number(facts, "clock", 0, LLONG_MAX, &clock))
@@ -91,7 +91,7 @@ static int load_check_input(const struct command_line *line, struct check_input 
 		if (!strcmp(resource->class, "ocf"))
 			agent_catalog_load(&input->agent_catalog, resource->agent,
 					   &input->tool_deadline);
-	check_input_load_derived(input);
+	check_input_load_state_and_deps(input);
 	return 0;
 }
 
@@ -116,7 +116,7 @@ static int check_command_run(const struct command_line *line)
 		return fail_cluster_unreadable("quorate check",
 					       fault.kind ? fault.reason : strerror(-r));
 	if (facts) {
-		r = record_format(&input.host_facts, &text);
+		r = record_format_kv(&input.host_facts, &text);
 	} else {
 		rules_run(&input, &findings);
 		if (json)

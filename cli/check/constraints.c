@@ -58,7 +58,8 @@ static void cold_start_print_node_states(const struct cib *cib, struct buf *text
 	buf_adds(text, "</status>");
 }
 
-static void print_cold_start(const struct proposed_order *order, size_t number, struct buf *text)
+static void cold_start_print_rsc_order(const struct proposed_order *order, size_t number,
+				       struct buf *text)
 {
 	buf_addf(
 		text,
@@ -96,7 +97,7 @@ static void cold_start_print_cib(const struct cib *cib, const struct proposed_or
 		xml_print(constraint, cold_start_omits_element, NULL, text);
 	for (size_t i = 0; i < count; i++)
 		if (orders[i].simulation_result == ORDER_SAFE)
-			print_cold_start(&orders[i], i, text);
+			cold_start_print_rsc_order(&orders[i], i, text);
 	buf_adds(text, "</constraints></configuration>");
 	cold_start_print_node_states(cib, text);
 	buf_adds(text, "</cib>");

@@ -189,7 +189,7 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
  * Returns whether `crm_resource --clear` deletes this constraint and no other. It deletes the resource's
  * move and all its bans, whose ids it derives from known names.
  */
-static bool is_sole_move_constraint(const xmlNode *location)
+static bool crm_clear_deletes_only_this(const xmlNode *location)
 {
 	const char *resource = xml_attr_or_empty(location, "rsc");
 	const xmlNode *nodes = xml_child(location->parent->parent, "nodes");
@@ -245,7 +245,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 			     "cibadmin --delete --xpath '//*[@id=\"%s\"]/nvpair[@id-ref=\"%s\"]'",
 			     xml_attr_or_empty(element->parent, "id"),
 			     xml_get_attr(element, "id-ref"));
-	else if (starts_with(id, "cli-") && is_sole_move_constraint(element))
+	else if (starts_with(id, "cli-") && crm_clear_deletes_only_this(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_attr_or_empty(element, "rsc"));
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
@@ -291,7 +291,7 @@ bool prefers_crm_shell(const char *tool)
 	return !program_is_installed("pcs") && program_is_installed("crm");
 }
 
-struct findings *findings_add_empty(struct findings *findings)
+struct findings *findings_add_blank_item(struct findings *findings)
 {
 	struct finding finding = {findings->current_rule, BUF_INIT, FIXES_INIT, BUF_INIT};
 

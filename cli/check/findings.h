@@ -84,8 +84,9 @@ struct findings {
 /* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
 bool prefers_crm_shell(const char *tool);
 
-#define findings_add(findings, ...) findings_append_text(findings_add_empty(findings), __VA_ARGS__)
-struct findings *findings_add_empty(struct findings *findings); /* returns its argument */
+#define findings_add(findings, ...)                                                                \
+	findings_append_text(findings_add_blank_item(findings), __VA_ARGS__)
+struct findings *findings_add_blank_item(struct findings *findings); /* returns its argument */
 
 /* Appends to the text of the last finding, with control characters replaced by spaces. */
 void findings_append_text(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -49,7 +49,7 @@ static void rule_secret_missing_or_exposed(const struct check_input *input,
 					   struct findings *findings)
 {
 	for (size_t i = 0; i < input->host_facts.count; i++) {
-		const struct record_entry *fact = &input->host_facts.entries[i];
+		const struct record_kv_pair *fact = &input->host_facts.entries[i];
 		const char *owner = strchr(fact->value, ' ');
 		const char *path = owner ? strchr(owner + 1, ' ') : NULL;
 		const long mode = strtol(fact->value, NULL, 8);
@@ -93,7 +93,7 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 	AUTO_BUF struct buf missing = BUF_INIT;
 
 	for (size_t i = 0; i < input->host_facts.count; i++) {
-		const struct record_entry *fact = &input->host_facts.entries[i];
+		const struct record_kv_pair *fact = &input->host_facts.entries[i];
 		const char *path = skip_prefix(fact->key, "program.");
 
 		if (path && !strcmp(fact->value, "missing"))
@@ -267,7 +267,7 @@ static void rule_networkd_removes_addresses(const struct check_input *input,
 					    struct findings *findings)
 {
 	for (size_t i = 0; i < input->host_facts.count; i++) {
-		const struct record_entry *fact = &input->host_facts.entries[i];
+		const struct record_kv_pair *fact = &input->host_facts.entries[i];
 		const char *interface = skip_prefix(fact->key, "networkd-drops.");
 		AUTO_BUF struct buf resources = BUF_INIT;
 
@@ -321,13 +321,13 @@ static void rule_networkd_removes_rules(const struct check_input *input, struct 
  */
 
 /* Reports the replaced daemons whose names start with one of the prefixes. Returns whether any do. */
-static bool report_replaced_daemons(const struct check_input *input, const char *prefix,
-				    const char *other_prefix, struct findings *findings)
+static bool report_old_binary_daemons(const struct check_input *input, const char *prefix,
+				      const char *other_prefix, struct findings *findings)
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
 	for (size_t i = 0; i < input->host_facts.count; i++) {
-		const struct record_entry *fact = &input->host_facts.entries[i];
+		const struct record_kv_pair *fact = &input->host_facts.entries[i];
 		const char *pid = skip_prefix(fact->key, "old.");
 
 		if (pid && (starts_with(fact->value, prefix) ||
@@ -346,24 +346,24 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 {
 	const char *node = host_node_name(input);
 
-	if (report_replaced_daemons(input, "corosync", "pacemaker", findings))
+	if (report_old_binary_daemons(input, "corosync", "pacemaker", findings))
 		findings_add_fix(findings,
 				 findings->use_crmsh ?
 					 "crm cluster stop %s && crm cluster start %s" :
 					 "pcs cluster stop %s && pcs cluster start %s",
 				 node, node);
 	if (find_by_agent(input, "ocf:quorate:mysql") &&
-	    report_replaced_daemons(input, "mariadbd", "mysqld", findings))
+	    report_old_binary_daemons(input, "mariadbd", "mysqld", findings))
 		findings_add_fix(findings,
 				 findings->use_crmsh ?
 					 "crm --wait node standby %s && crm node online %s" :
 					 "pcs node standby %s --wait && pcs node unstandby %s",
 				 node, node);
-	if (report_replaced_daemons(input, "quorate-ipvs", "ipvs-prober", findings))
+	if (report_old_binary_daemons(input, "quorate-ipvs", "ipvs-prober", findings))
 		findings_add_fix(findings, "quorate-ipvs renew");
-	if (report_replaced_daemons(input, "quorate-mysql", NULL, findings))
+	if (report_old_binary_daemons(input, "quorate-mysql", NULL, findings))
 		findings_add_fix(findings, "quorate-mysql renew");
-	if (report_replaced_daemons(input, "quorate-rsync", NULL, findings))
+	if (report_old_binary_daemons(input, "quorate-rsync", NULL, findings))
 		findings_add_fix(findings, "quorate-rsync renew");
 }
 

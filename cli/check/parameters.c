@@ -271,7 +271,7 @@ static void report_shared_mysql_settings(const struct cib *cib, const struct cib
 }
 
 /* One conflict is enough to report, however many databases share the value. */
-static void rule_mysql_setting_shared(const struct resource_rule_context *check)
+static void rule_databases_share_setting(const struct resource_rule_context *check)
 {
 	const struct cib *cib = check->cib;
 	const size_t before = check->findings->count;
@@ -288,7 +288,7 @@ static void rule_mysql_setting_shared(const struct resource_rule_context *check)
 }
 
 /* Pacemaker 2 prints a line break as "\n" and computes the CIB's checksum over that form; 3.0 does not. */
-static bool checksum_differs_in_pacemaker3(const char *value)
+static bool cib_digest_differs_in_pacemaker3(const char *value)
 {
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");
 }
@@ -302,7 +302,7 @@ static void rule_nvpair_breaks_pacemaker3(const struct check_input *input,
 		return;
 	XML_EACH_IN_TREE(node, input->cib.configuration) {
 		if (!xml_has_tag(node, "nvpair") ||
-		    !checksum_differs_in_pacemaker3(xml_attr_or_empty(node, "value")))
+		    !cib_digest_differs_in_pacemaker3(xml_attr_or_empty(node, "value")))
 			continue;
 		findings_add(
 			findings,
@@ -331,7 +331,7 @@ const struct check_rule parameter_rules[] = {
 	{"parameter-unknown", .check_resource = rule_parameter_unknown},
 	{"parameter-missing", .check_resource = rule_parameter_missing},
 	{"parameter-not-unique", .check_cluster = rule_parameter_not_unique},
-	{"mysql-setting-shared", .check_resource = rule_mysql_setting_shared},
+	{"mysql-setting-shared", .check_resource = rule_databases_share_setting},
 	{"rsync-port-twice", .check_cluster = rule_rsync_port_conflict},
 	{"rsync-directory-nested", .check_resource = rule_rsync_directory_nested},
 	{"value-with-two-checksums", .check_cluster = rule_nvpair_breaks_pacemaker3},

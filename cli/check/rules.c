@@ -32,16 +32,16 @@ static void run_crm_verify(struct check_input *input)
 		input->tool_fault = fault;
 }
 
-void check_input_load_derived(struct check_input *input)
+void check_input_load_state_and_deps(struct check_input *input)
 {
 	input->crm_verify_output = BUF_INIT;
-	if (input->cib.tool_support == CIB_TOOLS_UNAVAILABLE)
+	if (input->cib.pacemaker_compat == CIB_TOOLS_UNAVAILABLE)
 		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->cluster_state);
 	else
 		(void)state_read(&input->cib, &input->tool_deadline, &input->tool_fault,
 				 &input->cluster_state);
 	/* An older crm_verify would report valid new syntax as errors. */
-	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)
+	if (input->cib.pacemaker_compat == CIB_TOOLS_COMPATIBLE)
 		run_crm_verify(input);
 	dependencies_read(&input->cib, &input->resource_dependencies);
 }
@@ -57,7 +57,7 @@ static void rule_pacemaker_tools_unavailable(const struct check_input *input,
 			"Pacemaker's tools are not installed or cannot read this CIB. Not examined: validation by crm_verify, rules in location constraints, and the timeouts and parameters of agents whose metadata is unavailable.",
 	};
 
-	findings->skipped_checks_note = not_examined[input->cib.tool_support];
+	findings->skipped_checks_note = not_examined[input->cib.pacemaker_compat];
 	if (!input->tool_fault.kind)
 		return;
 	findings_add(

@@ -40,7 +40,7 @@ struct check_rule {
 };
 
 /* Completes the input from its CIB with Pacemaker's tools. */
-void check_input_load_derived(struct check_input *input);
+void check_input_load_state_and_deps(struct check_input *input);
 void check_input_release(struct check_input *input);
 
 /* Add the findings of one table of rules, and of all rules. */

@@ -28,7 +28,7 @@ struct cib_primitive {
 };
 
 /* How well the installed Pacemaker understands a CIB; see adapt_cib_to_local_pacemaker(). */
-enum cib_tool_support {
+enum cib_pacemaker_compat {
 	CIB_TOOLS_COMPATIBLE,
 	CIB_NEWER_THAN_TOOLS,  /* its tools read the CIB, but only without validation */
 	CIB_TOOLS_UNAVAILABLE, /* its tools are missing, or cannot read the CIB */
@@ -42,7 +42,7 @@ struct cib {
 	const xmlNode **id_elements; /* all elements that define an id; owned */
 	size_t id_element_count;
 	struct hash_index elements_by_id, primitives_by_id;
-	enum cib_tool_support tool_support;
+	enum cib_pacemaker_compat pacemaker_compat;
 };
 
 #define CIB_INIT ((struct cib){.document = NULL})

@@ -58,18 +58,18 @@ void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadli
 	cib_set_option(cib, "stonith-enabled", cib_option(cib, "fencing-enabled"));
 	cib_set_option(cib, "stonith-watchdog-timeout",
 		       cib_option(cib, "fencing-watchdog-timeout"));
-	cib->tool_support = CIB_TOOLS_UNAVAILABLE;
+	cib->pacemaker_compat = CIB_TOOLS_UNAVAILABLE;
 	if (!program_is_installed("crm_mon") || !program_is_installed("crm_simulate") ||
 	    !program_is_installed("crm_verify"))
 		return;
 	if (is_supported_version(cib->root, deadline)) {
-		cib->tool_support = CIB_TOOLS_COMPATIBLE;
+		cib->pacemaker_compat = CIB_TOOLS_COMPATIBLE;
 		return;
 	}
 	xml_set_attr(cib->root, "validate-with", "none");
 	xml_set_attr(cib->root, "crm_feature_set", FALLBACK_FEATURE_SET);
 	if (is_supported_version(cib->root, deadline) && !state_read(cib, deadline, NULL, &state))
-		cib->tool_support = CIB_NEWER_THAN_TOOLS;
+		cib->pacemaker_compat = CIB_NEWER_THAN_TOOLS;
 }
 
 /* `root` is always that of the document that state_from_saved_cib() builds in the format of crm_mon. */

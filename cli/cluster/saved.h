@@ -7,7 +7,7 @@
 #include "cli/cluster/state.h"
 
 /*
- * Rewrites newer syntax in the CIB so that the installed tools understand it, and sets cib->tool_support.
+ * Rewrites newer syntax in the CIB so that the installed tools understand it, and sets cib->pacemaker_compat.
  * The ids of all existing elements are kept, so suggested commands still apply to the original.
  */
 void adapt_cib_to_local_pacemaker(struct cib *cib, const struct deadline *deadline);

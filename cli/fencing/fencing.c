@@ -94,7 +94,7 @@ static long long previous_fence_failure_at_ms(const struct events *events, const
 	for (size_t i = events->count; i-- && events->items[i].time_ms > since;) {
 		const struct event *event = &events->items[i];
 
-		if (event->kind != EVENT_FENCE_FAILED || event_is_no_device_failure(event) ||
+		if (event->kind != EVENT_FENCE_FAILED || event_is_missing_fence_device(event) ||
 		    strcmp(event->subject, node) != 0)
 			continue;
 		if (!last)

@@ -166,7 +166,7 @@ static void read_needrestart_units(const struct deadline *deadline, struct recor
 }
 
 /* Returns the version number at the start of the text, which is truncated in place. */
-static const char *extract_version(char *text)
+static const char *truncate_after_version(char *text)
 {
 	if (*text)
 		text[strspn(text, "0123456789.")] = '\0';
@@ -201,9 +201,9 @@ static void database_read_versions(const struct cib *cib, const struct cib_primi
 	version = strstr(output.data, "Ver ");
 	if (!version || !strstr(version, "MariaDB"))
 		return;
-	set_host_fact(facts, "data-version.", database->id, extract_version(info.data));
+	set_host_fact(facts, "data-version.", database->id, truncate_after_version(info.data));
 	set_host_fact(facts, "server-version.", database->id,
-		      extract_version(version + strlen("Ver ")));
+		      truncate_after_version(version + strlen("Ver ")));
 }
 
 /* Sets the parameters that locate the server's files in the environment, or with NULL removes them. */
@@ -332,7 +332,7 @@ static bool shares_our_pid_namespace(pid_t pid)
 }
 
 /* Records a cluster daemon or database server whose executable was deleted or replaced. Returns 0. */
-static int record_replaced_daemon(pid_t pid, void *facts)
+static int record_old_binary_daemon(pid_t pid, void *facts)
 {
 	static const char deleted[] = " (deleted)";
 	static const char *const prefixes[] = {"quorate-",  "ipvs-prober", "corosync",
@@ -369,7 +369,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
 		set_host_fact(facts, "program.", programs[i],
 			      access(programs[i], X_OK) ? "missing" : "there");
-	(void)proc_for_each_other_pid(record_replaced_daemon, facts);
+	(void)proc_for_each_other_pid(record_old_binary_daemon, facts);
 	if (systemd_scope_available()) {
 		systemd_read_enabled_services(&deadline, facts);
 		networkd_read_facts(&deadline, facts);

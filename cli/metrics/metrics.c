@@ -172,7 +172,7 @@ static int metrics_write(const char *path, const struct buf *text)
 }
 
 /* Makes memory_exhausted() end like a failed write: without the previous values, and with status 1. */
-static void exit_as_failed_on_oom(int status, void *path)
+static void unlink_output_and_fail_on_oom(int status, void *path)
 {
 	struct stat old;
 
@@ -190,7 +190,7 @@ static int metrics_run(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
 
-	(void)on_exit(exit_as_failed_on_oom, (void *)path);
+	(void)on_exit(unlink_output_and_fail_on_oom, (void *)path);
 	exposition_add(m.metric_families, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
 	metrics_collect_cluster(&m);

@@ -64,7 +64,7 @@ const char *line_word(const json_t *line, size_t index)
 	return json_string_value(json_array_get(json_object_get(line, "words"), index)) ?: "";
 }
 
-const char *script_line_word(const json_t *line, size_t index)
+const char *script_directive_arg(const json_t *line, size_t index)
 {
 	return json_string_value(json_array_get(json_object_get(line, "arguments"), index)) ?: "";
 }
@@ -146,7 +146,7 @@ enum line_conversion_mark {
 	MARK_NONE,
 	MARK_CONVERTED,
 	MARK_BLOCK_CONVERTED,
-	MARK_REPORTED
+	MARK_WARNING_ISSUED
 };
 
 /* The first pattern that matches a keyword of keepalived.conf applies. */
@@ -181,31 +181,31 @@ static const struct skipped_keyword {
 	{{"*track_file"}, "use ocf:quorate:track with a command that tests the file"},
 };
 
-static enum line_conversion_mark get_line_mark(const json_t *line)
+static enum line_conversion_mark conversion_mark(const json_t *line)
 {
 	return (enum line_conversion_mark)json_get_integer(line, "mark");
 }
 
-static void raise_line_mark(const json_t *line, enum line_conversion_mark mark)
+static void upgrade_conversion_mark(const json_t *line, enum line_conversion_mark mark)
 {
-	if (line && mark > get_line_mark(line))
+	if (line && mark > conversion_mark(line))
 		json_object_set_new((json_t *)line, "mark", json_integer(mark));
 }
 
 void mark_line_converted(const json_t *line)
 {
-	raise_line_mark(line, MARK_CONVERTED);
+	upgrade_conversion_mark(line, MARK_CONVERTED);
 }
 
 void mark_block_converted(const json_t *line)
 {
-	raise_line_mark(line, MARK_BLOCK_CONVERTED);
+	upgrade_conversion_mark(line, MARK_BLOCK_CONVERTED);
 }
 
 void line_warn(struct plan *plan, const json_t *line, const char *text)
 {
 	plan_record_warning(plan, line_file_position(line), text);
-	raise_line_mark(line, MARK_REPORTED);
+	upgrade_conversion_mark(line, MARK_WARNING_ISSUED);
 }
 
 void report_invalid_value(struct plan *plan, const json_t *line)
@@ -216,12 +216,12 @@ void report_invalid_value(struct plan *plan, const json_t *line)
 
 bool line_is_converted_or_reported(const json_t *line)
 {
-	return get_line_mark(line) != MARK_NONE;
+	return conversion_mark(line) != MARK_NONE;
 }
 
-void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *original)
+void inherit_conversion_mark(struct plan *plan, const json_t *line, const json_t *original)
 {
-	if (get_line_mark(original) == MARK_CONVERTED)
+	if (conversion_mark(original) == MARK_CONVERTED)
 		mark_line_converted(line);
 	else
 		line_warnf(plan, line, "%s is not fully carried over: see %s", line_word(line, 0),
@@ -244,7 +244,7 @@ json_t *concat_block_contents(const json_t *parent, const char *keyword)
 /* `last` is the last line of the block with the same keyword. */
 static const char *unconverted_line_reason(const json_t *line, const json_t *last)
 {
-	if (!block_children(line) && last != line && get_line_mark(last) == MARK_CONVERTED)
+	if (!block_children(line) && last != line && conversion_mark(last) == MARK_CONVERTED)
 		return "a later line overrides it";
 	for (size_t i = 0; i < ARRAY_SIZE(skip_reasons); i++)
 		for (const char *const *pattern = skip_reasons[i].patterns; *pattern; pattern++)
@@ -260,7 +260,7 @@ void report_unconverted_lines(struct plan *plan, const json_t *lines)
 	JSON_EACH(line, lines)
 		json_object_set(last, line_word(line, 0), (json_t *)line);
 	JSON_EACH(line, lines) {
-		const enum line_conversion_mark mark = get_line_mark(line);
+		const enum line_conversion_mark mark = conversion_mark(line);
 		const char *keyword = line_word(line, 0);
 
 		if (mark == MARK_NONE)

@@ -23,7 +23,7 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 const char *line_word(const json_t *line, size_t index);
 
 /* Like line_word(), with the quoting rules that keepalived applies to lines that name a script. */
-const char *script_line_word(const json_t *line, size_t index);
+const char *script_directive_arg(const json_t *line, size_t index);
 
 bool line_keyword_is(const json_t *line, const char *keywords); /* any of these words */
 const char *line_file_position(const json_t *line);		/* "FILE:LINE" */
@@ -68,7 +68,7 @@ bool line_is_converted_or_reported(const json_t *line);
  * Gives `line` the same outcome as `original`, an identical line in another node's file: it is
  * marked as carried over if the original is, and reported otherwise.
  */
-void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *original);
+void inherit_conversion_mark(struct plan *plan, const json_t *line, const json_t *original);
 
 /*
  * Returns a new array of the lines in all blocks with that keyword, which keepalived concatenates, and

@@ -26,9 +26,9 @@ static void print_track_rule_expr(struct buf *text, const struct plan_constraint
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
 		     !constraint->invert_track_attr);
-	if (constraint->only_node) {
+	if (constraint->rule_for_node) {
 		buf_addf(text, " and %s eq ", uname);
-		shell_quote(text, constraint->only_node);
+		shell_quote(text, constraint->rule_for_node);
 	}
 	buf_adds(text, "\n");
 }
@@ -308,8 +308,8 @@ static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *t
 int print_plan_as_commands(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
 			   struct buf *text)
 {
-	if (plan->resource_limit_error)
-		return plan->resource_limit_error;
+	if (plan->too_many_rscs_error)
+		return plan->too_many_rscs_error;
 	print_cluster_setup(plan, crm, text);
 	if (json_object_size(plan->units_to_disable)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");

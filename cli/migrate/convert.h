@@ -21,7 +21,7 @@ struct input_file {
 };
 
 /*
- * Returns 0, plan->resource_limit_error, or with the fault set -EINVAL for an unknown format and -E2BIG for a file that
+ * Returns 0, plan->too_many_rscs_error, or with the fault set -EINVAL for an unknown format and -E2BIG for a file that
  * exceeds a limit. Never prints authkeys.
  */
 int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault);

@@ -42,7 +42,7 @@ static bool is_heartbeat_authkeys(const char *text)
 	return false;
 }
 
-static bool is_keepalived_or_ldirectord(const char *text)
+static bool looks_like_keepalived_or_ldirectord(const char *text)
 {
 	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
@@ -158,7 +158,7 @@ static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_f
 	balancer_convert(plan, &lb_config, blocks, path, input->copied_from_node);
 	json_add_to_set(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
-		return plan->resource_limit_error;
+		return plan->too_many_rscs_error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
 		plan_record_warning(plan, NULL, plan_intern_sanitized(plan, syntax.warnings[i]));
 	JSON_EACH(line, blocks)
@@ -167,7 +167,7 @@ static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_f
 	json_array_append_new(plan->keepalived_files,
 			      json_pack("{s:O, s:o*}", "blocks", blocks, "node",
 					json_string_nocheck(input->copied_from_node)));
-	return plan->resource_limit_error;
+	return plan->too_many_rscs_error;
 }
 
 int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault)
@@ -180,9 +180,9 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			plan, NULL,
 			"%s: skipped: Heartbeat's authentication keys are not needed, because Corosync uses its own key",
 			input->name);
-		return plan->resource_limit_error;
+		return plan->too_many_rscs_error;
 	}
-	if (!looks_like_ha_cf(input->text) && is_keepalived_or_ldirectord(input->text))
+	if (!looks_like_ha_cf(input->text) && looks_like_keepalived_or_ldirectord(input->text))
 		return read_keepalived_or_ldirectord(plan, input, fault);
 	if (looks_like_ha_cf(input->text) || strstr(basename(input->name), "ha.cf"))
 		reader = ha_cf_read;
@@ -199,7 +199,7 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
 	json_add_to_set(plan->units_to_disable, "heartbeat");
-	return plan->resource_limit_error;
+	return plan->too_many_rscs_error;
 }
 
 void plan_finish_after_last_file(struct plan *plan)

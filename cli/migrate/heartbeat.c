@@ -88,7 +88,7 @@ static void convert_ha_cf_ping(const struct ha_cf_line *line)
 	buf_clear(&plan->ping_hosts);
 	buf_adds(&plan->ping_hosts, buf_text_or_exit(&hosts));
 	(void)buf_text_or_exit(&plan->ping_hosts);
-	plan->ping_file_position = line->file_and_line;
+	plan->ping_directive_position = line->file_and_line;
 }
 
 static void convert_respawn(const struct ha_cf_line *line)
@@ -180,7 +180,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 					     STICKINESS_NO_FAILBACK);
 	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
-			plan, plan->ping_file_position,
+			plan, plan->ping_directive_position,
 			"the ping hosts are not carried over: they have no effect without ipfail");
 	if (!plan->uses_ipfail || !plan->ping_hosts.length)
 		return;
@@ -208,7 +208,7 @@ struct haresource {
 
 /* The agents that replace Heartbeat's scripts, with their parameters in argument order. */
 static const struct heartbeat_script {
-	const char *names, *agent; /* names are separated by spaces */
+	const char *script_aliases, *agent; /* names are separated by spaces */
 	const char *parameters[HARESOURCE_ARGUMENTS_MAX];
 } heartbeat_scripts[] = {
 	{"Filesystem", "ocf:heartbeat:Filesystem", {"device", "directory", "fstype", "options"}},
@@ -333,7 +333,7 @@ static void haresource_convert_script(const struct haresource *resource)
 	struct plan_resource *added;
 
 	for (size_t i = 0; i < ARRAY_SIZE(heartbeat_scripts); i++)
-		if (word_is_in(resource->script_or_ip, heartbeat_scripts[i].names))
+		if (word_is_in(resource->script_or_ip, heartbeat_scripts[i].script_aliases))
 			script = &heartbeat_scripts[i];
 	added = haresource_add_to_plan(
 		resource, resource->script_or_ip,

@@ -19,7 +19,7 @@
 #include "cli/subcommands.h"
 #include "cli/text.h"
 
-#define MIGRATE_TIMEOUT_MS 60000
+#define CIB_AND_METADATA_TIMEOUT_MS 60000
 #define MIGRATE_FILES_MAX 64
 #define MIGRATE_FILE_SIZE_MAX (1U << 20)
 #define XML_DETECTION_SIZE_MAX (64U << 20)
@@ -52,7 +52,7 @@ static bool file_looks_like_xml(const char *file)
 }
 
 /* Converts the CIB in `file`, or the running cluster's CIB if `file` is NULL. */
-static int migrate_cib(struct migrate_context *m, const char *file)
+static int migrate_from_cib(struct migrate_context *m, const char *file)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
 	const int r = cib_load(file, &m->deadline, &m->fault, &cib, NULL);
@@ -63,7 +63,7 @@ static int migrate_cib(struct migrate_context *m, const char *file)
 				    command_has_option(m->command_line, "crm"), &m->commands);
 }
 
-static int migrate_file(struct migrate_context *m, const char *file, const char *node)
+static int migrate_from_file(struct migrate_context *m, const char *file, const char *node)
 {
 	AUTO_FREE char *path = realpath(file, NULL);
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -99,7 +99,7 @@ static void migrate_load_metadata(struct migrate_context *m, const char *agent, 
 }
 
 /* Each --node applies to the next file. */
-static int migrate_files(struct migrate_context *m)
+static int migrate_from_files(struct migrate_context *m)
 {
 	const bool crm = command_has_option(m->command_line, "crm");
 	struct plan *plan = &m->plan;
@@ -113,16 +113,16 @@ static int migrate_files(struct migrate_context *m)
 		const struct command_argument *argument = &m->command_line->arguments[i];
 
 		if (!argument->option)
-			r = migrate_file(m, argument->value, TAKE_PTR(node));
+			r = migrate_from_file(m, argument->value, TAKE_PTR(node));
 		else if (!strcmp(argument->option->name, "node"))
 			node = argument->value;
 	}
 	if (r)
 		return r;
 	plan_finish_after_last_file(plan);
-	if (plan->resource_limit_error ||
+	if (plan->too_many_rscs_error ||
 	    (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
-		return plan->resource_limit_error;
+		return plan->too_many_rscs_error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_metadata(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->agent_catalog);
@@ -156,7 +156,7 @@ static int migrate_run(const struct command_line *line)
 {
 	CLEANUP(migrate_context_release)
 	struct migrate_context m = {.command_line = line,
-				    .deadline = deadline_in(MIGRATE_TIMEOUT_MS),
+				    .deadline = deadline_in(CIB_AND_METADATA_TIMEOUT_MS),
 				    .commands = BUF_INIT};
 	const char *cib = command_option_value(line, "cib");
 	const bool live = command_has_option(line, "live"),
@@ -172,8 +172,8 @@ static int migrate_run(const struct command_line *line)
 	if (line->operand_count == 1 && !node && file_looks_like_xml(line->operands[0]))
 		cib = line->operands[0];
 	plan_init(&m.plan);
-	r = cib || live ? migrate_cib(&m, cib) : migrate_files(&m);
-	if (m.plan.resource_limit_error == -E2BIG)
+	r = cib || live ? migrate_from_cib(&m, cib) : migrate_from_files(&m);
+	if (m.plan.too_many_rscs_error == -E2BIG)
 		r = fault_set(
 			&m.fault, FAULT_ARGS, -E2BIG,
 			"too large to convert: the result would contain more than %d resources",

@@ -19,7 +19,7 @@ void plan_init(struct plan *plan)
 			      .units_to_disable = json_object(),
 			      .used_tracker_keys = json_object(),
 			      .nat_real_servers = json_object(),
-			      .seen_list_entries = json_object(),
+			      .deduplication_keys = json_object(),
 			      .used_ids = json_object(),
 			      .ha_cf_nodes = json_object(),
 			      .ping_hosts = BUF_INIT};
@@ -32,7 +32,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->units_to_disable);
 	json_decref(plan->used_tracker_keys);
 	json_decref(plan->nat_real_servers);
-	json_decref(plan->seen_list_entries);
+	json_decref(plan->deduplication_keys);
 	json_decref(plan->used_ids);
 	json_decref(plan->ha_cf_nodes);
 	buf_release(&plan->ping_hosts);
@@ -77,7 +77,7 @@ const char *plan_append_word(struct plan *plan, const char *list, const char *wo
 
 bool plan_mark_if_unseen(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_to_set(plan->seen_list_entries, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_to_set(plan->deduplication_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_reserve_id(struct plan *plan, const char *name)
@@ -102,10 +102,10 @@ const char *plan_reserve_id(struct plan *plan, const char *name)
 
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent)
 {
-	struct plan_resource *resource = &plan->discarded_resource;
+	struct plan_resource *resource = &plan->overflow_scratch_slot;
 
 	if (plan->resource_count == PLAN_RESOURCES_MAX)
-		plan->resource_limit_error = -E2BIG;
+		plan->too_many_rscs_error = -E2BIG;
 	else
 		resource =
 			exit_if_alloc_failed(ARRAY_APPEND(plan->resources, plan->resource_count));
@@ -211,7 +211,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->invert_track_attr,
 				       constraint->rsc, constraint->target,
-				       constraint->only_node ?: "");
+				       constraint->rule_for_node ?: "");
 
 	if (!plan_mark_if_unseen(plan, "link", key))
 		return false;

@@ -3,7 +3,7 @@
  * The result of `quorate migrate`: resources and constraints, and warnings about what is not carried
  * over. The readers fill it and commands.c prints it.
  *
- * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->resource_limit_error;
+ * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->too_many_rscs_error;
  * further ones are discarded. A position is the text "FILE:LINE".
  */
 #pragma once
@@ -62,7 +62,8 @@ struct plan_constraint {
 	const char *rsc, *target; /* the target is a clone, a node or an attribute: see above */
 	int score;
 	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
-	const char *only_node;	/* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
+	const char
+		*rule_for_node; /* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
@@ -74,8 +75,8 @@ struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
 	json_t *used_tracker_keys; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
-	json_t *nat_real_servers;  /* by balancer: its real servers that use NAT, as keys */
-	json_t *seen_list_entries; /* the entries of the lists that omit duplicates */
+	json_t *nat_real_servers;   /* by balancer: its real servers that use NAT, as keys */
+	json_t *deduplication_keys; /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_toplevel_rsc *toplevel_rscs;
@@ -89,9 +90,9 @@ struct plan {
 	int token_timeout_ms;	       /* derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
-	const char *ping_file_position;
-	struct plan_resource discarded_resource; /* receives the resources beyond the limit */
-	int resource_limit_error;		 /* 0 or -E2BIG */
+	const char *ping_directive_position;
+	struct plan_resource overflow_scratch_slot; /* receives the resources beyond the limit */
+	int too_many_rscs_error;		    /* 0 or -E2BIG */
 };
 
 void plan_init(struct plan *plan);

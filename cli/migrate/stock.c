@@ -454,10 +454,10 @@ static const struct stock_agent *stock_agent_of(const struct cib_primitive *reso
 
 /* Every converted resource adds commands to several steps of the script. */
 struct conversion_script {
-	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, modify_cib_step,
-		start_step;
+	struct buf prepare_step, validate_step, rsc_stop_step, verify_stopped_step, modify_cib_step,
+		rsc_start_step;
 	json_t *id_ref_target_owners; /* see find_id_ref_target_owners() */
-	bool node_in_maintenance;
+	bool any_node_in_maintenance;
 	bool use_crmsh;
 };
 
@@ -465,10 +465,10 @@ static void conversion_script_release(struct conversion_script *script)
 {
 	buf_release(&script->prepare_step);
 	buf_release(&script->validate_step);
-	buf_release(&script->stop_step);
+	buf_release(&script->rsc_stop_step);
 	buf_release(&script->verify_stopped_step);
 	buf_release(&script->modify_cib_step);
-	buf_release(&script->start_step);
+	buf_release(&script->rsc_start_step);
 	json_release(&script->id_ref_target_owners);
 }
 
@@ -500,7 +500,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_meta_attr(change->cib, resource, "maintenance"), false) ||
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
-	if (script->node_in_maintenance)
+	if (script->any_node_in_maintenance)
 		return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->must_stop_first || xml_has_tag(set, "meta_attributes"))
@@ -615,10 +615,10 @@ static void add_restart_commands(const struct agent_conversion *change,
 	shell_format(&script->verify_stopped_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
-	shell_format(&script->stop_step,
+	shell_format(&script->rsc_stop_step,
 		     script->use_crmsh ? "crm resource stop %s\n" : "pcs resource disable %s\n",
 		     id);
-	shell_format(&script->start_step,
+	shell_format(&script->rsc_start_step,
 		     script->use_crmsh ? "crm resource start %s\n" : "pcs resource enable %s\n",
 		     id);
 }
@@ -687,7 +687,7 @@ static void print_conversion_script(const struct conversion_script *script, stru
 		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
-			script->stop_step.data);
+			script->rsc_stop_step.data);
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
@@ -698,8 +698,9 @@ static void print_conversion_script(const struct conversion_script *script, stru
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
 		script->modify_cib_step.data);
 	buf_adds(text, "crm_resource --wait\n");
-	if (script->start_step.length)
-		print_step(text, &number, "Start with the new agents.", script->start_step.data);
+	if (script->rsc_start_step.length)
+		print_step(text, &number, "Start with the new agents.",
+			   script->rsc_start_step.data);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -710,10 +711,10 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 	CLEANUP(conversion_script_release)
 	struct conversion_script script = {.prepare_step = BUF_INIT,
 					   .validate_step = BUF_INIT,
-					   .stop_step = BUF_INIT,
+					   .rsc_stop_step = BUF_INIT,
 					   .verify_stopped_step = BUF_INIT,
 					   .modify_cib_step = BUF_INIT,
-					   .start_step = BUF_INIT,
+					   .rsc_start_step = BUF_INIT,
 					   .id_ref_target_owners = find_id_ref_target_owners(cib),
 					   .use_crmsh = crm};
 	size_t count = 0;
@@ -721,7 +722,7 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (cib_node_attr_nvpair_if_true(cib, xml_attr_or_empty(node, "uname"),
 						 "maintenance"))
-			script.node_in_maintenance = true;
+			script.any_node_in_maintenance = true;
 	/* Load all metadata first, because the validations may outlast the deadline. */
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		const struct stock_agent *agent = stock_agent_of(primitive);
@@ -735,8 +736,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 		count++;
 	}
 	if (count > PLAN_RESOURCES_MAX) {
-		plan->resource_limit_error = -E2BIG;
-		return plan->resource_limit_error;
+		plan->too_many_rscs_error = -E2BIG;
+		return plan->too_many_rscs_error;
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		const struct stock_agent *agent = stock_agent_of(primitive);
@@ -751,8 +752,8 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 		convert_stock_resource(&change, agent, &script);
 	}
 	if (buf_error(&script.prepare_step) || buf_error(&script.validate_step) ||
-	    buf_error(&script.stop_step) || buf_error(&script.verify_stopped_step) ||
-	    buf_error(&script.modify_cib_step) || buf_error(&script.start_step))
+	    buf_error(&script.rsc_stop_step) || buf_error(&script.verify_stopped_step) ||
+	    buf_error(&script.modify_cib_step) || buf_error(&script.rsc_start_step))
 		return -ENOMEM;
 	if (script.modify_cib_step.length)
 		print_conversion_script(&script, text);

@@ -40,7 +40,7 @@ static void index_sync_group(struct plan *plan, json_t *index, const json_t *gro
  * the name of a member ("group"), and "all" top-level lines except those of the load balancer.
  * keepalived uses the first definition of a name. A file that is included twice repeats them all.
  */
-static void vrrp_build_index(struct plan *plan, json_t *file)
+static void index_instances_and_groups(struct plan *plan, json_t *file)
 {
 	json_t *index = json_object();
 
@@ -72,8 +72,9 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 static const json_t *vrrp_sync_group_of(struct plan *plan, const struct vrrp_peer *peer,
 					const json_t *instance)
 {
-	return json_array_get(
-		vrrp_index_get(plan, peer->file_line_lookup, "group", line_word(instance, 1)), 0);
+	return json_array_get(vrrp_index_get(plan, peer->instance_group_index, "group",
+					     line_word(instance, 1)),
+			      0);
 }
 
 static bool is_unconverted_vrrp_instance(const json_t *line)
@@ -85,12 +86,13 @@ static bool is_unconverted_vrrp_instance(const json_t *line)
 static const json_t *find_peer_vrrp_instance(struct plan *plan, const json_t *instance,
 					     const struct vrrp_peer *peer)
 {
-	const json_t *named = json_array_get(
-		vrrp_index_get(plan, peer->file_line_lookup, "name", line_word(instance, 1)), 0);
+	const json_t *named = json_array_get(vrrp_index_get(plan, peer->instance_group_index,
+							    "name", line_word(instance, 1)),
+					     0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
-		JSON_EACH(line, vrrp_index_get(plan, peer->file_line_lookup, "address",
+		JSON_EACH(line, vrrp_index_get(plan, peer->instance_group_index, "address",
 					       json_string_value(address)))
 			if (is_unconverted_vrrp_instance(line))
 				return line;
@@ -106,7 +108,7 @@ static struct vrrp_peer vrrp_peer_of_file(struct plan *plan, const json_t *file)
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
 				  .file_lines = vrrp_index_get(plan, index, "all", ""),
-				  .file_line_lookup = index};
+				  .instance_group_index = index};
 }
 
 static void add_first_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *file,
@@ -274,8 +276,8 @@ static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrr
  * Returns whether nopreempt is in effect in one node's file. If `reason` is not NULL, reports the
  * nopreempt lines as not carried over for that reason.
  */
-static bool read_and_mark_nopreempt(const struct vrrp_failover_unit *unit,
-				    const struct vrrp_peer *peer, const char *reason)
+static bool has_nopreempt_warn_if_dropped(const struct vrrp_failover_unit *unit,
+					  const struct vrrp_peer *peer, const char *reason)
 {
 	bool found = false;
 
@@ -305,12 +307,12 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		if (peer->priority > top->priority)
 			top = peer;
-	if (read_and_mark_nopreempt(unit, top, NULL))
+	if (has_nopreempt_warn_if_dropped(unit, top, NULL))
 		plan_set_stickiness_if_unset(unit->plan, unit->rsc_id, STICKINESS_NO_FAILBACK);
 	else
 		reason = "the node with the highest priority preempts";
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
-		if (!read_and_mark_nopreempt(unit, peer, reason) && !reason)
+		if (!has_nopreempt_warn_if_dropped(unit, peer, reason) && !reason)
 			plan_warn(unit->plan, line_file_position(top->instances[0]),
 				  "nopreempt now also applies to node %s", peer->node);
 }
@@ -364,10 +366,10 @@ static void convert_failover_unit(struct plan *plan, const json_t *file, const j
 void vrrp_convert(struct plan *plan)
 {
 	for (size_t i = 0; i < json_array_size(plan->keepalived_files); i++)
-		vrrp_build_index(plan, json_array_get(plan->keepalived_files, i));
+		index_instances_and_groups(plan, json_array_get(plan->keepalived_files, i));
 	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
-			if (!plan->resource_limit_error && is_unconverted_vrrp_instance(line))
+			if (!plan->too_many_rscs_error && is_unconverted_vrrp_instance(line))
 				convert_failover_unit(plan, file, line);
 	vrrp_ban_trackers_where_unused(plan);
 }

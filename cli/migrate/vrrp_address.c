@@ -65,7 +65,7 @@ static struct address_settings settings_of_address(const char *interface, const 
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
-static bool merge_settings(struct address_settings *kind, const struct address_settings *own)
+static bool merge_if_compatible(struct address_settings *kind, const struct address_settings *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
 	    strcmp(kind->label_suffix, own->label_suffix) ||
@@ -231,7 +231,7 @@ static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json
 		const char *subnet = address_subnet_key(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
-				   merge_settings(&kind, &own);
+				   merge_if_compatible(&kind, &own);
 
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);
@@ -263,25 +263,25 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group)
 {
 	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
-	struct plan_resource *resource = &plan->discarded_resource;
+	struct plan_resource *resource = &plan->overflow_scratch_slot;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
 		ARRAY_PUSH(addresses.items, addresses.count, address_of_line(line));
-	while (json_array_size(lines) && !plan->resource_limit_error) {
+	while (json_array_size(lines) && !plan->too_many_rscs_error) {
 		resource = add_vip_for_addresses(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
 			group = plan_reserve_id(plan, line_word(instance, 1));
 		resource->group = group;
 	}
-	if (plan->resource_limit_error)
+	if (plan->too_many_rscs_error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
 	vrrp_routing_convert(plan, instance, &addresses, resource);
 	return plan_toplevel_rsc_id(resource);
 }
 
-static const char *config_line_key(struct plan *plan, const json_t *line)
+static const char *line_comparison_key(struct plan *plan, const json_t *line)
 {
 	AUTO_FREE char *words =
 		exit_if_alloc_failed(json_dumps(json_object_get(line, "words"), JSON_COMPACT));
@@ -289,13 +289,13 @@ static const char *config_line_key(struct plan *plan, const json_t *line)
 	return plan_intern_string(plan, words);
 }
 
-/* Returns a new object with the first line for each config_line_key(). */
+/* Returns a new object with the first line for each line_comparison_key(). */
 static json_t *index_config_lines(struct plan *plan, const json_t *lines)
 {
 	json_t *index = json_object();
 
 	for (size_t i = json_array_size(lines); i--;)
-		json_object_set(index, config_line_key(plan, json_array_get(lines, i)),
+		json_object_set(index, line_comparison_key(plan, json_array_get(lines, i)),
 				json_array_get(lines, i));
 	return index;
 }
@@ -312,10 +312,10 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 
 		JSON_EACH(line, theirs) {
 			const json_t *original =
-				json_object_get(our_index, config_line_key(plan, line));
+				json_object_get(our_index, line_comparison_key(plan, line));
 
 			if (original)
-				inherit_line_mark(plan, line, original);
+				inherit_conversion_mark(plan, line, original);
 			else
 				line_warnf(
 					plan, line,
@@ -323,7 +323,7 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 					line_word(line, 0), keyword, line_file_position(instance));
 		}
 		JSON_EACH(line, ours)
-			if (!json_object_get(their_index, config_line_key(plan, line)))
+			if (!json_object_get(their_index, line_comparison_key(plan, line)))
 				plan_warn(plan, line_file_position(line),
 					  "this line now also applies to node %s", node);
 	}

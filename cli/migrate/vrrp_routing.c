@@ -20,15 +20,15 @@
 #define FIRST_ROUTING_RULE_PRIORITY 16384 /* keepalived counts down for each family */
 
 enum routing_option_kind {
-	OPTION_WITH_VALUE,   /* carried over with the next word */
-	OPTION_WITH_DEVICE,  /* the same, for an interface */
-	OPTION_WITH_NETWORK, /* the same, for a network */
-	OPTION_FLAG,	     /* carried over */
-	OPTION_ROUTE_TYPE,   /* of a route; precedes the destination */
-	OPTION_IGNORED,	     /* has no effect, or only on the address family */
-	OPTION_NEXTHOP,	     /* starts a next hop; only the first is carried over */
+	OPTION_TAKES_VALUE,   /* carried over with the next word */
+	OPTION_TAKES_DEVICE,  /* the same, for an interface */
+	OPTION_TAKES_NETWORK, /* the same, for a network */
+	OPTION_FLAG,	      /* carried over */
+	OPTION_ROUTE_TYPE,    /* of a route; precedes the destination */
+	OPTION_IGNORED,	      /* has no effect, or only on the address family */
+	OPTION_NEXTHOP,	      /* starts a next hop; only the first is carried over */
 	OPTION_UNSUPPORTED_FLAG,
-	OPTION_UNSUPPORTED_WITH_VALUE,
+	OPTION_UNSUPPORTED_TAKES_VALUE,
 };
 
 /* Each list ends with NULL words. */
@@ -39,10 +39,10 @@ struct routing_option {
 };
 
 static const struct routing_option route_options[] = {
-	{"via gw", OPTION_WITH_VALUE, "via"},
-	{"metric priority preference", OPTION_WITH_VALUE, "metric"},
-	{"table src scope mtu", OPTION_WITH_VALUE, NULL},
-	{"dev oif", OPTION_WITH_DEVICE, "dev"},
+	{"via gw", OPTION_TAKES_VALUE, "via"},
+	{"metric priority preference", OPTION_TAKES_VALUE, "metric"},
+	{"table src scope mtu", OPTION_TAKES_VALUE, NULL},
+	{"dev oif", OPTION_TAKES_DEVICE, "dev"},
 	{"onlink", OPTION_FLAG, NULL},
 	{"blackhole unreachable prohibit throw local", OPTION_ROUTE_TYPE, NULL},
 	{"to unicast inet inet6 add", OPTION_IGNORED, NULL},
@@ -50,23 +50,23 @@ static const struct routing_option route_options[] = {
 	{"no_track prepend append", OPTION_UNSUPPORTED_FLAG, NULL},
 	{"or weight protocol proto pref expires realms hoplimit advmss rtt rttvar reordering window cwnd"
 	 " ssthresh rto_min initcwnd initrwnd features quickack congctl fastopen_no_cookie",
-	 OPTION_UNSUPPORTED_WITH_VALUE, NULL},
+	 OPTION_UNSUPPORTED_TAKES_VALUE, NULL},
 	{NULL, 0, NULL},
 };
 
 static const struct routing_option routing_rule_options[] = {
-	{"from to", OPTION_WITH_NETWORK, NULL},
-	{"table lookup", OPTION_WITH_VALUE, "table"},
-	{"priority preference order pref", OPTION_WITH_VALUE, "priority"},
-	{"tos dsfield", OPTION_WITH_VALUE, "tos"},
-	{"suppress_prefixlength sup_pl", OPTION_WITH_VALUE, "suppress_prefixlength"},
-	{"fwmark ipproto sport dport uidrange", OPTION_WITH_VALUE, NULL},
-	{"iif dev", OPTION_WITH_DEVICE, "iif"},
-	{"oif", OPTION_WITH_DEVICE, NULL},
+	{"from to", OPTION_TAKES_NETWORK, NULL},
+	{"table lookup", OPTION_TAKES_VALUE, "table"},
+	{"priority preference order pref", OPTION_TAKES_VALUE, "priority"},
+	{"tos dsfield", OPTION_TAKES_VALUE, "tos"},
+	{"suppress_prefixlength sup_pl", OPTION_TAKES_VALUE, "suppress_prefixlength"},
+	{"fwmark ipproto sport dport uidrange", OPTION_TAKES_VALUE, NULL},
+	{"iif dev", OPTION_TAKES_DEVICE, "iif"},
+	{"oif", OPTION_TAKES_DEVICE, NULL},
 	{"not blackhole unreachable prohibit", OPTION_FLAG, NULL},
 	{"type inet inet6", OPTION_IGNORED, NULL},
 	{"no_track", OPTION_UNSUPPORTED_FLAG, NULL},
-	{"protocol realms", OPTION_UNSUPPORTED_WITH_VALUE, NULL},
+	{"protocol realms", OPTION_UNSUPPORTED_TAKES_VALUE, NULL},
 	{NULL, 0, NULL},
 };
 
@@ -137,13 +137,13 @@ static void translate_routing_option(struct routing_parser *r, const struct rout
 	const char *value = NULL;
 
 	switch (option->kind) {
-	case OPTION_WITH_VALUE:
+	case OPTION_TAKES_VALUE:
 		value = next_option_value(r);
 		break;
-	case OPTION_WITH_DEVICE:
+	case OPTION_TAKES_DEVICE:
 		value = vrrp_resolve_vmac(r->plan, r->vrrp_instance, next_option_value(r));
 		break;
-	case OPTION_WITH_NETWORK:
+	case OPTION_TAKES_NETWORK:
 		value = r->network = expand_default_network(r, next_option_value(r));
 		break;
 	case OPTION_FLAG:
@@ -162,7 +162,7 @@ static void translate_routing_option(struct routing_parser *r, const struct rout
 		}
 		r->has_nexthop = true;
 		return;
-	case OPTION_UNSUPPORTED_WITH_VALUE:
+	case OPTION_UNSUPPORTED_TAKES_VALUE:
 		(void)next_option_value(r);
 		/* fall through */
 	case OPTION_UNSUPPORTED_FLAG:

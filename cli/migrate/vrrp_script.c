@@ -22,7 +22,7 @@
 #include "cluster/node_attribute.h"
 
 /* How /bin/sh would treat a command, compared with keepalived 2, which only splits it into words. */
-enum script_syntax {
+enum script_sh_compat {
 	SCRIPT_PLAIN,	      /* both produce the same words */
 	SCRIPT_NEEDS_QUOTING, /* the shell would expand characters that keepalived passes as text */
 	SCRIPT_NEEDS_SHELL,   /* written for a shell, which keepalived 1 used */
@@ -31,7 +31,7 @@ enum script_syntax {
 };
 
 /* Classifies the character at c, which is not a delimiting quote. */
-static enum script_syntax classify_shell_char(const char *command, const char *c, char quote)
+static enum script_sh_compat classify_shell_char(const char *command, const char *c, char quote)
 {
 	if (*c == '\\' && !c[1])
 		return SCRIPT_MALFORMED;
@@ -49,9 +49,9 @@ static enum script_syntax classify_shell_char(const char *command, const char *c
 }
 
 /* Splits the command as keepalived 2 does, and appends its words quoted for a shell. */
-static enum script_syntax split_and_quote_script_command(const char *command, struct buf *quoted)
+static enum script_sh_compat split_and_quote_script_command(const char *command, struct buf *quoted)
 {
-	enum script_syntax syntax = SCRIPT_PLAIN;
+	enum script_sh_compat syntax = SCRIPT_PLAIN;
 	const char *c = command;
 	char quote = '\0';
 
@@ -59,7 +59,7 @@ static enum script_syntax split_and_quote_script_command(const char *command, st
 		AUTO_BUF struct buf word = BUF_INIT;
 
 		for (; *c && (quote || *c != ' '); c++) {
-			enum script_syntax found;
+			enum script_sh_compat found;
 
 			if (*c == quote) {
 				quote = '\0';
@@ -96,11 +96,11 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 		[SCRIPT_UNPRINTABLE] =
 			"is not carried over: the command contains a control character; move it into a script file",
 	};
-	const char *command = script_line_word(line, 1);
+	const char *command = script_directive_arg(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
-	const enum script_syntax syntax = shell_can_quote(command) ?
-						  split_and_quote_script_command(command, &quoted) :
-						  SCRIPT_UNPRINTABLE;
+	const enum script_sh_compat syntax =
+		shell_can_quote(command) ? split_and_quote_script_command(command, &quoted) :
+					   SCRIPT_UNPRINTABLE;
 
 	if (syntax != SCRIPT_PLAIN)
 		line_warnf(plan, line, "%s %s", line_word(line, 0), remarks[syntax]);
@@ -119,14 +119,14 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_t index,
 				    const json_t *lines)
 {
-	if (!*script_line_word(line, index)) {
+	if (!*script_directive_arg(line, index)) {
 		line = global_defs_line(lines, "script_user");
 		index = 1;
 	}
 	mark_line_converted(line);
-	return plan_sprintf(plan, "%s%s%s", script_line_word(line, index),
-			    *script_line_word(line, index + 1) ? " " : "",
-			    script_line_word(line, index + 1));
+	return plan_sprintf(plan, "%s%s%s", script_directive_arg(line, index),
+			    *script_directive_arg(line, index + 1) ? " " : "",
+			    script_directive_arg(line, index + 1));
 }
 
 /* Checks --------------------------------------------------------------------------------------- */
@@ -206,7 +206,7 @@ static const char *convert_track_script(struct track_conversion *track, const ch
 
 	if (!*command)
 		return NULL;
-	if (*script_line_word(script, 2))
+	if (*script_directive_arg(script, 2))
 		line_warnf(
 			plan, script,
 			"the arguments of script are not carried over: keepalived ignores them unless the whole command is quoted");
@@ -416,8 +416,8 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 }
 
 /* Requires the link that the line names after `option`, unless it is a key of `covered`. */
-static void track_interface_in_line(const struct track_conversion *instance, const json_t *line,
-				    const char *option, json_t *covered)
+static void add_link_tracker_for_line(const struct track_conversion *instance, const json_t *line,
+				      const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
 	struct vrrp_tracker tracker = {.id = NULL};
@@ -458,15 +458,15 @@ static void track_implicit_links(const struct vrrp_failover_unit *unit, struct v
 		AUTO_JSON json_t *rules = concat_block_contents(owner, "virtual_rules");
 
 		JSON_EACH(line, routes) {
-			track_interface_in_line(&track, line, "dev", covered);
-			track_interface_in_line(&track, line, "oif", covered);
+			add_link_tracker_for_line(&track, line, "dev", covered);
+			add_link_tracker_for_line(&track, line, "oif", covered);
 		}
 		JSON_EACH(line, rules) {
-			track_interface_in_line(&track, line, "dev", covered);
-			track_interface_in_line(&track, line, "iif", covered);
+			add_link_tracker_for_line(&track, line, "dev", covered);
+			add_link_tracker_for_line(&track, line, "iif", covered);
 		}
 		if (!untracked)
-			track_interface_in_line(&track, own, "interface", covered);
+			add_link_tracker_for_line(&track, own, "interface", covered);
 		else if (!json_object_get(covered, line_word(own, 1)))
 			mark_line_converted(untracked);
 	}
@@ -485,13 +485,13 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 		everywhere = everywhere && has_tracker(&unit->peers[i], tracker);
 	if (!everywhere && (tracker->weight < 0) != tracker->reverse)
 		peer->priority -= abs(tracker->weight);
-	plan_add_constraint(unit->plan,
-			    &(struct plan_constraint){.kind = LOCATION_IF_TRACK_ATTR,
-						      .rsc = unit->rsc_id,
-						      .target = tracker->id,
-						      .score = abs(tracker->weight),
-						      .invert_track_attr = tracker->reverse,
-						      .only_node = everywhere ? NULL : peer->node});
+	plan_add_constraint(unit->plan, &(struct plan_constraint){
+						.kind = LOCATION_IF_TRACK_ATTR,
+						.rsc = unit->rsc_id,
+						.target = tracker->id,
+						.score = abs(tracker->weight),
+						.invert_track_attr = tracker->reverse,
+						.rule_for_node = everywhere ? NULL : peer->node});
 	plan_add_basic_constraint(unit->plan, unit->rsc_id, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
@@ -592,11 +592,11 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 		plan_add_parameter(plan, &resource,
 				   plan_sprintf(plan, "%s_user", notify_keywords[i]),
 				   vrrp_script_user(plan, line, 2, peer->file_lines));
-		if (*script_line_word(line, 2))
+		if (*script_directive_arg(line, 2))
 			line_warnf(
 				plan, line,
 				"%s runs as user '%s', as with keepalived; to pass arguments, quote the whole command",
-				notify_keywords[i], script_line_word(line, 2));
+				notify_keywords[i], script_directive_arg(line, 2));
 	}
 	if (!resource.param_count)
 		return resource;

@@ -121,7 +121,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 			       const struct screen_section *list)
 {
 	JSON_EACH(item, json_at(summary, list->json_path)) {
-		const char *name = json_string_or_empty(item, list->name_key);
+		const char *name = json_string_or_empty(item, list->name_json_key);
 		const bool healthy = json_get_bool(item, "healthy");
 		enum nagios_state state = NAGIOS_OK;
 		AUTO_BUF struct buf text = BUF_INIT;

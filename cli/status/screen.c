@@ -8,8 +8,8 @@
 #include "cli/json_members.h"
 
 #define SCREEN_COLUMNS 80
-#define STATUS_NAME_COLUMN 12 /* column of a resource's name */
-#define STATUS_TEXT_COLUMN 28 /* column of its text */
+#define STATUS_NAME_START_COL 12 /* column of a resource's name */
+#define STATUS_TEXT_START_COL 28 /* column of its text */
 
 struct status_screen {
 	struct buf *output;
@@ -21,24 +21,24 @@ struct status_screen {
 static void print_status_row(struct status_screen *screen, const char *name, const char *text,
 			     bool unhealthy)
 {
-	size_t at = STATUS_TEXT_COLUMN;
+	size_t at = STATUS_TEXT_START_COL;
 
-	buf_addf(screen->output, "%-*s ", STATUS_NAME_COLUMN - 1, screen->pending_heading);
+	buf_addf(screen->output, "%-*s ", STATUS_NAME_START_COL - 1, screen->pending_heading);
 	screen->pending_heading = "";
 	buf_adds(screen->output, unhealthy && screen->use_colours ? "\033[31m" : "");
 	if (*text)
-		buf_addf(screen->output, "%-*s ", STATUS_TEXT_COLUMN - STATUS_NAME_COLUMN - 1,
+		buf_addf(screen->output, "%-*s ", STATUS_TEXT_START_COL - STATUS_NAME_START_COL - 1,
 			 name);
 	else
 		buf_adds(screen->output, name);
-	if (STATUS_NAME_COLUMN + strlen(name) >= STATUS_TEXT_COLUMN)
-		at = STATUS_NAME_COLUMN + strlen(name) + 1;
+	if (STATUS_NAME_START_COL + strlen(name) >= STATUS_TEXT_START_COL)
+		at = STATUS_NAME_START_COL + strlen(name) + 1;
 	while (*text) {
 		const size_t length = strcspn(text, " ");
 
-		if (at > STATUS_TEXT_COLUMN && at + length > SCREEN_COLUMNS) {
-			buf_addf(screen->output, "\n%*s", STATUS_TEXT_COLUMN, "");
-			at = STATUS_TEXT_COLUMN;
+		if (at > STATUS_TEXT_START_COL && at + length > SCREEN_COLUMNS) {
+			buf_addf(screen->output, "\n%*s", STATUS_TEXT_START_COL, "");
+			at = STATUS_TEXT_START_COL;
 		}
 		buf_add(screen->output, text, length);
 		text += length + strspn(text + length, " ");
@@ -172,7 +172,7 @@ static void print_failure(const json_t *item, struct buf *text)
 }
 
 const struct screen_section screen_sections[] = {
-	{"Nodes", "nodes", "name", .text_key = "state"},
+	{"Nodes", "nodes", "name", .text_json_key = "state"},
 	{"Fencing", "fencing.devices", "resource", .print_item = print_other_resource},
 	{"Addresses", "addresses", "resource", .print_item = print_vip_resource},
 	{"Balancers", "balancers", "resource", .print_item = print_ipvs_resource},
@@ -180,7 +180,7 @@ const struct screen_section screen_sections[] = {
 	{"Databases", "databases", "resource", .print_item = print_mysql_resource},
 	{"Others", "others", "resource", .print_item = print_other_resource},
 	{"Failures", "failures", "resource", .print_item = print_failure},
-	{"Notices", "notices", "subject", .text_key = "text"},
+	{"Notices", "notices", "subject", .text_json_key = "text"},
 	{.heading = NULL},
 };
 
@@ -192,7 +192,7 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 	if (list->print_item)
 		list->print_item(item, text);
 	else
-		buf_adds(text, json_string_or_empty(item, list->text_key));
+		buf_adds(text, json_string_or_empty(item, list->text_json_key));
 	if (!strcmp(list->json_path, "nodes") &&
 	    json_member_equals(item, "name", json_string_or_empty(summary, "dc")))
 		buf_adds(text, ", DC");
@@ -220,7 +220,7 @@ void screen_print(const json_t *summary, bool use_colours, struct buf *text)
 		JSON_EACH(item, items) {
 			AUTO_BUF struct buf row = BUF_INIT;
 
-			print_status_row(&screen, json_string_or_empty(item, list->name_key),
+			print_status_row(&screen, json_string_or_empty(item, list->name_json_key),
 					 screen_item_text(summary, list, item, &row),
 					 !json_get_bool(item, "healthy"));
 		}

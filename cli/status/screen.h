@@ -9,9 +9,9 @@ struct buf;
 
 /* A list in the summary. Each of its items is one row. */
 struct screen_section {
-	const char *heading, *json_path, *name_key;
+	const char *heading, *json_path, *name_json_key;
 	void (*print_item)(const json_t *item, struct buf *text);
-	const char *text_key; /* without a function, the member to print */
+	const char *text_json_key; /* without a function, the member to print */
 };
 
 extern const struct screen_section screen_sections[]; /* ends with a NULL heading */

@@ -247,7 +247,7 @@ static json_t *summarize_other_resource(struct resource_row *row)
 
 /* The first prefix that matches the agent's name applies. */
 static const struct resource_kind {
-	const char *agent_prefix, *json_path;
+	const char *agent_prefix, *summary_list_path;
 	json_t *(*summarize)(struct resource_row *row);
 } resource_kinds[] = {
 	{"ocf:quorate:vip", "addresses", summarize_vip_resource},
@@ -358,7 +358,7 @@ static void summary_add_resource(struct status_summary *summary, const struct in
 		 row_is_promotable(&row) ? active_nodes(&row, role_is_promoted) : json_null());
 	json_put(item, "disabled", json_boolean(disabled));
 	json_put(item, "conditions", row.notes);
-	summary_add_item(summary, resource_kinds[kind].json_path, row.healthy, item);
+	summary_add_item(summary, resource_kinds[kind].summary_list_path, row.healthy, item);
 }
 
 /* Notices are abnormal states that crm_mon shows outside its lists of nodes, resources and failures. */

@@ -133,7 +133,7 @@ static int check_affected_resources(const struct move *move, const struct cluste
 				    struct fault *fault)
 {
 	const struct cib *cib = &move->before->cib;
-	const char *stopped = find_stopped_resource(move, predicted);
+	const char *stopped = find_rsc_stopped_by_move(move, predicted);
 	int r = 0;
 
 	if (stopped)

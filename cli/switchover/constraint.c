@@ -172,10 +172,10 @@ void constraint_free(struct move_constraint *constraint)
  */
 
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
-static bool constraint_still_needed(const struct move *move, struct move_constraint *constraint,
-				    const struct deadline *creation,
-				    const struct deadline *extension,
-				    struct move_failure_detector *detector)
+static bool keep_constraint_if_needed(const struct move *move, struct move_constraint *constraint,
+				      const struct deadline *creation,
+				      const struct deadline *extension,
+				      struct move_failure_detector *detector)
 {
 	AUTO_CIB_SNAPSHOT struct cib_snapshot now = CIB_SNAPSHOT_INIT;
 
@@ -198,7 +198,7 @@ static int remove_constraint_after_move(const struct move *move, struct move_con
 	struct move_failure_detector detector = MOVE_FAILURE_DETECTOR_INIT;
 	int r = -EAGAIN;
 
-	while (constraint_still_needed(move, constraint, &creation, &extension, &detector) &&
+	while (keep_constraint_if_needed(move, constraint, &creation, &extension, &detector) &&
 	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < CONSTRAINT_REMOVE_ATTEMPTS_MAX; attempt++) {
@@ -255,20 +255,21 @@ void constraint_remover_cancel(struct constraint_remover *remover)
 		(void)waitpid(remover->pid, NULL, 0);
 }
 
-bool constraint_remover_await(struct constraint_remover *remover, const sigset_t *interrupts,
-			      const struct deadline *deadline)
+bool constraint_remover_trigger_and_wait(struct constraint_remover *remover,
+					 const sigset_t *interrupts,
+					 const struct deadline *deadline)
 {
 	const struct timespec pause = {.tv_nsec = REMOVER_EXIT_POLL_NS};
 	int status = -1;
 
-	constraint_remover_take_over(remover);
+	constraint_remover_trigger(remover);
 	while (!waitpid(remover->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void constraint_remover_take_over(struct constraint_remover *remover)
+void constraint_remover_trigger(struct constraint_remover *remover)
 {
 	cleanup_close(&remover->socket);
 	remover->socket = -1;

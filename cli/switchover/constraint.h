@@ -63,10 +63,11 @@ void constraint_remover_cancel(struct constraint_remover *remover);
  * Lets the remover take over, and waits for it until the deadline or one of the blocked signals. Returns
  * whether it has removed the constraint.
  */
-bool constraint_remover_await(struct constraint_remover *remover, const sigset_t *interrupts,
-			      const struct deadline *deadline);
+bool constraint_remover_trigger_and_wait(struct constraint_remover *remover,
+					 const sigset_t *interrupts,
+					 const struct deadline *deadline);
 
 /* A remover that has not been cancelled takes over. */
-void constraint_remover_take_over(struct constraint_remover *remover);
+void constraint_remover_trigger(struct constraint_remover *remover);
 
-#define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_take_over)
+#define AUTO_CONSTRAINT_REMOVER CLEANUP(constraint_remover_trigger)

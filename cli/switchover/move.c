@@ -180,7 +180,7 @@ bool move_reached_target(const struct move *move, const struct cluster_state *st
 	return true;
 }
 
-const char *find_stopped_resource(const struct move *move, const struct cluster_state *state)
+const char *find_rsc_stopped_by_move(const struct move *move, const struct cluster_state *state)
 {
 	const struct cluster_state *start = &move->before->state;
 
@@ -246,9 +246,9 @@ int move_has_failed(const struct move *move, const struct cib_snapshot *now,
 	r = move_would_reach_target(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	detector->rejections_in_a_row = r ? 0 : detector->rejections_in_a_row + 1;
+	detector->scheduler_rejection_streak = r ? 0 : detector->scheduler_rejection_streak + 1;
 	detector->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return detector->rejections_in_a_row >= SIMULATED_MOVE_FAILURES_MAX;
+	return detector->scheduler_rejection_streak >= SIMULATED_MOVE_FAILURES_MAX;
 }
 
 static int check_cluster_allows_move(const struct cluster_state *state, struct fault *fault)
@@ -268,8 +268,8 @@ static int check_cluster_allows_move(const struct cluster_state *state, struct f
 	return 0;
 }
 
-static int check_primitive_is_movable(struct move *move, const struct cib_primitive *primitive,
-				      struct fault *fault)
+static int move_resolve_primitive(struct move *move, const struct cib_primitive *primitive,
+				  struct fault *fault)
 {
 	const struct cluster_state *state = &move->before->state;
 
@@ -341,7 +341,7 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
 	r = check_cluster_allows_move(&move->before->state, fault);
 	for (size_t i = 0; !r && i < cib->primitive_count; i++)
 		if (resource_or_ancestor_has_id(cib->primitives[i].element, move->rsc_id))
-			r = check_primitive_is_movable(move, &cib->primitives[i], fault);
+			r = move_resolve_primitive(move, &cib->primitives[i], fault);
 		else
 			r = refuse_move_between_primaries(move, &cib->primitives[i], fault);
 	if (!r && !move->from)

@@ -79,7 +79,7 @@ bool move_reached_target(const struct move *move, const struct cluster_state *st
  * Returns a primitive that is running (if promotable: promoted) on fewer nodes than before the
  * move, or NULL.
  */
-const char *find_stopped_resource(const struct move *move, const struct cluster_state *state);
+const char *find_rsc_stopped_by_move(const struct move *move, const struct cluster_state *state);
 
 /*
  * Returns whether the resource has begun to start on the destination, and every promoted role, including its
@@ -96,7 +96,7 @@ int move_would_reach_target(const struct move *move, const struct cib_snapshot *
 
 struct move_failure_detector {
 	struct deadline next_simulation;
-	int rejections_in_a_row; /* simulations that rejected the destination */
+	int scheduler_rejection_streak; /* simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

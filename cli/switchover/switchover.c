@@ -22,8 +22,8 @@
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define MOVE_VERIFY_TIMEOUT_MS 30000
 /* how long the command waits for the remover after a signal, and after a timeout or an error */
-#define REMOVER_WAIT_ON_SIGNAL_MS 30000
-#define REMOVER_WAIT_ON_ERROR_MS 10000
+#define MOVE_WAIT_AFTER_SIGNAL_MS 30000
+#define MOVE_WAIT_AFTER_ERROR_MS 10000
 
 #define DEFAULT_MOVE_TIMEOUT_MS 300000
 #define DEFAULT_MAX_LAG_MS 10000
@@ -219,7 +219,7 @@ static int await_move_to_target(struct switchover *s)
 static int await_stable_placement(struct switchover *s)
 {
 	for (;;) {
-		const char *stopped = find_stopped_resource(&s->move, &s->latest.state);
+		const char *stopped = find_rsc_stopped_by_move(&s->move, &s->latest.state);
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
@@ -266,14 +266,14 @@ static void await_background_move(const struct switchover *s, struct constraint_
 				  int error)
 {
 	const struct deadline deadline =
-		deadline_in(error == -EINTR ? REMOVER_WAIT_ON_SIGNAL_MS : REMOVER_WAIT_ON_ERROR_MS);
+		deadline_in(error == -EINTR ? MOVE_WAIT_AFTER_SIGNAL_MS : MOVE_WAIT_AFTER_ERROR_MS);
 	const char *to = s->move.to;
 
 	(void)fprintf(
 		stderr,
 		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
 		to);
-	if (!constraint_remover_await(remover, &s->interrupt_signals, &deadline))
+	if (!constraint_remover_trigger_and_wait(remover, &s->interrupt_signals, &deadline))
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",

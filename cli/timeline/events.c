@@ -326,10 +326,10 @@ static bool pop_untargeted_fence_error(struct fence_agent_errors *errors,
 }
 
 /* Log messages about a node. Each has the form `prefix` NODE `suffix`. */
-static const struct node_log_pattern {
+static const struct node_event_pattern {
 	const char *prefix, *suffix;
 	enum event_kind kind;
-} node_log_patterns[] = {
+} node_event_patterns[] = {
 	{"Node ", " state is now lost", EVENT_NODE_LOST},
 	{"Node ", " state is now member", EVENT_NODE_JOINED},
 	{" node ", " will be fenced: ", EVENT_NODE_UNCLEAN},
@@ -340,10 +340,10 @@ static const struct node_log_pattern {
 };
 
 /* Messages about the node that logged them. */
-static const struct local_node_log_pattern {
+static const struct local_node_event_pattern {
 	const char *text;
 	enum event_kind kind;
-} local_node_log_patterns[] = {
+} local_node_event_patterns[] = {
 	{"Shutting down Pacemaker", EVENT_SHUTDOWN_REQUESTED},
 	{"Quorum lost", EVENT_NO_QUORUM},
 	{"Calculated transition ", EVENT_TRANSITION},
@@ -474,16 +474,16 @@ static bool parse_shutdown_attribute(const char *line, struct event *event)
 
 static bool parse_named_node_event(const char *line, struct event *event)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(node_log_patterns); i++) {
-		const char *rest = text_after(line, node_log_patterns[i].prefix);
-		const size_t length = strlen(node_log_patterns[i].suffix);
+	for (size_t i = 0; i < ARRAY_SIZE(node_event_patterns); i++) {
+		const char *rest = text_after(line, node_event_patterns[i].prefix);
+		const size_t length = strlen(node_event_patterns[i].suffix);
 
 		if (!rest)
 			continue;
 		rest = copy_until(rest, " \t\r\n", event->subject);
-		if (strncmp(rest, node_log_patterns[i].suffix, length))
+		if (strncmp(rest, node_event_patterns[i].suffix, length))
 			continue;
-		event->kind = node_log_patterns[i].kind;
+		event->kind = node_event_patterns[i].kind;
 		(void)copy_until(rest + length, "|", event->node_or_reason);
 		/* A starting daemon marks the nodes that it has never seen as lost. */
 		return event->kind != EVENT_NODE_LOST || !strstr(rest, "previous=unknown");
@@ -494,9 +494,9 @@ static bool parse_named_node_event(const char *line, struct event *event)
 /* The host name follows the timestamp. */
 static bool parse_local_node_event(const char *line, struct event *event)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(local_node_log_patterns); i++)
-		if (strstr(line, local_node_log_patterns[i].text)) {
-			event->kind = local_node_log_patterns[i].kind;
+	for (size_t i = 0; i < ARRAY_SIZE(local_node_event_patterns); i++)
+		if (strstr(line, local_node_event_patterns[i].text)) {
+			event->kind = local_node_event_patterns[i].kind;
 			(void)copy_until(line + strspn(line, " "), " ", event->subject);
 			return true;
 		}
@@ -519,7 +519,7 @@ const char *event_fence_device(const struct event *error)
 	return *error->error_source.device ? error->error_source.device : error->error_source.agent;
 }
 
-bool event_is_no_device_failure(const struct event *event)
+bool event_is_missing_fence_device(const struct event *event)
 {
 	return event->kind == EVENT_FENCE_FAILED &&
 	       strcasestr(event->node_or_reason, "no fence device");
@@ -544,11 +544,11 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	if (!line)
 		return;
 	if (!events->log_message_count ||
-	    event.timestamp.local_time_ms < events->first_timestamp.local_time_ms)
-		events->first_timestamp = event.timestamp;
+	    event.timestamp.local_time_ms < events->first_message_time.local_time_ms)
+		events->first_message_time = event.timestamp;
 	if (!events->log_message_count++ ||
-	    event.timestamp.local_time_ms > events->last_timestamp.local_time_ms)
-		events->last_timestamp = event.timestamp;
+	    event.timestamp.local_time_ms > events->last_message_time.local_time_ms)
+		events->last_message_time = event.timestamp;
 	if (events->count && parse_fence_agent_stdout(line, &events->items[events->count - 1]))
 		return;
 	if (parse_fence_agent_line(&events->fence_agent_errors, line, &event)) {
@@ -561,7 +561,7 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	    parse_op_request(line, &event) || parse_fail_count(line, &event) ||
 	    parse_local_node_event(line, &event))
 		events_append(events, &event);
-	while (event_is_no_device_failure(&event) &&
+	while (event_is_missing_fence_device(&event) &&
 	       pop_untargeted_fence_error(&events->fence_agent_errors, &event, &error))
 		events_append(events, &error);
 }

@@ -83,8 +83,7 @@ struct fence_agent_errors {
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */
 const char *event_fence_device(const struct event *error);
 
-/* Returns whether the event is an attempt to fence for which Pacemaker had no device. */
-bool event_is_no_device_failure(const struct event *event);
+bool event_is_missing_fence_device(const struct event *event);
 
 /* Returns whether two errors come from the same device on the same node, as far as that is known. */
 bool event_is_same_fence_device(const struct event *one, const struct event *other);
@@ -94,7 +93,7 @@ struct events {
 	size_t count;
 	size_t log_message_count; /* Pacemaker messages with a timestamp, events or not */
 	/* timestamps of the earliest and the latest Pacemaker message */
-	struct timestamp first_timestamp, last_timestamp;
+	struct timestamp first_message_time, last_message_time;
 	struct fence_agent_errors fence_agent_errors;
 };
 

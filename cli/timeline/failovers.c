@@ -69,7 +69,7 @@ static bool failover_has_recovered(const struct failover *failover, const char *
 }
 
 /* A node attribute contains double quotes in place of single ones. */
-static bool is_same_error_text(const char *one, const char *other)
+static bool is_similar_error_text(const char *one, const char *other)
 {
 	for (size_t i = 0; i < ERROR_TEXT_COMPARE_LENGTH && (one[i] || other[i]); i++)
 		if (one[i] != other[i] &&
@@ -94,7 +94,7 @@ static bool failover_merge_repeated_step(struct failover *failover, const struct
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
 		    failover->step_count >= FENCING_RETRY_STEPS_MAX)
 			return true;
-		if (!is_same_error_text(step->node_or_reason, event->node_or_reason) &&
+		if (!is_similar_error_text(step->node_or_reason, event->node_or_reason) &&
 		    (!*event->error_source.pid ||
 		     strcmp(step->error_source.pid, event->error_source.pid) != 0))
 			continue;
@@ -200,8 +200,8 @@ static void failover_start_for_node(struct failover_search *search, struct clust
 }
 
 /* Returns the node's latest failover, or NULL if it has none or has since shut down as planned. */
-static struct failover *member_latest_failover(const struct failover_search *search,
-					       const struct cluster_member *member)
+static struct failover *node_latest_failover(const struct failover_search *search,
+					     const struct cluster_member *member)
 {
 	return member->membership == MEMBERSHIP_FAILED ?
 		       &search->failovers->items[member->failover_index] :
@@ -224,7 +224,7 @@ static bool is_same_node_failure(const struct failover *failover, const struct e
 static void track_node_failure(struct failover_search *search, struct cluster_member *member,
 			       const struct event *event)
 {
-	struct failover *failover = member_latest_failover(search, member);
+	struct failover *failover = node_latest_failover(search, member);
 
 	if (event->kind == EVENT_NODE_LOST && (member->membership == MEMBERSHIP_SHUTTING_DOWN ||
 					       member->membership == MEMBERSHIP_SHUT_DOWN)) {
@@ -252,7 +252,7 @@ static void track_node_membership(struct failover_search *search, const char *na
 				  const struct event *event)
 {
 	struct cluster_member *member = find_or_add_member(search, name);
-	struct failover *failover = member_latest_failover(search, member);
+	struct failover *failover = node_latest_failover(search, member);
 
 	if (event->kind == EVENT_SHUTDOWN_REQUESTED) {
 		if (member->membership == MEMBERSHIP_MEMBER ||
@@ -269,13 +269,13 @@ static void track_node_membership(struct failover_search *search, const char *na
 }
 
 /* Returns the failover with the most recent activity, or NULL. */
-static struct failover *last_active_failover(const struct failover_search *search)
+static struct failover *last_updated_failover(const struct failover_search *search)
 {
 	const size_t count = search->failovers->count;
 	struct failover *current = count ? &search->failovers->items[count - 1] : NULL;
 
 	for (size_t i = 0; current && i < search->member_count; i++) {
-		struct failover *latest = member_latest_failover(search, &search->members[i]);
+		struct failover *latest = node_latest_failover(search, &search->members[i]);
 
 		if (latest && latest->last_step_at_ms > current->last_step_at_ms)
 			current = latest;
@@ -289,7 +289,7 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 
 	for (size_t i = 0; i < events->count; i++) {
 		const struct event *event = &events->items[i];
-		struct failover *current = last_active_failover(&search);
+		struct failover *current = last_updated_failover(&search);
 
 		if (event->kind <= EVENT_NODE_JOINED && event->kind != EVENT_NO_QUORUM)
 			track_node_membership(&search, event->subject, event);
@@ -320,8 +320,7 @@ void failover_title(const struct failover *failover, struct buf *text)
 		 failover->node_lost ? "was lost" : "had to be fenced");
 }
 
-/* Returns whether an agent has failed, and no step tells why. */
-static bool failover_lacks_fence_error(const struct failover *failover)
+static bool fence_failure_is_unexplained(const struct failover *failover)
 {
 	for (size_t i = 0; i < failover->step_count; i++)
 		if (failover->steps[i].kind == EVENT_FENCE_FAILED &&
@@ -333,7 +332,7 @@ static bool failover_lacks_fence_error(const struct failover *failover)
 
 const char *incomplete_recovery_remark(const struct failover *failover)
 {
-	if (failover->awaits_fencing && failover_lacks_fence_error(failover))
+	if (failover->awaits_fencing && fence_failure_is_unexplained(failover))
 		return "These logs show no successful fencing. The node's resources are not recovered without it. For the device's error, add the log of the node that ran it.";
 	if (failover->awaits_fencing)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";

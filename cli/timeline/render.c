@@ -88,8 +88,8 @@ json_t *timeline_to_json(const struct events *events, const struct failovers *fa
 	for (size_t i = first; i < failovers->count; i++)
 		json_append(list, failover_to_json(&failovers->items[i]));
 	return json_pack("{s:I, s:I, s:I, s:I, s:o}", "from_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->first_timestamp), "to_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->last_timestamp),
+			 (json_int_t)timestamp_epoch_ms(&events->first_message_time), "to_ms",
+			 (json_int_t)timestamp_epoch_ms(&events->last_message_time),
 			 "planned_shutdowns", (json_int_t)failovers->planned_shutdown_count,
 			 "earlier_failovers", (json_int_t)first, "failovers", list);
 }

@@ -80,8 +80,9 @@ static void timeline_print(const struct events *events, const struct failovers *
 		timeline_print_failover(&failovers->items[i], text);
 	if (!failovers->count)
 		buf_adds(text, "No node was lost.\n");
-	buf_addf(text, "The logs cover %s to %s.", timestamp_format(&events->first_timestamp, from),
-		 timestamp_format(&events->last_timestamp, to));
+	buf_addf(text, "The logs cover %s to %s.",
+		 timestamp_format(&events->first_message_time, from),
+		 timestamp_format(&events->last_message_time, to));
 	if (first)
 		buf_addf(text, " Earlier failovers: %zu.", first);
 	if (failovers->planned_shutdown_count)

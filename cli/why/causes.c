@@ -550,7 +550,7 @@ void diagnose_first_cause(const struct diagnosis *diagnosis)
 		findings->current_rule = "unexplained";
 		findings_add(findings, "%s is not %s; cannot determine why%s", id,
 			     diagnosis->is_about_promotion ? "promoted" : "running",
-			     diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ?
+			     diagnosis->cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE ?
 				     " without Pacemaker's scheduler" :
 			     deadline_passed(diagnosis->snapshot->deadline) ?
 				     " within the time limit" :

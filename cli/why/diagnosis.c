@@ -14,7 +14,7 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 {
 	const struct cib *cib = snapshot->cib;
 	struct cluster_state *state = &snapshot->state;
-	const bool tools = cib->tool_support != CIB_TOOLS_UNAVAILABLE;
+	const bool tools = cib->pacemaker_compat != CIB_TOOLS_UNAVAILABLE;
 	int r = tools ? state_read(cib, snapshot->deadline, fault, state) :
 			state_from_saved_cib(cib, fault, state);
 
@@ -67,7 +67,7 @@ void cluster_snapshot_release(struct cluster_snapshot *snapshot)
 bool snapshot_lacks_quorum(const struct cluster_snapshot *snapshot)
 {
 	return !cib_parse_bool(xml_get_attr(snapshot->cib->root, "have-quorum"),
-			       snapshot->cib->tool_support == CIB_TOOLS_UNAVAILABLE) &&
+			       snapshot->cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE) &&
 	       !xml_attr_equals(snapshot->state.cluster_options, "no-quorum-policy", "ignore");
 }
 

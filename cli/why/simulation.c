@@ -20,7 +20,7 @@
 
 struct simulation_scope {
 	const struct cib *cib;
-	size_t *element_set_parents; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
+	size_t *union_find_parents; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
 };
 
 /* Resources, templates, constraints and tags are included or excluded as a whole. */
@@ -34,30 +34,30 @@ static bool is_top_level_cib_object(const xmlNode *element)
  * Returns the disjoint set of the top-level resource, constraint or tag that contains the element.
  * All other elements, and NULL, belong to the set that is always in scope.
  */
-static size_t find_set(const struct simulation_scope *scope, const xmlNode *element)
+static size_t union_find_root(const struct simulation_scope *scope, const xmlNode *element)
 {
 	size_t set;
 
 	while (element && !is_top_level_cib_object(element))
 		element = element->parent;
 	set = cib_element_position(scope->cib, xml_get_attr(element, "id"));
-	while (scope->element_set_parents[set] != set) {
-		scope->element_set_parents[set] =
-			scope->element_set_parents[scope->element_set_parents[set]];
-		set = scope->element_set_parents[set];
+	while (scope->union_find_parents[set] != set) {
+		scope->union_find_parents[set] =
+			scope->union_find_parents[scope->union_find_parents[set]];
+		set = scope->union_find_parents[set];
 	}
 	return set;
 }
 
-static void merge_sets(const struct simulation_scope *scope, const xmlNode *element,
-		       const xmlNode *other)
+static void union_elements(const struct simulation_scope *scope, const xmlNode *element,
+			   const xmlNode *other)
 {
-	const size_t set = find_set(scope, element);
+	const size_t set = union_find_root(scope, element);
 
-	scope->element_set_parents[set] = find_set(scope, other);
+	scope->union_find_parents[set] = union_find_root(scope, other);
 }
 
-static bool is_always_in_scope(const xmlNode *element)
+static bool is_always_simulated(const xmlNode *element)
 {
 	return xml_attr_equals(element, "class", "stonith") || xml_has_tag(element, "bundle") ||
 	       (xml_get_attr(element, "class") && xml_attr_equals(element, "type", "remote")) ||
@@ -70,37 +70,39 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
 	const struct simulation_scope scope = {cib, xcalloc(cib->id_element_count + 1,
-							    sizeof(*scope.element_set_parents))};
+							    sizeof(*scope.union_find_parents))};
 
 	for (size_t i = 0; i <= cib->id_element_count; i++)
-		scope.element_set_parents[i] = i;
-	merge_sets(&scope, resource, NULL);
+		scope.union_find_parents[i] = i;
+	union_elements(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
 			if (xml_get_attr(element, references[i]))
-				merge_sets(&scope, element,
-					   cib_element(cib, xml_get_attr(element, references[i])));
+				union_elements(&scope, element,
+					       cib_element(cib,
+							   xml_get_attr(element, references[i])));
 		if (xml_has_tag(element, "resource_ref") || xml_has_tag(element, "obj_ref"))
-			merge_sets(&scope, element, cib_element(cib, xml_get_attr(element, "id")));
+			union_elements(&scope, element,
+				       cib_element(cib, xml_get_attr(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
-			merge_sets(&scope, element,
-				   cib_element(cib, xml_get_attr(element, "value")));
-		else if (is_always_in_scope(element))
-			merge_sets(&scope, element, NULL);
+			union_elements(&scope, element,
+				       cib_element(cib, xml_get_attr(element, "value")));
+		else if (is_always_simulated(element))
+			union_elements(&scope, element, NULL);
 	}
 	return scope;
 }
 
 static void scope_release(struct simulation_scope *scope)
 {
-	free(scope->element_set_parents);
-	scope->element_set_parents = NULL;
+	free(scope->union_find_parents);
+	scope->union_find_parents = NULL;
 }
 
 /* Returns whether an element is the top of a subtree that lies outside the scope. */
 static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *element)
 {
-	if (!scope->element_set_parents)
+	if (!scope->union_find_parents)
 		return false;
 	/* ACLs may refer to any element, and do not affect the scheduler. */
 	if (xml_has_tag(element, "acls"))
@@ -113,7 +115,7 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	} else if (!is_top_level_cib_object(element)) {
 		return false;
 	}
-	return find_set(scope, element) != find_set(scope, NULL);
+	return union_find_root(scope, element) != union_find_root(scope, NULL);
 }
 
 /* A resource that needs capacity competes with all others, whether or not constraints connect them. */
@@ -138,11 +140,11 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
  * the fix. Among the protections that remain, the one nearest to the resource explains it best.
  */
 enum blocker_rank {
-	BLOCKER_RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
+	BLOCKER_RANK_DIRECT_CONSTRAINT = FIX_OTHER + 1,
 	BLOCKER_RANK_INSTANCE_LIMIT,
-	BLOCKER_RANK_OTHER_CONSTRAINT,
+	BLOCKER_RANK_INDIRECT_CONSTRAINT,
 	BLOCKER_RANK_LOCATION,
-	BLOCKER_RANK_NONE,
+	BLOCKER_RANK_EXCLUDED,
 };
 
 struct blocker_search {
@@ -180,7 +182,7 @@ static int rank_nvpair_as_blocker(const xmlNode *pair)
 		return FIX_OTHER;
 	return kind == FIX_RETURN_TO_SERVICE	? FIX_RETURN_TO_SERVICE :
 	       kind == FIX_RELAX_INSTANCE_LIMIT ? BLOCKER_RANK_INSTANCE_LIMIT :
-						  BLOCKER_RANK_NONE;
+						  BLOCKER_RANK_EXCLUDED;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
@@ -205,11 +207,12 @@ static int rank_suspected_blocker(const struct blocker_search *search, const xml
 			       (int)fix_kind_of_deletion(element) :
 			       BLOCKER_RANK_LOCATION;
 	if (xml_has_tag(element->parent, "constraints"))
-		return names_resource(search, element) ? BLOCKER_RANK_OWN_CONSTRAINT :
-							 BLOCKER_RANK_OTHER_CONSTRAINT;
+		return names_resource(search, element) ? BLOCKER_RANK_DIRECT_CONSTRAINT :
+							 BLOCKER_RANK_INDIRECT_CONSTRAINT;
 	if (xml_has_tag(element, "lrm_resource") && has_unrecovered_failure(search, element))
 		return FIX_CLEAR_FAILURE;
-	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) : BLOCKER_RANK_NONE;
+	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) :
+						BLOCKER_RANK_EXCLUDED;
 }
 
 static uint64_t hash_element(const xmlNode *element)
@@ -234,10 +237,10 @@ static void collect_suspected_blockers(struct blocker_search *search)
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(element, search->diagnosis->cib->root)
-		if (rank_suspected_blocker(search, element) != BLOCKER_RANK_NONE &&
+		if (rank_suspected_blocker(search, element) != BLOCKER_RANK_EXCLUDED &&
 		    is_in_simulation_scope(search, element))
 			ARRAY_PUSH(unsorted, count, element);
-	for (int rank = 0; rank < BLOCKER_RANK_NONE; rank++)
+	for (int rank = 0; rank < BLOCKER_RANK_EXCLUDED; rank++)
 		for (size_t i = 0; i < count; i++)
 			if (rank_suspected_blocker(search, unsorted[i]) == rank)
 				ARRAY_PUSH(search->suspects, search->suspect_count, unsorted[i]);
@@ -307,7 +310,7 @@ static bool activates_without_suspects(struct blocker_search *search, size_t omi
 }
 
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
-static bool is_blocked_by_utilization(struct blocker_search *search)
+static bool find_utilization_blocker(struct blocker_search *search)
 {
 	const xmlNode *strategy = cib_utilization_strategy_nvpair(search->diagnosis->cib);
 	struct scheduler_result *last_schedule =
@@ -365,12 +368,12 @@ static bool blocker_search_run(struct blocker_search *search)
 {
 	const struct diagnosis *diagnosis = search->diagnosis;
 
-	if (diagnosis->cib->tool_support == CIB_TOOLS_UNAVAILABLE ||
+	if (diagnosis->cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE ||
 	    deadline_passed(diagnosis->snapshot->deadline))
 		return false;
 	search->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
 	search->scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
-	if (is_blocked_by_utilization(search))
+	if (find_utilization_blocker(search))
 		return true;
 	/*
 	 * If the resource starts once the elements outside its scope are omitted, those elements do

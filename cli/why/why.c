@@ -21,7 +21,7 @@
 #define WHY_COMMAND_TIMEOUT_MS 60000
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
-static const xmlNode *find_stop_causing_outage(const struct diagnosis *diagnosis)
+static const xmlNode *find_scheduled_outage(const struct diagnosis *diagnosis)
 {
 	const struct scheduler_result *schedule = diagnosis->schedule;
 	const bool promotable = diagnosis->resource->promotable;
@@ -48,7 +48,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 {
 	struct findings *stopping = &explanation->pending_stop_findings;
 	const bool promotable = diagnosis->resource->promotable;
-	const xmlNode *stop = find_stop_causing_outage(diagnosis);
+	const xmlNode *stop = find_scheduled_outage(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
 	size_t count = 0;
 
@@ -99,7 +99,7 @@ static void explain_inactive_resource(struct diagnosis diagnosis, struct explana
 
 	diagnosis.blockers = &settings;
 	diagnose_first_cause(&diagnosis);
-	if (!settings.count || diagnosis.cib->tool_support == CIB_TOOLS_UNAVAILABLE)
+	if (!settings.count || diagnosis.cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE)
 		return;
 	if (explanation->verifiable_fix_count++ < VERIFIED_FIXES_MAX)
 		simulate_suggested_fix(&diagnosis);
@@ -273,7 +273,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 		fault_prepend(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
-	findings->skipped_checks_note = not_examined[cib->tool_support];
+	findings->skipped_checks_note = not_examined[cib->pacemaker_compat];
 	snapshot.fencing_failures = fencing;
 	if (daemons)
 		explain_stale_state(&snapshot, findings);

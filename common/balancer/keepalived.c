@@ -54,7 +54,7 @@ static int read_string_or_unset(struct keepalived_parser *p, const struct keepal
 static const struct keyword_def global_keywords[] = {
 	{"lvs_timeouts", "the kernel's defaults", .handle_line = read_lvs_timeouts},
 	{"script_user", "root", .handle_line = read_string_or_unset,
-	 TARGET_FIELD(globals, script_user)},
+	 VALUE_FIELD(globals, script_user)},
 	{"lvs_flush", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
 	{"lvs_flush_on_stop", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
 	{"lvs_flush_onstop", .handle_line = warn_and_skip, .note = NOTE_NO_LVS_FLUSH},
@@ -207,8 +207,8 @@ static const struct block_type global_defs_block_type = {
 	"global_defs", {global_keywords, global_daemon_keywords, global_vrrp_keywords}};
 
 static const struct keyword_def track_file_keywords[] = {
-	{"file", .handle_line = read_string_or_unset, TARGET_FIELD(track_file, path)},
-	{"weight", "1", .handle_line = read_weight_factor, TARGET_FIELD(track_file, weight_factor)},
+	{"file", .handle_line = read_string_or_unset, VALUE_FIELD(track_file, path)},
+	{"weight", "1", .handle_line = read_weight_factor, VALUE_FIELD(track_file, weight_factor)},
 	{"init_file", .handle_line = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
@@ -242,11 +242,11 @@ static int read_ssl_password(struct keepalived_parser *p, const struct keepalive
 }
 
 static const struct keyword_def ssl_keywords[] = {
-	{"ca", .handle_line = read_string_or_unset, TARGET_FIELD(globals, ca_file)},
+	{"ca", .handle_line = read_string_or_unset, VALUE_FIELD(globals, ca_file)},
 	{"certificate", .handle_line = read_string_or_unset,
-	 TARGET_FIELD(globals, client_cert.file)},
+	 VALUE_FIELD(globals, client_cert.file)},
 	{"key", "the certificate's file", .handle_line = read_string_or_unset,
-	 TARGET_FIELD(globals, client_cert.key_file)},
+	 VALUE_FIELD(globals, client_cert.key_file)},
 	{"password", .handle_line = read_ssl_password},
 	{.name = NULL},
 };

@@ -123,7 +123,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	return 0;
 }
 
-static bool uses_own_connect_options(const struct check_block *from)
+static bool needs_block_level_check(const struct check_block *from)
 {
 	const struct lb_check *connection = &from->config;
 
@@ -142,7 +142,7 @@ static int add_checks(const struct check_block *from, const struct real_server *
 
 	to->needs_rise_at_start |= inherit(from->inheritable.alpha, server->inheritable.alpha,
 					   virtual->inheritable.alpha, 0) == 1;
-	if (!r && uses_own_connect_options(from))
+	if (!r && needs_block_level_check(from))
 		r = reader_add_check(&from->defined_at, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
 		apply_connect_options(&from->smtp_hosts[i], server, virtual, &check);
@@ -354,7 +354,7 @@ static int build_virtual_server(struct keepalived_parser *p, struct virtual_serv
 							   find_server_group(p, virtual) :
 							   NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->service_keys : &own;
-	const size_t count = group ? group->key_count : virtual->group_name ? 0 : 1;
+	const size_t count = group ? group->service_key_count : virtual->group_name ? 0 : 1;
 	int r = 0;
 
 	/* A repetition or a group can easily exceed the size limits. */

@@ -115,13 +115,13 @@ static int read_regex_options(struct keepalived_parser *p, const struct keepaliv
 }
 
 static const struct keyword_def url_keywords[] = {
-	{"path", .set_value = store_string, TARGET_FIELD(url, path)},
+	{"path", .set_value = store_string, VALUE_FIELD(url, path)},
 	{"digest", "none", .set_value = set_digest},
 	{"status_code", "200-299", .handle_line = read_status_code},
 	{"virtualhost", "inherited from the check", .handle_line = read_string_value,
-	 TARGET_FIELD(url, host_header)},
+	 VALUE_FIELD(url, host_header)},
 	{"regex", "none", .handle_line = read_regex},
-	{"regex_no_match", "off", .handle_line = store_true, TARGET_FIELD(url, negate_body_regex)},
+	{"regex_no_match", "off", .handle_line = store_true, VALUE_FIELD(url, negate_body_regex)},
 	{"regex_options", "none", .handle_line = read_regex_options},
 	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
@@ -189,7 +189,7 @@ static int store_address(struct keepalived_parser *p, const char *value)
 	struct inet address;
 
 	if (parse_lenient_address(value, &address))
-		*(struct inet *)keyword_target_field(p) = address;
+		*(struct inet *)keyword_value_field(p) = address;
 	else
 		reader_warn(p->reader, "%s is ignored: '%.40s' is not a valid address",
 			    p->keyword->name, value);
@@ -206,7 +206,7 @@ static const struct keyword_def common_check_keywords[] = {
 	{"delay_loop", INHERITED_DEFAULT_TEXT, DURATION_FIELD(inheritable, delay_loop_ms),
 	 .min = 1},
 	{"alpha", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
-	 TARGET_FIELD(inheritable, alpha)},
+	 VALUE_FIELD(inheritable, alpha)},
 	{"log_all_failures", .handle_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
@@ -214,13 +214,12 @@ static const struct keyword_def common_check_keywords[] = {
 
 static const struct keyword_def connect_keywords[] = {
 	{"connect_ip", "the real server", .set_value = store_address,
-	 TARGET_FIELD(connect_options, address)},
+	 VALUE_FIELD(connect_options, address)},
 	{"connect_port", "the real server's port",
 	 NUMBER_FIELD(connect_options, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set_value = store_address, TARGET_FIELD(connect_options, bind_address)},
+	{"bindto", "any", .set_value = store_address, VALUE_FIELD(connect_options, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
-	{"bind_if", "any", .set_value = store_string,
-	 TARGET_FIELD(connect_options, bind_interface)},
+	{"bind_if", "any", .set_value = store_string, VALUE_FIELD(connect_options, bind_interface)},
 	{"connect_timeout", INHERITED_DEFAULT_TEXT, DURATION_FIELD(connect_options, timeout_ms),
 	 .min = 1},
 	{"fwmark", "0: none", NUMBER_FIELD(connect_options, fwmark, 0, UINT32_MAX)},
@@ -247,11 +246,11 @@ static const struct keyword_def http_keywords[] = {
 	{"url", .handle_line = read_url_block},
 	{"nb_get_retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 0, UINT32_MAX)},
 	{"virtualhost", INHERITED_DEFAULT_TEXT, .handle_line = read_string_value,
-	 TARGET_FIELD(inheritable, virtualhost)},
+	 VALUE_FIELD(inheritable, virtualhost)},
 	{"http_protocol", "1.0", .handle_line = read_http_protocol},
-	{"enable_sni", "off", .handle_line = read_boolean, TARGET_FIELD(check, config.send_sni)},
+	{"enable_sni", "off", .handle_line = read_boolean, VALUE_FIELD(check, config.send_sni)},
 	{"sni_name", "virtualhost", .handle_line = read_string_value,
-	 TARGET_FIELD(check, config.tls_server_name)},
+	 VALUE_FIELD(check, config.tls_server_name)},
 	{"fast_recovery", .handle_line = skip_silently,
 	 .note = "all URLs are checked concurrently"},
 	{"tls_compliant", .handle_line = skip_silently,
@@ -280,7 +279,7 @@ static int read_smtp_host(struct keepalived_parser *p, const struct keepalived_l
 
 static const struct keyword_def smtp_keywords[] = {
 	{"helo_name", "quorate", .handle_line = read_string_value,
-	 TARGET_FIELD(check, config.vhost_or_helo)},
+	 VALUE_FIELD(check, config.vhost_or_helo)},
 	{"host", "the real server", .handle_line = read_smtp_host},
 	{.name = NULL},
 };
@@ -302,7 +301,7 @@ static int set_dns_type(struct keepalived_parser *p, const char *value)
 static const struct keyword_def dns_keywords[] = {
 	{"type", "SOA", .set_value = set_dns_type},
 	{"name", "the root zone", .handle_line = read_string_value,
-	 TARGET_FIELD(check, config.request)},
+	 VALUE_FIELD(check, config.request)},
 	{.name = NULL},
 };
 
@@ -351,9 +350,9 @@ static int read_hex_bytes(struct keepalived_parser *p, const struct keepalived_l
 
 static const struct keyword_def udp_keywords[] = {
 	{"payload", "one zero byte", .handle_line = read_hex_bytes,
-	 TARGET_FIELD(check, config.request)},
+	 VALUE_FIELD(check, config.request)},
 	{"require_reply", "off", .handle_line = read_hex_bytes,
-	 TARGET_FIELD(check, config.reply_pattern)},
+	 VALUE_FIELD(check, config.reply_pattern)},
 	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
 	{"max_reply_length", "255", .handle_line = warn_and_skip,
 	 .note = "longer replies are accepted too"},
@@ -393,7 +392,7 @@ static const struct keyword_def misc_check_keywords[] = {
 	{"misc_path", .handle_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
 	 NUMBER_FIELD(check, misc_timeout_s, 0, 86400)},
-	{"misc_dynamic", "off", .handle_line = store_true, TARGET_FIELD(check, misc_dynamic)},
+	{"misc_dynamic", "off", .handle_line = store_true, VALUE_FIELD(check, misc_dynamic)},
 	{"user", "script_user, or root", .handle_line = read_misc_check_user},
 	{.name = NULL},
 };
@@ -414,7 +413,7 @@ static int set_track_file(struct keepalived_parser *p, const char *value)
 static const struct keyword_def file_check_keywords[] = {
 	{"track_file", .set_value = set_track_file},
 	{"weight", "inherited from track_file", .handle_line = read_weight_factor,
-	 TARGET_FIELD(check, weight_factor)},
+	 VALUE_FIELD(check, weight_factor)},
 	{.name = NULL},
 };
 

@@ -19,7 +19,7 @@
 
 #define DURATION_MAX_MS 86400000LL
 
-void *keyword_target_field(const struct keepalived_parser *p)
+void *keyword_value_field(const struct keepalived_parser *p)
 {
 	char *object;
 
@@ -27,9 +27,9 @@ void *keyword_target_field(const struct keepalived_parser *p)
 	return object + p->keyword->field_offset;
 }
 
-static void write_target_integer(const struct keepalived_parser *p, long long number)
+static void store_keyword_integer(const struct keepalived_parser *p, long long number)
 {
-	void *field = keyword_target_field(p);
+	void *field = keyword_value_field(p);
 
 	if (p->keyword->field_size == sizeof(bool))
 		*(bool *)field = number;
@@ -55,7 +55,7 @@ const char *line_single_value(struct keepalived_parser *p, const struct keepaliv
 
 int store_string(struct keepalived_parser *p, const char *value)
 {
-	*(const char **)keyword_target_field(p) = value;
+	*(const char **)keyword_value_field(p) = value;
 	return 0;
 }
 
@@ -104,7 +104,7 @@ int store_number(struct keepalived_parser *p, const char *value)
 	long long number;
 
 	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, p->keyword->max, &number))
-		write_target_integer(p, number);
+		store_keyword_integer(p, number);
 	return 0;
 }
 
@@ -145,7 +145,7 @@ int store_duration(struct keepalived_parser *p, const char *value)
 	}
 	if (time > DURATION_MAX_MS)
 		reader_warn(p->reader, "%s is reduced to the maximum of one day", key->name);
-	write_target_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
+	store_keyword_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
 	return 0;
 }
 
@@ -156,7 +156,7 @@ int read_boolean(struct keepalived_parser *p, const struct keepalived_line *line
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcmp(text, words[i])) {
-			write_target_integer(p, i % 2 == 1);
+			store_keyword_integer(p, i % 2 == 1);
 			return 0;
 		}
 	warn_invalid_value(p, p->keyword, "true or false", text);
@@ -165,7 +165,7 @@ int read_boolean(struct keepalived_parser *p, const struct keepalived_line *line
 
 int store_true(struct keepalived_parser *p, const struct keepalived_line *line)
 {
-	write_target_integer(p, true);
+	store_keyword_integer(p, true);
 	return 0;
 }
 

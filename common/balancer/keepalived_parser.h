@@ -29,20 +29,20 @@ struct keyword_def {
 	value_handler *set_value;
 	line_handler *handle_line;
 	const struct block_type *child_block; /* instead of a handler: the block that it opens */
-	size_t struct_pointer_offset, field_offset, field_size; /* see TARGET_FIELD */
+	size_t struct_pointer_offset, field_offset, field_size; /* see VALUE_FIELD */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
-/* In a row of a table: names the field p->pointer->member, which keyword_target_field() then returns. */
-#define TARGET_FIELD(pointer, member)                                                              \
+/* In a row of a table: names the field p->pointer->member, which keyword_value_field() then returns. */
+#define VALUE_FIELD(pointer, member)                                                               \
 	.struct_pointer_offset = offsetof(struct keepalived_parser, pointer),                      \
 	.field_offset =                                                                            \
 		offsetof(__typeof__(*((struct keepalived_parser *)NULL)->pointer), member),        \
 	.field_size = sizeof(((struct keepalived_parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
-	.set_value = store_number, TARGET_FIELD(pointer, member), .min = (lowest), .max = (highest)
-#define DURATION_FIELD(pointer, member) .set_value = store_duration, TARGET_FIELD(pointer, member)
+	.set_value = store_number, VALUE_FIELD(pointer, member), .min = (lowest), .max = (highest)
+#define DURATION_FIELD(pointer, member) .set_value = store_duration, VALUE_FIELD(pointer, member)
 
 struct block_type {
 	const char *name;			     /* NULL: the top level of the file */
@@ -123,7 +123,7 @@ struct virtual_server_group {
 	const char *name;
 	/* family 0 means a firewall mark that uses the service's address family */
 	struct ipvs_key *service_keys;
-	size_t key_count;
+	size_t service_key_count;
 };
 
 struct track_file {
@@ -169,7 +169,7 @@ struct keepalived_parser {
 	struct config_reader bad_service_position;
 };
 
-void *keyword_target_field(const struct keepalived_parser *p);
+void *keyword_value_field(const struct keepalived_parser *p);
 
 /* Handlers that set the keyword's field. An invalid value causes a warning and changes nothing. */
 value_handler store_number, store_string;

@@ -44,7 +44,7 @@ static void parse_tunnel_options(struct keepalived_parser *p, const struct keepa
 static int read_forwarding_method(struct keepalived_parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->word_count > 1 ? line->words[1] : line_single_value(p, line);
-	struct ipvs_server *to = keyword_target_field(p);
+	struct ipvs_server *to = keyword_value_field(p);
 	const bool sorry = to == &p->virtual_server->sorry_server.ipvs;
 
 	if (!value)
@@ -77,7 +77,7 @@ static int read_forwarding_method(struct keepalived_parser *p, const struct keep
 
 static int read_notify_script(struct keepalived_parser *p, const struct keepalived_line *line)
 {
-	const char *const **to = keyword_target_field(p);
+	const char *const **to = keyword_value_field(p);
 	const char *user = NULL;
 	int r;
 
@@ -98,17 +98,17 @@ static const struct keyword_def real_server_keywords[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
 	{"lvs_method", INHERITED_DEFAULT_TEXT, .handle_line = read_forwarding_method,
-	 TARGET_FIELD(server, config.ipvs)},
+	 VALUE_FIELD(server, config.ipvs)},
 	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
 	{"inhibit_on_failure", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
-	 TARGET_FIELD(inheritable, inhibit_on_failure)},
+	 VALUE_FIELD(inheritable, inhibit_on_failure)},
 	{"notify_up", .handle_line = read_notify_script,
-	 TARGET_FIELD(server, config.notify_up_command)},
+	 VALUE_FIELD(server, config.notify_up_command)},
 	{"notify_down", .handle_line = read_notify_script,
-	 TARGET_FIELD(server, config.notify_down_command)},
+	 VALUE_FIELD(server, config.notify_down_command)},
 	{"alpha", INHERITED_DEFAULT_TEXT, .handle_line = read_boolean,
-	 TARGET_FIELD(inheritable, alpha)},
+	 VALUE_FIELD(inheritable, alpha)},
 	{"retry", INHERITED_DEFAULT_TEXT, NUMBER_FIELD(inheritable, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", INHERITED_DEFAULT_TEXT,
 	 DURATION_FIELD(inheritable, delay_before_retry_ms)},
@@ -119,7 +119,7 @@ static const struct keyword_def real_server_keywords[] = {
 	 .min = 1},
 	{"smtp_alert", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	{"virtualhost", INHERITED_DEFAULT_TEXT, .handle_line = read_string_value,
-	 TARGET_FIELD(inheritable, virtualhost)},
+	 VALUE_FIELD(inheritable, virtualhost)},
 	{"snmp_name", .handle_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
 };
@@ -296,7 +296,7 @@ static int store_clamped_int(struct keepalived_parser *p, const char *value)
 	long long number;
 
 	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, UINT32_MAX, &number))
-		*(int *)keyword_target_field(p) = number < INT32_MAX ? (int)number : INT32_MAX;
+		*(int *)keyword_value_field(p) = number < INT32_MAX ? (int)number : INT32_MAX;
 	return 0;
 }
 
@@ -312,7 +312,7 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"connect_timeout", "5 s", DURATION_FIELD(inheritable, connect_timeout_ms), .min = 1},
 	{"delay_loop", "60 s", DURATION_FIELD(inheritable, delay_loop_ms), .min = 1},
 	{"inhibit_on_failure", "off", .handle_line = store_true,
-	 TARGET_FIELD(inheritable, inhibit_on_failure)},
+	 VALUE_FIELD(inheritable, inhibit_on_failure)},
 	{"lb_algo", "wlc", .set_value = set_scheduler},
 	{"lvs_sched", "wlc", .set_value = set_scheduler},
 	{"hashed", .handle_line = warn_and_skip, .note = "the kernel sets it automatically"},
@@ -325,9 +325,9 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"mh-port", "off", .handle_line = read_service_flag},
 	{"mh-fallback", "off", .handle_line = read_service_flag},
 	{"lb_kind", "NAT", .handle_line = read_forwarding_method,
-	 TARGET_FIELD(virtual_server, lvs_method)},
+	 VALUE_FIELD(virtual_server, lvs_method)},
 	{"lvs_method", "NAT", .handle_line = read_forwarding_method,
-	 TARGET_FIELD(virtual_server, lvs_method)},
+	 VALUE_FIELD(virtual_server, lvs_method)},
 	{"persistence_engine", "none", .set_value = set_persistence_engine},
 	{"persistence_timeout", "0: none; without a value 360 s", .handle_line = read_persistence},
 	{"persistence_granularity", "a single address", .set_value = set_persistence_granularity},
@@ -335,25 +335,25 @@ static const struct keyword_def virtual_server_keywords[] = {
 	{"ha_suspend", .handle_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
 	{"smtp_alert", .handle_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
-	{"virtualhost", .handle_line = read_string_value, TARGET_FIELD(inheritable, virtualhost)},
+	{"virtualhost", .handle_line = read_string_value, VALUE_FIELD(inheritable, virtualhost)},
 	{"snmp_name", .handle_line = warn_and_skip, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .handle_line = store_true, TARGET_FIELD(inheritable, alpha)},
+	{"alpha", "off", .handle_line = store_true, VALUE_FIELD(inheritable, alpha)},
 	{"omega", "off", .handle_line = store_true,
-	 TARGET_FIELD(virtual_server, config.notify_on_stop)},
+	 VALUE_FIELD(virtual_server, config.notify_on_stop)},
 	{"quorum_up", .handle_line = read_notify_script,
-	 TARGET_FIELD(virtual_server, config.quorum_up_command)},
+	 VALUE_FIELD(virtual_server, config.quorum_up_command)},
 	{"quorum_down", .handle_line = read_notify_script,
-	 TARGET_FIELD(virtual_server, config.quorum_down_command)},
+	 VALUE_FIELD(virtual_server, config.quorum_down_command)},
 	{"quorum", "1", .set_value = store_clamped_int,
-	 TARGET_FIELD(virtual_server, config.quorum_weight), .min = 1},
+	 VALUE_FIELD(virtual_server, config.quorum_weight), .min = 1},
 	{"hysteresis", "0", .set_value = store_clamped_int,
-	 TARGET_FIELD(virtual_server, config.hysteresis)},
+	 VALUE_FIELD(virtual_server, config.hysteresis)},
 	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
 	{"sorry_server", "none", .handle_line = read_sorry_server},
 	{"sorry_server_inhibit", .handle_line = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
 	{"sorry_server_lvs_method", "lb_kind", .handle_line = read_forwarding_method,
-	 TARGET_FIELD(virtual_server, sorry_server.ipvs)},
+	 VALUE_FIELD(virtual_server, sorry_server.ipvs)},
 	{.name = NULL},
 };
 
@@ -430,12 +430,13 @@ int read_virtual_server(struct keepalived_parser *p, const struct keepalived_lin
 static int group_add_service_key(struct keepalived_parser *p, struct virtual_server_group *group,
 				 const struct ipvs_key *key)
 {
-	if (group->key_count == GROUP_ADDRESSES_MAX)
+	if (group->service_key_count == GROUP_ADDRESSES_MAX)
 		return reader_error(
 			p->reader,
 			"a group of more than %d addresses is not supported: use one fwmark service for all of them",
 			GROUP_ADDRESSES_MAX);
-	return POOL_PUSH(p->reader->lb_config, group->service_keys, group->key_count, *key) ?
+	return POOL_PUSH(p->reader->lb_config, group->service_keys, group->service_key_count,
+			 *key) ?
 		       0 :
 		       -ENOMEM;
 }

@@ -87,9 +87,9 @@ struct lb_config {
 	long long drain_timeout_s; /* maximum drain time in seconds; 0: unlimited */
 	/* argv or NULL; `notify_command` runs when a server or service goes up or down */
 	const char *const *after_reload_command, *const *notify_command;
-	struct server_node_mapping *node_mappings;
-	size_t node_mapping_count;
-	bool ignores_node_loss; /* do not mark a server down when its node leaves the cluster */
+	struct server_node_mapping *server_node_map;
+	size_t server_node_map_count;
+	bool ignores_cluster_membership; /* do not mark a server down when its node leaves the cluster */
 	bool ignores_cluster_quorum; /* keep the services when cluster quorum is lost */
 	const char **warnings;	     /* warnings about settings that have no effect */
 	size_t warning_count;
@@ -97,7 +97,7 @@ struct lb_config {
 	size_t error_count;
 	struct config_file_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
-	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
+	const struct lb_server *server_index_source;	    /* the list that server_index covers */
 	struct pool_chunk *memory_pool;			    /* see balancer/pool.h */
 	bool out_of_memory; /* an allocation from the pool has failed */
 	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */

@@ -25,13 +25,13 @@
 
 /* Health checks, with ldirectord's defaults ---------------------------------------------------- */
 
-static const struct known_protocol {
+static const struct check_protocol {
 	const char *name;
 	uint16_t port;
 	enum check_kind check_kind;
 	bool tls;
 	bool is_http_proxy; /* sends a full URL to a proxy */
-} protocols[] = {
+} check_protocols[] = {
 	{"dns", 53, CHECK_DNS, false, false},
 	{"ftp", 21, CHECK_FTP, false, false},
 	{"http", 80, CHECK_HTTP, false, false},
@@ -59,14 +59,15 @@ static const struct known_protocol {
  * Returns the protocol that service= names or, without service=, the one that uses the service's
  * port. Returns NULL if there is no such protocol.
  */
-static const struct known_protocol *find_protocol(const struct virtual_section *v)
+static const struct check_protocol *find_check_protocol(const struct virtual_section *v)
 {
 	const char *name = v->checked_protocol.text;
 	const uint16_t port = v->ipvs.key.port;
 
-	for (size_t i = 0; i < ARRAY_SIZE(protocols); i++)
-		if (name ? !strcmp(name, protocols[i].name) : port && port == protocols[i].port)
-			return &protocols[i];
+	for (size_t i = 0; i < ARRAY_SIZE(check_protocols); i++)
+		if (name ? !strcmp(name, check_protocols[i].name) :
+			   port && port == check_protocols[i].port)
+			return &check_protocols[i];
 	return NULL;
 }
 
@@ -87,7 +88,7 @@ static bool is_udp(const struct virtual_section *v)
 
 static int set_up_negotiate_check(const struct virtual_section *v, struct lb_check *check)
 {
-	const struct known_protocol *service = find_protocol(v);
+	const struct check_protocol *service = find_check_protocol(v);
 	const struct config_reader at = option_defined_at(v, &v->checked_protocol);
 
 	if (!service && v->checked_protocol.text)
@@ -260,7 +261,7 @@ static int set_http_request(const struct virtual_section *v, const struct config
 {
 	check->follow_redirects = true;
 	check->http_version = "1.1";
-	if (find_protocol(v)->is_http_proxy) {
+	if (find_check_protocol(v)->is_http_proxy) {
 		if (!request || strncmp(request, HTTP_PREFIX, strlen(HTTP_PREFIX)) != 0)
 			return 0;
 		check->request = request;
@@ -323,7 +324,7 @@ static int set_request_and_reply(const struct virtual_section *v, const struct c
 static void set_check_port(const struct virtual_section *v, const struct config_reader *at,
 			   uint16_t port, struct lb_check *check)
 {
-	const struct known_protocol *service = find_protocol(v);
+	const struct check_protocol *service = find_check_protocol(v);
 	const uint16_t own = v->ipvs.key.port;
 
 	if (check->kind == CHECK_HTTP && !check->request) {

@@ -217,7 +217,7 @@ int netmask_to_wildcard(const char *text, int family, uint32_t *ret_mask)
 	if (!inet_prefix_parse(text, family, &bits)) {
 		if (family == AF_INET6 && !bits)
 			return -EINVAL;
-		*ret_mask = ipvs_wildcard_mask_from_prefix(family, bits);
+		*ret_mask = ipvs_prefix_to_persistence_wildcard(family, bits);
 		return 0;
 	}
 	if (family != AF_INET || inet_pton(AF_INET, text, &mask) != 1)
@@ -360,7 +360,7 @@ static uint64_t server_hash(const struct lb_service *service, const struct lb_se
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
-static void index_reset_if_needed(struct lb_config_index *table, size_t count)
+static void reset_full_or_stale_index(struct lb_config_index *table, size_t count)
 {
 	if (count <= table->capacity && count >= table->count)
 		return;
@@ -375,7 +375,7 @@ struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t co
 	struct lb_service *services = lb_config->services;
 	struct lb_config_index *table = &lb_config->service_index;
 
-	index_reset_if_needed(table, count);
+	reset_full_or_stale_index(table, count);
 	for (; table->count < count; table->count++)
 		hash_index_add(&table->hash_table, ipvs_key_hash(&services[table->count].ipvs.key),
 			       table->count);
@@ -392,10 +392,10 @@ struct lb_server *reader_find_server(const struct config_reader *reader,
 {
 	struct lb_config_index *table = &reader->lb_config->server_index;
 
-	if (reader->lb_config->indexed_servers != list)
+	if (reader->lb_config->server_index_source != list)
 		table->capacity = 0;
-	reader->lb_config->indexed_servers = list;
-	index_reset_if_needed(table, count);
+	reader->lb_config->server_index_source = list;
+	reset_full_or_stale_index(table, count);
 	for (; table->count < count; table->count++)
 		hash_index_add(&table->hash_table, server_hash(service, &list[table->count]),
 			       table->count);

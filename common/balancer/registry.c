@@ -16,7 +16,7 @@ const char *const check_kind_names[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_NAMES) NU
  * configurations too, and should not link code that only the prober needs.
  */
 static const struct {
-	unsigned int traits;
+	unsigned int check_traits;
 	const char *plain_and_tls_names[2]; /* without and with TLS */
 } check_kind_table[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_ROW)};
 
@@ -43,5 +43,5 @@ const char *check_kind_name(enum check_kind kind, bool tls)
 
 bool check_kind_has_trait(enum check_kind kind, enum check_trait trait)
 {
-	return check_kind_table[kind].traits & trait;
+	return check_kind_table[kind].check_traits & trait;
 }

@@ -14,7 +14,7 @@
 #include "base/file.h"
 
 /* Returns whether the line starts an ldirectord service: "virtual = ..." or "virtual6=...". */
-static bool starts_ldirectord_service(const char *line)
+static bool is_ldirectord_virtual_line(const char *line)
 {
 	if (strncmp(line, "virtual", 7))
 		return false;
@@ -46,7 +46,7 @@ static bool is_keepalived_format(const char *text)
 		text += strspn(text, " \t");
 		if (!strncmp(text, "virtual_server", 14))
 			return true;
-		if (starts_ldirectord_service(text))
+		if (is_ldirectord_virtual_line(text))
 			return false;
 		blocks |= is_keepalived_line(text);
 	}

@@ -37,7 +37,7 @@ int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret
 	return r;
 }
 
-void secret_wipe(struct secret *secret)
+void secret_destroy(struct secret *secret)
 {
 	if (!secret->text)
 		return;

@@ -51,7 +51,7 @@ int secret_check_no_bom(const char *path, struct fault *fault);
 /* Allocates zeroed memory for `length` bytes and a NUL. Returns 0, or -ENOMEM with the fault set. */
 int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret);
 int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret);
-void secret_wipe(struct secret *secret);
+void secret_destroy(struct secret *secret);
 
 /* Reduces the text, in place, to its first word without quotes. Returns it, or NULL if empty. */
 const char *secret_keep_first_word(struct secret *secret);
@@ -62,4 +62,4 @@ const char *secret_keep_first_word(struct secret *secret);
  */
 int secret_find_value(const struct secret *secret, const char *name, struct secret *ret_value);
 
-#define AUTO_SECRET CLEANUP(secret_wipe)
+#define AUTO_SECRET CLEANUP(secret_destroy)

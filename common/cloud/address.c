@@ -22,8 +22,8 @@
  * first limit outlasts one dead connection. The second applies at the deadline, which may have cut an
  * ordinary request short.
  */
-#define API_UNREACHABLE_TIMEOUT_MS 10000
-#define API_UNREACHABLE_AT_DEADLINE_MS 2000
+#define API_SILENCE_MIN_MS 10000
+#define API_SILENCE_MIN_AT_DEADLINE_MS 2000
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
 #define METADATA_DEADLINE_GRACE_MS 200
 
@@ -154,8 +154,8 @@ static bool response_field_equals(const struct cloud *cloud, const json_t *respo
 	return value && cloud_json_text_at(cloud, response, path, text) && !strcasecmp(text, value);
 }
 
-static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
-					 enum address_owner owner)
+static void detect_traffic_problem(struct cloud *cloud, const json_t *response,
+				   enum address_owner owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name;
@@ -163,22 +163,23 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 	char target[TEMPLATE_VAR_SIZE];
 
 	if (response_field_equals(cloud, response, api->traffic_blocked_field, "true"))
-		(void)set_traffic_problem(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
+		(void)set_ip_delivery_problem(cloud, IP_DELIVERY_BLOCKED, "%s has blocked %s",
+					      title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
 	else if (response_field_equals(cloud, response, status, api->failed_status))
-		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
-					  "%s reports the state %s for address %s", title,
-					  api->failed_status, ip);
+		(void)set_ip_delivery_problem(cloud, IP_DELIVERY_NEEDS_REASSIGN,
+					      "%s reports the state %s for address %s", title,
+					      api->failed_status, ip);
 	else if (wanted && cloud_json_text_at(cloud, response, api->private_ip_field, target) &&
 		 *target && strcmp(target, wanted) != 0)
-		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
-					  "%s is translated to %.50s, not to private_ip %.50s", ip,
-					  target, wanted);
+		(void)set_ip_delivery_problem(cloud, IP_DELIVERY_NEEDS_REASSIGN,
+					      "%s is translated to %.50s, not to private_ip %.50s",
+					      ip, target, wanted);
 	else if (response_field_equals(cloud, response, status, api->pending_status))
-		(void)set_traffic_problem(cloud, TRAFFIC_PENDING,
-					  "%s reports the state %s for address %s", title,
-					  api->pending_status, ip);
+		(void)set_ip_delivery_problem(cloud, IP_DELIVERY_PENDING,
+					      "%s reports the state %s for address %s", title,
+					      api->pending_status, ip);
 }
 
 /* If `shown` is false, the response does not list the address, so no server has it. */
@@ -195,22 +196,22 @@ static int parse_owner_and_traffic_state(struct cloud *cloud, const json_t *resp
 
 	cloud->address_op_in_progress =
 		response_field_equals(cloud, response, api->op_in_progress_field, "true");
-	cloud->traffic_state = TRAFFIC_OK;
+	cloud->ip_delivery_state = IP_DELIVERY_OK;
 	cloud->address_in_last_response = shown;
-	if (!cloud_json_text_at(cloud, response, api->unassign_arg_field, v->operation_id))
+	if (!cloud_json_text_at(cloud, response, api->unassign_arg_source_field, v->operation_id))
 		*v->operation_id = '\0';
 	if (!cloud_json_text_at(cloud, response, api->assign_property_field, v->assign_property))
 		*v->assign_property = '\0';
-	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
+	after = owner && api->owner_id_follows ? strstr(owner, api->owner_id_follows) : NULL;
 	if (after)
-		owner = after + strlen(api->owner_prefix);
+		owner = after + strlen(api->owner_id_follows);
 	r = template_var_set(v->owner, owner);
 	if (!r && api->postprocess_read_response)
 		r = api->postprocess_read_response(cloud, response, fault);
 	if (!r)
 		r = address_classify_owner(cloud, fault, ret_owner);
-	if (!r && cloud->traffic_state == TRAFFIC_OK)
-		address_update_traffic_state(cloud, response, *ret_owner);
+	if (!r && cloud->ip_delivery_state == IP_DELIVERY_OK)
+		detect_traffic_problem(cloud, response, *ret_owner);
 	return r;
 }
 
@@ -282,7 +283,7 @@ int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_o
 	do {
 		(void)address_next_route_table(cloud, &route_tables);
 		r = query_owner_of_ip_id(cloud, fault, ret_owner);
-	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK &&
+	} while (!r && *ret_owner == ADDRESS_OURS && cloud->ip_delivery_state == IP_DELIVERY_OK &&
 		 *route_tables);
 	return r;
 }
@@ -477,11 +478,11 @@ static int poll_during_move(struct cloud *cloud, bool first, const struct addres
 
 	if (!r && *owner == ADDRESS_OURS)
 		cloud->assign_maybe_accepted = true;
-	if (!r && first && cloud->traffic_state != TRAFFIC_BLOCKED &&
-	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_NEEDS_REASSIGN ||
+	if (!r && first && cloud->ip_delivery_state != IP_DELIVERY_BLOCKED &&
+	    (*owner != ADDRESS_OURS || cloud->ip_delivery_state == IP_DELIVERY_NEEDS_REASSIGN ||
 	     api->precondition.check_even_if_assigned))
 		r = address_check_assignable(cloud, fault);
-	if (!r && cloud->traffic_state != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
+	if (!r && cloud->ip_delivery_state != IP_DELIVERY_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
 	    api->find_owner_elsewhere) {
 		/* The search may still find this server, if an assignment has just completed. */
 		r = api->find_owner_elsewhere(cloud, fault);
@@ -490,14 +491,14 @@ static int poll_during_move(struct cloud *cloud, bool first, const struct addres
 	}
 	if (r)
 		return r;
-	if (cloud->traffic_state == TRAFFIC_BLOCKED)
+	if (cloud->ip_delivery_state == IP_DELIVERY_BLOCKED)
 		return fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
-				 cloud->traffic_problem.reason);
-	if (*owner != ADDRESS_OURS || cloud->traffic_state != TRAFFIC_OK)
+				 cloud->ip_delivery_problem.reason);
+	if (*owner != ADDRESS_OURS || cloud->ip_delivery_state != IP_DELIVERY_OK)
 		return 0;
 	if (api->shows_change_before_applied && assign->operation_failed)
-		return set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN, "%s",
-					   assign->last_error.reason);
+		return set_ip_delivery_problem(cloud, IP_DELIVERY_NEEDS_REASSIGN, "%s",
+					       assign->last_error.reason);
 	return api->verify_assignment ? api->verify_assignment(cloud, fault) : 0;
 }
 
@@ -517,12 +518,13 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		 */
 		unassigning = unassign.sent_at_ns > assign.sent_at_ns &&
 			      change_was_sent_recently(&unassign);
-		if (r ||
-		    (owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK && !unassigning))
+		if (r || (owner == ADDRESS_OURS && cloud->ip_delivery_state == IP_DELIVERY_OK &&
+			  !unassigning))
 			return r;
 		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->must_unassign_first;
 		change = detach ? &unassign : &assign;
-		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_NEEDS_REASSIGN;
+		wait = owner == ADDRESS_OURS &&
+		       cloud->ip_delivery_state != IP_DELIVERY_NEEDS_REASSIGN;
 		if (wait || !address_change_begin_if_due(change, cloud->address_op_in_progress))
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		else
@@ -530,9 +532,10 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 						detach ? &cloud->address_api->unassign :
 							 choose_assign_request(cloud),
 						change, &error);
-		if (r == -ETIMEDOUT && owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_OK)
+		if (r == -ETIMEDOUT && owner == ADDRESS_OURS &&
+		    cloud->ip_delivery_state != IP_DELIVERY_OK)
 			return fault_set(fault, FAULT_TIMEOUT, r, "%s",
-					 cloud->traffic_problem.reason);
+					 cloud->ip_delivery_problem.reason);
 		if (r == -ETIMEDOUT)
 			return address_timeout_error(
 				cloud, *cloud->variables.owner ? "still belongs to" : "is still",
@@ -555,9 +558,9 @@ static int address_check_route_tables(struct cloud *cloud, struct fault *fault)
 	(void)address_next_route_table(cloud, &route_tables);
 	while (!r && address_next_route_table(cloud, &route_tables)) {
 		r = query_owner_of_ip_id(cloud, fault, &owner);
-		if (!r && cloud->traffic_state == TRAFFIC_BLOCKED)
+		if (!r && cloud->ip_delivery_state == IP_DELIVERY_BLOCKED)
 			r = fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
-				      cloud->traffic_problem.reason);
+				      cloud->ip_delivery_problem.reason);
 	}
 	return r;
 }
@@ -671,7 +674,7 @@ enum metadata_ip_presence address_find_in_metadata_once(struct cloud *cloud,
 
 static enum metadata_ip_presence query_metadata_during_unassign(struct cloud *cloud)
 {
-	const struct metadata_query *query = &cloud->address_api->release_metadata_query;
+	const struct metadata_query *query = &cloud->address_api->release_check_metadata_query;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at_ns = outer->at_ns +
 						METADATA_DEADLINE_GRACE_MS * NS_PER_MS};
@@ -699,13 +702,13 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_ip_presen
 		return false;
 	/* An API that still responds would have confirmed the release. */
 	if (last && cloud->last_api_success_at_ns != release->saved_last_api_success_at_ns &&
-	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
+	    silence < API_SILENCE_MIN_AT_DEADLINE_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
 	if (release->was_in_metadata && metadata == METADATA_LACKS_IP)
 		return true;
 	return release->request_accepted && !release->request_failed_or_resent &&
-	       silence >= (last ? API_UNREACHABLE_AT_DEADLINE_MS : API_UNREACHABLE_TIMEOUT_MS);
+	       silence >= (last ? API_SILENCE_MIN_AT_DEADLINE_MS : API_SILENCE_MIN_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */

@@ -31,7 +31,7 @@ void address_set_template_vars(struct cloud *cloud, const struct inet *ip);
 int address_resolve_id(struct cloud *cloud, struct fault *fault);
 
 /*
- * Reads the owner and sets cloud->traffic_state. Call metadata_identify_this_server() and address_resolve_id() first. Returns
+ * Reads the owner and sets cloud->ip_delivery_state. Call metadata_identify_this_server() and address_resolve_id() first. Returns
  * like address_resolve_id().
  */
 int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);

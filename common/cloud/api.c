@@ -187,9 +187,9 @@ static bool api_status_is_ok(const struct cloud_request *request, long status)
 }
 
 /* Reacts to an error response. Returns like api_request_once(). */
-static int api_evaluate_error_response(struct cloud *cloud, const struct cloud_request *request,
-				       const struct http_response *response, struct fault *fault,
-				       long long *delay_ms)
+static int api_handle_error_response(struct cloud *cloud, const struct cloud_request *request,
+				     const struct http_response *response, struct fault *fault,
+				     long long *delay_ms)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	AUTO_JSON json_t *json = NULL;
@@ -272,7 +272,7 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	if (changes && cloud->provider->operation_url_header)
 		api_save_operation_url(cloud, &response);
 	if (!r && !api_status_is_ok(request, response.status))
-		return api_evaluate_error_response(cloud, request, &response, fault, delay_ms);
+		return api_handle_error_response(cloud, request, &response, fault, delay_ms);
 	if (!r)
 		r = api_parse_response(&response, fault, &json);
 	if (!r) {
@@ -318,25 +318,25 @@ static bool state_is_one_of(const char *const *states, const char *state)
 	return false;
 }
 
-enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+enum api_async_state api_operation_state(const struct cloud *cloud, const json_t *response,
 					 struct fault *fault)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	char state[TEMPLATE_VAR_SIZE], error[TEMPLATE_VAR_SIZE];
 
 	if (!cloud_json_text_at(cloud, response, provider->operation_state_field, state))
-		return API_PROGRESS_UNKNOWN;
+		return API_ASYNC_UNKNOWN;
 	if (!cloud_json_text_at(cloud, response, provider->operation_error_field, error))
 		*error = '\0';
 	if (*error || state_is_one_of(provider->operation_failed_states, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
 				"%s: the API operation failed (status '%.40s')%s%.120s",
 				provider->display_name, state, *error ? ": " : "", error);
-		return API_PROGRESS_FAILED;
+		return API_ASYNC_FAILED;
 	}
-	return state_is_one_of(provider->operation_done_states, state)	  ? API_PROGRESS_DONE :
-	       state_is_one_of(provider->operation_running_states, state) ? API_PROGRESS_RUNNING :
-									    API_PROGRESS_UNKNOWN;
+	return state_is_one_of(provider->operation_done_states, state)	  ? API_ASYNC_DONE :
+	       state_is_one_of(provider->operation_running_states, state) ? API_ASYNC_RUNNING :
+									    API_ASYNC_UNKNOWN;
 }
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
@@ -359,14 +359,14 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 			const json_t *response, struct fault *fault)
 {
 	AUTO_JSON json_t *latest = NULL;
-	enum api_progress progress;
+	enum api_async_state progress;
 
 	if (!poll_request->method || !api_save_operation_id(cloud, response))
 		return API_OUTCOME_UNKNOWN;
 	progress = cloud->provider->operation_url_header ?
-			   API_PROGRESS_RUNNING :
-			   api_operation_progress(cloud, response, fault);
-	for (unsigned int polls = 0; progress == API_PROGRESS_RUNNING; polls++) {
+			   API_ASYNC_RUNNING :
+			   api_operation_state(cloud, response, fault);
+	for (unsigned int polls = 0; progress == API_ASYNC_RUNNING; polls++) {
 		int r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), fault);
 
 		if (r)
@@ -375,9 +375,9 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 		r = api_request(cloud, poll_request, fault, &latest);
 		if (r) /* an operation that cannot be found or read may have succeeded or failed */
 			return r == -ETIMEDOUT ? r : API_OUTCOME_UNKNOWN;
-		progress = api_operation_progress(cloud, latest, fault);
+		progress = api_operation_state(cloud, latest, fault);
 	}
-	return progress == API_PROGRESS_DONE   ? 0 :
-	       progress == API_PROGRESS_FAILED ? API_OPERATION_FAILED :
-						 API_OUTCOME_UNKNOWN;
+	return progress == API_ASYNC_DONE   ? 0 :
+	       progress == API_ASYNC_FAILED ? API_OPERATION_FAILED :
+					      API_OUTCOME_UNKNOWN;
 }

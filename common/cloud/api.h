@@ -56,13 +56,13 @@ bool api_save_operation_id(struct cloud *cloud, const json_t *response);
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault);
 
-enum api_progress {
-	API_PROGRESS_RUNNING,
-	API_PROGRESS_DONE,
-	API_PROGRESS_FAILED, /* with the fault set */
-	API_PROGRESS_UNKNOWN,
+enum api_async_state {
+	API_ASYNC_RUNNING,
+	API_ASYNC_DONE,
+	API_ASYNC_FAILED, /* with the fault set */
+	API_ASYNC_UNKNOWN,
 };
 
 /* Returns the progress of the operation in a response. No I/O. */
-enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+enum api_async_state api_operation_state(const struct cloud *cloud, const json_t *response,
 					 struct fault *fault);

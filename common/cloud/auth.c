@@ -65,7 +65,7 @@ static bool login_cache_load(struct cloud *cloud)
 	free(cloud->service_catalog);
 	cloud->service_catalog = strdup(services + 1 + strlen(LOGIN_CACHE_CATALOG_MARKER));
 	if (!cloud->service_catalog)
-		secret_wipe(&cloud->login_or_sts_token);
+		secret_destroy(&cloud->login_or_sts_token);
 	return cloud->service_catalog;
 }
 
@@ -205,8 +205,8 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	if (!r)
 		r = copy_json_secret(response, "Token", fault, &cloud->login_or_sts_token);
 	if (r) {
-		secret_wipe(&cloud->aws_key_id);
-		secret_wipe(&cloud->aws_secret_key);
+		secret_destroy(&cloud->aws_key_id);
+		secret_destroy(&cloud->aws_secret_key);
 	}
 	return r;
 }
@@ -329,7 +329,7 @@ int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 	const int saved_retry_ms = cloud->metadata_retry_limit_ms;
 	int r;
 
-	cloud->metadata_retry_limit_ms = METADATA_RETRY_UNTIL_DEADLINE;
+	cloud->metadata_retry_limit_ms = METADATA_RETRY_UNTIL_DEADLINE_MS;
 	if (cloud->provider->auth_method == CLOUD_AUTH_SIGV4)
 		r = auth_prepare_aws_keys(cloud, fault);
 	else if (cloud->provider->login)
@@ -345,9 +345,9 @@ bool auth_discard_login(struct cloud *cloud)
 	if (!cloud->login_or_sts_token.text || cloud->login_already_retried ||
 	    (cloud->provider->auth_method == CLOUD_AUTH_SIGV4 && cloud->credentials.text))
 		return false;
-	secret_wipe(&cloud->aws_key_id);
-	secret_wipe(&cloud->aws_secret_key);
-	secret_wipe(&cloud->login_or_sts_token);
+	secret_destroy(&cloud->aws_key_id);
+	secret_destroy(&cloud->aws_secret_key);
+	secret_destroy(&cloud->login_or_sts_token);
 	if (cloud->config->login_cache_path)
 		file_remove(cloud->config->login_cache_path);
 	cloud->login_already_retried = true;

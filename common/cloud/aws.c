@@ -131,8 +131,8 @@ static int aws_check_more_specific_routes(struct cloud *cloud, const json_t *res
 		if (destination && !inet_parse(destination, &part) && part.prefix > range.prefix &&
 		    inet_in_net(&part, &range, range.prefix) &&
 		    (!target || strcmp(target, cloud->variables.nic) != 0))
-			(void)set_traffic_problem(
-				cloud, TRAFFIC_BLOCKED,
+			(void)set_ip_delivery_problem(
+				cloud, IP_DELIVERY_BLOCKED,
 				"the more specific route %.50s in %.50s diverts traffic for %s; delete it",
 				destination, cloud->variables.ip_id, cloud->variables.ip_cidr);
 	}
@@ -192,7 +192,7 @@ static const struct cloud_address_api aws_floating_api = {
 	.owner_field = ADDRESS_XML_PATH ".networkInterfaceId",
 	.owner_if_assigned_here = "{nic}",
 	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
-	.unassign_arg_field = ADDRESS_XML_PATH ".associationId",
+	.unassign_arg_source_field = ADDRESS_XML_PATH ".associationId",
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 

@@ -141,7 +141,7 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
  * Searches all readable resource groups of the subscription for the virtual machine {server_name}, and
  * sets {found_value} to its location.
  */
-static int azure_find_vm_location(struct cloud *cloud, struct fault *fault)
+static int azure_find_vm_resource_group(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request first = {"GET", .path = SUBSCRIPTION_VMS_PATH};
 	static const struct cloud_request more = {"GET", .path = SUBSCRIPTION_VMS_PATH
@@ -220,15 +220,16 @@ static const char *relative_id(const struct cloud *cloud, const char *id, const 
  * Shortens {owner} to a name relative to the resource group. Any other owner keeps its full ID,
  * because names are unique only within a group, and the address cannot be moved from it.
  */
-static int azure_shorten_owner_id(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int azure_shorten_and_check_owner(struct cloud *cloud, const json_t *response,
+					 struct fault *fault)
 {
 	char *owner = cloud->variables.owner;
 	const char *relative = relative_id(cloud, owner, INTERFACES_PATH);
 
 	memmove(owner, relative, strlen(relative) + 1);
 	if (*owner == '/')
-		return set_traffic_problem(
-			cloud, TRAFFIC_BLOCKED,
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
 			"cannot move %s: its owner is not a network interface in the resource group: %.150s",
 			cloud->variables.ip, owner);
 	return 0;
@@ -413,11 +414,11 @@ static int azure_check_provisioning_state(struct cloud *cloud, struct fault *fau
 	const int r = azure_get_interface(cloud, nic, fault, &interface);
 
 	if (!r && has_provisioning_state(interface, "Updating"))
-		return set_traffic_problem(cloud, TRAFFIC_PENDING, "Azure is still updating %.160s",
-					   nic);
+		return set_ip_delivery_problem(cloud, IP_DELIVERY_PENDING,
+					       "Azure is still updating %.160s", nic);
 	if (!r && has_provisioning_state(interface, "Failed"))
-		return set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
-					   "Azure failed to update %.160s", nic);
+		return set_ip_delivery_problem(cloud, IP_DELIVERY_NEEDS_REASSIGN,
+					       "Azure failed to update %.160s", nic);
 	return r;
 }
 
@@ -488,7 +489,7 @@ static const struct cloud_address_api azure_floating_api = {
 	.change_assignment = azure_change_assignment,
 	.address_field = "properties.ipAddress",
 	.owner_field = "properties.ipConfiguration.id",
-	.postprocess_read_response = azure_shorten_owner_id,
+	.postprocess_read_response = azure_shorten_and_check_owner,
 	.verify_assignment = azure_check_provisioning_state,
 	.poll_operation = {"GET", .path = "{operation_url}", .ok_statuses = {200, 202}},
 	.assignment_status_field = "properties.provisioningState",
@@ -497,7 +498,7 @@ static const struct cloud_address_api azure_floating_api = {
 	.assign_property_field = "location",
 	.shows_change_before_applied = true,
 	.owner_if_assigned_here = "{nic}",
-	.release_metadata_query =
+	.release_check_metadata_query =
 		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
 		 .json_path =
 			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
@@ -536,7 +537,7 @@ static const struct cloud_power_api azure_power_api = {
 	.list_scope = CLOUD_SCOPE_RESOURCE_GROUP,
 	.own_location_query = {.path = VM_METADATA_PATH("resourceGroupName")},
 	.own_project_query = {.path = VM_METADATA_PATH("subscriptionId")},
-	.search_all_locations = azure_find_vm_location,
+	.search_all_locations = azure_find_vm_resource_group,
 	.check_can_list_all_servers = azure_check_can_list_all_vms,
 	.poll_operation = {"GET", .path = "{operation_url}", .ok_statuses = {200, 202}},
 	.required_params = "project group",

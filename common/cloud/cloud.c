@@ -109,11 +109,11 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 void cloud_close(struct cloud *cloud)
 {
 	http_close(&cloud->api_session);
-	secret_wipe(&cloud->credentials);
-	secret_wipe(&cloud->login_or_sts_token);
-	secret_wipe(&cloud->aws_secret_key);
-	secret_wipe(&cloud->aws_key_id);
-	secret_wipe(&cloud->metadata_token);
+	secret_destroy(&cloud->credentials);
+	secret_destroy(&cloud->login_or_sts_token);
+	secret_destroy(&cloud->aws_secret_key);
+	secret_destroy(&cloud->aws_key_id);
+	secret_destroy(&cloud->metadata_token);
 	json_decref(TAKE_PTR(cloud->openrc_settings));
 	free(TAKE_PTR(cloud->service_catalog));
 	free(TAKE_PTR(cloud->openstack_compute_regions));

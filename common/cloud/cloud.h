@@ -38,11 +38,11 @@ struct cloud_config {
 };
 
 /* Whether traffic for an address reaches the server to which it is assigned. */
-enum cloud_traffic_state {
-	TRAFFIC_OK,
-	TRAFFIC_PENDING,	/* the provider is still applying the assignment */
-	TRAFFIC_NEEDS_REASSIGN, /* the assignment has failed or is wrong; assigning again may fix it */
-	TRAFFIC_BLOCKED,	/* traffic does not arrive, and assigning again cannot fix that */
+enum cloud_ip_delivery_state {
+	IP_DELIVERY_OK,
+	IP_DELIVERY_PENDING,	    /* the provider is still applying the assignment */
+	IP_DELIVERY_NEEDS_REASSIGN, /* the assignment has failed or is wrong; assigning again may fix it */
+	IP_DELIVERY_BLOCKED, /* traffic does not arrive, and assigning again cannot fix that */
 };
 
 struct ip_release_progress {
@@ -73,9 +73,10 @@ struct cloud {
 	char *openstack_compute_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
-	int metadata_retry_limit_ms;		/* 0: a request is sent once */
-	enum cloud_traffic_state traffic_state; /* as of the last read of the address */
-	struct fault traffic_problem;  /* why traffic does not arrive; unused for TRAFFIC_OK */
+	int metadata_retry_limit_ms;			/* 0: a request is sent once */
+	enum cloud_ip_delivery_state ip_delivery_state; /* as of the last read of the address */
+	struct fault
+		ip_delivery_problem;   /* why traffic does not arrive; unused for IP_DELIVERY_OK */
 	bool address_in_last_response; /* as of the last read, with or without an owner */
 	bool acquiring_address;	       /* the address is being read in order to move it here */
 	bool assign_maybe_accepted; /* the provider may have accepted a request to assign the address here */
@@ -107,9 +108,9 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 void cloud_close(struct cloud *cloud);
 
 /* Records that traffic for the address does not arrive, and why. Returns 0. */
-#define set_traffic_problem(cloud, state, ...)                                                     \
-	((cloud)->traffic_state = (state),                                                         \
-	 fault_set(&(cloud)->traffic_problem, FAULT_GENERIC, 0, __VA_ARGS__))
+#define set_ip_delivery_problem(cloud, state, ...)                                                 \
+	((cloud)->ip_delivery_state = (state),                                                     \
+	 fault_set(&(cloud)->ip_delivery_problem, FAULT_GENERIC, 0, __VA_ARGS__))
 
 /* Sleeps. Returns 0, or -ETIMEDOUT immediately if the deadline would pass first. */
 int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault *fault);

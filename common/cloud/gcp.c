@@ -291,17 +291,18 @@ static int gcp_check_attachable(struct cloud *cloud, const json_t *response, str
 		(void)template_var_set(v->assign_property, "PREMIUM");
 	if (cloud_json_text_at(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
 	    !strcmp(type, "INTERNAL"))
-		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
-					   "%s is an internal address; use mode=private", v->ip);
+		return set_ip_delivery_problem(cloud, IP_DELIVERY_BLOCKED,
+					       "%s is an internal address; use mode=private",
+					       v->ip);
 	if (strncmp(v->zone, v->region, length) != 0 || v->zone[length] != '-')
-		return set_traffic_problem(
-			cloud, TRAFFIC_BLOCKED,
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
 			"cannot attach %s: it is in %.40s, and this server is in %.40s", v->ip,
 			v->region, v->zone);
 	if (*v->owner && !strstr(v->owner, "/instances/"))
-		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
-					   "cannot move %s: its owner is not an instance: %.150s",
-					   v->ip, v->owner);
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
+			"cannot move %s: its owner is not an instance: %.150s", v->ip, v->owner);
 	return 0;
 }
 
@@ -351,8 +352,8 @@ static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, stru
 	if (!cloud_json_text_at(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
 		*v->subnet = '\0';
 	if (!*v->assign_property)
-		return set_traffic_problem(
-			cloud, TRAFFIC_BLOCKED,
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
 			"Google Compute Engine does not show the interface %.40s on this server",
 			v->nic);
 	return 0;
@@ -362,7 +363,7 @@ static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, stru
  * Stores the instance and interface that hold the alias range as its owner. Reports the address as
  * blocked instead if the range could be detached there but not attached to this server.
  */
-static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, const json_t *nic)
+static int gcp_record_alias_owner(struct cloud *cloud, const json_t *instance, const json_t *nic)
 {
 	const char *wanted = cloud->config->subnet_range_name ?: "";
 	const char *subnet = gcp_json_string(nic, "subnetwork");
@@ -372,12 +373,13 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 	if (!cloud_json_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
 		*range = '\0';
 	if (*subnet && *v->subnet && strcmp(subnet, v->subnet) != 0)
-		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
-					   "cannot move %s: it belongs to another subnet, %.80s",
-					   v->ip_cidr, url_part_after(subnet, "/regions/"));
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
+			"cannot move %s: it belongs to another subnet, %.80s", v->ip_cidr,
+			url_part_after(subnet, "/regions/"));
 	if (strcmp(range, wanted) != 0)
-		return set_traffic_problem(
-			cloud, TRAFFIC_BLOCKED,
+		return set_ip_delivery_problem(
+			cloud, IP_DELIVERY_BLOCKED,
 			"cannot move %s: alias_range_name must be '%.63s', not '%.63s'", v->ip_cidr,
 			range, wanted);
 	if (template_var_set(v->owner_nic, gcp_json_string(nic, "name")))
@@ -399,7 +401,7 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 				    cloud->variables.assign_property) &&
 			    cloud_json_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange",
 					       range))
-				return gcp_set_alias_owner(cloud, instance, nic);
+				return gcp_record_alias_owner(cloud, instance, nic);
 	return r > 0 ? -EIO : r;
 }
 
@@ -469,7 +471,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.read_response_required_field = "kind",
 	.unlisted_is_unassigned = true,
 	.owner_field = "selfLink",
-	.owner_prefix = "/zones/",
+	.owner_id_follows = "/zones/",
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "/?recursive=true",
@@ -574,8 +576,8 @@ static int gcp_owner_from_routes(struct cloud *cloud, const json_t *response, st
 	removable = *gcp_json_string(conflict, "nextHopInstance");
 	route = removable && (!ours || cloud->acquiring_address) ? conflict : ours;
 	if (conflict && (ours || !removable))
-		(void)set_traffic_problem(
-			cloud, removable ? TRAFFIC_NEEDS_REASSIGN : TRAFFIC_BLOCKED,
+		(void)set_ip_delivery_problem(
+			cloud, removable ? IP_DELIVERY_NEEDS_REASSIGN : IP_DELIVERY_BLOCKED,
 			"the route %.63s (priority %lld) sends traffic for %s elsewhere",
 			gcp_json_string(conflict, "name"), gcp_route_priority(conflict), v->ip);
 	if (route && route == ours)
@@ -653,7 +655,7 @@ static const struct cloud_address_api gcp_route_api = {
 	.unlisted_is_unassigned = true,
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
-	.vpc_metadata_query = {.path = NIC_METADATA_PATH "/network", .value_prefix = "/networks/"},
+	.vpc_metadata_query = {.path = NIC_METADATA_PATH "/network", .value_follows = "/networks/"},
 	.default_host_interface = "eth0",
 };
 
@@ -705,7 +707,7 @@ static const struct cloud_address_api gcp_floating_api = {
 	.address_field = ADDRESS_JSON_PATH ".address",
 	.read_response_required_field = "kind",
 	.owner_field = ADDRESS_JSON_PATH ".users[0]",
-	.owner_prefix = "/zones/",
+	.owner_id_follows = "/zones/",
 	.owner_if_assigned_here = THIS_INSTANCE_TEMPLATE,
 	.must_unassign_first = true,
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "/access-configs/0/external-ip"},
@@ -736,7 +738,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.stopping_states =
 		CLOUD_STRING_LIST("PENDING_STOP", "STOPPING", "SUSPENDING", "DEPROVISIONING"),
 	.list_scope = CLOUD_SCOPE_ZONE,
-	.own_location_query = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
+	.own_location_query = {.path = INSTANCE_METADATA_PATH "/zone", .value_follows = "/zones/"},
 	.own_project_query = {.path = "/computeMetadata/v1/project/project-id"},
 	.search_all_locations = gcp_find_instance_zone,
 	.required_params = "project zone",
@@ -754,7 +756,8 @@ const struct cloud_provider cloud_gcp = {
 			.access_token = {.path = INSTANCE_METADATA_PATH
 					 "/service-accounts/default/token"},
 			.server_id = {.path = INSTANCE_METADATA_PATH "/name"},
-			.zone = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
+			.zone = {.path = INSTANCE_METADATA_PATH "/zone",
+				 .value_follows = "/zones/"},
 			.project = {.path = "/computeMetadata/v1/project/project-id"},
 			.derive_variables = gcp_derive_region_and_nic,
 		},

@@ -87,7 +87,7 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 	if (r || status == 200)
 		return r;
 	if (status == 401)
-		secret_wipe(&cloud->metadata_token);
+		secret_destroy(&cloud->metadata_token);
 	r = http_status_error(path.data, status, fault);
 	return r == -ENOENT && query->retry_not_found ? -EAGAIN : r;
 }
@@ -115,7 +115,7 @@ static int metadata_fetch_with_retries(struct cloud *cloud, const struct metadat
 		if (!r || r == -ENOENT || r == -EIO || r == -EINVAL || r == -ENODATA)
 			return r;
 		if (r == -ENETUNREACH &&
-		    cloud->metadata_retry_limit_ms != METADATA_RETRY_UNTIL_DEADLINE)
+		    cloud->metadata_retry_limit_ms != METADATA_RETRY_UNTIL_DEADLINE_MS)
 			return r;
 		if (deadline_left_ms(&until) <= wait || cloud_sleep(cloud, wait, fault))
 			return r;
@@ -167,9 +167,9 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 				     body.data;
 	if (!found)
 		return -ENOENT;
-	after = query->value_prefix ? strstr(found, query->value_prefix) : NULL;
+	after = query->value_follows ? strstr(found, query->value_follows) : NULL;
 	if (after)
-		found = after + strlen(query->value_prefix);
+		found = after + strlen(query->value_follows);
 	if (strcspn(found, "\r\n") >= TEMPLATE_VAR_SIZE)
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "the metadata service's %.60s is too long", query->path);
@@ -178,9 +178,9 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 }
 
 /* Sets a variable from the configuration, or else from the metadata service if the provider offers it. */
-static int metadata_resolve_variable(struct cloud *cloud, const char *configured,
-				     const struct metadata_query *query, struct fault *fault,
-				     char value[TEMPLATE_VAR_SIZE])
+static int set_from_config_or_metadata(struct cloud *cloud, const char *configured,
+				       const struct metadata_query *query, struct fault *fault,
+				       char value[TEMPLATE_VAR_SIZE])
 {
 	if (configured && template_var_set(value, configured))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "'%.40s...' is too long",
@@ -202,7 +202,7 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 
 	if (c->mac && m->nic_by_mac.path && !template_var_set(v->mac, c->mac)) {
 		if (c->nic)
-			return metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
+			return set_from_config_or_metadata(cloud, c->nic, &m->nic, fault, v->nic);
 		r = metadata_get(cloud, &m->nic_by_mac, fault, v->nic);
 		if (r != -ENOENT)
 			return r;
@@ -213,7 +213,7 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 	if (m->mac.path &&
 	    (!c->nic || (cloud->address_api->vpc_metadata_query.path && !c->vpc_network)))
 		r = metadata_get(cloud, &m->mac, fault, v->mac);
-	return r ? r : metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
+	return r ? r : set_from_config_or_metadata(cloud, c->nic, &m->nic, fault, v->nic);
 }
 
 int metadata_identify_this_server(struct cloud *cloud, struct fault *fault)
@@ -221,22 +221,22 @@ int metadata_identify_this_server(struct cloud *cloud, struct fault *fault)
 	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	const struct cloud_config *c = cloud->config;
 	struct template_vars *v = &cloud->variables;
-	int r = metadata_resolve_variable(cloud, c->server_id, &m->server_id, fault, v->server);
+	int r = set_from_config_or_metadata(cloud, c->server_id, &m->server_id, fault, v->server);
 
 	if (!r)
 		r = metadata_resolve_nic(cloud, fault);
 	if (!r)
-		r = metadata_resolve_variable(cloud, c->zone, &m->zone, fault, v->zone);
+		r = set_from_config_or_metadata(cloud, c->zone, &m->zone, fault, v->zone);
 	if (!r)
-		r = metadata_resolve_variable(cloud, c->region, &m->region, fault, v->region);
+		r = set_from_config_or_metadata(cloud, c->region, &m->region, fault, v->region);
 	if (!r)
-		r = metadata_resolve_variable(cloud, c->project, &m->project, fault, v->project);
+		r = set_from_config_or_metadata(cloud, c->project, &m->project, fault, v->project);
 	if (!r && m->derive_variables)
 		r = m->derive_variables(cloud, fault);
 	if (!r)
-		r = metadata_resolve_variable(cloud, c->vpc_network,
-					      &cloud->address_api->vpc_metadata_query, fault,
-					      v->network);
+		r = set_from_config_or_metadata(cloud, c->vpc_network,
+						&cloud->address_api->vpc_metadata_query, fault,
+						v->network);
 	return r;
 }
 

@@ -9,7 +9,7 @@
 
 /* Values of cloud->metadata_retry_limit_ms. */
 #define METADATA_RETRY_BRIEFLY_MS 1500 /* short, because this host may have no metadata service */
-#define METADATA_RETRY_UNTIL_DEADLINE INT_MAX
+#define METADATA_RETRY_UNTIL_DEADLINE_MS INT_MAX
 
 /*
  * Sets this server's ID, interface, zone and region from the configuration or the metadata service. Returns

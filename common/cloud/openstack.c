@@ -306,7 +306,7 @@ static const struct cloud_address_api openstack_floating_api = {
 	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
 		     .extra_header_line = "If-Match: revision_number={operation_id}"},
-	.unassign_arg_field = "floatingip.revision_number",
+	.unassign_arg_source_field = "floatingip.revision_number",
 	.assignment_status_field = "floatingip.status",
 	.pending_status = "DOWN",
 	.failed_status = "ERROR",
@@ -314,7 +314,8 @@ static const struct cloud_address_api openstack_floating_api = {
 	.address_field = "floatingip.floating_ip_address",
 	.owner_field = "floatingip.port_id",
 	.owner_if_assigned_here = "{nic}",
-	.release_metadata_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
+	.release_check_metadata_query = {.path = "/latest/meta-data/public-ipv4",
+					 .wanted_line = "{ip}"},
 };
 
 static const struct cloud_power_api openstack_power_api = {

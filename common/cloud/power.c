@@ -15,7 +15,7 @@
 
 #define SERVER_LIST_PAGES_MAX 1000
 /* limit for the optional poll of an operation, beyond the API's response time */
-#define POWER_PROGRESS_TIMEOUT_MS 2000
+#define OPERATION_POLL_TIMEOUT_MS 2000
 
 struct server_scan {
 	const struct cloud_request *request;
@@ -335,24 +335,25 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 	return power_find_server(cloud, is_id, fault, ret_state);
 }
 
-enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *operation,
-				       struct fault *fault)
+enum api_async_state power_poll_operation(struct cloud *cloud,
+					  const struct power_operation *operation,
+					  struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = deadline_capped(
-		outer, POWER_PROGRESS_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
+		outer, OPERATION_POLL_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct template_vars *v = &cloud->variables;
-	enum api_progress progress = API_PROGRESS_UNKNOWN;
+	enum api_async_state progress = API_ASYNC_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
 	if (!operation->can_be_polled)
-		return API_PROGRESS_UNKNOWN;
+		return API_ASYNC_UNKNOWN;
 	memcpy(v->operation_id, operation->id, sizeof(v->operation_id));
 	memcpy(v->operation_url, operation->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
 	if (!api_request(cloud, &cloud->provider->power_api->poll_operation, &ignored, &response))
-		progress = api_operation_progress(cloud, response, fault);
+		progress = api_operation_state(cloud, response, fault);
 	cloud->deadline = outer;
 	return progress;
 }

@@ -49,10 +49,10 @@ struct cloud_error_rule {
 };
 
 struct metadata_query {
-	const char *path;	  /* NULL if the provider does not offer it */
-	const char *json_path;	  /* JSON path, or NULL: the whole text */
-	const char *value_prefix; /* the value follows this prefix, or NULL */
-	const char *wanted_line;  /* selects this line from a multi-line response, or NULL */
+	const char *path;	   /* NULL if the provider does not offer it */
+	const char *json_path;	   /* JSON path, or NULL: the whole text */
+	const char *value_follows; /* the value follows this prefix, or NULL */
+	const char *wanted_line;   /* selects this line from a multi-line response, or NULL */
 	bool retry_not_found; /* retry a 404, which the service returns while it is being updated */
 };
 
@@ -141,10 +141,10 @@ struct cloud_address_api {
 	const char *primary_ip_owner_field;
 	const char *owner_field;	    /* null or "" means unassigned */
 	const char *owner_if_assigned_here; /* a template; NULL: "{server}" */
-	const char *owner_prefix;	    /* the owner's name follows this prefix, or NULL */
+	const char *owner_id_follows;	    /* the owner's name follows this prefix, or NULL */
 	const char *op_in_progress_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
-	const char *unassign_arg_field;
+	const char *unassign_arg_source_field;
 	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
 
 	struct metadata_query vpc_metadata_query; /* this server's {network}, if requests need it */
@@ -156,7 +156,7 @@ struct cloud_address_api {
 	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
-	struct metadata_query release_metadata_query;
+	struct metadata_query release_check_metadata_query;
 	const char *default_host_interface; /* default host interface for the address, or NULL */
 	const char *required_params; /* required parameters, such as "zone region", or NULL */
 };

@@ -25,7 +25,7 @@
 #define PEERS_JOIN_RETRY_DELAY_MS 1000
 #define PEERS_JOIN_RETRY_DELAY_MAX_MS 5000
 #define PEERS_SEND_RETRY_DELAY_MS 10 /* retry interval for messages that corosync did not accept */
-#define PEERS_STALL_THRESHOLD_MS 1000
+#define PEERS_PROCESS_STALL_MIN_MS 1000
 /* Corosync returns "try again" while a membership forms, and sends no event when it is ready. */
 #define PEERS_JOIN_POLL_INTERVAL_MS 50
 #define PEERS_JOIN_TRIES 100
@@ -54,7 +54,7 @@ struct peers {
 	struct retry join_retry;
 	cpg_handle_t cpg_handle;
 	int fd; /* -1 while disconnected */
-	enum peers_state state;
+	enum peers_cpg_state state;
 	struct peer local_peer, members[CPG_MEMBERS_MAX];
 	size_t member_count;
 	uint32_t ring_nodeid;
@@ -68,8 +68,8 @@ struct peers {
 	struct deadline oldest_ping_timeout; /* timeout of the oldest outstanding ping */
 	long long last_ping_sent_at_ms;	     /* send time of the last ping */
 	long long echoed_ping_sent_at_ms;
-	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
-	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
+	bool ping_echo_late; /* a ping has been outstanding for at least PEERS_SELF_PING_INTERVAL_MS */
+	bool send_failed;    /* the connection is closed after the next cpg_dispatch() */
 };
 
 static void peers_notify_quorum_listener(struct peers *peers)
@@ -78,7 +78,7 @@ static void peers_notify_quorum_listener(struct peers *peers)
 		peers->quorum_listener(peers->quorum_listener_data);
 }
 
-static void peers_set_state(struct peers *peers, enum peers_state state)
+static void peers_set_state(struct peers *peers, enum peers_cpg_state state)
 {
 	if (peers->state == state)
 		return;
@@ -144,42 +144,42 @@ static int enqueue_and_flush(struct peers *peers, const char *header, const void
 	return 0;
 }
 
-static void peers_send_ping(struct peers *peers)
+static void send_self_ping(struct peers *peers)
 {
 	const uint64_t number = peers->sent_ping_seq + 1;
 
 	if (peers->echoed_ping_seq == peers->sent_ping_seq)
-		peers->oldest_ping_timeout = deadline_in(PEERS_PING_TIMEOUT_MS);
+		peers->oldest_ping_timeout = deadline_in(PEERS_SELF_PING_TIMEOUT_MS);
 	peers->last_ping_sent_at_ms = clock_ms(CLOCK_MONOTONIC);
 	if (!enqueue_and_flush(peers, peers_ping_header, &number, sizeof(number)))
 		peers->sent_ping_seq = number;
 }
 
-static void peers_set_ping_overdue(struct peers *peers, bool overdue)
+static void peers_set_ping_echo_late(struct peers *peers, bool overdue)
 {
-	if (peers->ping_overdue == overdue)
+	if (peers->ping_echo_late == overdue)
 		return;
-	peers->ping_overdue = overdue;
+	peers->ping_echo_late = overdue;
 	peers_notify_quorum_listener(peers);
 }
 
 /* Sends a ping, unless one is outstanding: a second one would prove nothing more. */
-static void peers_on_ping_timer(void *data)
+static void on_self_ping_timer(void *data)
 {
 	struct peers *peers = data;
 
-	loop_timer_set(&peers->ping_timer, PEERS_PING_INTERVAL_MS);
+	loop_timer_set(&peers->ping_timer, PEERS_SELF_PING_INTERVAL_MS);
 	if (peers->echoed_ping_seq == peers->sent_ping_seq) {
-		peers_send_ping(peers);
+		send_self_ping(peers);
 		return;
 	}
-	peers_set_ping_overdue(peers, true);
+	peers_set_ping_echo_late(peers, true);
 	if (peers->state == PEERS_JOINED && deadline_passed(&peers->oldest_ping_timeout))
-		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
+		peers_set_state(peers, PEERS_JOINED_NO_PING_ECHO);
 }
 
 /*
- * After a stall of this process the group's state may be stale: report PEERS_JOINED_UNCONFIRMED
+ * After a stall of this process the group's state may be stale: report PEERS_JOINED_NO_PING_ECHO
  * until a new ping returns.
  */
 static void on_stall(long long milliseconds, void *data)
@@ -188,9 +188,9 @@ static void on_stall(long long milliseconds, void *data)
 
 	if (peers->fd < 0 || !peers->local_peer.nodeid)
 		return;
-	peers_send_ping(peers);
+	send_self_ping(peers);
 	if (peers->state == PEERS_JOINED)
-		peers_set_state(peers, PEERS_JOINED_UNCONFIRMED);
+		peers_set_state(peers, PEERS_JOINED_NO_PING_ECHO);
 }
 
 /* Receiving -------------------------------------------------------------------------------- */
@@ -202,7 +202,8 @@ static struct peers *peers_from_handle(cpg_handle_t handle)
 	return cpg_context_get(handle, &context) == CS_OK ? context : NULL;
 }
 
-static void receive_ping(struct peers *peers, struct peer from, const char *bytes, size_t length)
+static void receive_self_ping(struct peers *peers, struct peer from, const char *bytes,
+			      size_t length)
 {
 	uint64_t number;
 
@@ -215,7 +216,7 @@ static void receive_ping(struct peers *peers, struct peer from, const char *byte
 		return;
 	peers->echoed_ping_sent_at_ms = peers->last_ping_sent_at_ms;
 	peers_set_state(peers, PEERS_JOINED);
-	peers_set_ping_overdue(peers, false);
+	peers_set_ping_echo_late(peers, false);
 }
 
 static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node,
@@ -228,7 +229,8 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 	if (!peers || length < PEERS_HEADER_SIZE)
 		return;
 	if (!memcmp(bytes, peers_ping_header, PEERS_HEADER_SIZE))
-		receive_ping(peers, from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE);
+		receive_self_ping(peers, from, bytes + PEERS_HEADER_SIZE,
+				  length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
 		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
@@ -275,7 +277,7 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 		peers->ops->on_members_changed(changes, left_count + joined_count, peers->ops_data);
 	if (member && peers->state == PEERS_DISCONNECTED &&
 	    peers->sent_ping_seq == peers->echoed_ping_seq)
-		peers_send_ping(peers);
+		send_self_ping(peers);
 }
 
 static void peers_on_new_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count,
@@ -335,7 +337,7 @@ static void peers_disconnect(struct peers *peers)
 	peers->member_count = 0;
 	peers->send_failed = false;
 	peers->sent_ping_seq = peers->echoed_ping_seq = 0;
-	peers->ping_overdue = false;
+	peers->ping_echo_late = false;
 	retry_reset(&peers->join_retry);
 	retry_later(&peers->join_retry);
 	peers_set_state(peers, PEERS_DISCONNECTED);
@@ -399,7 +401,7 @@ static void cpg_join_job_done(void *data)
 	peers->fd = join->fd;
 	peers->local_peer = (struct peer){join->local_nodeid, (uint32_t)getpid()};
 	(void)cpg_context_set(peers->cpg_handle, peers);
-	loop_timer_set(&peers->ping_timer, PEERS_PING_INTERVAL_MS);
+	loop_timer_set(&peers->ping_timer, PEERS_SELF_PING_INTERVAL_MS);
 }
 
 static void peers_try_join(void *data)
@@ -426,7 +428,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		return fault_set(fault, FAULT_GENERIC, -EINVAL, "invalid cpg group name '%.40s'",
 				 group);
 	peers = calloc(1, sizeof(*peers));
-	if (!peers || loop_add_stall_handler(loop, PEERS_STALL_THRESHOLD_MS, on_stall, peers)) {
+	if (!peers || loop_add_stall_handler(loop, PEERS_PROCESS_STALL_MIN_MS, on_stall, peers)) {
 		free(peers);
 		return fault_set_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}
@@ -436,7 +438,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 	retry_init(&peers->join_retry, loop, PEERS_JOIN_RETRY_DELAY_MS,
 		   PEERS_JOIN_RETRY_DELAY_MAX_MS, peers_try_join, peers);
 	loop_timer_init(&peers->flush_timer, loop, peers_flush_queue, peers);
-	loop_timer_init(&peers->ping_timer, loop, peers_on_ping_timer, peers);
+	loop_timer_init(&peers->ping_timer, loop, on_self_ping_timer, peers);
 	peers_try_join(peers);
 	*ret_peers = peers;
 	return 0;
@@ -482,7 +484,7 @@ int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 	return peers_send_with_header(peers, peers_ignorable_header, bytes, length);
 }
 
-enum peers_state peers_state(const struct peers *peers)
+enum peers_cpg_state peers_cpg_state(const struct peers *peers)
 {
 	return peers->state;
 }
@@ -490,7 +492,7 @@ enum peers_state peers_state(const struct peers *peers)
 bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at)
 {
 	*ret_confirmed_at = peers->echoed_ping_sent_at_ms;
-	return !peers->ping_overdue;
+	return !peers->ping_echo_late;
 }
 
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count)

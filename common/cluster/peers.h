@@ -32,10 +32,10 @@ struct peer {
 	uint32_t pid;
 };
 
-enum peers_state {
-	PEERS_DISCONNECTED,	  /* not connected or not yet joined; queued messages are dropped */
-	PEERS_JOINED,		  /* joined, and this daemon receives its own messages */
-	PEERS_JOINED_UNCONFIRMED, /* joined, but a ping timed out or this process stalled */
+enum peers_cpg_state {
+	PEERS_DISCONNECTED, /* not connected or not yet joined; queued messages are dropped */
+	PEERS_JOINED,	    /* joined, and this daemon receives its own messages */
+	PEERS_JOINED_NO_PING_ECHO, /* joined, but a ping timed out or this process stalled */
 };
 
 enum peers_change_reason {
@@ -56,14 +56,14 @@ struct peers_ops {
 	/* Reports changes of the member list (peers_members()). May be NULL. */
 	void (*on_members_changed)(const struct peers_change *changes, size_t count, void *data);
 
-	void (*on_state_changed)(enum peers_state state, void *data); /* may be NULL */
+	void (*on_state_changed)(enum peers_cpg_state state, void *data); /* may be NULL */
 };
 
 #define PEERS_MESSAGE_MAX (256U * 1024)
 /* maximum bytes queued while corosync returns "try again" */
 #define PEERS_QUEUE_BYTES_MAX (4U * 1024 * 1024)
-#define PEERS_PING_INTERVAL_MS 1000
-#define PEERS_PING_TIMEOUT_MS 2000 /* causes QUORUM_PING_TIMEOUT (cluster/quorum.h) */
+#define PEERS_SELF_PING_INTERVAL_MS 1000
+#define PEERS_SELF_PING_TIMEOUT_MS 2000 /* causes QUORUM_PING_TIMEOUT (cluster/quorum.h) */
 
 /*
  * Starts joining the group, whose name has at most 120 bytes and is the same on all nodes. The
@@ -84,7 +84,7 @@ int peers_send(struct peers *peers, const void *bytes, size_t length);
 /* Like peers_send(), but members of a release without this function drop the message silently. */
 int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length);
 
-enum peers_state peers_state(const struct peers *peers);
+enum peers_cpg_state peers_cpg_state(const struct peers *peers);
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count);
 
 /* Returns this daemon's identity in the group; its nodeid is 0 until it has joined. */
@@ -94,7 +94,7 @@ struct peer peers_self(const struct peers *peers);
 void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq);
 
 /*
- * Returns false if a ping has been outstanding for at least PEERS_PING_INTERVAL_MS.
+ * Returns false if a ping has been outstanding for at least PEERS_SELF_PING_INTERVAL_MS.
  * *ret_confirmed_at is the send time of the last ping that corosync delivered back, in milliseconds
  * of CLOCK_MONOTONIC, or 0 if there was none.
  */

@@ -41,9 +41,9 @@ struct quorum {
 	quorum_handle_t handle;
 	int fd; /* -1 while disconnected */
 	struct quorum_status status;
-	enum peers_state last_peers_state;
+	enum peers_cpg_state last_cpg_state;
 	unsigned unreported_event_mask; /* enum quorum_event bits for the next on_changed() */
-	bool last_reported_confirmed;	/* quorum_is_confirmed() at the last on_changed() */
+	bool was_confirmed_by_ping;	/* quorum_is_confirmed() at the last on_changed() */
 	struct quorum_grace_timer grace_timer;
 };
 
@@ -61,7 +61,7 @@ static bool quorate_in_current_ring(const struct quorum *quorum)
 	if (node != quorum->status.ring_nodeid)
 		return false;
 #endif
-	return peers_state(quorum->peers) == PEERS_JOINED && seq == quorum->status.ring_seq;
+	return peers_cpg_state(quorum->peers) == PEERS_JOINED && seq == quorum->status.ring_seq;
 }
 
 bool quorum_is_confirmed(const struct quorum *quorum)
@@ -118,12 +118,12 @@ static void quorum_report_events(struct quorum *quorum)
 
 	quorum_update_grace_timer(quorum);
 	confirmed = quorum_is_confirmed(quorum);
-	if (confirmed && !quorum->last_reported_confirmed)
+	if (confirmed && !quorum->was_confirmed_by_ping)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
 		quorum_grace_timer_reread_timeouts(&quorum->grace_timer);
 	quorum->unreported_event_mask = 0;
-	quorum->last_reported_confirmed = confirmed;
+	quorum->was_confirmed_by_ping = confirmed;
 	if (quorum_events)
 		quorum->ops->on_changed(quorum_events, &quorum->status, quorum->ops_data);
 }
@@ -339,14 +339,14 @@ static void quorum_on_grace_expired(void *data)
 	quorum_report_events(quorum);
 }
 
-static void quorum_on_peers_changed(void *data)
+static void quorum_on_cpg_status_changed(void *data)
 {
 	struct quorum *quorum = data;
-	const enum peers_state state = peers_state(quorum->peers),
-			       before = quorum->last_peers_state;
+	const enum peers_cpg_state state = peers_cpg_state(quorum->peers),
+				   before = quorum->last_cpg_state;
 
-	quorum->last_peers_state = state;
-	if (state == PEERS_JOINED_UNCONFIRMED && before == PEERS_JOINED)
+	quorum->last_cpg_state = state;
+	if (state == PEERS_JOINED_NO_PING_ECHO && before == PEERS_JOINED)
 		quorum->unreported_event_mask |= QUORUM_PING_TIMEOUT;
 	if (state == PEERS_DISCONNECTED && before != PEERS_DISCONNECTED)
 		quorum->unreported_event_mask |= QUORUM_DISCONNECTED;
@@ -358,7 +358,8 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 {
 	struct quorum *quorum = calloc(1, sizeof(*quorum));
 
-	if (!quorum || loop_add_stall_handler(loop, QUORUM_STALL_THRESHOLD_MS, on_stall, quorum)) {
+	if (!quorum ||
+	    loop_add_stall_handler(loop, QUORUM_PROCESS_STALL_MIN_MS, on_stall, quorum)) {
 		free(quorum);
 		return fault_set_errno(fault, -ENOMEM, "cannot track quorum");
 	}
@@ -366,8 +367,8 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 		.loop = loop, .peers = peers, .ops = ops, .ops_data = data, .fd = -1};
 	retry_init(&quorum->connect_retry, loop, QUORUM_RECONNECT_DELAY_MS,
 		   QUORUM_RECONNECT_DELAY_MAX_MS, quorum_try_connect, quorum);
-	quorum->last_peers_state = peers_state(peers);
-	peers_set_quorum_listener(peers, quorum_on_peers_changed, quorum);
+	quorum->last_cpg_state = peers_cpg_state(peers);
+	peers_set_quorum_listener(peers, quorum_on_cpg_status_changed, quorum);
 	quorum_grace_timer_init(&quorum->grace_timer, loop, quorum_on_grace_expired, quorum);
 	quorum_update_grace_timer(quorum);
 	quorum_try_connect(quorum);

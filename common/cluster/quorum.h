@@ -65,7 +65,7 @@ struct quorum_ops {
 	void (*on_changed)(unsigned quorum_events, const struct quorum_status *status, void *data);
 };
 
-#define QUORUM_STALL_THRESHOLD_MS 1000 /* the shortest QUORUM_PROCESS_STALLED */
+#define QUORUM_PROCESS_STALL_MIN_MS 1000 /* the shortest QUORUM_PROCESS_STALLED */
 
 /*
  * Starts connecting; QUORUM_CONFIRMED follows once quorum is confirmed. `peers` is the cpg group that is

@@ -14,7 +14,7 @@
 /* The data of a blocking job that pings corosync or reads its timeouts. */
 struct corosync_query {
 	struct quorum_grace_timer *grace_timer;
-	struct ring_timing ring_timing;
+	struct ring_timing ring_timeouts;
 	bool answered;
 };
 
@@ -39,14 +39,14 @@ static void grace_expire_if_due(void *data)
 
 	if (!grace->timer_running || grace->has_expired)
 		return;
-	if (!quorum_unconfirmed_too_long(&grace->ring_timing, &grace->unconfirmed,
+	if (!quorum_unconfirmed_too_long(&grace->ring_timeouts, &grace->unconfirmed,
 					 clock_ms(CLOCK_MONOTONIC), &wait)) {
 		loop_timer_set(&grace->expiry_timer, wait);
 		return;
 	}
 	grace->has_expired = true;
-	blocking_job_abandon(&grace->ping_job);
-	loop_timer_clear(&grace->ping_timer);
+	blocking_job_abandon(&grace->cs_ping_job);
+	loop_timer_clear(&grace->cs_ping_timer);
 	grace->on_expired(grace->data);
 }
 
@@ -62,14 +62,14 @@ static void on_corosync_ping_done(void *data)
 	AUTO_FREE struct corosync_query *query = data;
 	struct quorum_grace_timer *grace = query->grace_timer;
 
-	grace->ping_job = NULL;
+	grace->cs_ping_job = NULL;
 	if (query->answered) {
 		grace->unconfirmed.corosync_stalled_too_long |= stall_may_have_changed_ring(
-			&grace->ring_timing,
+			&grace->ring_timeouts,
 			clock_ms(CLOCK_MONOTONIC) - grace->unconfirmed.pending_ping_sent_at_ms);
 		grace->unconfirmed.pending_ping_sent_at_ms = 0;
 	}
-	loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
+	loop_timer_set(&grace->cs_ping_timer, COROSYNC_PING_INTERVAL_MS);
 	grace_expire_if_due(grace);
 }
 
@@ -81,8 +81,8 @@ static void corosync_ping_start(void *data)
 
 	if (!grace->unconfirmed.pending_ping_sent_at_ms)
 		grace->unconfirmed.pending_ping_sent_at_ms = clock_ms(CLOCK_MONOTONIC);
-	if (!corosync_query_start(grace, &ops, &grace->ping_job))
-		loop_timer_set(&grace->ping_timer, COROSYNC_PING_INTERVAL_MS);
+	if (!corosync_query_start(grace, &ops, &grace->cs_ping_job))
+		loop_timer_set(&grace->cs_ping_timer, COROSYNC_PING_INTERVAL_MS);
 	grace_expire_if_due(grace);
 }
 
@@ -92,7 +92,7 @@ static void ring_timing_refresh_run(void *data)
 {
 	struct corosync_query *query = data;
 
-	query->answered = ring_timing_read(&query->ring_timing);
+	query->answered = ring_timing_read_config(&query->ring_timeouts);
 }
 
 static void on_ring_timing_refresh_done(void *data)
@@ -100,14 +100,14 @@ static void on_ring_timing_refresh_done(void *data)
 	AUTO_FREE struct corosync_query *query = data;
 	struct quorum_grace_timer *grace = query->grace_timer;
 
-	grace->ring_timing_job = NULL;
+	grace->read_timeouts_job = NULL;
 	if (!query->answered) {
-		retry_later(&grace->ring_timing_retry);
+		retry_later(&grace->read_timeouts_retry);
 	} else {
-		grace->ring_timing = query->ring_timing;
-		retry_reset(&grace->ring_timing_retry);
-		loop_timer_set(&grace->ring_timing_retry.timer,
-			       grace->must_reread_timing ? 0 : RING_TIMING_REFRESH_INTERVAL_MS);
+		grace->ring_timeouts = query->ring_timeouts;
+		retry_reset(&grace->read_timeouts_retry);
+		loop_timer_set(&grace->read_timeouts_retry.timer,
+			       grace->must_reread_timeouts ? 0 : RING_TIMING_REFRESH_INTERVAL_MS);
 	}
 	grace_expire_if_due(grace);
 }
@@ -118,10 +118,10 @@ static void ring_timing_refresh_start(void *data)
 						    on_ring_timing_refresh_done, free};
 	struct quorum_grace_timer *grace = data;
 
-	grace->must_reread_timing = grace->ring_timing_job != NULL;
-	if (!grace->must_reread_timing &&
-	    !corosync_query_start(grace, &ops, &grace->ring_timing_job))
-		retry_later(&grace->ring_timing_retry);
+	grace->must_reread_timeouts = grace->read_timeouts_job != NULL;
+	if (!grace->must_reread_timeouts &&
+	    !corosync_query_start(grace, &ops, &grace->read_timeouts_job))
+		retry_later(&grace->read_timeouts_retry);
 }
 
 void quorum_grace_timer_reread_timeouts(struct quorum_grace_timer *grace)
@@ -136,17 +136,17 @@ void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confir
 	if (grace->timer_running)
 		return;
 	grace->timer_running = true;
-	grace->unconfirmed = (struct unconfirmed_quorum){.confirmed_at_ms = confirmed_at};
+	grace->unconfirmed = (struct unconfirmed_quorum){.last_confirm_at_ms = confirmed_at};
 	quorum_grace_timer_reread_timeouts(grace);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
-	loop_timer_set(&grace->ping_timer, 0);
+	loop_timer_set(&grace->cs_ping_timer, 0);
 }
 
 void quorum_grace_timer_stop(struct quorum_grace_timer *grace)
 {
 	grace->timer_running = grace->has_expired = false;
-	blocking_job_abandon(&grace->ping_job);
-	loop_timer_clear(&grace->ping_timer);
+	blocking_job_abandon(&grace->cs_ping_job);
+	loop_timer_clear(&grace->cs_ping_timer);
 	loop_timer_clear(&grace->expiry_timer);
 }
 
@@ -154,23 +154,23 @@ void quorum_grace_timer_record_stall(struct quorum_grace_timer *grace, long long
 {
 	grace->unconfirmed.own_stall_ended_at_ms = clock_ms(CLOCK_MONOTONIC);
 	grace->unconfirmed.corosync_stalled_too_long |=
-		stall_may_have_changed_ring(&grace->ring_timing, milliseconds);
+		stall_may_have_changed_ring(&grace->ring_timeouts, milliseconds);
 }
 
 void quorum_grace_timer_init(struct quorum_grace_timer *grace, struct loop *loop,
 			     void (*expired)(void *), void *data)
 {
 	*grace = (struct quorum_grace_timer){
-		.on_expired = expired, .data = data, .ring_timing = RING_TIMING_FALLBACK};
+		.on_expired = expired, .data = data, .ring_timeouts = RING_TIMING_FALLBACK};
 	loop_timer_init(&grace->expiry_timer, loop, grace_expire_if_due, grace);
-	loop_timer_init(&grace->ping_timer, loop, corosync_ping_start, grace);
-	retry_init(&grace->ring_timing_retry, loop, RING_TIMING_RETRY_DELAY_MS,
+	loop_timer_init(&grace->cs_ping_timer, loop, corosync_ping_start, grace);
+	retry_init(&grace->read_timeouts_retry, loop, RING_TIMING_RETRY_DELAY_MS,
 		   RING_TIMING_RETRY_DELAY_MAX_MS, ring_timing_refresh_start, grace);
 }
 
 void quorum_grace_timer_release(struct quorum_grace_timer *grace)
 {
 	quorum_grace_timer_stop(grace);
-	blocking_job_abandon(&grace->ring_timing_job);
-	loop_timer_clear(&grace->ring_timing_retry.timer);
+	blocking_job_abandon(&grace->read_timeouts_job);
+	loop_timer_clear(&grace->read_timeouts_retry.timer);
 }

@@ -20,14 +20,14 @@ struct blocking_job;
 struct quorum_grace_timer {
 	void (*on_expired)(void *data);
 	void *data;
-	struct ring_timing ring_timing;
+	struct ring_timing ring_timeouts;
 	struct unconfirmed_quorum unconfirmed;
-	bool timer_running;	 /* quorum is unconfirmed */
-	bool has_expired;	 /* the time limit for that has passed */
-	bool must_reread_timing; /* after the read of ring_timing that is in progress */
-	struct blocking_job *ping_job, *ring_timing_job;
-	struct loop_timer expiry_timer, ping_timer;
-	struct retry ring_timing_retry;
+	bool timer_running;	   /* quorum is unconfirmed */
+	bool has_expired;	   /* the time limit for that has passed */
+	bool must_reread_timeouts; /* after the read of ring_timeouts that is in progress */
+	struct blocking_job *cs_ping_job, *read_timeouts_job;
+	struct loop_timer expiry_timer, cs_ping_timer;
+	struct retry read_timeouts_retry;
 };
 
 /* expired() is called from the event loop, at most once per quorum_grace_timer_start(). */
@@ -36,7 +36,7 @@ void quorum_grace_timer_init(struct quorum_grace_timer *grace, struct loop *loop
 void quorum_grace_timer_release(struct quorum_grace_timer *grace);
 
 /*
- * Starts the timer, unless it is running. `confirmed_at_ms` is the time at which quorum was last
+ * Starts the timer, unless it is running. `last_confirm_at_ms` is the time at which quorum was last
  * confirmed, in milliseconds of CLOCK_MONOTONIC.
  */
 void quorum_grace_timer_start(struct quorum_grace_timer *grace, long long confirmed_at);

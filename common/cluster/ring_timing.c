@@ -23,7 +23,7 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
 			      MAX(timing->formation_ms / 4, COROSYNC_RESPONSE_TIMEOUT_MS);
 	const bool stalled = unconfirmed->corosync_stalled_too_long ||
 			     (unconfirmed->pending_ping_sent_at_ms && now >= due);
-	long long end = unconfirmed->confirmed_at_ms + timing->formation_ms;
+	long long end = unconfirmed->last_confirm_at_ms + timing->formation_ms;
 
 	if (!stalled)
 		end += timing->formation_ms + RING_FORMATION_MARGIN_MS + timing->qdevice_sync_ms;
@@ -61,7 +61,7 @@ static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 	return CS_OK;
 }
 
-bool ring_timing_read(struct ring_timing *timing)
+bool ring_timing_read_config(struct ring_timing *timing)
 {
 	return cmap_run_in_session(ring_timing_read_cmap, timing) == CS_OK;
 }

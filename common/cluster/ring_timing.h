@@ -24,7 +24,7 @@ struct ring_timing {
 
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
-	long long confirmed_at_ms; /* when quorum was last confirmed */
+	long long last_confirm_at_ms; /* when quorum was last confirmed */
 	long long
 		pending_ping_sent_at_ms; /* of the pending check of the local corosync; 0 if none */
 	bool corosync_stalled_too_long; /* corosync stalled long enough for the others to form a ring */
@@ -51,10 +51,10 @@ bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
  * Reads the current timeouts. libcmap blocks while corosync is frozen, so call this only in a
  * blocking job (daemon/blocking_job.h). Returns whether it succeeded.
  */
-bool ring_timing_read(struct ring_timing *timing);
+bool ring_timing_read_config(struct ring_timing *timing);
 
 /*
  * Returns whether corosync accepts connections, which it does even while a ring is forming. May
- * block, like ring_timing_read().
+ * block, like ring_timing_read_config().
  */
 bool corosync_responds(void);

@@ -39,7 +39,7 @@ struct daemon_kind {
 	size_t json_dump_flags;		 /* for json_dumps() */
 	/*
 	 * Replaces the daemon, whose instance is locked, with the installed program. Returns 0, or -errno with the
-	 * fault set. The default is adopt_daemon_context() followed by daemon_ctl_replace().
+	 * fault set. The default is adopt_daemon_exec_environment() followed by daemon_ctl_replace().
 	 */
 	int (*replace_daemon)(const struct local_daemon *daemon, const struct deadline *deadline,
 			      struct fault *fault);

@@ -14,14 +14,14 @@
 
 #define DAEMON_REPLACE_TIMEOUT_MS 120000 /* a new director first checks all its real servers */
 
-int adopt_daemon_context(const struct local_daemon *daemon, struct fault *fault)
+int adopt_daemon_exec_environment(const struct local_daemon *daemon, struct fault *fault)
 {
 	const pid_t pid = daemon_ctl_pid(&daemon->daemon_ctl);
 	char directory[COMMAND_PATH_MAX];
 	int r = pid > 0 ? sibling_program_path("", directory) : -ESRCH;
 
 	if (!r)
-		r = proc_adopt_context(pid);
+		r = proc_adopt_exec_environment(pid);
 	if (!r) {
 		*strrchr(directory, '/') = '\0';
 		r = setenv("QUORATE_LIBEXECDIR", directory, 1) ? -errno : 0;
@@ -54,7 +54,7 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 				 "the resource's daemon is not running");
 	if (kind->replace_daemon)
 		return kind->replace_daemon(daemon, &deadline, fault);
-	r = adopt_daemon_context(daemon, fault);
+	r = adopt_daemon_exec_environment(daemon, fault);
 	return r ? r :
 		   daemon_ctl_replace(&daemon->daemon_ctl, kind->executable, daemon->run_base_path,
 				      &deadline, fault);

@@ -15,4 +15,4 @@ extern const struct command renew_daemon_command;
  * Makes the processes that this one starts from now on inherit the environment, limits, control group and
  * network namespace of the daemon, as if Pacemaker had started them. Returns 0, or -errno with the fault set.
  */
-int adopt_daemon_context(const struct local_daemon *daemon, struct fault *fault);
+int adopt_daemon_exec_environment(const struct local_daemon *daemon, struct fault *fault);

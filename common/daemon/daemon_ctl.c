@@ -188,7 +188,7 @@ static int kill_children_and_remove_files(const struct daemon_ctl *ctl,
 	char mark[600], temporary[CONTROL_SOCKET_PATH_MAX];
 	int r;
 
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", ctl->lifetime_lock_path);
+	(void)snprintf(mark, sizeof(mark), DAEMON_MARKER_ENV_VAR "=%s", ctl->lifetime_lock_path);
 	r = proc_kill_by_env(mark, deadline);
 	if (!r)
 		r = daemon_ctl_try_lock(ctl, &lock);
@@ -243,13 +243,13 @@ int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const cha
 	int r;
 
 	if (pid <= 0)
-		return daemon_ctl_ensure_running(ctl, name, base, deadline, fault);
+		return daemon_ctl_ensure_responsive(ctl, name, base, deadline, fault);
 	r = daemon_find_program(name, program, fault);
 	return r ? r : daemon_launch(argv, ctl->lifetime_lock_path, pid, deadline, fault);
 }
 
-int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, const char *base,
-			      const struct deadline *deadline, struct fault *fault)
+int daemon_ctl_ensure_responsive(const struct daemon_ctl *ctl, const char *name, const char *base,
+				 const struct deadline *deadline, struct fault *fault)
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	const char *const argv[] = {program, "daemon", base, NULL};

@@ -5,11 +5,11 @@
  * The daemon holds a POSIX record lock (fcntl(2)) for its lifetime. The kernel reports the holder,
  * so there is no PID file that could be stale. Signals are sent only through a pidfd whose process
  * was verified to hold the lock after the pidfd was opened. The daemon's children inherit the
- * lock's path in DAEMON_LOCK_ENV_VAR, which is how they are found and killed after the daemon has
+ * lock's path in DAEMON_MARKER_ENV_VAR, which is how they are found and killed after the daemon has
  * died.
  *
  *	daemon_ctl_init(&ctl, call->record_path);
- *	agent:   daemon_ctl_ensure_running(&ctl, "quorate-rsync", call->record_path, &deadline, &fault)
+ *	agent:   daemon_ctl_ensure_responsive(&ctl, "quorate-rsync", call->record_path, &deadline, &fault)
  *	         daemon_ctl_ping(&ctl, &deadline, &fault) == DAEMON_RESPONSIVE
  *	         daemon_ctl_stop(&ctl, &deadline, &fault)
  *	daemon:  daemon_ctl_lock_at_startup(&ctl, &fd, &fault)		before anything else
@@ -72,13 +72,13 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
  * daemon BASE" and waits until it is ready. See daemon/ready.h for how the program `name` is found,
  * and for the errors.
  */
-int daemon_ctl_ensure_running(const struct daemon_ctl *ctl, const char *name, const char *base,
-			      const struct deadline *deadline, struct fault *fault);
+int daemon_ctl_ensure_responsive(const struct daemon_ctl *ctl, const char *name, const char *base,
+				 const struct deadline *deadline, struct fault *fault);
 
 /*
  * Replaces the running daemon with a new process of the program given in `name`. The old daemon
  * runs until the new one is ready, and keeps running unless this returns 0. Without a running
- * daemon, it is equivalent to daemon_ctl_ensure_running().
+ * daemon, it is equivalent to daemon_ctl_ensure_responsive().
  */
 int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,
 		       const struct deadline *deadline, struct fault *fault);

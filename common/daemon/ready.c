@@ -24,7 +24,8 @@
 static bool is_startup_protocol_env_var(const char *variable)
 {
 	static const char *const ours[] = {STARTUP_STATUS_WANTED_ENV_VAR "=",
-					   DAEMON_LOCK_ENV_VAR "=", DAEMON_PREDECESSOR_ENV_VAR "="};
+					   DAEMON_MARKER_ENV_VAR "=",
+					   DAEMON_PREDECESSOR_ENV_VAR "="};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
 		if (!strncmp(variable, ours[i], strlen(ours[i])))
@@ -141,7 +142,7 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 	int ends[2], r;
 	pid_t pid;
 
-	(void)snprintf(lock_mark, sizeof(lock_mark), DAEMON_LOCK_ENV_VAR "=%s", lock);
+	(void)snprintf(lock_mark, sizeof(lock_mark), DAEMON_MARKER_ENV_VAR "=%s", lock);
 	(void)snprintf(successor_mark, sizeof(successor_mark), DAEMON_PREDECESSOR_ENV_VAR "=%d",
 		       (int)predecessor);
 	environment = build_daemon_environment(lock_mark, predecessor ? successor_mark : NULL);

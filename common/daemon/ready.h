@@ -20,7 +20,7 @@ struct fault;
 
 #define STARTUP_STATUS_FD 3
 #define STARTUP_STATUS_WANTED_ENV_VAR "QUORATE_READY" /* set if an agent waits for the status */
-#define DAEMON_LOCK_ENV_VAR "QUORATE_DAEMON" /* path of the lock file; children inherit it */
+#define DAEMON_MARKER_ENV_VAR "QUORATE_DAEMON" /* path of the lock file; children inherit it */
 #define DAEMON_PREDECESSOR_ENV_VAR "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
 
 #define DAEMON_PROGRAM_PATH_MAX 512

@@ -15,7 +15,7 @@
 
 #define STATFS_NOSYMFOLLOW 0x2000 /* ST_NOSYMFOLLOW of statfs(2), which older C libraries lack */
 
-bool nosymfollow_mounts_propagate(void)
+bool nosymfollow_root_mount_is_shared(void)
 {
 	FILE *mounts = fopen("/proc/self/mountinfo", "re");
 	AUTO_FREE char *line = NULL;

@@ -15,7 +15,7 @@
  * Returns whether mounts propagate to a new namespace, as they do under systemd. Otherwise that
  * namespace would keep filesystems in use after the administrator has unmounted them.
  */
-bool nosymfollow_mounts_propagate(void);
+bool nosymfollow_root_mount_is_shared(void);
 
 /* Restricts the calling process, if the kernel permits it. Async-signal-safe. */
 void nosymfollow_restrict_cwd(void);

@@ -40,7 +40,7 @@ static int privileges_limit_bounding_set(uint64_t capabilities)
 	return 0;
 }
 
-static int privileges_keep_capabilities(uint64_t capabilities)
+static int privileges_limit_capabilities(uint64_t capabilities)
 {
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
@@ -105,7 +105,7 @@ int privileges_limit(const struct privileges *max_privileges)
 	int r = privileges_limit_bounding_set(max_privileges->capabilities);
 
 	if (!r)
-		r = privileges_keep_capabilities(max_privileges->capabilities);
+		r = privileges_limit_capabilities(max_privileges->capabilities);
 	if (!r && (max_privileges->no_new_privs || max_privileges->use_seccomp_filter) &&
 	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		r = -errno;

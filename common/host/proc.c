@@ -123,7 +123,7 @@ static void proc_adopt_cgroup(pid_t pid)
 		(void)file_write_existing(path.data, "0");
 }
 
-int proc_adopt_context(pid_t pid)
+int proc_adopt_exec_environment(pid_t pid)
 {
 	AUTO_CLOSE int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 	AUTO_BUF struct buf text = BUF_INIT;

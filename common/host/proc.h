@@ -29,4 +29,4 @@ int proc_kill_by_env(const char *mark, const struct deadline *deadline);
  * children started afterwards run as if it had started them. Returns 0, or -errno if the environment
  * cannot be read. Everything else is best effort.
  */
-int proc_adopt_context(pid_t pid);
+int proc_adopt_exec_environment(pid_t pid);

@@ -55,7 +55,7 @@ struct transfer {
 	CURL *curl_handle;     /* NULL: this slot is free */
 	uint64_t request_hash; /* the same for all copies of a request */
 	bool is_write;
-	bool duplicate_was_answered; /* so this copy is only left to finish */
+	bool other_attempt_answered; /* so this copy is only left to finish */
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
 	bool has_socket;
 	bool is_finished;
@@ -485,9 +485,9 @@ static uint64_t http_request_hash(const struct http_request *request)
 	return hash_add_text(hash, request->body_varies_on_retry ? NULL : request->body);
 }
 
-static bool is_unanswered_request_copy(const struct transfer *t, uint64_t hash)
+static bool is_unanswered_attempt(const struct transfer *t, uint64_t hash)
 {
-	return t->curl_handle && t->request_hash == hash && !t->duplicate_was_answered;
+	return t->curl_handle && t->request_hash == hash && !t->other_attempt_answered;
 }
 
 /*
@@ -495,9 +495,9 @@ static bool is_unanswered_request_copy(const struct transfer *t, uint64_t hash)
  * response would be stale, and changes that this request supersedes. Returns whether a copy of the
  * request remains.
  */
-static bool drop_stale_and_detect_retry(struct http_session *http,
-					const struct http_request *request, uint64_t hash,
-					const struct deadline *deadline)
+static bool prune_transfers_and_detect_resend(struct http_session *http,
+					      const struct http_request *request, uint64_t hash,
+					      const struct deadline *deadline)
 {
 	bool repeated = false;
 
@@ -505,7 +505,7 @@ static bool drop_stale_and_detect_retry(struct http_session *http,
 		if (t->is_write ? request->is_write && t->request_hash != hash :
 				  t->caller_deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
-		repeated = repeated || is_unanswered_request_copy(t, hash);
+		repeated = repeated || is_unanswered_attempt(t, hash);
 	}
 	return repeated;
 }
@@ -561,8 +561,7 @@ static struct transfer *http_poll_transfers(struct http_session *http, uint64_t 
 				t->curl_result = message->data.result;
 			}
 	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
-		if (t->is_finished && t->curl_result == CURLE_OK &&
-		    is_unanswered_request_copy(t, hash))
+		if (t->is_finished && t->curl_result == CURLE_OK && is_unanswered_attempt(t, hash))
 			return t;
 		if (t->is_finished && t != current)
 			http_drop_transfer(http, t);
@@ -605,8 +604,8 @@ static struct transfer *http_wait_for_response(struct http_session *http, struct
  * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
-static void take_response_and_drop_copies(struct http_session *http, struct transfer *ended,
-					  struct http_response *ret_response)
+static void take_response_drop_other_attempts(struct http_session *http, struct transfer *ended,
+					      struct http_response *ret_response)
 {
 	const uint64_t hash = ended->request_hash;
 
@@ -614,9 +613,9 @@ static void take_response_and_drop_copies(struct http_session *http, struct tran
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
-		if (!is_unanswered_request_copy(t, hash))
+		if (!is_unanswered_attempt(t, hash))
 			continue;
-		t->duplicate_was_answered = true;
+		t->other_attempt_answered = true;
 		if (t->is_finished || !t->is_write)
 			http_drop_transfer(http, t);
 	}
@@ -627,7 +626,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 		 struct http_response *ret_response)
 {
 	const uint64_t hash = http_request_hash(request);
-	const bool repeated = drop_stale_and_detect_retry(http, request, hash, deadline);
+	const bool repeated = prune_transfers_and_detect_resend(http, request, hash, deadline);
 	const long long started_at_ns = clock_ns(CLOCK_MONOTONIC);
 	struct transfer *t;
 	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
@@ -660,7 +659,7 @@ int http_perform(struct http_session *http, const struct http_request *request,
 	if (t->curl_result)
 		r = http_set_fault(http, request, t->curl_result, t->error_text, fault);
 	else
-		take_response_and_drop_copies(http, t, ret_response);
+		take_response_drop_other_attempts(http, t, ret_response);
 	http_drop_transfer(http, t);
 	return r;
 }

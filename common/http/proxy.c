@@ -64,5 +64,5 @@ void proxy_release(struct proxy *proxy)
 {
 	buf_release(&proxy->url);
 	buf_release(&proxy->user);
-	secret_wipe(&proxy->password);
+	secret_destroy(&proxy->password);
 }

@@ -18,7 +18,7 @@
  * A service line stores the persistence mask as a prefix length. A non-contiguous mask cannot be
  * written that way, so it is appended in this named field.
  */
-#define WILDCARD_FIELD " host_mask="
+#define PERSISTENCE_MASK_FIELD " host_mask="
 
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
@@ -27,7 +27,7 @@ int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 	return 32 - __builtin_popcount(service->persistence_wildcard_mask);
 }
 
-uint32_t ipvs_wildcard_mask_from_prefix(int family, int bits)
+uint32_t ipvs_prefix_to_persistence_wildcard(int family, int bits)
 {
 	if (family == AF_INET6)
 		return 128U - (unsigned)bits;
@@ -48,8 +48,10 @@ void ipvs_table_serialize(const struct ipvs_table *table, struct buf *text)
 			 k->fwmark ? "-" : inet_text_no_prefix(&k->address, address), k->port,
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
 			 s->flags, s->persistence_timeout_s, bits);
-		if (s->persistence_wildcard_mask != ipvs_wildcard_mask_from_prefix(k->family, bits))
-			buf_addf(text, WILDCARD_FIELD "%08" PRIx32, s->persistence_wildcard_mask);
+		if (s->persistence_wildcard_mask !=
+		    ipvs_prefix_to_persistence_wildcard(k->family, bits))
+			buf_addf(text, PERSISTENCE_MASK_FIELD "%08" PRIx32,
+				 s->persistence_wildcard_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
@@ -69,7 +71,7 @@ static bool is_empty_or_key_value_list(const char *rest)
 	return !*rest || (*rest == ' ' && rest[1] && line_is_key_value_list(rest + 1));
 }
 
-static int parse_service_line(const char *line, struct ipvs_table *table)
+static int deserialize_service(const char *line, struct ipvs_table *table)
 {
 	struct ipvs_service s = {.servers = NULL};
 	char address[INET_TEXT_MAX];
@@ -87,9 +89,10 @@ static int parse_service_line(const char *line, struct ipvs_table *table)
 	if (bits < 0 || bits > inet_address_bits(s.key.family) ||
 	    s.flags & ~(uint32_t)IPVS_CONFIGURABLE_FLAGS)
 		return -EINVAL;
-	s.persistence_wildcard_mask = ipvs_wildcard_mask_from_prefix(s.key.family, bits);
-	mask = family == 4 ? strstr(line + end, WILDCARD_FIELD) : NULL;
-	if (mask && sscanf(mask, WILDCARD_FIELD "%8" SCNx32, &s.persistence_wildcard_mask) != 1)
+	s.persistence_wildcard_mask = ipvs_prefix_to_persistence_wildcard(s.key.family, bits);
+	mask = family == 4 ? strstr(line + end, PERSISTENCE_MASK_FIELD) : NULL;
+	if (mask &&
+	    sscanf(mask, PERSISTENCE_MASK_FIELD "%8" SCNx32, &s.persistence_wildcard_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))
@@ -99,7 +102,7 @@ static int parse_service_line(const char *line, struct ipvs_table *table)
 	return ipvs_table_add(table, &s) ? 0 : -ENOMEM;
 }
 
-static int parse_server_line(const char *line, struct ipvs_table *table)
+static int deserialize_server(const char *line, struct ipvs_table *table)
 {
 	struct ipvs_server d = {.port = 0};
 	char address[INET_TEXT_MAX];
@@ -131,8 +134,8 @@ int ipvs_table_parse(const char *text, struct ipvs_table *ret_table)
 			return -EINVAL;
 		memcpy(line, text, length);
 		line[length] = '\0';
-		r = strncmp(line, "service ", 8) ? parse_server_line(line, ret_table) :
-						   parse_service_line(line, ret_table);
+		r = strncmp(line, "service ", 8) ? deserialize_server(line, ret_table) :
+						   deserialize_service(line, ret_table);
 		if (r)
 			return r;
 		text += length + 1;

@@ -14,7 +14,7 @@ void ipvs_table_serialize(const struct ipvs_table *table, struct buf *text);
 /* Returns the number of client address bits that persistence uses. */
 int ipvs_persistence_prefix_length(const struct ipvs_service *service);
 
-uint32_t ipvs_wildcard_mask_from_prefix(int family, int bits);
+uint32_t ipvs_prefix_to_persistence_wildcard(int family, int bits);
 
 /* Parses the output of ipvs_table_serialize(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM. */
 int ipvs_table_parse(const char *text, struct ipvs_table *ret_table);

@@ -91,7 +91,7 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
 	return announce_flush(&batch, fault);
 }
 
-int announce_send_to_routers(int fd, const struct link *link, const struct inet *addresses,
+int announce_ipv6_to_routers(int fd, const struct link *link, const struct inet *addresses,
 			     size_t count, const struct deadline *deadline, struct fault *fault)
 {
 	struct packet_batch batch = {.fd = fd, .deadline = deadline};

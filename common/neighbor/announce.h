@@ -46,7 +46,7 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
  * Advertises each global IPv6 address once to the all-routers group, so that routers create a cache entry
  * before the first packet arrives (RFC 9131). Skips other addresses. Returns as announce_send() does.
  */
-int announce_send_to_routers(int fd, const struct link *link, const struct inet *addresses,
+int announce_ipv6_to_routers(int fd, const struct link *link, const struct inet *addresses,
 			     size_t count, const struct deadline *deadline, struct fault *fault);
 
 /* Builds one packet, without I/O. Returns 0, or -EAFNOSUPPORT if the type is for the other family. */

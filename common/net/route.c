@@ -393,13 +393,13 @@ int route_choose_link(const struct route_list *list, const struct inet *address,
 							  .prefix_length = bits,
 							  .metric = route->metric};
 		else if (bits == best.prefix_length && route->metric == best.metric &&
-			 route->ifindex != best.ifindex && !best.tied_ifindex)
-			best.tied_ifindex = route->ifindex;
+			 route->ifindex != best.ifindex && !best.rival_ifindex)
+			best.rival_ifindex = route->ifindex;
 	}
 	if (best.prefix_length < 0)
 		return ROUTE_NO_MATCH;
 	*ret_choice = best;
-	return best.tied_ifindex ? ROUTE_AMBIGUOUS : 0;
+	return best.rival_ifindex ? ROUTE_AMBIGUOUS : 0;
 }
 
 void route_snapshot_release(struct route_snapshot *snapshot)

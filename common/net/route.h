@@ -108,7 +108,7 @@ struct route_filter {
 
 struct route_link_choice {
 	int ifindex;
-	int tied_ifindex; /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
+	int rival_ifindex; /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
 	int prefix_length;
 	uint32_t metric;
 };

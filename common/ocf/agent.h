@@ -14,7 +14,7 @@
 
 #include "ocf/param.h"
 
-struct agent_variant;
+struct symlink_agent;
 struct call;
 struct fault;
 struct fence_ops;
@@ -91,25 +91,25 @@ struct agent {
 	 * For an executable installed under several names: fills in the table of the n-th name,
 	 * counted from 0. Returns false after the last name. NULL if there is only one name.
 	 */
-	bool (*get_variant)(size_t n, struct agent_variant *ret_variant);
+	bool (*get_symlink)(size_t n, struct symlink_agent *ret_variant);
 
 	/*
 	 * Like `check_config`, but also receives the agent table for the name under which the program was
 	 * invoked. May be NULL.
 	 */
-	int (*check_variant_config)(const struct agent *table, const void *config,
+	int (*check_symlink_config)(const struct agent *table, const void *config,
 				    struct fault *fault);
 };
 
-#define AGENT_VARIANT_PARAMS_MAX 48
+#define SYMLINK_AGENT_PARAMS_MAX 48
 
 /*
  * The agent table for an alternative program name. It contains pointers into this struct, so do not
  * copy the struct.
  */
-struct agent_variant {
+struct symlink_agent {
 	struct agent agent;
-	struct param params[AGENT_VARIANT_PARAMS_MAX];
+	struct param params[SYMLINK_AGENT_PARAMS_MAX];
 	char brief[128], help[1536];
 };
 
@@ -127,10 +127,10 @@ static inline const struct action *agent_find_action(const struct agent *table, 
 }
 
 /* Returns the table for another name of the executable, stored in `variant`; or NULL. */
-static inline const struct agent *agent_find_variant(const char *name,
-						     struct agent_variant *variant)
+static inline const struct agent *agent_find_symlink(const char *name,
+						     struct symlink_agent *variant)
 {
-	for (size_t n = 0; agent.get_variant && agent.get_variant(n, variant); n++)
+	for (size_t n = 0; agent.get_symlink && agent.get_symlink(n, variant); n++)
 		if (!strcmp(variant->agent.name, name))
 			return &variant->agent;
 	return NULL;

@@ -58,7 +58,7 @@ static void main_set_alarm(const struct call *call)
  * receive the agent's messages. Also ignores SIGPIPE, so that a parent that stops reading cannot
  * abort an action. A monitor skips these system calls, because it writes only when it exits.
  */
-static void prepare_std_streams(void)
+static void reopen_stdio_ignore_sigpipe(void)
 {
 	struct pollfd streams[] = {
 		{STDIN_FILENO, 0, 0}, {STDOUT_FILENO, 0, 0}, {STDERR_FILENO, 0, 0}};
@@ -178,7 +178,7 @@ int main(int argc, char **argv)
 		if (setenv_from_argument(argv[i]))
 			return OCF_ERR_ARGS;
 	if (strcmp(action->name, "monitor"))
-		prepare_std_streams();
+		reopen_stdio_ignore_sigpipe();
 	code = exit_code_for_result(&call, main_run_action(&call, action));
 	exit_reason_print(&call.log, &call.fault, code);
 	failure_cleaner_on_action_exit(&call, code);

@@ -66,7 +66,7 @@ static void attribute_cache_store(struct attribute_cache *cache, const char *ent
 	AUTO_CLOSE int fd = open(cache->path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
 
 	if (fd < 0 || record_set(&cache->entries, cache->attribute_name_hash, entry) ||
-	    record_format(&cache->entries, &text) || file_write_fd(fd, text.data, text.length) ||
+	    record_format_kv(&cache->entries, &text) || file_write_fd(fd, text.data, text.length) ||
 	    ftruncate(fd, (off_t)text.length) < 0)
 		(void)unlink(cache->path);
 }

@@ -23,7 +23,7 @@
 #define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
 #define RECORD_PARAM_PREFIX "param."
-#define RECORD_HOST_DEFAULT_PREFIX "default."
+#define RECORD_DETECTED_DEFAULT_PREFIX "default."
 #define CALL_FILE_NAME_MAX 160
 
 const char *call_run_directory(void)
@@ -188,7 +188,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 /* The param_lookup_fn for the current parameters; the context is the call. */
 static const char *call_current_param(const char *name, const void *context)
 {
-	const struct record *defaults = &((const struct call *)context)->host_defaults;
+	const struct record *defaults = &((const struct call *)context)->detected_defaults;
 	const char *text = param_supplied_value(name, params_getenv, NULL);
 
 	return text || !defaults->count ? text : record_get(defaults, name);
@@ -202,7 +202,7 @@ bool call_has_param(const struct call *call, const char *name)
 const char *call_set_param_default(struct call *call, const char *name, const char *value)
 {
 	if (value && !call_has_param(call, name))
-		(void)record_set(&call->host_defaults, name, value);
+		(void)record_set(&call->detected_defaults, name, value);
 	return param_effective_value(call->agent, params_find(call->agent, name),
 				     call_current_param, call);
 }
@@ -255,41 +255,41 @@ bool call_params_differ_from_record(const struct call *call)
 	return call_find_changed_param(call, false);
 }
 
-static void call_parse_config_at_start(struct call *call)
+static void parse_recorded_config(struct call *call)
 {
 	if (call->run_record.count)
 		(void)params_read(call->agent, call_recorded_param, &call->run_record,
 				  &call->config_at_start, NULL);
 }
 
-void call_load_record(struct call *call)
+void call_load_state_file(struct call *call)
 {
 	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_release(&call->run_record);
 	(void)record_load(&call->run_record, call->record_path);
-	call_parse_config_at_start(call);
+	parse_recorded_config(call);
 }
 
 /*
  * An instance keeps the defaults of its start until it needs a restart. The record of an earlier
  * release lists none, which selects the table's.
  */
-static int call_load_host_defaults(struct call *call)
+static int load_or_detect_defaults(struct call *call)
 {
-	const size_t prefix_length = strlen(RECORD_HOST_DEFAULT_PREFIX);
+	const size_t prefix_length = strlen(RECORD_DETECTED_DEFAULT_PREFIX);
 	void *config = NULL;
 	int r;
 
 	for (size_t i = 0; i < call->run_record.count; i++) {
-		const struct record_entry *entry = &call->run_record.entries[i];
+		const struct record_kv_pair *entry = &call->run_record.entries[i];
 
-		if (!strncmp(entry->key, RECORD_HOST_DEFAULT_PREFIX, prefix_length))
-			(void)record_set(&call->host_defaults, entry->key + prefix_length,
+		if (!strncmp(entry->key, RECORD_DETECTED_DEFAULT_PREFIX, prefix_length))
+			(void)record_set(&call->detected_defaults, entry->key + prefix_length,
 					 entry->value);
 	}
 	if (record_get(&call->run_record, "role") && !call_find_changed_param(call, true))
 		return 0;
-	record_release(&call->host_defaults);
+	record_release(&call->detected_defaults);
 	if (params_read(call->agent, params_getenv, NULL, &config, NULL))
 		return 0; /* the caller reports the invalid parameter */
 	r = call->agent->choose_host_defaults(call, config);
@@ -302,7 +302,7 @@ int call_load_config(struct call *call)
 	int defaults, r;
 
 	(void)record_load(&call->run_record, call->record_path);
-	defaults = call->agent->choose_host_defaults ? call_load_host_defaults(call) : 0;
+	defaults = call->agent->choose_host_defaults ? load_or_detect_defaults(call) : 0;
 	r = params_read(call->agent, call_current_param, call, &call->config, &call->fault);
 	/*
 	 * A monitor needs only the current parameters, and a reload parses the recorded ones later,
@@ -310,7 +310,7 @@ int call_load_config(struct call *call)
 	 */
 	if (r ||
 	    (strcmp(call->action, "monitor") != 0 && strcmp(call->action, "reload-agent") != 0))
-		call_parse_config_at_start(call);
+		parse_recorded_config(call);
 	return r ? r : defaults;
 }
 
@@ -322,14 +322,14 @@ void call_load_valid_param_subset(struct call *call)
 					       &call->config_at_start);
 }
 
-int call_save_record(struct call *call)
+int call_save_state_file(struct call *call)
 {
 	const int r = record_save(&call->run_record, call->record_path);
 
 	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
-void call_delete_record(struct call *call)
+void call_delete_state_file(struct call *call)
 {
 	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_release(&call->run_record);
@@ -343,11 +343,11 @@ int call_copy_params_to_record(struct call *call)
 
 	params_release(call->agent, TAKE_PTR(call->config_at_start));
 	record_remove_by_prefix(&call->run_record, RECORD_PARAM_PREFIX);
-	record_remove_by_prefix(&call->run_record, RECORD_HOST_DEFAULT_PREFIX);
-	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
-		(void)STR_CONCAT(key, RECORD_HOST_DEFAULT_PREFIX,
-				 call->host_defaults.entries[i].key);
-		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
+	record_remove_by_prefix(&call->run_record, RECORD_DETECTED_DEFAULT_PREFIX);
+	for (size_t i = 0; !r && i < call->detected_defaults.count; i++) {
+		(void)STR_CONCAT(key, RECORD_DETECTED_DEFAULT_PREFIX,
+				 call->detected_defaults.entries[i].key);
+		r = record_set(&call->run_record, key, call->detected_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {
 		const char *text = param_effective_value(call->agent, p, call_current_param, call);
@@ -408,7 +408,7 @@ void call_release(struct call *call)
 	params_release(call->agent, call->config);
 	params_release(call->agent, call->config_at_start);
 	record_release(&call->run_record);
-	record_release(&call->host_defaults);
+	record_release(&call->detected_defaults);
 	cleanup_close(&call->lock_fd);
 	cleanup_close(&call->original_netns_fd);
 }

@@ -38,7 +38,7 @@ struct call {
 	 */
 	void *config_at_start;
 	struct record run_record;
-	struct record host_defaults; /* by parameter name; they override the agent's table */
+	struct record detected_defaults; /* by parameter name; they override the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attribute_cache_path[512];	       /* see ocf/attribute_cache.h */
 	char failure_marker_path[520];	       /* identifies the failure cleaner (ocf/recovery.h) */
@@ -81,7 +81,7 @@ const char *call_set_param_default(struct call *call, const char *name, const ch
  * Rereads the run record into `run_record` and `config_at_start`. Another operation may have changed
  * it before the instance lock was taken.
  */
-void call_load_record(struct call *call);
+void call_load_state_file(struct call *call);
 
 /*
  * Fills `config` and `config_at_start` from the valid subset of the current and the recorded
@@ -100,14 +100,14 @@ bool call_params_differ_from_record(const struct call *call);
 
 /*
  * call_copy_params_to_record() copies the current parameters, except secrets, into the run record and
- * returns 0 or -errno. call_delete_record() clears the record and removes its file. Both free
+ * returns 0 or -errno. call_delete_state_file() clears the record and removes its file. Both free
  * call->config_at_start.
  */
 int call_copy_params_to_record(struct call *call);
-void call_delete_record(struct call *call);
+void call_delete_state_file(struct call *call);
 
 /* Writes the run record to its file. Returns 0, or -errno with the fault set. */
-int call_save_record(struct call *call);
+int call_save_state_file(struct call *call);
 
 /*
  * Stores a value in the run record, and saves the record if the instance has been started. A caller

@@ -71,7 +71,7 @@ struct fence {
 	const struct fence_map *plug_map; /* the cluster's devices and their nodes, or NULL */
 	const char *target_node;	  /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *error_report_node;
+	const char *error_subject_node;
 	struct deadline error_report_not_before; /* a request that fails later is reported, once */
 };
 

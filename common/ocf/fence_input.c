@@ -182,6 +182,6 @@ const char *fence_input_get(const char *name, const void *context)
 
 void fence_input_release(struct fence_input *input)
 {
-	secret_wipe(&(struct secret){input->pairs, FENCE_INPUT_BUFFER_SIZE});
+	secret_destroy(&(struct secret){input->pairs, FENCE_INPUT_BUFFER_SIZE});
 	*input = FENCE_INPUT_INIT;
 }

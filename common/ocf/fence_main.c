@@ -26,7 +26,8 @@
 #define DISABLED_TIMEOUT_FALLBACK_MS 3600000
 #define DEADLINE_ALARM_DELAY_MS (FENCE_DEADLINE_GRACE_MS + 2000)
 #define LOGGED_FAILURES_MAX 10
-#define ERROR_REPORT_GRACE_MS 3000 /* earlier failures of single requests are often transient */
+#define ERROR_REPORT_NOT_BEFORE_MS                                                                 \
+	3000 /* earlier failures of single requests are often transient */
 
 /* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
@@ -200,7 +201,7 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 }
 
 /* Reports the fault. Pacemaker recognizes a timeout by the words "timed out". */
-static void log_and_publish_error(struct fence *fence, int code)
+static void log_and_send_error_to_attrd(struct fence *fence, int code)
 {
 	if (fence->fault.kind == FAULT_NONE)
 		return;
@@ -215,7 +216,7 @@ static void log_and_publish_error(struct fence *fence, int code)
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
-static const char *choose_error_report_node(const char *action, const struct fence_input *input)
+static const char *choose_error_subject_node(const char *action, const struct fence_input *input)
 {
 	if (!main_under_pacemaker())
 		return NULL;
@@ -238,8 +239,8 @@ int main(int argc, char **argv)
 {
 	static const struct rlimit no_core = {0, 0};
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
-	struct agent_variant variant;
-	struct fence fence = {.agent = agent_find_variant(basename(argv[0] ?: ""), &variant) ?:
+	struct symlink_agent variant;
+	struct fence fence = {.agent = agent_find_symlink(basename(argv[0] ?: ""), &variant) ?:
 					       &agent};
 	int code = FENCE_EXIT_FAILED;
 	char action[32];
@@ -257,11 +258,11 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.error_report_node = choose_error_report_node(fence.action, &input);
-		fence.error_report_not_before = deadline_in(ERROR_REPORT_GRACE_MS);
+		fence.error_subject_node = choose_error_subject_node(fence.action, &input);
+		fence.error_report_not_before = deadline_in(ERROR_REPORT_NOT_BEFORE_MS);
 		code = main_run_action(&fence, &input);
 	}
-	log_and_publish_error(&fence, code);
+	log_and_send_error_to_attrd(&fence, code);
 	params_release(fence.agent, fence.config);
 	return code;
 }

@@ -33,7 +33,7 @@
 	"//resources//primitive[@type='remote' or @class='stonith' and @type='%s']"
 
 /* The parts of the CIB that are needed only to derive the mappings. */
-struct fencing_constraints {
+struct cib_fencing_settings {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Location constraints that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
@@ -260,7 +260,7 @@ static bool node_matches_pattern(const char *pattern, const char *node)
  * A node with fencing levels is fenced only by their devices. A level that selects nodes by an
  * attribute is assumed to assign its devices correctly, unless they list their nodes themselves.
  */
-static bool fencing_levels_allow_mapping(const struct fencing_constraints *cluster,
+static bool levels_let_device_fence_node(const struct cib_fencing_settings *cluster,
 					 const struct plug_mapping *mapping)
 {
 	bool restricted = false;
@@ -282,7 +282,7 @@ static bool fencing_levels_allow_mapping(const struct fencing_constraints *clust
 	return !restricted;
 }
 
-static bool has_unevaluated_location(const struct fencing_constraints *cluster, const char *device)
+static bool has_unevaluated_location(const struct cib_fencing_settings *cluster, const char *device)
 {
 	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_locations.data,
 			       cluster->unevaluated_locations.length, 2) {
@@ -300,9 +300,9 @@ static bool has_unevaluated_location(const struct fencing_constraints *cluster, 
  * without a host list is assumed to be kept from its own node by any location constraint that is not
  * evaluated here. With more nodes, no constraint leaves it a single target.
  */
-static bool location_bans_allow_mapping(const struct fence_map *map,
-					const struct fencing_constraints *cluster,
-					const struct plug_mapping *mapping)
+static bool bans_let_device_fence_node(const struct fence_map *map,
+				       const struct cib_fencing_settings *cluster,
+				       const struct plug_mapping *mapping)
 {
 	size_t others = 0, users = 0;
 
@@ -431,7 +431,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 	return enabled;
 }
 
-static void map_read_node(struct fence_map *map, const char *tag, const char *attribute)
+static void add_cluster_node(struct fence_map *map, const char *tag, const char *attribute)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 
@@ -440,7 +440,7 @@ static void map_read_node(struct fence_map *map, const char *tag, const char *at
 		buf_add(&map->nodes, name.data, name.length);
 }
 
-static void map_read_element(struct fence_map *map, struct fencing_constraints *cluster,
+static void map_read_element(struct fence_map *map, struct cib_fencing_settings *cluster,
 			     const char *tag)
 {
 	const bool primitive = xml_is_element(tag, "primitive");
@@ -453,10 +453,10 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 		if (device && !map_read_device(tag, device))
 			map_release_device(&map->devices[--map->device_count]);
 	} else if (primitive && xml_attribute_equals(tag, "type", "remote")) {
-		map_read_node(map, tag, "id");
+		add_cluster_node(map, tag, "id");
 	} else if (xml_is_element(tag, "node") && !xml_attribute_equals(tag, "type", "remote")) {
 		/* A remote node counts by its resource. A guest node needs no device. */
-		map_read_node(map, tag, "uname");
+		add_cluster_node(map, tag, "uname");
 	} else if (xml_is_element(tag, "fencing-level")) {
 		read_xml_attribute(tag, "target", &cluster->levels);
 		read_xml_attribute(tag, "target-pattern", &cluster->levels);
@@ -490,7 +490,7 @@ static int fence_map_allocate(struct fence_map *map)
 
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
-	struct fencing_constraints cluster = {
+	struct cib_fencing_settings cluster = {
 		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
 	int r = fence_map_allocate(map);
 
@@ -506,8 +506,8 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 		struct plug_mapping *mapping = &map->mappings[i];
 
 		mapping->can_fence_node = is_known_node(map, mapping->node) &&
-					  fencing_levels_allow_mapping(&cluster, mapping) &&
-					  location_bans_allow_mapping(map, &cluster, mapping);
+					  levels_let_device_fence_node(&cluster, mapping) &&
+					  bans_let_device_fence_node(map, &cluster, mapping);
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);

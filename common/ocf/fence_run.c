@@ -29,18 +29,19 @@
 #define PLUGS_MAX 32
 #define PLUG_NAME_MAX 128
 #define FIRST_POLL_DELAY_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define LAST_POLL_MARGIN_MS 1000	     /* the final poll is this long before the deadline */
-#define UNCONFIRMED_RESEND_FIRST_MS 1000LL   /* first retry delay after a lost or failed request */
-#define UNCONFIRMED_RESEND_MAX_MS 16000LL    /* the retry delay doubles up to this limit */
-#define ACCEPTED_FIRST_RESEND_MIN_MS 10000LL /* minimum wait before repeating an accepted request */
-#define ACCEPTED_FIRST_RESEND_MAX_MS 30000LL
+#define LAST_POLL_MARGIN_MS 1000	   /* the final poll is this long before the deadline */
+#define UNCONFIRMED_RESEND_FIRST_MS 1000LL /* first retry delay after a lost or failed request */
+#define UNCONFIRMED_RESEND_MAX_MS 16000LL  /* the retry delay doubles up to this limit */
+#define RESEND_AFTER_ACCEPT_BASE_MIN_MS                                                            \
+	10000LL /* minimum wait before repeating an accepted request */
+#define RESEND_AFTER_ACCEPT_BASE_MAX_MS 30000LL
 #define PROGRESS_POLL_INTERVAL_FIRST_MS 500LL /* first interval between progress queries */
 #define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL  /* the interval doubles up to this limit */
 /*
  * Timeout of the power-off request that is sent to a machine that is already off, beyond the
  * device's response time.
  */
-#define CANCEL_POWER_ON_TIMEOUT_MS 3000
+#define REDUNDANT_POWER_OFF_TIMEOUT_MS 3000
 /*
  * How long a machine must keep reporting "off" if the answer to a power-off request suggests that
  * another operation may be pending.
@@ -68,7 +69,7 @@ enum power_goal {
 struct plug_progress {
 	char name[PLUG_NAME_MAX];
 	bool goal_reached, machine_missing;
-	bool target_verified;	 /* see fence_target_verify() */
+	bool identity_verified;	 /* see verify_target_identity() */
 	bool request_attempted;	 /* a request was attempted */
 	bool off_sent_while_off; /* an off request was sent although the machine was off */
 	enum fence_request_result request_result; /* answer to the last request */
@@ -99,7 +100,7 @@ struct fence_run {
  * the CLOCK_MONOTONIC time of the request, in nanoseconds.
  */
 
-static bool power_on_marker_path(struct fence *fence, const char *plug, char path[PATH_MAX])
+static bool power_on_sent_marker_path(struct fence *fence, const char *plug, char path[PATH_MAX])
 {
 	AUTO_BUF struct buf identity = BUF_INIT;
 
@@ -111,12 +112,12 @@ static bool power_on_marker_path(struct fence *fence, const char *plug, char pat
 }
 
 /* Records a power-on for the plug. Call it before sending the request. */
-static void power_on_marker_create(struct fence *fence, const char *plug)
+static void power_on_sent_marker_create(struct fence *fence, const char *plug)
 {
 	char path[PATH_MAX], text[24];
 	int r;
 
-	if (!power_on_marker_path(fence, plug, path))
+	if (!power_on_sent_marker_path(fence, plug, path))
 		return;
 	(void)snprintf(text, sizeof(text), "%lld", clock_ns(CLOCK_MONOTONIC));
 	r = file_ensure_directory(call_run_directory());
@@ -128,11 +129,11 @@ static void power_on_marker_create(struct fence *fence, const char *plug)
 				   strerror(-r));
 }
 
-static void power_on_marker_remove(struct fence *fence, const char *plug)
+static void power_on_sent_marker_remove(struct fence *fence, const char *plug)
 {
 	char path[PATH_MAX];
 
-	if (power_on_marker_path(fence, plug, path))
+	if (power_on_sent_marker_path(fence, plug, path))
 		file_remove(path);
 }
 
@@ -143,7 +144,7 @@ static bool power_on_is_pending(struct fence *fence, const char *plug)
 	char path[PATH_MAX];
 	long long sent, now;
 
-	if (!power_on_marker_path(fence, plug, path) || file_read(path, 64, &text))
+	if (!power_on_sent_marker_path(fence, plug, path) || file_read(path, 64, &text))
 		return false;
 	now = clock_ns(CLOCK_MONOTONIC);
 	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * NS_PER_MS, now, &sent);
@@ -156,7 +157,8 @@ static bool plug_selects_machine(const struct fence *fence)
 	return ops->selects_machine_by_plug ? ops->selects_machine_by_plug(fence) : ops->needs_plug;
 }
 
-static bool is_in_own_plug_namespace(const struct fence_map *map, const struct fence_device *device)
+static bool shares_our_plug_namespace(const struct fence_map *map,
+				      const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].is_current_device &&
@@ -199,7 +201,7 @@ static int verify_machine_not_shared(struct fence *fence, const char *node, cons
 		const struct plug_mapping *mapping = &fence->plug_map->mappings[i];
 
 		if (!mapping->can_fence_node || !strcasecmp(mapping->node, node) ||
-		    !is_in_own_plug_namespace(fence->plug_map, mapping->device) ||
+		    !shares_our_plug_namespace(fence->plug_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -247,7 +249,7 @@ static int verify_local_machine(struct fence *fence, const char *node, const cha
  * trusts the state or sends a request. Only a contradiction is an error: what cannot be determined
  * does not prevent fencing.
  */
-static int fence_target_verify(struct fence *fence, const char *plug, bool only_plug)
+static int verify_target_identity(struct fence *fence, const char *plug, bool only_plug)
 {
 	const char *node = fence_map_find_node(fence->plug_map, fence->target_node) ?:
 				   fence->target_node;
@@ -288,7 +290,7 @@ static int parse_plug_list(struct fence_run *run, const char *text)
 			return fault_set(
 				&run->fence->fault, FAULT_ARGS, -EINVAL,
 				"plug lists too many machines, or one of its names is too long");
-		*plug = (struct plug_progress){.target_verified = false};
+		*plug = (struct plug_progress){.identity_verified = false};
 		(void)snprintf(plug->name, PLUG_NAME_MAX, "%.*s", (int)(end - name), name);
 		run->plug_count++;
 	}
@@ -297,7 +299,7 @@ static int parse_plug_list(struct fence_run *run, const char *text)
 	if (run->ops->needs_plug)
 		return fault_set(&run->fence->fault, FAULT_ARGS, -EINVAL,
 				 "plug must be given: the name or ID of the machine to fence");
-	run->plugs[0] = (struct plug_progress){.target_verified = false};
+	run->plugs[0] = (struct plug_progress){.identity_verified = false};
 	run->plug_count = 1;
 	return 0;
 }
@@ -320,15 +322,15 @@ static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 	int r = run->ops->read_power(fence, plug->name, ret_state);
 
 	run->status_latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / NS_PER_MS;
-	if (!r && fence->target_node && !plug->target_verified)
-		r = fence_target_verify(fence, plug->name, run->plug_count == 1);
+	if (!r && fence->target_node && !plug->identity_verified)
+		r = verify_target_identity(fence, plug->name, run->plug_count == 1);
 	if (r)
 		return r;
-	plug->target_verified = true;
+	plug->identity_verified = true;
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
 		    power_state_names[*ret_state]);
 	if (*ret_state == FENCE_ON)
-		power_on_marker_remove(fence, plug->name);
+		power_on_sent_marker_remove(fence, plug->name);
 	plug->machine_missing = *ret_state == FENCE_NOT_FOUND;
 	if (!plug->machine_missing)
 		return 0;
@@ -352,7 +354,7 @@ static long long accepted_resend_delay_ms(const struct fence_run *run, unsigned 
 {
 	const long long share = deadline_left_ms(&run->fence->deadline) * 2LL / 3;
 	const long long first =
-		MIN(MAX(share, ACCEPTED_FIRST_RESEND_MIN_MS), ACCEPTED_FIRST_RESEND_MAX_MS);
+		MIN(MAX(share, RESEND_AFTER_ACCEPT_BASE_MIN_MS), RESEND_AFTER_ACCEPT_BASE_MAX_MS);
 
 	return first << MIN(accepted, 4);
 }
@@ -392,12 +394,12 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 	int r;
 
 	if (wanted == FENCE_ON)
-		power_on_marker_create(fence, plug->name);
+		power_on_sent_marker_create(fence, plug->name);
 	plug->request_attempted = true;
 	plug->state_at_request = state;
 	r = run->ops->set_power(fence, plug->name, wanted);
 	if (wanted == FENCE_ON && !was_pending && (r < 0 || r == FENCE_BUSY))
-		power_on_marker_remove(fence, plug->name);
+		power_on_sent_marker_remove(fence, plug->name);
 	if (r < 0)
 		return r;
 	save_last_error(run);
@@ -451,7 +453,7 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
  * power-off request is sent to supersede it. If the answer suggests that another operation may be
  * pending, the machine must keep reporting "off" for a while.
  */
-static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *plug)
+static bool send_off_and_check_stays_off(struct fence_run *run, struct plug_progress *plug)
 {
 	struct fence *fence = run->fence;
 	const struct deadline outer = fence->deadline;
@@ -473,8 +475,8 @@ static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *p
 	}
 	if (plug->request_attempted && plug->request_result != FENCE_BUSY)
 		return true;
-	fence->deadline =
-		deadline_capped(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->status_latency_ms);
+	fence->deadline = deadline_capped(&outer, REDUNDANT_POWER_OFF_TIMEOUT_MS +
+							  3 * run->status_latency_ms);
 	plug->off_sent_while_off = true;
 	fence->other_power_op_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
@@ -507,7 +509,8 @@ static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, e
 	if (r)
 		return r;
 	if (state == power_goal_state(goal)) {
-		plug->goal_reached = goal != GOAL_POWER_OFF || plug_ensure_stays_off(run, plug);
+		plug->goal_reached = goal != GOAL_POWER_OFF ||
+				     send_off_and_check_stays_off(run, plug);
 		return 0;
 	}
 	if (plug->machine_missing)

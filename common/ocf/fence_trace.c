@@ -53,11 +53,11 @@ void fence_publish_error(const struct fence *fence, const char *error)
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);
 	char value[FAULT_REASON_MAX];
 
-	if (!fence->error_report_node || !node_attribute_attrd_pid())
+	if (!fence->error_subject_node || !node_attribute_attrd_pid())
 		return;
 	/* Only a change is logged. The process ID makes a repeated error a new value. */
 	(void)snprintf(value, sizeof(value), "v1 %s[%d] %s: %s", fence->agent->name, (int)getpid(),
-		       fence->error_report_node, error);
+		       fence->error_subject_node, error);
 	(void)node_attribute_set_private("fencing-error", value, &deadline);
 }
 

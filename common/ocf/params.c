@@ -207,8 +207,8 @@ int params_read(const struct agent *agent, param_lookup_fn source, const void *c
 		r = param_read(agent, p, source, context, config, fault);
 	if (!r && agent->check_config)
 		r = agent->check_config(config, fault);
-	if (!r && agent->check_variant_config)
-		r = agent->check_variant_config(agent, config, fault);
+	if (!r && agent->check_symlink_config)
+		r = agent->check_symlink_config(agent, config, fault);
 	if (r) {
 		params_release(agent, config);
 		return r;

@@ -13,12 +13,13 @@
 #define RECORD_LINEAR_SEARCH_MAX 64 /* up to this many entries are searched without a hash index */
 
 /* Parsed entries point into one copy of their text, which saves every monitor dozens of allocations. */
-struct backing_text {
-	struct backing_text *next;
+struct parsed_text_copy {
+	struct parsed_text_copy *next;
 	char bytes[];
 };
 
-static struct record_entry *record_find(const struct record *record, const char *key, uint64_t hash)
+static struct record_kv_pair *record_find(const struct record *record, const char *key,
+					  uint64_t hash)
 {
 	const struct hash_index *lookup = &record->key_index;
 
@@ -31,7 +32,7 @@ static struct record_entry *record_find(const struct record *record, const char 
 
 const char *record_get(const struct record *record, const char *key)
 {
-	const struct record_entry *entry = record_find(record, key, hash_text(key));
+	const struct record_kv_pair *entry = record_find(record, key, hash_text(key));
 
 	return entry ? entry->value : NULL;
 }
@@ -44,7 +45,7 @@ int record_get_number(const struct record *record, const char *key, long long mi
 	return text ? num_parse(text, min, max, ret_value) : -ENOENT;
 }
 
-bool record_has_version(const struct record *record, const char *version)
+bool record_has_file_format(const struct record *record, const char *version)
 {
 	return !strcmp(record_get(record, RECORD_VERSION_KEY) ?: "", version);
 }
@@ -59,9 +60,9 @@ static bool record_key_is_valid(const char *key)
 }
 
 /* Removes an entry by moving the last one into its slot. */
-static void record_remove_entry(struct record *record, struct record_entry *entry)
+static void record_remove_entry(struct record *record, struct record_kv_pair *entry)
 {
-	const struct record_entry *last = &record->entries[--record->count];
+	const struct record_kv_pair *last = &record->entries[--record->count];
 	const size_t position = (size_t)(entry - record->entries);
 
 	hash_index_remove(&record->key_index, entry->key_hash, position);
@@ -89,8 +90,8 @@ static void add_last_entry_to_index(struct record *record)
 /* Adds or replaces an entry without copying its strings. Takes `storage`, also on failure. */
 static int insert_no_copy(struct record *record, const char *key, const char *value, char *storage)
 {
-	const struct record_entry entry = {key, value, hash_text(key), storage};
-	struct record_entry *old = record_find(record, key, entry.key_hash);
+	const struct record_kv_pair entry = {key, value, hash_text(key), storage};
+	struct record_kv_pair *old = record_find(record, key, entry.key_hash);
 
 	if (old) {
 		free(old->owned_strings);
@@ -120,7 +121,7 @@ static int record_put_copy(struct record *record, const char *key, const char *v
 
 int record_set(struct record *record, const char *key, const char *value)
 {
-	struct record_entry *entry;
+	struct record_kv_pair *entry;
 
 	if (!record_key_is_valid(key))
 		return -EINVAL;
@@ -151,7 +152,7 @@ void record_release(struct record *record)
 {
 	for (size_t i = 0; i < record->count; i++)
 		free(record->entries[i].owned_strings);
-	for (struct backing_text *text = record->backing_texts, *next; text; text = next) {
+	for (struct parsed_text_copy *text = record->parsed_text_copies, *next; text; text = next) {
 		next = text->next;
 		free(text);
 	}
@@ -186,16 +187,16 @@ static int record_parse_line(struct record *record, char *line)
 	return record_key_is_valid(line) ? insert_no_copy(record, line, equals + 1, NULL) : 0;
 }
 
-int record_parse(struct record *record, const char *text, size_t length)
+int record_parse_kv(struct record *record, const char *text, size_t length)
 {
-	struct backing_text *copy = malloc(sizeof(*copy) + length);
+	struct parsed_text_copy *copy = malloc(sizeof(*copy) + length);
 	char *line, *end;
 	int r = 0;
 
 	if (!copy)
 		return -ENOMEM;
-	copy->next = record->backing_texts;
-	record->backing_texts = copy;
+	copy->next = record->parsed_text_copies;
+	record->parsed_text_copies = copy;
 	line = memcpy(copy->bytes, text, length);
 	for (; !r && (end = memchr(line, '\n', length)); line = end + 1) {
 		*end = '\0';
@@ -206,7 +207,7 @@ int record_parse(struct record *record, const char *text, size_t length)
 	return r;
 }
 
-int record_format(const struct record *record, struct buf *text)
+int record_format_kv(const struct record *record, struct buf *text)
 {
 	for (size_t i = 0; i < record->count; i++) {
 		buf_adds(text, record->entries[i].key);
@@ -228,13 +229,13 @@ int record_load(struct record *record, const char *path)
 
 	if (r == -EFBIG)
 		return -ENOENT;
-	return r ? r : record_parse(record, text.data, text.length);
+	return r ? r : record_parse_kv(record, text.data, text.length);
 }
 
 int record_save(const struct record *record, const char *path)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = record_format(record, &text);
+	int r = record_format_kv(record, &text);
 
 	if (r)
 		return r;

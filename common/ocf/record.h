@@ -20,24 +20,24 @@
 
 #define RECORD_VERSION_KEY "version" /* key of the format's version, which earlier releases omit */
 
-struct record_entry {
+struct record_kv_pair {
 	const char *key, *value;
 	uint64_t key_hash;
 	char *owned_strings; /* owned, and holds both strings; NULL if they are part of a parsed text */
 };
 
 struct record {
-	struct record_entry *entries; /* owned */
+	struct record_kv_pair *entries; /* owned */
 	size_t count;
-	struct backing_text *backing_texts; /* owned list of the parsed texts */
+	struct parsed_text_copy *parsed_text_copies; /* owned list of the parsed texts */
 	struct hash_index key_index;
 };
 
 #define RECORD_INIT ((struct record){.entries = NULL})
 
 /* Adds the entries in text; the last line for a key wins. Returns 0 or -ENOMEM. */
-int record_parse(struct record *record, const char *text, size_t length);
-int record_format(const struct record *record, struct buf *text);
+int record_parse_kv(struct record *record, const char *text, size_t length);
+int record_format_kv(const struct record *record, struct buf *text);
 
 /* Returns the value, or NULL. It stays valid until the key is set again or the record is released. */
 const char *record_get(const struct record *record, const char *key);
@@ -46,7 +46,7 @@ const char *record_get(const struct record *record, const char *key);
 int record_get_number(const struct record *record, const char *key, long long min, long long max,
 		      long long *ret_value);
 
-bool record_has_version(const struct record *record, const char *version);
+bool record_has_file_format(const struct record *record, const char *version);
 
 /*
  * Sets a key, or deletes it if value is NULL. Returns 0, -ENOMEM, or -EINVAL unless the key is

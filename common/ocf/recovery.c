@@ -26,19 +26,20 @@
 
 #define CRM_RESOURCE_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 
-#define CLEANER_MARKER_HEADER "version=1\n" /* the first line of each file */
-#define CLEANER_MARKER_PATH_MAX 540
+#define RECOVERY_FILE_HEADER "version=1\n" /* the first line of each file */
+#define RECOVERY_FILE_PATH_MAX 540
 /* Appended to the resource's name. The attribute holds the time at which a fault ended. */
 #define NODE_RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 
 #define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready_to_serve */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
-#define POLL_DELAY_TO_RUNTIME_RATIO 50	    /* the pause is this many times as long as the call */
+#define PAUSE_TO_CHECK_DURATION_RATIO 50    /* the pause is this many times as long as the call */
 #define PACEMAKER_RECHECK_DELAY_MS 1000	    /* before a query that confirms the previous one */
 #define PACEMAKER_POLL_INTERVAL_MS 5000
-#define PACEMAKER_POLL_WHILE_UNREADY_MS 60000
-#define CLEANER_STEP_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
-#define YIELD_TO_PEER_MS 8000	      /* longer than another node waits between two retries */
+#define PACEMAKER_POLL_NODE_CANNOT_SERVE_MS 60000
+#define FAILURE_CLEANER_STEP_TIMEOUT_MS                                                            \
+	30000		      /* limit of a query, and for Pacemaker to count the failure */
+#define YIELD_TO_PEER_MS 8000 /* longer than another node waits between two retries */
 #define YIELD_TO_PEER_TOTAL_MAX_MS 600000 /* after this time, a node no longer yields */
 #define HARD_ERROR_RETRY_DELAY_MS 600000  /* between retries after hard errors of unknown cause */
 
@@ -53,26 +54,26 @@ struct failure_cleaner {
 		hard_error_retry_at; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	/* as last read */
-	unsigned long long peer_failure_timestamp_sum, peer_recovery_timestamp_sum;
-	bool may_serve_impaired;
-	bool recovery_announced; /* the other nodes know that this node has recovered */
-	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
+	unsigned long long peer_failure_timestamp_sum, peer_ready_again_generation;
+	bool allowed_as_last_resort;
+	bool recovery_sent_to_peers; /* the other nodes know that this node has recovered */
+	bool node_was_unhealthy; /* the node has not been ready at some time since the last cleanup */
 	bool ran_nowhere_at_last_query;
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
-static void cleaner_create_marker(const char *path)
+static void create_recovery_file(const char *path)
 {
 	(void)file_ensure_directory(call_run_directory());
 	(void)unlink(path);
-	(void)file_create_exclusive(path, CLEANER_MARKER_HEADER, strlen(CLEANER_MARKER_HEADER));
+	(void)file_create_exclusive(path, RECOVERY_FILE_HEADER, strlen(RECOVERY_FILE_HEADER));
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
-static const char *action_marker_path(const struct call *call, const char *action,
-				      const char *suffix, char path[CLEANER_MARKER_PATH_MAX])
+static const char *running_or_retry_path(const struct call *call, const char *action,
+					 const char *suffix, char path[RECOVERY_FILE_PATH_MAX])
 {
-	(void)str_concat(path, CLEANER_MARKER_PATH_MAX,
+	(void)str_concat(path, RECOVERY_FILE_PATH_MAX,
 			 (const char *const[]){call->failure_marker_path, ".", action, suffix,
 					       NULL});
 	return path;
@@ -140,26 +141,26 @@ static void announce_node_recovered(struct failure_cleaner *cleaner)
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (cleaner->recovery_announced || !call->agent->role_ops->allow_serving_impaired)
+	if (cleaner->recovery_sent_to_peers || !call->agent->role_ops->allow_serving_impaired)
 		return;
 	(void)STR_CONCAT(name, call->instance, NODE_RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
-	cleaner->recovery_announced = !node_attribute_set_private(name, text, &call->deadline);
+	cleaner->recovery_sent_to_peers = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
-static bool cleaner_peer_has_recovered(struct failure_cleaner *cleaner)
+static bool peer_announced_recovery(struct failure_cleaner *cleaner)
 {
-	const unsigned long long previous = cleaner->peer_recovery_timestamp_sum;
+	const unsigned long long previous = cleaner->peer_ready_again_generation;
 
-	cleaner->peer_recovery_timestamp_sum =
+	cleaner->peer_ready_again_generation =
 		sum_peer_attribute(cleaner, "", NODE_RECOVERED_ATTRIBUTE_SUFFIX);
-	return cleaner->peer_recovery_timestamp_sum > previous;
+	return cleaner->peer_ready_again_generation > previous;
 }
 
-static void cleaner_allow_serving_impaired(struct failure_cleaner *cleaner, bool allowed)
+static void allow_node_as_last_resort(struct failure_cleaner *cleaner, bool allowed)
 {
-	cleaner->may_serve_impaired = allowed;
+	cleaner->allowed_as_last_resort = allowed;
 	cleaner->call->agent->role_ops->allow_serving_impaired(cleaner->call, allowed);
 }
 
@@ -189,13 +190,13 @@ static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *
 			 output.length ? output.data : "no output");
 		return;
 	}
-	cleaner->node_was_unready = false;
+	cleaner->node_was_unhealthy = false;
 	cleaner->ran_nowhere_at_last_query = false;
 	cleaner->fail_count_wait_deadline = deadline_in(0);
 }
 
 /* Returns whether the output of crm_resource --locate shows an instance that serves. */
-static bool resource_has_active_instance(const struct call *call, const char *located)
+static bool resource_has_serving_instance(const struct call *call, const char *located)
 {
 	if (call->promotable)
 		return strstr(located, " Promoted\n") || strstr(located, " Master\n");
@@ -208,24 +209,24 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	struct call *call = cleaner->call;
 	AUTO_BUF struct buf located = BUF_INIT;
 	const bool ran_nowhere = cleaner->ran_nowhere_at_last_query;
-	char path[CLEANER_MARKER_PATH_MAX];
+	char path[RECOVERY_FILE_PATH_MAX];
 	int r;
 
 	cleaner->ran_nowhere_at_last_query = false;
 	cleaner->next_pacemaker_query = deadline_in(
-		readiness < 0 ? PACEMAKER_POLL_WHILE_UNREADY_MS : PACEMAKER_POLL_INTERVAL_MS);
+		readiness < 0 ? PACEMAKER_POLL_NODE_CANNOT_SERVE_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
 		return false;
-	if (cleaner->may_serve_impaired &&
-	    (readiness ? cleaner_peer_has_recovered(cleaner) : cleaner->node_was_unready))
-		cleaner_allow_serving_impaired(cleaner, false);
+	if (cleaner->allowed_as_last_resort &&
+	    (readiness ? peer_announced_recovery(cleaner) : cleaner->node_was_unhealthy))
+		allow_node_as_last_resort(cleaner, false);
 	if (!readiness && !action_has_fail_count(call)) {
-		if (cleaner->node_was_unready)
+		if (cleaner->node_was_unhealthy)
 			announce_node_recovered(cleaner);
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return !deadline_passed(&cleaner->fail_count_wait_deadline);
 	}
-	if (!readiness && cleaner->node_was_unready) {
+	if (!readiness && cleaner->node_was_unhealthy) {
 		cleaner_clear_failures(cleaner, "the fault has ended");
 		announce_node_recovered(cleaner);
 		return true;
@@ -234,7 +235,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 		return true;
 	r = run_crm_resource(cleaner, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&cleaner->hard_error_retry_at) ||
-	    resource_has_active_instance(call, located.data) ||
+	    resource_has_serving_instance(call, located.data) ||
 	    (readiness && !action_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
@@ -244,23 +245,23 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 		return true;
 	}
 	if (readiness && call->agent->role_ops->allow_serving_impaired) {
-		(void)cleaner_peer_has_recovered(cleaner);
-		cleaner_allow_serving_impaired(cleaner, true);
+		(void)peer_announced_recovery(cleaner);
+		allow_node_as_last_resort(cleaner, true);
 	}
 	if (cleaner->is_hard_error)
-		cleaner_create_marker(action_marker_path(call, call->action, "-retried", path));
+		create_recovery_file(running_or_retry_path(call, call->action, "-retried", path));
 	cleaner_clear_failures(cleaner, "no other node provides the service");
 	return true;
 }
 
 /* Calls role_ops.check_ready_to_serve with the current run record, in the resource's network namespace. */
-static int cleaner_check_node_ready(struct call *call)
+static int check_node_can_serve(struct call *call)
 {
 	int r;
 
-	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
+	call->deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
-	call_load_record(call);
+	call_load_state_file(call);
 	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
 	if (!r)
 		r = call->agent->role_ops->check_ready_to_serve(call, call->config);
@@ -274,13 +275,13 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 	int previous = 0;
 
 	while (!fstat(cleaner->failure_marker_fd, &st) && st.st_nlink) {
-		const bool started = (size_t)st.st_size > strlen(CLEANER_MARKER_HEADER);
+		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
-		const int readiness = cleaner_check_node_ready(cleaner->call);
+		const int readiness = check_node_can_serve(cleaner->call);
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
-		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / NS_PER_MS,
+		const long long pause = MAX(runtime_ns * PAUSE_TO_CHECK_DURATION_RATIO / NS_PER_MS,
 					    READINESS_POLL_INTERVAL_MS);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
@@ -289,9 +290,9 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 				deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
 							READINESS_POLL_INTERVAL_MS);
 		previous = readiness;
-		cleaner->node_was_unready = cleaner->node_was_unready || readiness;
-		cleaner->recovery_announced = cleaner->recovery_announced && !readiness;
-		if ((started && !cleaner->node_was_unready) ||
+		cleaner->node_was_unhealthy = cleaner->node_was_unhealthy || readiness;
+		cleaner->recovery_sent_to_peers = cleaner->recovery_sent_to_peers && !readiness;
+		if ((started && !cleaner->node_was_unhealthy) ||
 		    (deadline_passed(&cleaner->next_pacemaker_query) &&
 		     !cleaner_clear_failures_if_due(cleaner, readiness)))
 			break;
@@ -303,13 +304,13 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 
 static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
 {
-	char path[CLEANER_MARKER_PATH_MAX];
+	char path[RECOVERY_FILE_PATH_MAX];
 	const bool retried =
-		hard && !access(action_marker_path(call, call->action, "-retried", path), F_OK);
+		hard && !access(running_or_retry_path(call, call->action, "-retried", path), F_OK);
 	struct failure_cleaner cleaner = {
 		.call = call,
 		.node = call_local_node_name(),
-		.fail_count_wait_deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS),
+		.fail_count_wait_deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS),
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
 		.total_yield_deadline = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
 		.hard_error_retry_at = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
@@ -317,7 +318,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 	pid_t child;
 
 	call_leave_namespace(call);
-	cleaner_create_marker(call->failure_marker_path);
+	create_recovery_file(call->failure_marker_path);
 	cleaner.failure_marker_fd = open(call->failure_marker_path, O_RDONLY | O_CLOEXEC);
 	child = cleaner.failure_marker_fd < 0 ? -1 : fork();
 	if (child < 0)
@@ -334,7 +335,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 	call_unsetenv_secrets(call);
 	detach_this_process("quorate-recover", cleaner.failure_marker_fd, call->original_netns_fd);
 	cleaner.attrd_pid = node_attribute_attrd_pid();
-	call->deadline = deadline_in(CLEANER_STEP_TIMEOUT_MS);
+	call->deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS);
 	cleaner.peer_failure_timestamp_sum = sum_peer_failure_timestamps(&cleaner);
 	failure_cleaner_loop(&cleaner);
 	_exit(0);
@@ -349,11 +350,11 @@ static bool failure_cleanup_applies(const struct call *call)
 
 void failure_cleaner_on_action_start(const struct call *call)
 {
-	char path[CLEANER_MARKER_PATH_MAX];
+	char path[RECOVERY_FILE_PATH_MAX];
 
 	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
-		cleaner_create_marker(action_marker_path(call, "start", "", path));
+		create_recovery_file(running_or_retry_path(call, "start", "", path));
 }
 
 void failure_cleaner_on_action_exit(struct call *call, int code)
@@ -361,23 +362,23 @@ void failure_cleaner_on_action_exit(struct call *call, int code)
 	const bool start = !strcmp(call->action, "start"), stop = !strcmp(call->action, "stop");
 	const bool monitor = !strcmp(call->action, "monitor") && !call->is_probe;
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
-	char path[CLEANER_MARKER_PATH_MAX];
+	char path[RECOVERY_FILE_PATH_MAX];
 
 	if (!(start || stop || monitor || !strcmp(call->action, "promote")) ||
 	    !failure_cleanup_applies(call))
 		return;
 	if (stop) {
-		if (code == OCF_SUCCESS && !unlink(action_marker_path(call, "start", "", path)))
+		if (code == OCF_SUCCESS && !unlink(running_or_retry_path(call, "start", "", path)))
 			fork_failure_cleaner(call, "start", false);
 		return;
 	}
 	if (start)
-		(void)unlink(action_marker_path(call, "start", "", path));
+		(void)unlink(running_or_retry_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
 		(void)file_write_existing(call->failure_marker_path,
-					  CLEANER_MARKER_HEADER "started=1\n");
+					  RECOVERY_FILE_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
-		(void)unlink(action_marker_path(call, call->action, "-retried", path));
+		(void)unlink(running_or_retry_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))

@@ -15,8 +15,8 @@
 #include "ocf/exit.h"
 #include "ocf/params.h"
 
-#define ROLE_SCORE_ACTIVE 10
-#define ROLE_SCORE_STANDBY 5
+#define ROLE_SCORE_PROMOTED 10
+#define ROLE_SCORE_UNPROMOTED 5
 #define ROLE_ATTRIBUTE_NAME_MAX 300
 #define RECORD_KEY_DEMOTED "demoted" /* run record key: the last role change was a demotion */
 /* Run record key with which earlier releases noted that the node attribute RESOURCE-degraded is set. */
@@ -25,9 +25,9 @@
 struct role_assessment {
 	const struct role_ops *ops;
 	void *observation;
-	struct state_decision state_decision;
+	struct role_state_verdict role_state_verdict;
 	/* kept because call->config_at_start points into it */
-	struct record record_before_lock;
+	struct record saved_state_before_lock;
 };
 
 static void role_assessment_release(struct role_assessment *check)
@@ -35,7 +35,7 @@ static void role_assessment_release(struct role_assessment *check)
 	if (check->observation && check->ops->release_observation)
 		check->ops->release_observation(check->observation);
 	free(check->observation);
-	record_release(&check->record_before_lock);
+	record_release(&check->saved_state_before_lock);
 }
 
 #define AUTO_ROLE_ASSESSMENT CLEANUP(role_assessment_release)
@@ -63,7 +63,7 @@ int role_lock_and_load_record(struct call *call)
 	const int r = role_acquire_lock(call, &call->deadline);
 
 	if (!r)
-		call_load_record(call);
+		call_load_state_file(call);
 	return r;
 }
 
@@ -72,30 +72,31 @@ static int role_enter_namespace(struct call *call, const void *config)
 	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
 }
 
-static int observe_and_decide(struct call *call, const void *config, struct role_assessment *check)
+static int assess_role_state(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct role_ops *ops = check->ops;
 	int r;
 
 	call->fault = FAULT_INIT;
 	if (!ops->decide_state)
-		return ops->observe(call, config, &check->state_decision.state);
+		return ops->observe(call, config, &check->role_state_verdict.state);
 	if (!check->observation)
 		check->observation = calloc(1, ops->observation_size);
 	if (!check->observation)
 		return fault_no_memory(&call->fault);
 	r = ops->observe(call, config, check->observation);
 	if (!r)
-		check->state_decision = ops->decide_state(config, check->observation, &call->fault);
+		check->role_state_verdict =
+			ops->decide_state(config, check->observation, &call->fault);
 	return r;
 }
 
 static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
 {
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
-	const int r = observe_and_decide(call, config, &check);
+	const int r = assess_role_state(call, config, &check);
 
-	*ret_state = check.state_decision.state;
+	*ret_state = check.role_state_verdict.state;
 	return r;
 }
 
@@ -113,16 +114,16 @@ static int role_repair(struct call *call, const void *config, struct role_assess
 		call->fault = observed;
 		return 0;
 	}
-	check->record_before_lock = call->run_record;
+	check->saved_state_before_lock = call->run_record;
 	call->run_record = RECORD_INIT;
 	(void)record_load(&call->run_record, call->record_path);
-	r = observe_and_decide(call, config, check);
-	if (r || !check->state_decision.needs_repair)
+	r = assess_role_state(call, config, check);
+	if (r || !check->role_state_verdict.needs_repair)
 		return r;
 	call->fault = FAULT_INIT;
 	if (!check->ops->repair(call, config, check->observation))
-		return observe_and_decide(call, config, check);
-	check->state_decision = (struct state_decision){.state = ROLE_FAILED};
+		return assess_role_state(call, config, check);
+	check->role_state_verdict = (struct role_state_verdict){.state = ROLE_FAILED};
 	return 0;
 }
 
@@ -149,7 +150,7 @@ static int record_role_and_params(struct call *call, enum role_state role)
 		r = record_set(&call->run_record, "promotable", call->promotable ? "yes" : NULL);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s", strerror(-r));
-	return call_save_record(call);
+	return call_save_state_file(call);
 }
 
 /*
@@ -186,8 +187,8 @@ static void role_publish_score(struct call *call, const void *config, enum role_
 		(void)snprintf(text, sizeof(text), "%d",
 			       ops->promotion_score ? ops->promotion_score(call, config, state) :
 			       state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
-						      ROLE_SCORE_ACTIVE :
-						      ROLE_SCORE_STANDBY);
+						      ROLE_SCORE_PROMOTED :
+						      ROLE_SCORE_UNPROMOTED);
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
 	last = record_get(&call->run_record, "score");
 	if (last && strcmp(last, text) != 0)
@@ -251,8 +252,7 @@ static bool role_params_need_restart(const struct call *call)
 	return call->config_at_start && (!call->config || call_param_needing_restart(call));
 }
 
-/* Stops an instance that was started with other parameters and never stopped. */
-static int role_stop_if_restart_needed(struct call *call)
+static int stop_if_started_with_old_params(struct call *call)
 {
 	int r;
 
@@ -263,7 +263,7 @@ static int role_stop_if_restart_needed(struct call *call)
 		"the instance was started with other parameters and never stopped; stopping it first");
 	r = stop_with_recorded_promotable(call, call->config_at_start);
 	if (!r)
-		call_delete_record(call);
+		call_delete_state_file(call);
 	return r;
 }
 
@@ -273,13 +273,13 @@ static void role_roll_back(struct call *call, enum role_state before)
 	const struct fault fault = call->fault;
 
 	if (before == ROLE_ABSENT && !stop_with_recorded_promotable(call, call->config))
-		call_delete_record(call);
+		call_delete_state_file(call);
 	if (before == ROLE_STANDBY && !call->agent->role_ops->ensure_standby(call, call->config))
 		(void)record_role_and_params(call, ROLE_STANDBY);
 	call->fault = fault;
 }
 
-static int role_activate(struct call *call, enum role_state before)
+static int start_or_promote(struct call *call, enum role_state before)
 {
 	enum role_state state = ROLE_ABSENT;
 	int r = role_get_state(call, call->config, &state);
@@ -301,7 +301,7 @@ int role_start(struct call *call)
 	int r = role_lock_and_load_record(call);
 
 	if (!r)
-		r = role_stop_if_restart_needed(call);
+		r = stop_if_started_with_old_params(call);
 	if (!r)
 		r = params_check_secret_files(call->agent, call->config, &call->fault);
 	if (!r)
@@ -311,7 +311,7 @@ int role_start(struct call *call)
 	if (r)
 		return r;
 	if (!call->promotable)
-		return role_activate(call, ROLE_ABSENT);
+		return start_or_promote(call, ROLE_ABSENT);
 	r = record_role_and_params(call, ROLE_STANDBY);
 	if (r)
 		return r;
@@ -329,11 +329,11 @@ int role_promote(struct call *call)
 	int r = role_lock_and_load_record(call);
 
 	if (!r)
-		r = role_stop_if_restart_needed(call);
+		r = stop_if_started_with_old_params(call);
 	if (!r)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
-		r = role_activate(call, ROLE_STANDBY);
+		r = start_or_promote(call, ROLE_STANDBY);
 	if (!r && !call->agent->role_ops->promote_skips_score_update)
 		role_publish_score(call, call->config, ROLE_ACTIVE);
 	return r;
@@ -395,7 +395,7 @@ int role_demote(struct call *call)
 		r = record_role_and_params(call, ROLE_STANDBY);
 	} else {
 		(void)record_set(&call->run_record, "role", "standby");
-		r = call_save_record(call);
+		r = call_save_state_file(call);
 	}
 	if (!r)
 		role_publish_score(call, config, ROLE_STANDBY);
@@ -455,7 +455,7 @@ int role_stop(struct call *call)
 	(void)role_publish_degraded(call, NULL);
 	role_publish_score(call, NULL, ROLE_ABSENT);
 	attribute_cache_unlink(call);
-	call_delete_record(call);
+	call_delete_state_file(call);
 	return 0;
 }
 
@@ -508,9 +508,9 @@ static const void *role_config_for_monitor(struct call *call)
 static int role_report_monitor_result(struct call *call, const void *config,
 				      const struct role_assessment *check)
 {
-	const enum role_state state = check->state_decision.state;
+	const enum role_state state = check->role_state_verdict.state;
 	const bool problem = state == ROLE_ACTIVE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
-	const bool warning_only = problem && (check->state_decision.warning_only ||
+	const bool warning_only = problem && (check->role_state_verdict.warning_only ||
 					      (state == ROLE_STANDBY_DEGRADED && call->promotable &&
 					       !call->is_probe));
 	const bool published = warning_only || (problem && call->promotable);
@@ -536,7 +536,7 @@ static int role_report_monitor_result(struct call *call, const void *config,
  * reloads the instance or, if a parameter is not reloadable, fails so that Pacemaker restarts the
  * instance.
  */
-static int role_reload_if_demoted(struct call *call)
+static int reload_new_params_if_demoted(struct call *call)
 {
 	int r;
 
@@ -557,7 +557,7 @@ int role_monitor(struct call *call)
 
 	if (!config) /* the fault names the invalid parameter */
 		return recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
-	r = role_reload_if_demoted(call);
+	r = reload_new_params_if_demoted(call);
 	if (r)
 		return r;
 	r = role_enter_namespace(call, config);
@@ -567,14 +567,14 @@ int role_monitor(struct call *call)
 		return OCF_NOT_RUNNING;
 	}
 	if (!r)
-		r = observe_and_decide(call, config, &check);
-	if (!r && check.state_decision.needs_repair && check.ops->repair)
+		r = assess_role_state(call, config, &check);
+	if (!r && check.role_state_verdict.needs_repair && check.ops->repair)
 		r = role_repair(call, config, &check);
 	if (r)
 		return r;
-	if (check.state_decision.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
-	    !check.ops->standby_is_observable)
-		check.state_decision.state = ROLE_STANDBY;
+	if (check.role_state_verdict.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
+	    !check.ops->unpromoted_visible_on_host)
+		check.role_state_verdict.state = ROLE_STANDBY;
 	return role_report_monitor_result(call, config, &check);
 }
 

@@ -35,7 +35,7 @@ enum role_state {
 	ROLE_STANDBY_DEGRADED, /* standby, but the fault names a problem */
 };
 
-struct state_decision {
+struct role_state_verdict {
 	enum role_state state; /* also what the monitor reports if the repair is skipped */
 	bool needs_repair;     /* call `repair`; this is possible in any state */
 
@@ -74,8 +74,8 @@ struct role_ops {
 	 * An agent that repairs nothing may omit `decide_state` and observation_size. Its observation is
 	 * then an enum role_state.
 	 */
-	struct state_decision (*decide_state)(const void *config, const void *observation,
-					      struct fault *fault);
+	struct role_state_verdict (*decide_state)(const void *config, const void *observation,
+						  struct fault *fault);
 
 	/*
 	 * Repairs what was observed, at most once per monitor and under the instance lock. Returns 0, or
@@ -107,7 +107,7 @@ struct role_ops {
 	 * Set if a standby is visible on the host, for example as a process. An instance that is
 	 * observed as ABSENT is then reported as stopped, even if the run record says standby.
 	 */
-	bool standby_is_observable;
+	bool unpromoted_visible_on_host;
 
 	/* Returns the promotion score in any state but ABSENT. If NULL: 10 when active, else 5. */
 	int (*promotion_score)(struct call *call, const void *config, enum role_state state);

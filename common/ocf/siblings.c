@@ -27,42 +27,45 @@ int for_each_file_with_prefix(const char *directory, const char *prefix,
 	return r;
 }
 
-struct siblings_scan {
-	const char *own_path;
-	const char *own_name_and_suffix; /* RESOURCE.SUFFIX within own_path */
+struct same_agent_scan {
+	const char *own_run_file_path;
+	const char *own_name_and_extension; /* RESOURCE.SUFFIX within own_run_file_path */
 	struct sibling_resources *siblings;
 };
 
-static int siblings_add_if_match(const char *rest, void *data)
+static int add_if_same_extension(const char *rest, void *data)
 {
-	struct siblings_scan *scan = data;
-	const char *suffix = strrchr(scan->own_name_and_suffix, '.'), *end = strrchr(rest, '.');
+	struct same_agent_scan *scan = data;
+	const char *suffix = strrchr(scan->own_name_and_extension, '.'), *end = strrchr(rest, '.');
 	struct sibling_resource *item;
 
-	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_name_and_suffix))
+	if (!suffix || !end || strcmp(end, suffix) != 0 ||
+	    !strcmp(rest, scan->own_name_and_extension))
 		return 0;
 	item = ARRAY_APPEND(scan->siblings->items, scan->siblings->count);
 	if (!item)
 		return -ENOMEM;
 	(void)snprintf(item->run_file_path, sizeof(item->run_file_path), "%.*s%s",
-		       (int)(scan->own_name_and_suffix - scan->own_path), scan->own_path, rest);
+		       (int)(scan->own_name_and_extension - scan->own_run_file_path),
+		       scan->own_run_file_path, rest);
 	(void)snprintf(item->name, sizeof(item->name), "%.*s", (int)(end - rest), rest);
 	return 0;
 }
 
-int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, struct fault *fault)
+int siblings_list_by_agent(const char *own, struct sibling_resources *ret_siblings,
+			   struct fault *fault)
 {
 	const char *slash = strrchr(own, '/'), *file = slash ? slash + 1 : own;
 	const char *dash = strchr(file, '-');
-	struct siblings_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
+	struct same_agent_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
 	char directory[sizeof(ret_siblings->items->run_file_path)], prefix[sizeof(directory)];
 
 	*ret_siblings = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
-	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name_and_suffix - file),
+	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name_and_extension - file),
 		       file);
 	return fault_set_errno(
-		fault, for_each_file_with_prefix(directory, prefix, siblings_add_if_match, &scan),
+		fault, for_each_file_with_prefix(directory, prefix, add_if_same_extension, &scan),
 		"cannot list %s", directory);
 }
 

@@ -21,12 +21,12 @@
 #include "ocf/agent.h"
 #include "ocf/call.h"
 
-#define SESSION_PLUGS_MAX 32
+#define RESOLVED_PLUGS_MAX 32
 #define LOCAL_POWER_STATE_TIMEOUT_MS 5000 /* beyond the API's latency */
 #define PEER_PLUG_LOOKUP_TIMEOUT_MS 5000  /* the same for resolving the names of the other nodes */
 #define REGION_SEARCH_TIMEOUT_MS 5000	  /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
-#define LOCAL_OPERATION_WAIT_MS 10000
+#define LOCAL_INSTANCE_BUSY_DELAY_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
@@ -40,8 +40,7 @@ struct local_instance {
 	bool outside_configured_location; /* it is in another project, zone or resource group */
 };
 
-/* A plug whose server has been found. */
-struct session_plug {
+struct resolved_plug {
 	char name[TEMPLATE_VAR_SIZE], server_id[TEMPLATE_VAR_SIZE];
 	struct power_operation last_operation;
 	enum fence_power_state requested_state; /* the power state that was last requested */
@@ -56,7 +55,7 @@ struct session_plug {
 struct session {
 	struct cloud cloud;
 	struct cloud_config config;
-	struct session_plug plugs[SESSION_PLUGS_MAX];
+	struct resolved_plug plugs[RESOLVED_PLUGS_MAX];
 	size_t plug_count;
 	char login_cache_path[512];
 	bool local_instance_queried;
@@ -64,8 +63,8 @@ struct session {
 	/* end of the PEER_PLUG_LOOKUP_TIMEOUT_MS; 0 if they have not started */
 	struct deadline peer_plug_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
-	/* end of the LOCAL_OPERATION_WAIT_MS delay; 0 if it has not started */
-	struct deadline local_op_wait_deadline;
+	/* end of the LOCAL_INSTANCE_BUSY_DELAY_MS delay; 0 if it has not started */
+	struct deadline local_instance_busy_deadline;
 };
 
 /*
@@ -335,7 +334,7 @@ static const enum fence_power_state fence_state_by_power_state[] = {
 	[POWER_NOT_FOUND] = FENCE_NOT_FOUND,
 };
 
-static struct session_plug *session_find_plug(struct session *session, const char *name)
+static struct resolved_plug *session_find_plug(struct session *session, const char *name)
 {
 	for (size_t i = 0; i < session->plug_count; i++)
 		if (!strcmp(session->plugs[i].name, name))
@@ -345,9 +344,9 @@ static struct session_plug *session_find_plug(struct session *session, const cha
 
 static void session_add_plug(struct session *session, const char *name)
 {
-	struct session_plug *plug = &session->plugs[session->plug_count];
+	struct resolved_plug *plug = &session->plugs[session->plug_count];
 
-	if (session->plug_count == SESSION_PLUGS_MAX || template_var_set(plug->name, name))
+	if (session->plug_count == RESOLVED_PLUGS_MAX || template_var_set(plug->name, name))
 		return;
 	(void)template_var_set(plug->server_id, session->cloud.variables.server);
 	session->plug_count++;
@@ -357,7 +356,7 @@ static int session_read_power(struct fence *fence, const char *name,
 			      enum fence_power_state *ret_state)
 {
 	struct session *session = fence->agent_session;
-	struct session_plug *plug = session_find_plug(session, name);
+	struct resolved_plug *plug = session_find_plug(session, name);
 	enum power_state state = POWER_NOT_FOUND;
 	int r = 0;
 
@@ -429,9 +428,10 @@ static bool local_node_may_fence(struct fence *fence)
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
 	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->local_op_wait_deadline.at_ns)
-			session->local_op_wait_deadline = deadline_in(LOCAL_OPERATION_WAIT_MS);
-		if (deadline_passed(&session->local_op_wait_deadline))
+		if (!session->local_instance_busy_deadline.at_ns)
+			session->local_instance_busy_deadline =
+				deadline_in(LOCAL_INSTANCE_BUSY_DELAY_MS);
+		if (deadline_passed(&session->local_instance_busy_deadline))
 			return true;
 	}
 	(void)fault_set(
@@ -445,7 +445,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
-	struct session_plug *plug = session_find_plug(session, name);
+	struct resolved_plug *plug = session_find_plug(session, name);
 	int r = API_BUSY;
 
 	if (!plug)
@@ -492,25 +492,25 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 static enum fence_progress session_query_progress(struct fence *fence, const char *name)
 {
 	struct session *session = fence->agent_session;
-	struct session_plug *plug = session_find_plug(session, name);
-	enum api_progress progress;
+	struct resolved_plug *plug = session_find_plug(session, name);
+	enum api_async_state progress;
 
 	if (!plug || plug->operation_done)
 		return FENCE_PROGRESS_UNKNOWN;
 	if (plug->requested_state == FENCE_ON &&
 	    session->cloud.provider->power_api->send_power_on_once)
 		return FENCE_IN_PROGRESS;
-	progress = power_query_progress(&session->cloud, &plug->last_operation, &fence->fault);
-	plug->operation_done = progress == API_PROGRESS_DONE;
-	return progress == API_PROGRESS_RUNNING ? FENCE_IN_PROGRESS :
-	       progress == API_PROGRESS_FAILED	? FENCE_REQUEST_FAILED :
-						  FENCE_PROGRESS_UNKNOWN;
+	progress = power_poll_operation(&session->cloud, &plug->last_operation, &fence->fault);
+	plug->operation_done = progress == API_ASYNC_DONE;
+	return progress == API_ASYNC_RUNNING ? FENCE_IN_PROGRESS :
+	       progress == API_ASYNC_FAILED  ? FENCE_REQUEST_FAILED :
+					       FENCE_PROGRESS_UNKNOWN;
 }
 
-static void session_append_machine_id(struct fence *fence, const char *name, struct buf *identity)
+static void append_target_server_id(struct fence *fence, const char *name, struct buf *identity)
 {
 	struct session *session = fence->agent_session;
-	const struct session_plug *plug = session_find_plug(session, name);
+	const struct resolved_plug *plug = session_find_plug(session, name);
 	const struct template_vars *v = &session->cloud.variables;
 
 	if (plug)
@@ -525,8 +525,8 @@ static bool session_is_same_machine(struct fence *fence, const char *name, const
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
-	const struct session_plug *plug = session_find_plug(session, name);
-	const struct session_plug *known = session_find_plug(session, other);
+	const struct resolved_plug *plug = session_find_plug(session, name);
+	const struct resolved_plug *known = session_find_plug(session, other);
 	enum power_state state = POWER_NOT_FOUND;
 	struct fault ignored = FAULT_INIT;
 	bool same_machine;
@@ -551,7 +551,7 @@ static bool session_is_same_machine(struct fence *fence, const char *name, const
 
 static int plug_is_local_machine(struct fence *fence, const char *name)
 {
-	const struct session_plug *plug = session_find_plug(fence->agent_session, name);
+	const struct resolved_plug *plug = session_find_plug(fence->agent_session, name);
 
 	if (!plug || !*session_local_instance(fence)->id)
 		return -ENODATA;
@@ -618,7 +618,8 @@ struct plug_list_receiver {
 	void *data;
 };
 
-static void forward_server(const char *id, const char *name, enum power_state state, void *data)
+static void list_server_as_plug(const char *id, const char *name, enum power_state state,
+				void *data)
 {
 	const struct plug_list_receiver *list = data;
 
@@ -630,7 +631,7 @@ static int session_list_plugs(struct fence *fence, fence_list_fn callback, void 
 	struct session *session = fence->agent_session;
 	struct plug_list_receiver list = {callback, data};
 
-	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_server, &list);
+	return power_list_servers(&session->cloud, NULL, &fence->fault, list_server_as_plug, &list);
 }
 
 static const struct fence_ops fence_cloud_ops = {
@@ -641,7 +642,7 @@ static const struct fence_ops fence_cloud_ops = {
 	.read_power = session_read_power,
 	.set_power = session_set_power,
 	.query_progress = session_query_progress,
-	.append_machine_id = session_append_machine_id,
+	.append_machine_id = append_target_server_id,
 	.is_same_machine = session_is_same_machine,
 	.is_local_machine = plug_is_local_machine,
 	.confirm_plug_absent = session_confirm_plug_absent,
@@ -658,6 +659,6 @@ const struct agent agent = {
 	.params = fence_cloud_params,
 	.config_size = sizeof(struct fence_cloud_config),
 	.fence_ops = &fence_cloud_ops,
-	.get_variant = fence_cloud_get_variant,
-	.check_variant_config = fence_cloud_check_config,
+	.get_symlink = fence_cloud_get_symlink,
+	.check_symlink_config = fence_cloud_check_config,
 };

@@ -156,7 +156,7 @@ static struct param *add_params(struct param *rows, const char *names, bool requ
 }
 
 /* Builds a provider's parameter table: common parameters, credentials, its variables, and the API's URL. */
-static void variant_fill_params(const struct cloud_provider *provider, struct param *rows)
+static void symlink_fill_params(const struct cloud_provider *provider, struct param *rows)
 {
 	const struct cloud_fence_agent *description = &provider->fence_agent;
 
@@ -171,10 +171,10 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 	*rows = (struct param){.name = NULL};
 }
 
-bool fence_cloud_get_variant(size_t n, struct agent_variant *ret_variant)
+bool fence_cloud_get_symlink(size_t n, struct symlink_agent *ret_variant)
 {
 	const struct cloud_provider *provider = cloud_providers[0];
-	struct agent_variant *v = ret_variant;
+	struct symlink_agent *v = ret_variant;
 
 	for (size_t i = 1; provider && i <= n; i++)
 		provider = cloud_providers[i];
@@ -184,7 +184,7 @@ bool fence_cloud_get_variant(size_t n, struct agent_variant *ret_variant)
 		       provider->display_name);
 	(void)snprintf(v->help, sizeof(v->help), FENCE_CLOUD_LONGDESC("%s") "\n\n%s",
 		       provider->display_name, provider->fence_agent.help);
-	variant_fill_params(provider, v->params);
+	symlink_fill_params(provider, v->params);
 	v->agent = agent;
 	v->agent.name = provider->fence_agent.name;
 	v->agent.brief = v->brief;
@@ -192,7 +192,7 @@ bool fence_cloud_get_variant(size_t n, struct agent_variant *ret_variant)
 	v->agent.vendor_url = provider->fence_agent.vendor_url;
 	v->agent.example_params = provider->fence_agent.example_params;
 	v->agent.params = v->params;
-	v->agent.get_variant = NULL;
+	v->agent.get_symlink = NULL;
 	return true;
 }
 

@@ -314,8 +314,8 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 	const long status = not_ready ? 503 : response->status;
 	const long seconds = http_retry_after_s(response, time(NULL));
 
-	bmc->any_reset_accepted = bmc->any_reset_accepted || (status >= 200 && status < 300);
-	bmc->refused_as_not_ready = !bmc->any_reset_accepted && status == 503;
+	bmc->has_accepted_a_reset = bmc->has_accepted_a_reset || (status >= 200 && status < 300);
+	bmc->refused_as_not_ready = !bmc->has_accepted_a_reset && status == 503;
 	bmc->reset_is_queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;

@@ -31,7 +31,7 @@ struct bmc {
 	 * does not count, because it may mean "already off".
 	 */
 	bool refused_as_not_ready;
-	bool any_reset_accepted;	/* this explains a later refusal */
+	bool has_accepted_a_reset;	/* this explains a later refusal */
 	struct deadline reset_retry_at; /* no reset is sent before this time */
 	struct fault last_refusal;	/* the response that set reset_retry_at */
 	struct redfish_session session;

@@ -356,7 +356,7 @@ void redfish_logout(struct redfish_session *session, struct connection *connecti
 	if (*session->file_path)
 		(void)close(session->lock_fd);
 	*session->session_uri = *session->file_path = '\0';
-	secret_wipe(&connection->session_token);
+	secret_destroy(&connection->session_token);
 }
 
 /*

@@ -20,7 +20,7 @@ struct agent_session {
 	size_t bmc_count;
 };
 
-static int session_open(struct fence *fence)
+static int agent_session_init(struct fence *fence)
 {
 	const struct redfish_config *c = fence->config;
 	struct agent_session *session = calloc(1, sizeof(*session));
@@ -38,7 +38,7 @@ static int session_open(struct fence *fence)
 	return r;
 }
 
-static void session_close(struct fence *fence)
+static void agent_session_close(struct fence *fence)
 {
 	struct agent_session *session = fence->agent_session;
 
@@ -46,7 +46,7 @@ static void session_close(struct fence *fence)
 		return;
 	for (size_t i = 0; i < session->bmc_count; i++)
 		bmc_close(&session->bmcs[i]);
-	secret_wipe(&session->password);
+	secret_destroy(&session->password);
 	free(session);
 	fence->agent_session = NULL;
 	connection_defer_signals(false);
@@ -147,7 +147,7 @@ static bool session_selects_machine_by_plug(const struct fence *fence)
 	return c->port_as_ip;
 }
 
-static void session_append_machine_id(struct fence *fence, const char *plug, struct buf *identity)
+static void append_target_system_url(struct fence *fence, const char *plug, struct buf *identity)
 {
 	struct bmc *bmc = NULL;
 
@@ -165,9 +165,9 @@ static bool session_is_same_machine(struct fence *fence, const char *plug, const
 static const struct fence_ops redfish_ops = {
 	.is_same_machine = session_is_same_machine,
 	.selects_machine_by_plug = session_selects_machine_by_plug,
-	.append_machine_id = session_append_machine_id,
-	.open = session_open,
-	.close = session_close,
+	.append_machine_id = append_target_system_url,
+	.open = agent_session_init,
+	.close = agent_session_close,
 	.check_access = session_check_access,
 	.read_power = session_read_power,
 	.set_power = session_set_power,

@@ -67,7 +67,7 @@ static void changed(const struct peers_change *changes, size_t count, void *data
 	printf("peers %zu\n", members);
 }
 
-static void state(enum peers_state now, void *data)
+static void state(enum peers_cpg_state now, void *data)
 {
 	static const char *const words[] = {"away", "joined", "silent"};
 

@@ -68,7 +68,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		&plan, &(struct input_file){"other", text.data + size / 2, "/etc/file", "n2"},
 		NULL);
 	plan_finish_after_last_file(&plan);
-	if (plan.resource_limit_error == -E2BIG)
+	if (plan.too_many_rscs_error == -E2BIG)
 		return 0;
 	demand(!print_plan_as_commands(&plan, &catalog, false, &commands));
 	demand_commands(commands.data);

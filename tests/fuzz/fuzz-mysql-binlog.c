@@ -64,7 +64,7 @@ static void read_as_relay_log(int fd)
 		return;
 	(void)log_scan_file(&relay, "relay.000002", &second);
 	demand(gtid_count_transactions(&relay.received_gtids) >= 3);
-	demand(!relay.tail_trx_count || (*relay.tail_start_file && relay.tail_start_offset >= 4));
+	demand(!relay.extra_trx_count || (*relay.tail_start_file && relay.tail_start_offset >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)

@@ -46,7 +46,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct backup_request request;
 	size_t length;
 
-	if (size >= TLS_PSK_HEADER_SIZE && !tls_psk_parse_header(data, &kind, &length))
+	if (size >= COPY_MESSAGE_HEADER_SIZE && !tls_psk_parse_message_header(data, &kind, &length))
 		demand(length <= TLS_PSK_MESSAGE_MAX && kind);
 	if (!text)
 		return 0;

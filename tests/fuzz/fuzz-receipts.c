@@ -56,8 +56,8 @@ static void operate(int fd, uint8_t byte, enum receipt model[FILES])
 	char path[32];
 
 	if (byte == UINT8_MAX) {
-		receipts_begin_expiry(fd);
-		receipts_end_expiry(fd);
+		receipts_begin_renewal(fd);
+		receipts_drop_unrenewed(fd);
 		for (size_t i = 0; i < FILES; i++)
 			if (model[i] == RECEIPT_ISSUED)
 				model[i] = RECEIPT_ABSENT;

@@ -35,9 +35,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_BUF struct buf text = BUF_INIT;
 	size_t count;
 
-	demand(!record_parse(&record, (const char *)data, size));
-	demand(!record_format(&record, &text));
-	demand(!record_parse(&again, text.data, text.length));
+	demand(!record_parse_kv(&record, (const char *)data, size));
+	demand(!record_format_kv(&record, &text));
+	demand(!record_parse_kv(&again, text.data, text.length));
 	demand_same(&record, &again);
 	count = record.count;
 	if (count) {

@@ -10,7 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct replaced_files replaced = {.all_replaced_at = 0};
+	struct replaced_files replaced = {.top_dir_replaced_at = 0};
 
 	(void)replaced_list_parse(&replaced, (const char *)data, size);
 	for (size_t i = 0; i < replaced.paths.count; i++)

@@ -113,10 +113,10 @@ static void tell_refilling(void *data)
 	struct source_status facts;
 
 	facts = source_get_status(here->source);
-	(void)puts(facts.dir_emptied   ? "emptied" :
-		   facts.dir_refilled  ? "refilled" :
-		   facts.dir_refilling ? "refilling" :
-					 "over");
+	(void)puts(facts.dir_emptied	 ? "emptied" :
+		   facts.deployment_done ? "refilled" :
+		   facts.in_deployment	 ? "refilling" :
+					   "over");
 	(void)fflush(stdout);
 }
 
@@ -142,9 +142,9 @@ static int watch(struct here *here, struct fault *fault)
 					      .on_scan_found_changes = ignore,
 					      .on_serving = say_ready,
 					      .on_failure = say_fault,
-					      .on_dir_refill_change = tell_refilling,
+					      .on_deployment_change = tell_refilling,
 					      .on_directory_lost = tell_lost};
-	static const struct lineage lineage = {.position = {.generation = 7, .generation_id = 1}};
+	static const struct lineage lineage = {.position = {.generation = 7, .promotion_id = 1}};
 	int r = guard_init_dir_for_generation(here->config->directory, 7, fault);
 
 	(void)loop_add_signal_handler(here->ctx.loop, SIGTERM, stop, here);
@@ -231,8 +231,8 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.local_generation = (uint64_t)here->known,
 		.last_source_path_count = (uint64_t)here->files,
 		.changes_missed_since_s = here->since,
-		.recent_data_loss_deletions = (size_t)here->gone,
-		.source_address = here->address,
+		.recent_deletions_toward_limit = (size_t)here->gone,
+		.source_node_addr = here->address,
 		.port = here->config->port,
 		.announced_paths = &here->paths,
 	};
@@ -293,7 +293,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->ctx.config = here->config;
 	here->ctx.filter = &here->filter;
 	here->ctx.run_file_prefix = getenv("BASE");
-	here->history = (struct pass_history){.source_refilled = here->refilled};
+	here->history = (struct pass_history){.deployment_done = here->refilled};
 	here->ctx.log = &here->log;
 	here->ctx.pass_history = &here->history;
 	loop_timer_init(&here->poll, here->ctx.loop, hooks_poll, here);

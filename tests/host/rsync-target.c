@@ -47,7 +47,7 @@ static void passed(const struct target_status *facts, bool full, void *data)
 	const struct here *here = data;
 
 	if (full && facts->copy_complete)
-		(void)guard_write_generation_token(here->config->directory, GENERATION, NULL);
+		(void)guard_write_generation_file(here->config->directory, GENERATION, NULL);
 }
 
 static void tell(const struct here *here)

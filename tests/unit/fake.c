@@ -70,7 +70,7 @@ static int fake_check_host(struct call *call, const void *config)
 
 static int fake_observe(struct call *call, const void *config, void *observation)
 {
-	struct state_decision *seen = observation;
+	struct role_state_verdict *seen = observation;
 	static const char *const words[] = {"is not here", "", "", "is worn", "is broken", "lags"};
 	const char *name = fake_name(config);
 	int r = fake_fail(call, "look", config, &fake_of(call)->look);
@@ -85,10 +85,10 @@ static int fake_observe(struct call *call, const void *config, void *observation
 	return 0;
 }
 
-static struct state_decision fake_decide_state(const void *config, const void *observation,
-					       struct fault *fault)
+static struct role_state_verdict fake_decide_state(const void *config, const void *observation,
+						   struct fault *fault)
 {
-	return *(const struct state_decision *)observation;
+	return *(const struct role_state_verdict *)observation;
 }
 
 static int fake_repair(struct call *call, const void *config, void *observation)
@@ -180,7 +180,7 @@ int fake_setup(void **state)
 	assert_int_equal(scratch_setup(&scratch), 0);
 	fake->scratch = scratch;
 	fake->role = (struct role_ops){
-		.observation_size = sizeof(struct state_decision),
+		.observation_size = sizeof(struct role_state_verdict),
 		.observe = fake_observe,
 		.decide_state = fake_decide_state,
 		.repair = fake_repair,

@@ -53,7 +53,7 @@ static bool agent_confirms(const struct world *w, const struct node *n,
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
 		if (agent_answers(n, o))
 			(void)node_names_add(&answered, o->name);
-	return !repl->revision || !repl_state_node_to_wait_for(repl, &answered);
+	return !repl->revision || !repl_state_possibly_newer_node(repl, &answered);
 }
 
 static void agent_write_repl_state(struct world *w, struct node *n, const struct repl_state *next)
@@ -100,7 +100,7 @@ static bool agent_is_verified(const struct world *w, const struct node *n,
 {
 	const struct datadir_facts facts = agent_facts(w, n, repl);
 
-	return data_verdict_from_facts(&facts) == DATA_VERIFIED;
+	return data_consistency_from_facts(&facts) == DATA_COMPLETE;
 }
 
 static void agent_publish(struct world *w, struct node *n, const struct repl_state *repl)
@@ -246,7 +246,7 @@ void event_follow(struct world *w, struct node *n)
 	agent_mark(n, repl.epoch, &primary->data.received,
 		   catches_up ? primary->data.applied : d->applied);
 	d->received.length = d->applied; /* the relay log is purged */
-	if (repl.freshness == FRESHNESS_CIB_ONLY)
+	if (repl.freshness == FRESHNESS_ONLY_IN_CIB)
 		n->stored = repl;
 	d->known = repl;
 	d->source = (int)(primary - w->nodes);
@@ -389,7 +389,7 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 /* The timeouts expire at arbitrary moments, and the agent may die between its two steps. */
 void event_reconcile(struct world *w, struct node *n)
 {
-	struct sync_set_facts facts = {.required_ack_before_query = n->requires_ack};
+	struct sync_set_facts facts = {.acks_were_already_required = n->requires_ack};
 	struct sync_plan plan;
 	struct repl_state repl;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The simulated cluster of the model check. The simulation supplies servers, disks and Pacemaker. The
- * decisions are the agent's: repl_state_select_latest(), sync_plan_make(), data_verdict_from_facts(),
+ * decisions are the agent's: repl_state_select_latest(), sync_plan_make(), data_consistency_from_facts(),
  * election_decide(), and the comparisons of server/status.h.
  *
  * Pacemaker promotes only with quorum, and only after the previous primary was demoted, has died or is

@@ -149,11 +149,11 @@ const char *instance_node_name(const struct instance *instance, uint32_t node)
 	return node == WORLD_OTHER ? "other" : "own";
 }
 
-void publish_state(void *data)
+void publish_to_peers(void *data)
 {
 }
 
-void publish_state_soon(struct daemon *d)
+void publish_to_peers_soon(struct daemon *d)
 {
 }
 

@@ -249,19 +249,19 @@ static void test_gcp_route_priority_and_next_hop_determine_owner_and_traffic_sta
 	static const struct {
 		const char *routes;
 		enum address_owner owner;
-		enum cloud_traffic_state traffic;
+		enum cloud_ip_delivery_state traffic;
 	} cases[] = {
 		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "," HERE "]"), ADDRESS_OURS,
-		 TRAFFIC_OK},
+		 IP_DELIVERY_OK},
 		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "]"), ADDRESS_UNASSIGNED,
-		 TRAFFIC_OK},
+		 IP_DELIVERY_OK},
 		{ROUTES(",\"items\":[" HERE "," HOP("equal", "1000", "p", "n2") "]"), ADDRESS_OURS,
-		 TRAFFIC_NEEDS_REASSIGN},
+		 IP_DELIVERY_NEEDS_REASSIGN},
 		{ROUTES(",\"items\":[" HERE
 			",{\"destRange\":\"10.9.0.7/32\",\"nextHopIlb\":\"x\"}]"),
-		 ADDRESS_OURS, TRAFFIC_BLOCKED},
+		 ADDRESS_OURS, IP_DELIVERY_BLOCKED},
 		{ROUTES(",\"items\":[" HOP("namesake", "1000", "other", "n1") "]"),
-		 ADDRESS_ELSEWHERE, TRAFFIC_OK},
+		 ADDRESS_ELSEWHERE, IP_DELIVERY_OK},
 	};
 	const struct cloud_config config = {.vpc_host_project = "p"};
 	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route_api, &config, "10.9.0.7");
@@ -273,7 +273,7 @@ static void test_gcp_route_priority_and_next_hop_determine_owner_and_traffic_sta
 		       {"&pageToken=2", cases[i].routes});
 		assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 		assert_int_equal(owner, cases[i].owner);
-		assert_int_equal(cloud.traffic_state, cases[i].traffic);
+		assert_int_equal(cloud.ip_delivery_state, cases[i].traffic);
 	}
 }
 
@@ -382,12 +382,12 @@ static void test_more_specific_aws_route_to_other_interface_is_reported_as_block
 {
 	static const struct {
 		const char *table;
-		enum cloud_traffic_state traffic;
+		enum cloud_ip_delivery_state traffic;
 	} cases[] = {
-		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-2")), TRAFFIC_BLOCKED},
-		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-1")), TRAFFIC_OK},
-		{AWS_TABLE(AWS_ROUTE("10.9.0.0/16", "eni-2")), TRAFFIC_OK},
-		{AWS_TABLE(AWS_ROUTE("10.9.1.0/25", "eni-2")), TRAFFIC_OK},
+		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-2")), IP_DELIVERY_BLOCKED},
+		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-1")), IP_DELIVERY_OK},
+		{AWS_TABLE(AWS_ROUTE("10.9.0.0/16", "eni-2")), IP_DELIVERY_OK},
+		{AWS_TABLE(AWS_ROUTE("10.9.1.0/25", "eni-2")), IP_DELIVERY_OK},
 	};
 	const struct cloud_config config = {.ip_id = "rtb-1"};
 	struct cloud cloud = with(&cloud_aws, cloud_aws.route_api, &config, "10.9.0.0/24");
@@ -398,7 +398,7 @@ static void test_more_specific_aws_route_to_other_interface_is_reported_as_block
 		SCRIPT({"DescribeRouteTables", cases[i].table});
 		assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 		assert_int_equal(owner, ADDRESS_OURS);
-		assert_int_equal(cloud.traffic_state, cases[i].traffic);
+		assert_int_equal(cloud.ip_delivery_state, cases[i].traffic);
 	}
 }
 

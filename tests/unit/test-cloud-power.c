@@ -94,18 +94,18 @@ const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response
 	return path ? json_scalar_text_at(response, path, text, TEMPLATE_VAR_SIZE) : NULL;
 }
 
-enum api_progress api_operation_progress(const struct cloud *cloud, const json_t *response,
+enum api_async_state api_operation_state(const struct cloud *cloud, const json_t *response,
 					 struct fault *fault)
 {
 	char word[TEMPLATE_VAR_SIZE];
 
 	if (!json_scalar_text_at(response, "action.status", word, sizeof(word)))
-		return API_PROGRESS_UNKNOWN;
+		return API_ASYNC_UNKNOWN;
 	if (!strcmp(word, "errored")) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "the action ended with '%s'", word);
-		return API_PROGRESS_FAILED;
+		return API_ASYNC_FAILED;
 	}
-	return !strcmp(word, "in-progress") ? API_PROGRESS_RUNNING : API_PROGRESS_DONE;
+	return !strcmp(word, "in-progress") ? API_ASYNC_RUNNING : API_ASYNC_DONE;
 }
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
@@ -117,9 +117,8 @@ bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault)
 {
-	return api_operation_progress(cloud, response, fault) == API_PROGRESS_DONE ?
-		       0 :
-		       API_OUTCOME_UNKNOWN;
+	return api_operation_state(cloud, response, fault) == API_ASYNC_DONE ? 0 :
+									       API_OUTCOME_UNKNOWN;
 }
 
 static struct cloud with(const struct cloud_provider *provider)
@@ -386,16 +385,16 @@ static void test_power_request_progress_is_reported_as_running_failed_or_unknown
 	       {"power_off", API_NOT_FOUND, NULL}, {"power_off", 0, "{}"},
 	       {"power_on", -EACCES, NULL});
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_RUNNING);
+	assert_int_equal(power_poll_operation(&cloud, &action, &fault), API_ASYNC_RUNNING);
 	assert_int_equal(fault.kind, 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_FAILED);
+	assert_int_equal(power_poll_operation(&cloud, &action, &fault), API_ASYNC_FAILED);
 	assert_non_null(strstr(fault.reason, "errored"));
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
+	assert_int_equal(power_poll_operation(&cloud, &action, &fault), API_ASYNC_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_BUSY);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault),
 			 API_OUTCOME_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
+	assert_int_equal(power_poll_operation(&cloud, &action, &fault), API_ASYNC_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_ON, &action, &fault), -EACCES);
 	assert_int_equal(script.used, script.count);
 }

@@ -65,9 +65,9 @@ static void check(const struct planted *mistake, struct findings *findings)
 	(void)cib_parse(texts[0].data, texts[0].length, &fault, &input.cib);
 	assert_string_equal(fault.reason, "");
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync_settings), 0);
-	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
+	assert_int_equal(record_parse_kv(&input.host_facts, texts[2].data, texts[2].length), 0);
 	read_metadata(&input.agent_catalog);
-	check_input_load_derived(&input);
+	check_input_load_state_and_deps(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);
@@ -173,7 +173,7 @@ static void expect_network(const char *parameters, const char *facts, const char
 		"%s</instance_attributes></primitive></resources></configuration></cib>",
 		parameters);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	assert_int_equal(record_parse(&host, facts, strlen(facts)), 0);
+	assert_int_equal(record_parse_kv(&host, facts, strlen(facts)), 0);
 	rules_run_table(host_rules, &(const struct check_input){.cib = cib, .host_facts = host},
 			&findings);
 	for (size_t i = 0; i < findings.count; i++)

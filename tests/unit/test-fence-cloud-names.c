@@ -49,11 +49,11 @@ static void test_fence_cloud_accepts_newly_registered_provider(void **state)
 
 static void test_newly_registered_provider_gets_its_own_fence_agent(void **state)
 {
-	struct agent_variant variant;
+	struct symlink_agent variant;
 
-	assert_true(agent.get_variant(0, &variant));
+	assert_true(agent.get_symlink(0, &variant));
 	assert_string_equal(variant.agent.name, "fence_hetzner");
-	assert_true(agent.get_variant(1, &variant));
+	assert_true(agent.get_symlink(1, &variant));
 	assert_string_equal(variant.agent.name, "fence_newcloud");
 	assert_string_equal(variant.agent.brief, "power fencing through the New Cloud API");
 	assert_non_null(strstr(variant.agent.help, "Fences servers of New Cloud "));
@@ -62,7 +62,7 @@ static void test_newly_registered_provider_gets_its_own_fence_agent(void **state
 	accepted(&variant.agent, VALUES("token", "t", "zone", "z"));
 	refused(&variant.agent, VALUES("zone", "z"),
 		"token_file must be given: the credentials for New Cloud");
-	assert_false(agent.get_variant(2, &variant));
+	assert_false(agent.get_symlink(2, &variant));
 }
 
 /* Its parameters are those that its table requires. */
@@ -72,10 +72,10 @@ static void test_provider_fence_agent_has_only_parameters_its_provider_uses(void
 					   "zone",	     "region",	   "api_url",
 					   "ca_file",	     "proxy",	   "proxy_password_file",
 					   "metadata_host"};
-	struct agent_variant variant;
+	struct symlink_agent variant;
 	const struct param *p;
 
-	assert_true(agent.get_variant(1, &variant));
+	assert_true(agent.get_symlink(1, &variant));
 	assert_null(params_find(&variant.agent, "provider"));
 	assert_null(params_find(&variant.agent, "project"));
 	p = params_find(&variant.agent, last[0]);

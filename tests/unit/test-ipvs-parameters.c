@@ -31,7 +31,7 @@ static void read_parameters(const char *text, struct lb_config *ret_lb_config)
 	struct fault fault = FAULT_INIT;
 	void *config = NULL;
 
-	assert_int_equal(record_parse(&record, text, strlen(text)), 0);
+	assert_int_equal(record_parse_kv(&record, text, strlen(text)), 0);
 	assert_int_equal(params_read(&agent, recorded, &record, &config, &fault), 0);
 	assert_int_equal(lb_config_from_params(config, ret_lb_config, &fault), 0);
 	params_release(&agent, config);

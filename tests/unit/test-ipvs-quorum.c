@@ -80,8 +80,8 @@ static void test_maps_real_servers_to_nodes_by_address(void **state)
 					     {inet("10.5.0.2"), "1"},
 					     {inet("10.0.0.2"), ""},
 					     {inet("10.5.0.3"), "nobody"}};
-	const struct lb_config lb_config = {.node_mappings = said,
-					    .node_mapping_count = ARRAY_SIZE(said)};
+	const struct lb_config lb_config = {.server_node_map = said,
+					    .server_node_map_count = ARRAY_SIZE(said)};
 	static const struct {
 		const char *address;
 		uint32_t node; /* 0: none */

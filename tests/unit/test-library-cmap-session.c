@@ -40,7 +40,7 @@ static void *read_timing(void *data)
 {
 	struct ring_timing timing;
 
-	(void)ring_timing_read(&timing);
+	(void)ring_timing_read_config(&timing);
 	return NULL;
 }
 

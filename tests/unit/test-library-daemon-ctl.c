@@ -53,7 +53,7 @@ static void start_loose(const struct daemon_ctl *daemon_ctl)
 	int pidfd;
 	pid_t pid;
 
-	(void)setenv(DAEMON_LOCK_ENV_VAR, daemon_ctl->lifetime_lock_path, 1);
+	(void)setenv(DAEMON_MARKER_ENV_VAR, daemon_ctl->lifetime_lock_path, 1);
 	launch.argv = argv;
 	launch.new_session = true;
 	if (launch_process(&launch, &pid, &pidfd))
@@ -278,19 +278,20 @@ static void test_daemon_is_started_if_not_running(void **state)
 	(void)snprintf(base, sizeof(base), "%s", scratch_path(*state, "rsync-web"));
 	init(&daemon_ctl, state);
 	(void)setenv("QUORATE_LIBEXECDIR", ((struct scratch *)*state)->directory, 1);
-	assert_int_equal(daemon_ctl_ensure_running(&daemon_ctl, "program", base, &deadline, &fault),
+	assert_int_equal(daemon_ctl_ensure_responsive(&daemon_ctl, "program", base, &deadline,
+						      &fault),
 			 -ENOENT);
 	(void)snprintf(script, sizeof(script), "#!/bin/sh\necho $* >>%s.said\necho '0 0 ' >&3\n",
 		       base);
 	scratch_write(*state, "program", script);
 	assert_int_equal(chmod(scratch_path(*state, "program"), 0755), 0);
 	pid = begin(&daemon_ctl, MUTE);
-	assert_int_equal(daemon_ctl_ensure_running(&daemon_ctl, "program", base, &deadline, &fault),
-			 0);
+	assert_int_equal(
+		daemon_ctl_ensure_responsive(&daemon_ctl, "program", base, &deadline, &fault), 0);
 	assert_int_equal(reap(pid), 0); /* it was terminated because it did not respond */
 	pid = begin(&daemon_ctl, 0);
-	assert_int_equal(daemon_ctl_ensure_running(&daemon_ctl, "program", base, &deadline, &fault),
-			 0);
+	assert_int_equal(
+		daemon_ctl_ensure_responsive(&daemon_ctl, "program", base, &deadline, &fault), 0);
 	assert_int_equal(waitpid(pid, NULL, WNOHANG), 0);
 	assert_int_equal(end(&daemon_ctl, 20000), 0);
 	assert_int_equal(reap(pid), 0);

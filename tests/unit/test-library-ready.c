@@ -73,7 +73,7 @@ static void test_daemon_starts_detached_and_reports_ready(void **state)
 	 * by it.
 	 */
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), 0);
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", lock);
+	(void)snprintf(mark, sizeof(mark), DAEMON_MARKER_ENV_VAR "=%s", lock);
 	assert_int_equal(proc_kill_by_env(mark, &deadline), 0);
 	while (waitpid(-1, NULL, 0) > 0)
 		;

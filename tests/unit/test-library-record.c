@@ -107,11 +107,11 @@ static void test_escaped_record_values_round_trip(void **state)
 	assert_int_equal(record_set(&record, "plain", "value"), 0);
 	assert_int_equal(record_set(&record, "awkward", awkward), 0);
 	assert_int_equal(record_set(&record, "empty", ""), 0);
-	assert_int_equal(record_format(&record, &text), 0);
+	assert_int_equal(record_format_kv(&record, &text), 0);
 	assert_string_equal(text.data, "plain=value\n"
 				       "awkward=a=b\\\\n\\n\\r \\\\\\\\ é\x01 end\\\\\n"
 				       "empty=\n");
-	assert_int_equal(record_parse(&again, text.data, text.length), 0);
+	assert_int_equal(record_parse_kv(&again, text.data, text.length), 0);
 	assert_int_equal(again.count, 3);
 	assert_string_equal(record_get(&again, "awkward"), awkward);
 	assert_string_equal(record_get(&again, "empty"), "");
@@ -124,15 +124,15 @@ static void test_record_parser_skips_corrupt_lines(void **state)
 				   "has\0nul=1\nvalue=a\0b\nafter=ok\n\\=back\nhalf=192.0.2.1";
 	AUTO_RECORD struct record record = RECORD_INIT;
 
-	assert_int_equal(record_parse(&record, text, sizeof(text) - 1), 0);
+	assert_int_equal(record_parse_kv(&record, text, sizeof(text) - 1), 0);
 	assert_string_equal(record_get(&record, "first"), "2");
 	assert_string_equal(record_get(&record, "after"), "ok");
 	assert_string_equal(record_get(&record, "\\"), "back");
 	assert_null(record_get(&record, "half"));
 	assert_null(record_get(&record, "value"));
 	assert_int_equal(record.count, 3);
-	assert_int_equal(record_parse(&record, "", 0), 0);
-	assert_int_equal(record_parse(&record, "first=3\n", 8), 0);
+	assert_int_equal(record_parse_kv(&record, "", 0), 0);
+	assert_int_equal(record_parse_kv(&record, "first=3\n", 8), 0);
 	assert_string_equal(record_get(&record, "first"), "3");
 	assert_int_equal(record.count, 3);
 }

@@ -99,7 +99,7 @@ static int read_with(struct scratch *scratch, mode_t mode, struct fault *fault)
 		assert_null(strstr(fault->reason, "hush"));
 	} else {
 		assert_string_equal(secret.text, "hush hush\n");
-		secret_wipe(&secret);
+		secret_destroy(&secret);
 		assert_null(secret.text);
 	}
 	return r;

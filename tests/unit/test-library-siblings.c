@@ -22,8 +22,8 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(*state, files[i], "");
-	assert_int_equal(sibling_files_list(scratch_path(*state, "vip-web.state"), &found, NULL),
-			 0);
+	assert_int_equal(
+		siblings_list_by_agent(scratch_path(*state, "vip-web.state"), &found, NULL), 0);
 	assert_int_equal(found.count, 2);
 	assert_string_equal(found.items[0].name, "db-1");
 	assert_string_equal(found.items[1].name, "web.prod");
@@ -37,11 +37,11 @@ static void test_state_file_list_is_empty_if_directory_is_missing(void **state)
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(
-		sibling_files_list(scratch_path(*state, "run/vip-a.state"), &found, &fault), 0);
+		siblings_list_by_agent(scratch_path(*state, "run/vip-a.state"), &found, &fault), 0);
 	assert_int_equal(found.count, 0);
 	scratch_write(*state, "run", "");
-	assert_int_equal(sibling_files_list(scratch_path(*state, "run/vip-a.state"), &found,
-					    &fault),
+	assert_int_equal(siblings_list_by_agent(scratch_path(*state, "run/vip-a.state"), &found,
+						&fault),
 			 -ENOTDIR);
 	assert_non_null(strstr(fault.reason, "cannot list"));
 }

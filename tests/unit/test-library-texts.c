@@ -169,8 +169,8 @@ static void test_records_preserve_special_characters(void **state)
 
 		assert_int_equal(record_set(&record, "a", awkward[i]), 0);
 		assert_int_equal(record_set(&record, "b", "next"), 0);
-		assert_int_equal(record_format(&record, &text), 0);
-		assert_int_equal(record_parse(&again, text.data, text.length), 0);
+		assert_int_equal(record_format_kv(&record, &text), 0);
+		assert_int_equal(record_parse_kv(&again, text.data, text.length), 0);
 		assert_int_equal(again.count, 2);
 		assert_string_equal(record_get(&again, "a"), awkward[i]);
 	}

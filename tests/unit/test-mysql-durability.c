@@ -120,7 +120,7 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 	}
 	scratch_write(scratch, "from.copy/data/table", "rows");
 	sync_log_begin(scratch->directory, "from.copy/data/table");
-	assert_int_equal(staging_move_from_sibling_dir(&to, &from), 0);
+	assert_int_equal(staging_move_from_outside_datadir(&to, &from), 0);
 	assert_string_equal(sync_log(), "fsync(to.copy/data/quorate.part)+ fsync(to.copy/data)+");
 }
 

@@ -250,7 +250,7 @@ static void test_cib_epoch_from_old_release_is_current_only_if_a_node_stores_a_c
 	previous.revision = 3;
 	copies.configured_nodes = previous.ack_nodes;
 	repl_state_copies_add_attrd(&copies, "a", &previous);
-	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CIB_ONLY);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_ONLY_IN_CIB);
 
 	/* "c" replicated from it before its own upgrade. */
 	copies.datadir_copy = copies.cib_option;
@@ -259,7 +259,7 @@ static void test_cib_epoch_from_old_release_is_current_only_if_a_node_stores_a_c
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
 	repl_state_copies_add_statedir(&copies, "c", &previous);
-	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CIB_ONLY);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_ONLY_IN_CIB);
 	repl_state_copies_add_statedir(&copies, "c", &copies.cib_option);
 	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CURRENT);
 	assert_int_equal(repl_state_select_latest(&copies).epoch, 8);
@@ -288,7 +288,7 @@ static void test_election_enforces_minimum_position_with_long_gtid_set(void **st
 
 	assert_int_equal(repl_state_parse(&repl, pair), 0);
 	long_position(&position, 9);
-	repl_state_set_min_position(&repl, &position);
+	repl_state_set_promotion_min(&repl, &position);
 	repl_state_print_full(&repl, &text);
 	assert_int_equal(repl_state_parse_full(&repl, text.data), 0);
 	for (int last = 8; last <= 10; last++) {

@@ -94,7 +94,7 @@ static void test_failed_storage_test_is_ignored_while_commits_succeed(void **sta
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.since_commit_ms = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.since_commit_ms = COMMIT_OVERDUE_AFTER_MS - 1;
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
 	assert_int_equal(health_decide(&s.facts, NOW - TIMEOUT).problem_since, 0);
 }
@@ -165,7 +165,7 @@ static void test_stalled_primary_keeps_replicas_in_sync_set_if_storage_is_suspec
 	struct scene s;
 
 	set_up(&s, "a,b,c");
-	s.facts.since_commit_ms = s.facts.ack_waited_ms = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.since_commit_ms = s.facts.ack_waited_ms = COMMIT_OVERDUE_AFTER_MS - 1;
 	s.facts.first_storage_test_pending = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 	s.facts.first_storage_test_pending = false;

@@ -79,7 +79,7 @@ static void relay_log_scan_terminates(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.extra_trx_count = 0};
 	struct fault fault = FAULT_INIT;
 	struct logfile_access logs;
 
@@ -93,7 +93,7 @@ static void missing_index_means_empty_log(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 1};
+	AUTO_LOG_SCAN struct log_scan relay = {.extra_trx_count = 1};
 	struct logfile_access logs = {.server_uid = user};
 	struct fault fault = FAULT_INIT;
 
@@ -101,7 +101,7 @@ static void missing_index_means_empty_log(void **state)
 		       scratch_path(scratch, "relay.index"));
 	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_false(relay.tail_trx_count);
+	assert_false(relay.extra_trx_count);
 }
 
 int main(void)

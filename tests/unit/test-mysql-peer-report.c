@@ -38,7 +38,7 @@ static void test_peer_report_round_trip(void **state)
 	assert_int_equal(report.in_reply_to.sender_id, 3);
 	assert_int_equal(report.in_reply_to.query_id, 9);
 	assert_int_equal(report.semisync_role, SEMISYNC_REPLICA);
-	assert_string_equal(report.promotion_stats, "7@1763790000:ledger=12,votes=3");
+	assert_string_equal(report.promotion_timings, "7@1763790000:ledger=12,votes=3");
 	assert_int_equal(report.lag_s, PEER_REPORT_LAG_UNKNOWN);
 	peer_report_print(&report, &text);
 	assert_string_equal(text.data, REPORT);

@@ -64,9 +64,9 @@ static void gtid_default_depends_on_version(void **state)
 {
 	struct settings_check_scope later = mysql;
 
-	later.option_defaults_version = 8;
+	later.mysql_version_for_defaults = 8;
 	expect(&later, "", "gtid_mode is OFF|enforce_gtid_consistency is OFF");
-	later.option_defaults_version = 9;
+	later.mysql_version_for_defaults = 9;
 	expect(&later, "", "");
 	expect(&later, "--gtid-mode=OFF", "gtid_mode is OFF");
 	later.checks_live_variables = true;

@@ -37,7 +37,7 @@ static void assert_plan(const char *before, const struct sync_set_facts *facts, 
 /* The peer may have quorum too, and would then be promoted without the later commits. */
 static void test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 {
-	struct sync_set_facts facts = {.required_ack_before_query = true,
+	struct sync_set_facts facts = {.acks_were_already_required = true,
 				       .commit_acks_stalled = true,
 				       .unclean_nodes = nodes("b")};
 
@@ -48,7 +48,7 @@ static void test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_pee
 
 static void test_primary_commits_without_acks_after_peer_has_stopped(void **state)
 {
-	const struct sync_set_facts facts = {.required_ack_before_query = true,
+	const struct sync_set_facts facts = {.acks_were_already_required = true,
 					     .nodes_unable_to_ack = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a", false);
@@ -57,7 +57,7 @@ static void test_primary_commits_without_acks_after_peer_has_stopped(void **stat
 /* The stopped replica may have been the only one to acknowledge a commit. */
 static void test_only_caught_up_replica_stays_in_sync_set_when_other_replica_stops(void **state)
 {
-	struct sync_set_facts facts = {.required_ack_before_query = true,
+	struct sync_set_facts facts = {.acks_were_already_required = true,
 				       .nodes_unable_to_ack = nodes("c"),
 				       .acking_replicas = nodes("b")};
 
@@ -73,7 +73,7 @@ static void test_replica_joins_sync_set_only_once_commits_require_acks(void **st
 				       .caught_up_nodes = nodes("b")};
 
 	assert_plan(alone, &facts, "a", true);
-	facts.required_ack_before_query = true;
+	facts.acks_were_already_required = true;
 	assert_plan(alone, &facts, "a,b", true);
 }
 

@@ -140,7 +140,7 @@ static int setup(void **state)
 	w->config = &world.config;
 	w->quorum = &world.quorum;
 	w->uses_elections = w->server.has_status = true;
-	w->server.node_state.repl.epoch = EPOCH;
+	w->server.datadir_state.repl.epoch = EPOCH;
 	w->ocf_call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
 	(void)snprintf(w->local_node, sizeof(w->local_node), "a");
 	(void)snprintf(w->ocf_call.lock_path, sizeof(w->ocf_call.lock_path), "%s",
@@ -150,7 +150,7 @@ static int setup(void **state)
 	assert_int_equal(record_set(&w->ocf_call.run_record, "role", "active"), 0);
 	assert_int_equal(record_save(&w->ocf_call.run_record, w->ocf_call.record_path), 0);
 	log_init(&w->log, "test", NULL);
-	loop_timer_init(&w->defer_timer, NULL, ignore_deferred_tasks, NULL);
+	loop_timer_init(&w->deferred_task_timer, NULL, ignore_deferred_tasks, NULL);
 	start_server();
 	write_fence_init(w);
 	write_fence_on_quorum_changed(w, QUORUM_CONFIRMED);
@@ -173,14 +173,14 @@ static void assert_stops_writes(long score)
 {
 	assert_non_null(simulated_job());
 	assert_int_equal(world.score, score);
-	call_load_record(&w->ocf_call);
+	call_load_state_file(&w->ocf_call);
 	assert_non_null(record_get(&w->ocf_call.run_record, RECORD_WRITE_FENCED));
 }
 
 static void lose_quorum(void)
 {
 	world.quorum.status.quorate = false;
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	assert_stops_writes(SCORE_LAST_RESORT);
 }
 
@@ -222,7 +222,7 @@ static void test_write_fence_kills_server_if_no_worker_thread_can_start(void **s
 {
 	simulated_refuse_jobs(true);
 	world.quorum.status.quorate = false;
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	assert_true(server_was_killed());
 }
 
@@ -237,7 +237,7 @@ static void test_write_fence_spares_server_that_restarted_meanwhile(void **state
 static void test_expired_quorum_stops_writes(void **state)
 {
 	world.quorum.expired = true;
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	assert_stops_writes(SCORE_LAST_RESORT);
 }
 
@@ -245,7 +245,7 @@ static void test_exit_of_corosync_stops_writes(void **state)
 {
 	world.quorum.status.connected = false;
 	write_fence_on_quorum_changed(w, QUORUM_DISCONNECTED);
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	assert_stops_writes(SCORE_LAST_RESORT);
 }
 
@@ -286,7 +286,7 @@ static void test_write_fence_restarts_killed_server(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
-	write_fence_restart_server(w);
+	write_fence_restart_after_kill(w);
 	assert_non_null(simulated_job());
 }
 
@@ -295,7 +295,7 @@ static void test_write_fence_does_not_restart_stopped_resource(void **state)
 	lose_quorum();
 	end_job(-EIO);
 	assert_int_equal(unlink(w->ocf_call.record_path), 0);
-	write_fence_restart_server(w);
+	write_fence_restart_after_kill(w);
 	assert_null(simulated_job());
 }
 
@@ -307,7 +307,7 @@ static void test_write_fence_is_reported_pending_from_quorum_expiry_to_write_sto
 	world.config.write_fence = false;
 	assert_false(write_fence_is_imminent(w));
 	world.config.write_fence = true;
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	world.quorum.expired = false;
 	assert_true(write_fence_is_imminent(w));
 	end_job(0);

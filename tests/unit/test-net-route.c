@@ -207,10 +207,10 @@ static void check_case(const struct choice_case *wanted)
 		items[list.count] = route_of(&wanted->rows[list.count]);
 	r = route_choose_link(&list, &address, &wanted->filter, &choice);
 	if (r != wanted->want.result || choice.ifindex != wanted->want.index ||
-	    choice.tied_ifindex != wanted->want.other ||
+	    choice.rival_ifindex != wanted->want.other ||
 	    choice.prefix_length != wanted->want.bits || choice.metric != wanted->want.metric)
 		fail_msg("%s: %d, link %d or %d, %d bits, metric %u", wanted->name, r,
-			 choice.ifindex, choice.tied_ifindex, choice.prefix_length, choice.metric);
+			 choice.ifindex, choice.rival_ifindex, choice.prefix_length, choice.metric);
 }
 
 static void test_selects_interface_from_routing_table(void **state)

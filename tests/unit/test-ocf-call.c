@@ -247,11 +247,11 @@ static void test_record_stores_start_parameters(void **state)
 	assert_null(record_get(&call.run_record, "param.title"));
 	assert_int_equal(record_save(&call.run_record, call.record_path), 0);
 	assert_null(call.config_at_start);
-	call_load_record(&call);
+	call_load_state_file(&call);
 	started = call.config_at_start;
 	assert_string_equal(started->name, "a\nb");
 	assert_null(call_param_needing_restart(&call));
-	call_delete_record(&call);
+	call_delete_state_file(&call);
 	assert_null(call.config_at_start);
 	assert_int_equal(call.run_record.count, 0);
 	assert_int_equal(scratch_count(fake->scratch, ""), 0);
@@ -283,11 +283,11 @@ static void test_detects_non_reloadable_parameter_changes(void **state)
 	scratch_write(fake->scratch, "fake-web.state",
 		      "param.name=b\nparam.size=1\nparam.secret=/x\n");
 	fake_let("secret", NULL);
-	call_load_record(&call);
+	call_load_state_file(&call);
 	assert_non_null(call.config_at_start);
 	expect_change(&call, "secret");
 	scratch_write(fake->scratch, "fake-web.state", "role=active\n");
-	call_load_record(&call);
+	call_load_state_file(&call);
 	assert_null(call.config_at_start);
 	expect_change(&call, "");
 	assert_string_equal(record_get(&call.run_record, "role"), "active");

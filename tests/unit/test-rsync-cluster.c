@@ -26,7 +26,7 @@ struct world {
 	const struct peers_ops *ops; /* of the cluster */
 	struct peer members[3];
 	size_t count;
-	enum peers_state connection;
+	enum peers_cpg_state connection;
 	long long now;
 	int introductions;
 };
@@ -54,7 +54,7 @@ int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 	return 0;
 }
 
-enum peers_state peers_state(const struct peers *peers)
+enum peers_cpg_state peers_cpg_state(const struct peers *peers)
 {
 	return the_world->connection;
 }
@@ -104,7 +104,7 @@ static void on_members(bool source_left, void *data)
 {
 }
 
-static void on_connection(enum peers_state state, void *data)
+static void on_connection(enum peers_cpg_state state, void *data)
 {
 }
 
@@ -159,7 +159,7 @@ static void sends_state(struct world *w, uint32_t node, uint32_t pid)
 	w->ops->on_message((struct peer){node, pid}, bytes.data, bytes.length, &w->cluster);
 }
 
-static void connection(struct world *w, enum peers_state state)
+static void connection(struct world *w, enum peers_cpg_state state)
 {
 	w->connection = state;
 	w->ops->on_state_changed(state, &w->cluster);
@@ -169,7 +169,7 @@ static void test_node_table_is_complete_once_every_member_has_reported(void **st
 {
 	struct world *w = *state;
 
-	cluster_update_states_received(&w->cluster);
+	cluster_check_all_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 	joins(w, OWN);
 	joins(w, 2);
@@ -194,13 +194,13 @@ static void test_lost_corosync_connection_clears_member_list(void **state)
 	connection(w, PEERS_JOINED);
 	sends_state(w, OWN, OWN * 100);
 	assert_true(w->cluster.all_states_received);
-	connection(w, PEERS_JOINED_UNCONFIRMED);
+	connection(w, PEERS_JOINED_NO_PING_ECHO);
 	assert_true(w->cluster.all_states_received);
 	connection(w, PEERS_DISCONNECTED);
 	assert_false(w->cluster.all_states_received);
 	assert_int_equal(w->cluster.node_table.count, 0);
 	w->now += 60;
-	cluster_update_states_received(&w->cluster);
+	cluster_check_all_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 }
 
@@ -214,10 +214,10 @@ static void test_node_table_counts_as_complete_after_5_seconds_despite_silent_me
 	connection(w, PEERS_JOINED);
 	sends_state(w, OWN, OWN * 100);
 	w->now += 4;
-	cluster_update_states_received(&w->cluster);
+	cluster_check_all_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 	w->now++;
-	cluster_update_states_received(&w->cluster);
+	cluster_check_all_states_received(&w->cluster);
 	assert_true(w->cluster.all_states_received);
 }
 

@@ -20,7 +20,7 @@ static int read_config(const char *text, struct rsync_config **config, struct re
 		       struct fault *fault)
 {
 	*fault = FAULT_INIT;
-	assert_int_equal(record_parse(record, text, strlen(text)), 0);
+	assert_int_equal(record_parse_kv(record, text, strlen(text)), 0);
 	return config_read(record, config, fault);
 }
 

@@ -59,7 +59,7 @@ static void test_generation_token_is_flushed_to_disk(void **state)
 
 	assert_int_equal(guard_create_private_dirs(scratch->directory, NULL), 0);
 	sync_log_begin(scratch->directory, ".quorate/generation");
-	assert_int_equal(guard_write_generation_token(scratch->directory, 3, NULL), 0);
+	assert_int_equal(guard_write_generation_file(scratch->directory, 3, NULL), 0);
 	assert_string_equal(sync_log(), "fsync(.quorate/generation.new) fsync(.quorate)+");
 }
 

@@ -47,7 +47,7 @@ static void test_deletions_above_limit_need_approval(void **state)
 	}
 }
 
-#define WITH_TOKEN(number) .has_generation_token = true, .generation = (number)
+#define WITH_TOKEN(number) .has_generation_file = true, .generation = (number)
 
 static void test_refuses_missing_unmounted_emptied_or_outdated_source_directory(void **state)
 {
@@ -94,11 +94,11 @@ static void test_source_directory_may_be_emptied_but_not_unmounted(void **state)
 		struct directory_state view;
 		int result;
 	} rows[] = {
-		{{.exists = true, WITH_TOKEN(5)}, SERVED_DIR_UNCHANGED},
-		{{.exists = true, .has_generation_token = true, .generation = 5, .empty = true},
+		{{.exists = true, WITH_TOKEN(5)}, SERVED_DIR_INTACT},
+		{{.exists = true, .has_generation_file = true, .generation = 5, .empty = true},
 		 SERVED_DIR_EMPTIED},
 		{{.exists = true, WITH_TOKEN(4)}, -ESTALE},
-		{{.exists = true}, SERVED_DIR_TOKEN_MISSING},
+		{{.exists = true}, SERVED_DIR_NO_GENERATION},
 		{{.exists = true, .empty = true}, SERVED_DIR_EMPTIED},
 		{{.was_replaced = true}, SERVED_DIR_EMPTIED},
 		{{.was_replaced = true, .remounted = true}, -ENOENT},
@@ -126,7 +126,7 @@ static void test_refuses_target_that_lost_its_generation_token(void **state)
 
 	/* A pass repairs an older or empty copy. A directory without its token is not that copy. */
 	assert_int_equal(guard_check_target_dir(&limits, &view, 5, &fault), 0);
-	view.has_generation_token = false;
+	view.has_generation_file = false;
 	assert_int_equal(guard_check_target_dir(&limits, &view, 5, &fault), -ESTALE);
 	assert_int_equal(guard_check_target_dir(&limits, &view, 0, &fault), 0);
 }
@@ -150,14 +150,14 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), 0);
-	assert_true(view.exists && !view.has_generation_token && !view.was_replaced &&
+	assert_true(view.exists && !view.has_generation_file && !view.was_replaced &&
 		    !view.is_mountpoint);
 	assert_true(replicated_dir_is_empty(scratch->directory, &nothing));
-	assert_int_equal(guard_write_generation_token(scratch->directory, 12, &fault), 0);
+	assert_int_equal(guard_write_generation_file(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_inspect_directory(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.has_generation_token && view.generation == 12 && !view.was_replaced);
+	assert_true(view.has_generation_file && view.generation == 12 && !view.was_replaced);
 	assert_false(replicated_dir_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
@@ -166,12 +166,12 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
 		scratch_write(scratch, ".quorate/generation", damaged[i]);
 		assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-		assert_false(view.has_generation_token);
+		assert_false(view.has_generation_file);
 	}
 	/* A later release may add fields. */
 	scratch_write(scratch, ".quorate/generation", "generation=12 tree=3f-1\n");
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.has_generation_token && view.generation == 12);
+	assert_true(view.has_generation_file && view.generation == 12);
 	config.directory = scratch_path(scratch, "nosuch");
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_false(view.exists);
@@ -191,7 +191,7 @@ static void test_refuses_symlink_in_place_of_dot_quorate_directory(void **state)
 	assert_int_equal(symlink("..", scratch_path(scratch, "tree/.quorate")), 0);
 	assert_int_equal(guard_create_private_dirs(tree, &fault), -ELOOP);
 	assert_non_null(strstr(fault.reason, "tree/.quorate is a symbolic link"));
-	assert_int_equal(guard_write_generation_token(tree, 12, &fault), -ELOOP);
+	assert_int_equal(guard_write_generation_file(tree, 12, &fault), -ELOOP);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), -ELOOP);
 	assert_int_equal(scratch_count(scratch, ""), 1);
 }
@@ -231,15 +231,15 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 						    .last_change_position = {6, 66, 3},
 						    .parents = {{6, 66, 4}},
 						    .parent_count = 1},
-					.lost_source_trusted_up_to = {7, 77, 5},
+					.files_may_be_unique_after = {7, 77, 5},
 					.unclean_shutdown = true,
-					.missed_change_position = {9, 99, 1},
-					.missed_change_holder = 3,
+					.unreceived_change_position = {9, 99, 1},
+					.unreceived_change_node = 3,
 					.highest_generation = 9,
 					.was_source = true,
 					.may_have_unique_files = true,
 					.last_in_sync_at_s = 1700000000,
-					.legacy_demoted_at_ns = 1700000001};
+					.pre_upgrade_demotion_ns = 1700000001};
 	struct state_file read = {.lineage.position.generation = 1};
 	struct fault fault = FAULT_INIT;
 	const char *path = scratch_path(scratch, "ledger");
@@ -253,21 +253,21 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_int_equal(read.highest_generation, 9);
 	assert_true(read.was_source && read.may_have_unique_files);
 	assert_int_equal(read.last_in_sync_at_s, 1700000000);
-	assert_int_equal(read.legacy_demoted_at_ns, 1700000001);
-	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
-		    !read.lineage.ancestry_assumed);
+	assert_int_equal(read.pre_upgrade_demotion_ns, 1700000001);
+	assert_true(read.lineage.position.promotion_id == 77 && read.lineage.parent_count == 1 &&
+		    !read.lineage.includes_all_older);
 	assert_true(read.lineage.last_change_position.sequence == 3 &&
 		    read.lineage.parents[0].sequence == 4);
-	assert_true(read.lost_source_trusted_up_to.sequence == 5 && read.unclean_shutdown);
-	assert_true(read.missed_change_position.generation_id == 99 &&
-		    read.missed_change_holder == 3);
+	assert_true(read.files_may_be_unique_after.sequence == 5 && read.unclean_shutdown);
+	assert_true(read.unreceived_change_position.promotion_id == 99 &&
+		    read.unreceived_change_node == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
 	assert_int_equal(state_file_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	assert_true(read.lineage.position.generation == 7 && !read.legacy_demoted_at_ns);
-	assert_true(read.lineage.position.sequence == 8 && read.lineage.ancestry_assumed &&
+	assert_true(read.lineage.position.generation == 7 && !read.pre_upgrade_demotion_ns);
+	assert_true(read.lineage.position.sequence == 8 && read.lineage.includes_all_older &&
 		    !read.unclean_shutdown);
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"

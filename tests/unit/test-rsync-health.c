@@ -32,7 +32,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 	assert_int_equal(rsync_status_print(&printed, &text), 0);
 	assert_int_equal(rsync_status_parse(text.data, &read), 0);
 	assert_true(read.is_source && read.quorate && read.deletions_held && read.has_conflicts);
-	assert_false(read.serving || read.dir_rejected || read.failing);
+	assert_false(read.serving || read.dir_check_failed || read.failing);
 	assert_int_equal(read.generation, 1ULL << 40);
 	assert_int_equal(read.lag_s, 3);
 	assert_int_equal(read.score, -5);
@@ -63,7 +63,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		{{.is_source = true,
 		  .quorate = true,
 		  .serving = true,
-		  .dir_rejected = true,
+		  .dir_check_failed = true,
 		  .message = "x"},
 		 ROLE_FAILED,
 		 true},
@@ -85,7 +85,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		{{.quorate = true, .deletions_held = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
-		{{.quorate = true, .dir_rejected = true, .message = "x"},
+		{{.quorate = true, .dir_check_failed = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
 	};

@@ -44,7 +44,7 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 
 static void test_received_path_is_reported_as_recent_until_its_entry_is_removed(void **state)
 {
-	struct pass_history history = {.legacy_demoted_at_ns = 0};
+	struct pass_history history = {.pre_upgrade_demotion_ns = 0};
 
 	assert_false(history_path_arrived_recently(&history, "a"));
 	history_record_path_arrival(&history, "a");
@@ -60,15 +60,15 @@ static void test_received_path_is_reported_as_recent_until_its_entry_is_removed(
 /* The limit uses the directory's size before the deletions were held, not later additions. */
 static void test_net_deletions_are_counted_from_path_count_when_deletions_were_held(void **state)
 {
-	struct pass_history history = {.legacy_demoted_at_ns = 0};
+	struct pass_history history = {.pre_upgrade_demotion_ns = 0};
 
 	assert_int_equal(history_track_net_deletions(&history, 100, 3), 97);
 	assert_int_equal(history_track_net_deletions(&history, 190, 95), 5);
 	assert_int_equal(history_track_net_deletions(&history, 190, 120), 0);
 	assert_int_equal(history_track_net_deletions(&history, 190, 2000), SIZE_MAX);
-	history.deletions_held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
+	history.deletions_held_since -= DEPLOYMENT_TIMEOUT_S + 1;
 	assert_int_equal(history_track_net_deletions(&history, 190, 120), SIZE_MAX);
-	history.path_count_before_hold = 0;
+	history.paths_when_deletions_held = 0;
 	assert_int_equal(history_track_net_deletions(&history, 190, 120), 70);
 }
 

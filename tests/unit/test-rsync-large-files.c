@@ -71,7 +71,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 {
 	struct sync_pass *pass = &passes[passes[0].runs];
 
-	assert_false(pass->runs || options->full_pass || !options->large_file_options.dir_name);
+	assert_false(pass->runs || options->full_pass || !options->large_file_options.staging_slot);
 	*pass = (struct sync_pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;
@@ -293,10 +293,10 @@ static void test_reported_sync_position_waits_for_pending_large_file(void **stat
 	struct world *w = *state;
 
 	begin_pass(w, 5, "");
-	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_ANNOUNCED, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_MAY_DIFFER, NULL);
 	measure(&film, 1);
 	begin_pass(w, 9, "");
-	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_ANNOUNCED, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_MAY_DIFFER, NULL);
 	assert_int_equal(facts(w).applied_sequence, 5);
 	end(running("film"), OUTCOME_DONE);
 	assert_int_equal(facts(w).pending_count, 1);

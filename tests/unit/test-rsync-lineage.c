@@ -139,17 +139,17 @@ static void test_received_file_stays_recorded_across_promotions(void **state)
 	receipts_set_current_position(receipts, &lineage.position);
 	receipts_add(receipts, &kept);
 	receipts_add(receipts, &dropped);
-	receipts_begin_expiry(receipts);
+	receipts_begin_renewal(receipts);
 	assert_true(receipts_has(receipts, &dropped));
 	/* A receipt outlives any number of promotions. */
 	for (uint64_t generation = 2; generation < 100; generation++) {
 		lineage_start_generation(&lineage, generation);
 		assert_true(receipts_get_entry_position(receipts, &kept, &stamp));
 		assert_true(lineage_contains(&lineage, &stamp));
-		assert_true(generation > 10 || (stamp.generation_id == 11 && stamp.sequence == 5));
+		assert_true(generation > 10 || (stamp.promotion_id == 11 && stamp.sequence == 5));
 		receipts_renew(receipts, &kept, &stamp, &lineage);
 	}
-	receipts_end_expiry(receipts);
+	receipts_drop_unrenewed(receipts);
 	assert_true(receipts_has(receipts, &kept));
 	assert_false(receipts_has(receipts, &dropped));
 }

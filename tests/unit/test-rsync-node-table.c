@@ -63,7 +63,7 @@ static void test_promotion_score_prefers_newest_complete_copy(void **state)
 	send_state(&node_table, 4, MESSAGE_ROLE_SOURCE, 8, 0, NODE_FLAG_COPY_COMPLETE);
 	assert_int_equal(node_table_promotion_score(&node_table, 4), 1000);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 7, 41,
-		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_DIR_REJECTED);
+		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_DIR_CHECK_FAILED);
 	assert_true(node_table_promotion_score(&node_table, 2) < 0);
 	/* A directory that the guard rejects must not keep the others from being promoted. */
 	assert_int_equal(node_table_count_better_copies(&node_table, 2), 3);

@@ -185,7 +185,7 @@ static void test_classifies_rsync_exit_status(void **state)
 		{35, false, false, false, OUTCOME_NETWORK_ERROR},
 		{5, false, false, false, OUTCOME_AUTH_FAILED},
 		{25, false, false, false, OUTCOME_DELETE_REFUSED},
-		{20, true, false, false, OUTCOME_STOPPED},
+		{20, true, false, false, OUTCOME_CANCELLED},
 		{20, false, false, false, OUTCOME_FAILED},
 		{1, false, false, false, OUTCOME_FAILED},
 	};
@@ -195,7 +195,7 @@ static void test_classifies_rsync_exit_status(void **state)
 							  rows[i].partial, rows[i].full),
 				 rows[i].wanted);
 	assert_int_equal(outcome_from_wait_status(9, false, false, false), OUTCOME_FAILED);
-	assert_int_equal(outcome_from_wait_status(9, true, false, false), OUTCOME_STOPPED);
+	assert_int_equal(outcome_from_wait_status(9, true, false, false), OUTCOME_CANCELLED);
 }
 
 static void test_retry_delay_grows_to_30_seconds(void **state)

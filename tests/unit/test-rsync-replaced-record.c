@@ -25,7 +25,7 @@ static int parse(struct replaced_files *replaced, const char *text)
 
 static void test_file_inherits_replacement_time_of_its_directory(void **state)
 {
-	struct replaced_files r = {.all_replaced_at = 0};
+	struct replaced_files r = {.top_dir_replaced_at = 0};
 
 	assert_int_equal(parse(&r, "replaced 1|10|30|app|20|app/old|40|app/new|"), 0);
 	assert_false(r.scanning);
@@ -37,7 +37,7 @@ static void test_file_inherits_replacement_time_of_its_directory(void **state)
 
 static void test_malformed_replaced_file_records_are_rejected(void **state)
 {
-	struct replaced_files r = {.all_replaced_at = 0};
+	struct replaced_files r = {.top_dir_replaced_at = 0};
 
 	assert_int_equal(parse(&r, "replaced 1|10"), -EBADMSG);
 	assert_int_equal(parse(&r, "replaced 2|10|"), -EBADMSG);
@@ -50,7 +50,7 @@ static void test_malformed_replaced_file_records_are_rejected(void **state)
 static void test_overflowing_replaced_file_list_reports_actual_time_or_later(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
-	struct replaced_files r = {.all_replaced_at = 0};
+	struct replaced_files r = {.top_dir_replaced_at = 0};
 	char path[16];
 
 	for (int i = 1; i <= count; i++) {

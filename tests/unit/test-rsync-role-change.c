@@ -201,7 +201,7 @@ static void test_promotion_records_parent_generation(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	lineage = kept(w).lineage;
-	assert_true(lineage.position.generation_id && lineage.parent_count == 1);
+	assert_true(lineage.position.promotion_id && lineage.parent_count == 1);
 	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
 }
 
@@ -210,7 +210,7 @@ static void test_promotion_discards_generation_history_if_a_mount_hides_source_p
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.local_copy.pass_history.paths_under_mounts = 1;
+	w->daemon.local_copy.pass_history.paths_hidden_by_mounts = 1;
 	be_source(w);
 	assert_false(lineage_contains(&w->daemon.local_copy.state.lineage,
 				      &(struct sync_position){5, 0, 1}));
@@ -221,8 +221,8 @@ static void test_copy_that_missed_a_change_is_not_promoted(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.local_copy.state.missed_change_position = (struct sync_position){5, 0, 41};
-	w->daemon.local_copy.state.missed_change_holder = WORLD_OTHER;
+	w->daemon.local_copy.state.unreceived_change_position = (struct sync_position){5, 0, 41};
+	w->daemon.local_copy.state.unreceived_change_node = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
 	assert_int_equal(token(w), 0);
@@ -427,7 +427,7 @@ static void test_quorum_loss_suspends_source(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	w->quorate = false;
-	role_change_on_quorum_lost(&w->daemon);
+	role_change_suspend_serving(&w->daemon);
 	assert_null(w->daemon.local_source);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 	w->quorate = true;
@@ -435,7 +435,7 @@ static void test_quorum_loss_suspends_source(void **state)
 	assert_non_null(w->daemon.local_source);
 	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 6);
 	/* Meanwhile another node has become the source. */
-	role_change_on_quorum_lost(&w->daemon);
+	role_change_suspend_serving(&w->daemon);
 	world_other(w, MESSAGE_ROLE_SOURCE, 7, 0);
 	role_change_resume_serving(&w->daemon);
 	assert_null(w->daemon.local_source);

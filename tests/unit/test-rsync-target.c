@@ -395,10 +395,10 @@ static void test_unmounted_target_reports_error_and_recovers(void **state)
 
 	guard_refuses = true;
 	announce(w, "one");
-	assert_true(facts(w).dir_rejected);
+	assert_true(facts(w).dir_check_failed);
 	assert_string_equal(facts(w).error, "the tree is not mounted");
 	target_follow(w->target, NULL, NULL);
-	assert_false(facts(w).dir_rejected);
+	assert_false(facts(w).dir_check_failed);
 	assert_string_equal(facts(w).error, "");
 	guard_refuses = false;
 	follow(w);
@@ -627,8 +627,8 @@ static void test_start_time_of_missed_changes_is_kept_until_full_sync_succeeds(v
 static void deletes(size_t losses, size_t pruned)
 {
 	const struct pass_result result = {.outcome = OUTCOME_DONE,
-					   .data_loss_deletions = losses,
-					   .old_release_deletions = pruned};
+					   .deletions_toward_limit = losses,
+					   .old_app_release_deletions = pruned};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;
@@ -638,8 +638,8 @@ static void deletes(size_t losses, size_t pruned)
 static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
-	assert_int_equal(the_pass.options.recent_data_loss_deletions, losses);
-	assert_int_equal(the_pass.options.recent_old_release_deletions, pruned);
+	assert_int_equal(the_pass.options.recent_deletions_toward_limit, losses);
+	assert_int_equal(the_pass.options.recent_old_app_release_deletions, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

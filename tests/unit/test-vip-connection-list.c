@@ -62,7 +62,7 @@ static void test_full_connection_list_fits_into_a_message(void **state)
 
 	for (size_t i = 0; i < CONNECTION_LIST_MAX + 5; i++)
 		assert_int_equal(connection_list_add(&list, &c), 0);
-	assert_int_equal(list.dropped_count, 5);
+	assert_int_equal(list.overflow_count, 5);
 	connection_list_encode(&list, &message);
 	assert_true(message.length <= PEERS_MESSAGE_MAX);
 	assert_int_equal(connection_list_decode(message.data, message.length, &list), 0);

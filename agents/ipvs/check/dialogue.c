@@ -272,7 +272,7 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 				       "the FTP file transfer failed: %s", strerror(error));
 	state->file_received = !length;
 	if (length) {
-		exchange_add_content(exchange, bytes, length);
+		exchange_add_content_to_match(exchange, bytes, length);
 		return ftp_match_content(exchange, exchange->check_target->pattern != NULL);
 	}
 	/*

@@ -49,7 +49,7 @@ enum exchange_progress exchange_begin(struct exchange *exchange, const struct ch
 	return type->begin ? type->begin(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress exchange_check_buffers(struct exchange *exchange)
+static enum exchange_progress fail_on_oom_or_overflow(struct exchange *exchange)
 {
 	if (buf_error(&exchange->in) || buf_error(&exchange->out))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
@@ -66,7 +66,7 @@ enum exchange_progress exchange_receive(struct exchange *exchange, const void *b
 	if (!buf_error(&exchange->in) &&
 	    exchange->check_type->receive(exchange, false) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	return exchange_check_buffers(exchange);
+	return fail_on_oom_or_overflow(exchange);
 }
 
 enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, const void *bytes,
@@ -75,7 +75,7 @@ enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, con
 	if (exchange->check_type->receive_data_conn(exchange, bytes, length, error) ==
 	    EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	return exchange_check_buffers(exchange);
+	return fail_on_oom_or_overflow(exchange);
 }
 
 void exchange_on_eof(struct exchange *exchange)
@@ -160,7 +160,7 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 				      more && content->length < EXCHANGE_CONTENT_MAX);
 }
 
-void exchange_add_content(struct exchange *exchange, const char *bytes, size_t length)
+void exchange_add_content_to_match(struct exchange *exchange, const char *bytes, size_t length)
 {
 	struct buf *content = &exchange->content_to_match;
 

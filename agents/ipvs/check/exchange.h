@@ -129,7 +129,7 @@ enum exchange_progress exchange_match_pattern(struct exchange *exchange, const c
 enum exchange_progress exchange_match_content(struct exchange *exchange, bool more);
 
 /* Appends to exchange->content_to_match, if there is a pattern. Bytes beyond 256 KiB are dropped. */
-void exchange_add_content(struct exchange *exchange, const char *bytes, size_t length);
+void exchange_add_content_to_match(struct exchange *exchange, const char *bytes, size_t length);
 
 /* Returns the value of a hexadecimal digit, or -1. */
 int hex_digit_value(char c);

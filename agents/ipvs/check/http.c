@@ -199,7 +199,7 @@ static size_t http_store_body(struct exchange *exchange, size_t at)
 	state->body_bytes += length;
 	if (http_expected_digest(exchange->check_target))
 		MD5Update(&state->md5, (const uint8_t *)bytes, length);
-	exchange_add_content(exchange, bytes, length);
+	exchange_add_content_to_match(exchange, bytes, length);
 	return length;
 }
 

@@ -51,7 +51,7 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 	unsigned int changes;
 
 	state->departed_node = NULL;
-	if (!g->lb_config.ignores_node_loss && !server->is_fallback)
+	if (!g->lb_config.ignores_cluster_membership && !server->is_fallback)
 		state->departed_node = membership_node_name_if_departed(
 			&d->membership, &g->lb_config, &real->address);
 	changes = server_state_update(server, g->check_results, override, now, state);
@@ -126,9 +126,9 @@ bool director_reread_local_host(struct director *d)
 	const char *role = NULL;
 
 	if (d->agent_call.promotable && !record_load(&record, d->agent_call.record_path))
-		role = record_get(&record, RECORD_KEY_IPVS_ROLE);
-	return local_host_refresh(&d->local_host, &d->active_generation->lb_config,
-				  role && strcmp(role, "active"));
+		role = record_get(&record, RECORD_KEY_DIRECTOR_ROLE);
+	return local_host_reread(&d->local_host, &d->active_generation->lb_config,
+				 role && strcmp(role, "active"));
 }
 
 int director_repair_table(struct director *d, struct fault *fault, size_t *ret_changes)
@@ -154,7 +154,7 @@ static void director_drain_and_rebalance(struct director *d)
 	}
 	mark_completed_drains(d->active_generation, &d->overrides, &kernel);
 	if (rebalance)
-		traffic_rebalance(d->active_generation, &kernel);
+		traffic_adjust_weights(d->active_generation, &kernel);
 	(void)director_apply_table(d, &fault, NULL);
 }
 
@@ -164,8 +164,8 @@ static bool resolve_server_name(const char *name, struct inet *ret_address, void
 	struct director *d = data;
 
 	return generation_find_server_by_name(d->active_generation, name, true, ret_address) ||
-	       resolver_lookup(&d->resolver, name, AF_INET, ret_address) ||
-	       resolver_lookup(&d->resolver, name, AF_INET6, ret_address);
+	       resolver_get_and_watch(&d->resolver, name, AF_INET, ret_address) ||
+	       resolver_get_and_watch(&d->resolver, name, AF_INET6, ret_address);
 }
 
 /* Rereads maintenancedir. Returns whether the set of disabled servers has changed. */
@@ -258,7 +258,7 @@ static void director_activate_next_config(struct director *d)
 	size_t changes = 0;
 	int r = 0;
 
-	loop_timer_clear(&d->next_config_timeout_timer);
+	loop_timer_clear(&d->pending_config_timer);
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
@@ -273,7 +273,7 @@ static void director_activate_next_config(struct director *d)
 	if (!reloaded)
 		r = table_read_from_kernel(&d->table, &kernel, &fault);
 	if (!reloaded && !r)
-		restore_completed_drains(g, &kernel);
+		infer_completed_drains(g, &kernel);
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
@@ -298,7 +298,7 @@ static void on_check_result_change(void *data)
 	if (d->next_generation && generation_read_all_results(d->next_generation))
 		director_activate_next_config(d);
 	else if (d->active_generation &&
-		 !(generation_poll_single_server_change(d->active_generation, &server) &&
+		 !(generation_poll_sole_changed_server(d->active_generation, &server) &&
 		   try_apply_one_server_change(d, server)))
 		(void)director_apply_table(d, &fault, NULL);
 }
@@ -309,13 +309,13 @@ static void on_check_result_change(void *data)
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {
-	const struct generation_context context = {d->loop, &d->log, on_check_result_change, d};
+	const struct director_hooks context = {d->loop, &d->log, on_check_result_change, d};
 	struct config_generation *next = NULL;
 	long long timeout;
 	int r;
 
 	if (!resolver_fill_addresses(&d->resolver, &d->config_awaiting_dns) && wait) {
-		loop_timer_set(&d->next_config_timeout_timer, RESOLVER_START_TIMEOUT_MS);
+		loop_timer_set(&d->pending_config_timer, RESOLVER_START_TIMEOUT_MS);
 		return 0;
 	}
 	d->has_config_awaiting_dns = false;
@@ -326,12 +326,11 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 	generation_free(&d->next_generation);
 	d->next_generation = next;
 	timeout = generation_initial_checks_timeout_ms(next) + INITIAL_CHECKS_MARGIN_MS;
-	loop_timer_set(&d->next_config_timeout_timer,
-		       generation_read_all_results(next) ? 0 : timeout);
+	loop_timer_set(&d->pending_config_timer, generation_read_all_results(next) ? 0 : timeout);
 	return 0;
 }
 
-static void on_next_config_timeout(void *data)
+static void on_pending_config_timeout(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
@@ -368,7 +367,7 @@ int director_reload(struct director *d, struct fault *fault)
 	int r;
 
 	if (d->must_reread_params) {
-		call_load_record(&d->agent_call);
+		call_load_state_file(&d->agent_call);
 		if (d->agent_call.config_at_start)
 			config = d->agent_call.config_at_start;
 	}
@@ -537,7 +536,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	d->resolver = (struct resolver){d->loop, &d->log, on_name_resolved, .callback_data = d};
 	d->membership =
 		(struct membership){d->loop, &d->log, on_cluster_changed, .callback_data = d};
-	loop_timer_init(&d->next_config_timeout_timer, d->loop, on_next_config_timeout, d);
+	loop_timer_init(&d->pending_config_timer, d->loop, on_pending_config_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
 	r = membership_open(&d->membership, d->agent_call.instance, fault);
 	if (!r)
@@ -554,7 +553,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 static void director_release(struct director *d)
 {
 	control_server_close(&d->control_server);
-	loop_timer_clear(&d->next_config_timeout_timer);
+	loop_timer_clear(&d->pending_config_timer);
 	loop_timer_clear(&d->tick_timer);
 	generation_free(&d->active_generation);
 	generation_free(&d->next_generation);

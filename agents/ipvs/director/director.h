@@ -49,7 +49,7 @@ struct director {
 	struct config_generation *active_generation; /* in effect; NULL during the start */
 	struct control_request *reload_request; /* answered when `next_generation` takes effect */
 	uint64_t config_stat_hash;		/* for autoreload */
-	struct loop_timer next_config_timeout_timer, tick_timer;
+	struct loop_timer pending_config_timer, tick_timer;
 	unsigned int tick_count;
 
 	struct resolver resolver;

@@ -23,13 +23,13 @@ static void on_prober_results(int fd, short events, void *data)
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	g->context.on_result_change(g->context.callback_data);
+	g->director.on_result_change(g->director.callback_data);
 }
 
 static void generation_unwatch_prober(struct config_generation *g)
 {
-	loop_unwatch(g->context.loop, g->prober.pidfd);
-	loop_unwatch(g->context.loop, g->prober.change_eventfd);
+	loop_unwatch(g->director.loop, g->prober.pidfd);
+	loop_unwatch(g->director.loop, g->prober.change_eventfd);
 }
 
 /* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
@@ -38,7 +38,7 @@ static void schedule_prober_restart(struct config_generation *g, const char *cau
 	(void)generation_read_all_results(g);
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
-	log_line(g->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged", cause);
+	log_line(g->director.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged", cause);
 	loop_timer_set(&g->prober_restart_timer, PROBER_RESTART_DELAY_MS);
 }
 
@@ -49,8 +49,8 @@ static void on_prober_exit(int fd, short events, void *data)
 
 static void generation_watch_prober(struct config_generation *g)
 {
-	(void)loop_watch(g->context.loop, g->prober.pidfd, POLLIN, on_prober_exit, g);
-	(void)loop_watch(g->context.loop, g->prober.change_eventfd, POLLIN, on_prober_results, g);
+	(void)loop_watch(g->director.loop, g->prober.pidfd, POLLIN, on_prober_exit, g);
+	(void)loop_watch(g->director.loop, g->prober.change_eventfd, POLLIN, on_prober_results, g);
 }
 
 static void generation_start_prober(void *data)
@@ -73,7 +73,7 @@ void generation_restart_hung_prober(struct config_generation *g)
 		schedule_prober_restart(g, "the health check process hangs");
 }
 
-static uint64_t generation_server_hash(const struct planned_server *server)
+static uint64_t planned_server_hash(const struct planned_server *server)
 {
 	const struct ipvs_server *s = &server->config->ipvs;
 	const uint64_t hashes[] = {ipvs_key_hash(&server->service->ipvs.key),
@@ -82,7 +82,7 @@ static uint64_t generation_server_hash(const struct planned_server *server)
 	return hash_update(HASH_SEED, hashes, sizeof(hashes));
 }
 
-static bool generation_same_server(const struct planned_server *a, const struct planned_server *b)
+static bool is_same_planned_server(const struct planned_server *a, const struct planned_server *b)
 {
 	const struct ipvs_server *one = &a->config->ipvs, *two = &b->config->ipvs;
 
@@ -99,12 +99,12 @@ static void generation_inherit_server_states(struct config_generation *g,
 
 	hash_index_allocate(&lookup, old->server_count);
 	for (size_t k = 0; k < old->server_count; k++)
-		hash_index_add(&lookup, generation_server_hash(&old->servers[k]), k);
+		hash_index_add(&lookup, planned_server_hash(&old->servers[k]), k);
 	for (size_t i = 0; i < plan->server_count; i++) {
 		const struct planned_server *server = &plan->servers[i];
-		size_t k = hash_index_first(&lookup, generation_server_hash(server));
+		size_t k = hash_index_first(&lookup, planned_server_hash(server));
 
-		while (k < old->server_count && !generation_same_server(server, &old->servers[k]))
+		while (k < old->server_count && !is_same_planned_server(server, &old->servers[k]))
 			k = hash_index_next(&lookup, k);
 		if (k < old->server_count)
 			g->server_states[i] = before->server_states[k];
@@ -203,7 +203,7 @@ void generation_replace(struct config_generation **current, struct config_genera
 	*current = next;
 }
 
-int generation_new(const struct generation_context *context, struct lb_config *lb_config,
+int generation_new(const struct director_hooks *context, struct lb_config *lb_config,
 		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault)
 {
@@ -214,7 +214,7 @@ int generation_new(const struct generation_context *context, struct lb_config *l
 	if (!g)
 		return fault_no_memory(fault);
 	*g = (struct config_generation){
-		.context = *context, .lb_config = *lb_config, .prober = PROBER_INIT};
+		.director = *context, .lb_config = *lb_config, .prober = PROBER_INIT};
 	*lb_config = LB_CONFIG_INIT;
 	loop_timer_init(&g->prober_restart_timer, context->loop, generation_start_prober, g);
 	r = probe_plan_build(&g->lb_config, fault, &g->probe_plan);
@@ -282,7 +282,7 @@ bool generation_read_all_results(struct config_generation *g)
 	return known;
 }
 
-bool generation_poll_single_server_change(struct config_generation *g, size_t *ret_server)
+bool generation_poll_sole_changed_server(struct config_generation *g, size_t *ret_server)
 {
 	const struct probe_plan *plan = &g->probe_plan;
 	size_t servers = 0;

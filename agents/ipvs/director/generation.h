@@ -22,7 +22,7 @@
 
 struct log;
 
-struct generation_context {
+struct director_hooks {
 	struct loop *loop;
 	const struct log *log;
 	void (*on_result_change)(void *data);
@@ -30,7 +30,7 @@ struct generation_context {
 };
 
 struct config_generation {
-	struct generation_context context;
+	struct director_hooks director;
 	struct lb_config lb_config; /* owned */
 	struct probe_plan probe_plan;
 	struct prober prober;
@@ -51,7 +51,7 @@ struct config_generation {
  * checks. Check results and server states are copied from the previous generation `before`, which
  * may be NULL. Returns 0, or -errno with the fault set.
  */
-int generation_new(const struct generation_context *context, struct lb_config *lb_config,
+int generation_new(const struct director_hooks *context, struct lb_config *lb_config,
 		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault);
 void generation_free(struct config_generation **generation);
@@ -66,7 +66,7 @@ bool generation_read_all_results(struct config_generation *generation);
  * Reads the changed check results. Returns true if they affect exactly one server, whose id is then
  * in *ret_server.
  */
-bool generation_poll_single_server_change(struct config_generation *generation, size_t *ret_server);
+bool generation_poll_sole_changed_server(struct config_generation *generation, size_t *ret_server);
 
 /*
  * Returns how long to wait for the first round of checks, in milliseconds. That is at most

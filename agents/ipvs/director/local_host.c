@@ -33,7 +33,7 @@ static bool local_host_same_addresses(const struct addr_list *a, const struct ad
 	return a->count == b->count;
 }
 
-bool local_host_refresh(struct local_host *host, const struct lb_config *lb_config, bool standby)
+bool local_host_reread(struct local_host *host, const struct lb_config *lb_config, bool standby)
 {
 	const struct deadline deadline = deadline_in(LOCAL_HOST_NETLINK_TIMEOUT_MS);
 	const bool expires = ipvs_sysctl_enabled("expire_quiescent_template");
@@ -78,7 +78,8 @@ bool standby_is_non_nat_server(const struct local_host *host, const struct lb_se
 	return false;
 }
 
-bool standby_is_any_non_nat_server(const struct local_host *host, const struct lb_config *lb_config)
+bool standby_is_non_nat_server_in_config(const struct local_host *host,
+					 const struct lb_config *lb_config)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		if (standby_is_non_nat_server(host, &lb_config->services[i]))

@@ -22,12 +22,12 @@ struct local_host {
 };
 
 /* Returns whether a property changed. Keeps the old addresses on an error. */
-bool local_host_refresh(struct local_host *host, const struct lb_config *lb_config, bool standby);
+bool local_host_reread(struct local_host *host, const struct lb_config *lb_config, bool standby);
 
 /* These count only servers that are reached by direct routing or a tunnel. */
 bool standby_is_non_nat_server(const struct local_host *host, const struct lb_service *service);
-bool standby_is_any_non_nat_server(const struct local_host *host,
-				   const struct lb_config *lb_config);
+bool standby_is_non_nat_server_in_config(const struct local_host *host,
+					 const struct lb_config *lb_config);
 
 /* Applies to each service for which standby_is_non_nat_server() is true. Returns 0 or -ENOMEM. */
 int standby_use_only_local_servers(const struct local_host *host, const struct lb_config *lb_config,

@@ -92,10 +92,10 @@ const struct cluster_node *node_find_by_address(const struct cluster_nodes *clus
 						const struct lb_config *lb_config,
 						const struct inet *address)
 {
-	for (size_t i = 0; i < lb_config->node_mapping_count; i++)
-		if (inet_same_address(&lb_config->node_mappings[i].server_address, address))
-			return find_node_by_name_or_id(cluster,
-						       lb_config->node_mappings[i].node_name_or_id);
+	for (size_t i = 0; i < lb_config->server_node_map_count; i++)
+		if (inet_same_address(&lb_config->server_node_map[i].server_address, address))
+			return find_node_by_name_or_id(
+				cluster, lb_config->server_node_map[i].node_name_or_id);
 	for (size_t i = 0; i < cluster->count; i++)
 		if (inet_list_find(&cluster->nodes[i].addresses, address))
 			return &cluster->nodes[i];
@@ -179,10 +179,11 @@ enum quorum_state quorum_state_next(enum quorum_state before, const struct quoru
 							   QUORUM_STATE_LOST;
 	if (!view->quorate)
 		return QUORUM_STATE_LOST;
-	if (view->delivery_confirmed)
+	if (view->quorum_confirmed)
 		return QUORUM_STATE_HELD;
-	return before == QUORUM_STATE_LOST || view->delivery_timed_out ? QUORUM_STATE_LOST :
-									 QUORUM_STATE_UNCONFIRMED;
+	return before == QUORUM_STATE_LOST || view->confirmation_timed_out ?
+		       QUORUM_STATE_LOST :
+		       QUORUM_STATE_UNCONFIRMED;
 }
 
 static void membership_update_quorum(struct membership *m)
@@ -199,7 +200,7 @@ static void membership_update_quorum(struct membership *m)
 	if (m->quorum_state == before)
 		return;
 	if (m->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(m->events_since_quorum_confirmed & ~harmless,
+		(void)quorum_events_text(m->event_mask_since_confirmation & ~harmless,
 					 m->quorum_loss_reason);
 		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 m->quorum_loss_reason);
@@ -214,8 +215,8 @@ static void on_quorum_change(unsigned int events, const struct quorum_status *vi
 	struct membership *m = data;
 
 	if (events & QUORUM_CONFIRMED)
-		m->events_since_quorum_confirmed = 0;
-	m->events_since_quorum_confirmed |= events;
+		m->event_mask_since_confirmation = 0;
+	m->event_mask_since_confirmation |= events;
 	membership_update_quorum(m);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(m);
@@ -249,7 +250,7 @@ void membership_send_health_report(struct membership *m, const struct buf *repor
 
 const struct buf *membership_get_health_reports(const struct membership *m, size_t *ret_count)
 {
-	*ret_count = peers_state(m->peers) == PEERS_DISCONNECTED ? 0 : m->remote_director_count;
+	*ret_count = peers_cpg_state(m->peers) == PEERS_DISCONNECTED ? 0 : m->remote_director_count;
 	return m->remote_health_reports;
 }
 

@@ -43,8 +43,8 @@ enum quorum_state {
 /* What corosync reports (cluster/quorum.h). */
 struct quorum_inputs {
 	bool corosync_connected, quorate;
-	bool delivery_confirmed; /* quorate, and message delivery works */
-	bool delivery_timed_out; /* delivery has been unconfirmed for too long */
+	bool quorum_confirmed;	     /* quorate, and message delivery works */
+	bool confirmation_timed_out; /* delivery has been unconfirmed for too long */
 };
 
 enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_inputs *view);
@@ -83,7 +83,7 @@ struct membership {
 	struct cluster_nodes cluster_nodes;
 	struct blocking_job *node_list_job;
 	struct loop_timer node_list_retry_timer, corosync_first_reply_timer;
-	unsigned int events_since_quorum_confirmed;
+	unsigned int event_mask_since_confirmation;
 	struct buf sent_health_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[COROSYNC_NODES_MAX];
 	struct buf remote_health_reports[COROSYNC_NODES_MAX]; /* indexed like `remote_directors` */

@@ -29,7 +29,7 @@ enum reported_health {
 	SERVER_REPORTED_UP,
 };
 
-#define INTERFACE_REPORTED_FOR_VIP 3 /* the state of an interface's entry */
+#define VIP_INTERFACE_ENTRY_MARKER 3 /* the state of an interface's entry */
 
 static int compare_entry_keys(const void *a, const void *b)
 {
@@ -67,7 +67,7 @@ static enum reported_health server_health_to_report(const struct lb_server *serv
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
-static uint64_t report_server_hash(const struct planned_server *planned)
+static uint64_t server_identity_hash(const struct planned_server *planned)
 {
 	const struct lb_server *server = planned->config;
 	const struct inet *address = &server->ipvs.address;
@@ -80,32 +80,33 @@ static uint64_t report_server_hash(const struct planned_server *planned)
 			   rest, sizeof(rest));
 }
 
-static void report_add_entry(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
+static void health_report_add_entry(struct buf *report, uint64_t service, uint64_t server,
+				    uint8_t state)
 {
 	const struct health_report_entry entry = {htobe64(service), htobe64(server), state};
 
 	buf_add(report, &entry, sizeof(entry));
 }
 
-static void report_add_service(const struct config_generation *g, size_t index, long long now,
-			       struct buf *report)
+static void health_report_add_service(const struct config_generation *g, size_t index,
+				      long long now, struct buf *report)
 {
 	const struct lb_service *service = &g->lb_config.services[index];
 	const struct lb_server *server;
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
-	report_add_entry(report, hash, 0,
-			 (uint8_t)service_health(service, g->server_table_inputs,
-						 g->service_has_quorum[index]));
+	health_report_add_entry(report, hash, 0,
+				(uint8_t)service_health(service, g->server_table_inputs,
+							g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		const struct planned_server *planned = &g->probe_plan.servers[server->id];
 		const enum reported_health health =
 			server_health_to_report(server, &g->server_states[server->id], now);
 
 		if (health != SERVER_HEALTH_NOT_REPORTED)
-			report_add_entry(report, hash, report_server_hash(planned),
-					 (uint8_t)health);
+			health_report_add_entry(report, hash, server_identity_hash(planned),
+						(uint8_t)health);
 	}
 }
 
@@ -115,7 +116,7 @@ static struct health_report_entry make_interface_entry(const struct inet *addres
 		hash_update(HASH_SEED, address->bytes, inet_address_size(address->family));
 
 	return (struct health_report_entry){htobe64(hash), htobe64(hash_text(name)),
-					    INTERFACE_REPORTED_FOR_VIP};
+					    VIP_INTERFACE_ENTRY_MARKER};
 }
 
 void health_report_add_interface(struct buf *entries, const struct inet *address, const char *name)
@@ -125,7 +126,7 @@ void health_report_add_interface(struct buf *entries, const struct inet *address
 	buf_add(entries, &entry, sizeof(entry));
 }
 
-static size_t report_entry_count(const struct buf *report)
+static size_t health_report_entry_count(const struct buf *report)
 {
 	return (report->length - sizeof(struct health_report_header)) /
 	       sizeof(struct health_report_entry);
@@ -139,10 +140,10 @@ void health_report_build(const struct config_generation *generation, bool active
 
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
-		report_add_service(generation, i, now, report);
+		health_report_add_service(generation, i, now, report);
 	buf_add(report, interfaces->data, interfaces->length);
 	if (!buf_error(report))
-		qsort(report->data + sizeof(header), report_entry_count(report),
+		qsort(report->data + sizeof(header), health_report_entry_count(report),
 		      sizeof(struct health_report_entry), compare_entry_keys);
 }
 
@@ -153,13 +154,13 @@ static const struct health_report_header *health_report_header(const struct buf 
 	return (const struct health_report_header *)report->data;
 }
 
-static const struct health_report_entry *report_entries(const struct buf *report)
+static const struct health_report_entry *health_report_entries(const struct buf *report)
 {
 	return (const struct health_report_entry *)(report->data +
 						    sizeof(struct health_report_header));
 }
 
-static bool report_is_valid(const struct buf *report)
+static bool health_report_is_valid(const struct buf *report)
 {
 	return !buf_error(report) &&
 	       report->length % sizeof(struct health_report_entry) ==
@@ -168,11 +169,12 @@ static bool report_is_valid(const struct buf *report)
 }
 
 /* Returns the state of the entry with the same key, or 0 if the report has none. */
-static uint8_t report_lookup_state(const struct buf *report, const struct health_report_entry *key)
+static uint8_t health_report_get_state(const struct buf *report,
+				       const struct health_report_entry *key)
 {
-	const struct health_report_entry *entry = bsearch(key, report_entries(report),
-							  report_entry_count(report), sizeof(*key),
-							  compare_entry_keys);
+	const struct health_report_entry *entry = bsearch(key, health_report_entries(report),
+							  health_report_entry_count(report),
+							  sizeof(*key), compare_entry_keys);
 
 	return entry ? entry->health : 0;
 }
@@ -184,24 +186,25 @@ bool health_reports_have_interface(const struct buf *others, size_t count,
 	bool listed = false;
 
 	for (size_t i = 0; i < count; i++) {
-		if (!report_is_valid(&others[i]))
+		if (!health_report_is_valid(&others[i]))
 			continue;
 		if (health_report_header(&others[i])->role_is_active)
-			return report_lookup_state(&others[i], &key) == INTERFACE_REPORTED_FOR_VIP;
-		listed |= report_lookup_state(&others[i], &key) == INTERFACE_REPORTED_FOR_VIP;
+			return health_report_get_state(&others[i], &key) ==
+			       VIP_INTERFACE_ENTRY_MARKER;
+		listed |= health_report_get_state(&others[i], &key) == VIP_INTERFACE_ENTRY_MARKER;
 	}
 	return listed;
 }
 
 static bool is_healthier_in_any_service(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < report_entry_count(a); i++) {
-		const struct health_report_entry *entry = &report_entries(a)[i];
+	for (size_t i = 0; i < health_report_entry_count(a); i++) {
+		const struct health_report_entry *entry = &health_report_entries(a)[i];
 		const struct health_report_entry service = {.service_hash = entry->service_hash};
 
 		if (entry->server_hash && entry->health == SERVER_REPORTED_UP &&
-		    report_lookup_state(b, entry) == SERVER_REPORTED_DOWN &&
-		    report_lookup_state(a, &service) > report_lookup_state(b, &service))
+		    health_report_get_state(b, entry) == SERVER_REPORTED_DOWN &&
+		    health_report_get_state(a, &service) > health_report_get_state(b, &service))
 			return true;
 	}
 	return false;
@@ -209,10 +212,10 @@ static bool is_healthier_in_any_service(const struct buf *a, const struct buf *b
 
 static bool is_healthier_and_never_worse(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < report_entry_count(b); i++) {
-		const struct health_report_entry *entry = &report_entries(b)[i];
+	for (size_t i = 0; i < health_report_entry_count(b); i++) {
+		const struct health_report_entry *entry = &health_report_entries(b)[i];
 
-		if (!entry->server_hash && entry->health > report_lookup_state(a, entry))
+		if (!entry->server_hash && entry->health > health_report_get_state(a, entry))
 			return false;
 	}
 	return is_healthier_in_any_service(a, b);
@@ -222,13 +225,13 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 {
 	bool active, healthier = false;
 
-	if (!report_is_valid(own))
+	if (!health_report_is_valid(own))
 		return false;
 	active = health_report_header(own)->role_is_active;
 	for (size_t i = 0; i < count; i++) {
 		const struct buf *other = &others[i];
 
-		if (!report_is_valid(other)) {
+		if (!health_report_is_valid(other)) {
 			if (active)
 				continue;
 			return false;

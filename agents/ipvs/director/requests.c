@@ -233,7 +233,7 @@ static void status_print_json(const struct config_generation *g, bool quorum_los
 #define HOST_NETWORK_NETLINK_TIMEOUT_MS 1000
 
 struct host_network {
-	struct deadline deadline;
+	struct deadline netlink_deadline;
 	struct netlink netlink;
 	struct link_list links;
 	struct addr_list addresses;
@@ -264,8 +264,8 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 {
 	int r;
 
-	network->deadline = deadline_in(HOST_NETWORK_NETLINK_TIMEOUT_MS);
-	r = netlink_open(&network->netlink, NETLINK_ROUTE, &network->deadline, NULL);
+	network->netlink_deadline = deadline_in(HOST_NETWORK_NETLINK_TIMEOUT_MS);
+	r = netlink_open(&network->netlink, NETLINK_ROUTE, &network->netlink_deadline, NULL);
 	if (!r)
 		r = link_list(&network->netlink, NULL, &network->links);
 	if (!r)
@@ -333,7 +333,7 @@ static const struct link *vip_interface_by_address(const struct host_network *ne
  * Replaces `entries` with the active director's entries for health_report_build(). Keeps the previous ones
  * while this node holds no virtual address, as during a move, and on an error.
  */
-static void update_vip_interface_report(const struct lb_config *lb_config, struct buf *entries)
+static void update_advertised_interfaces(const struct lb_config *lb_config, struct buf *entries)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
@@ -368,8 +368,9 @@ static bool route_has_carrier(struct host_network *network, struct inet address)
 }
 
 /* Returns whether the interface that the active director names for the address is usable here. */
-static bool peer_vip_interface_has_carrier(struct host_network *network, const struct inet *address,
-					   const struct buf *others, size_t count)
+static bool advertised_interface_has_carrier(struct host_network *network,
+					     const struct inet *address, const struct buf *others,
+					     size_t count)
 {
 	for (size_t i = 0; i < network->links.count; i++) {
 		const struct link *link = &network->links.items[i];
@@ -405,8 +406,8 @@ static bool vip_interfaces_have_carrier(const struct lb_config *lb_config, bool 
 		if (!link && active)
 			link = vip_interface_by_address(&network, address);
 		if (link ? !link_has_carrier(link) :
-			   !active && !peer_vip_interface_has_carrier(&network, address, others,
-								      count))
+			   !active && !advertised_interface_has_carrier(&network, address, others,
+									count))
 			return false;
 	}
 	return true;
@@ -432,7 +433,7 @@ static void answer_status(struct director *d, struct control_request *request, b
 	if (!json && director_lacks_required_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && standby_is_any_non_nat_server(&d->local_host, &g->lb_config))
+	if (!json && standby_is_non_nat_server_in_config(&d->local_host, &g->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
@@ -464,7 +465,7 @@ static void answer_is_preferred_director(struct director *d, struct control_requ
 	bool preferred;
 
 	if (count && !d->local_host.is_standby)
-		update_vip_interface_report(lb_config, &d->vip_to_interface_entries);
+		update_advertised_interfaces(lb_config, &d->vip_to_interface_entries);
 	director_broadcast_health_report(d, &own);
 	preferred =
 		ranking_prefers_local_node(&own, others, count) &&

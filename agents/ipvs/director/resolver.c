@@ -30,7 +30,7 @@ struct resolver_entry {
 	struct inet address;	    /* all zeros, with the family set, while unknown */
 	bool lookup_done, resolved; /* a lookup has completed; one has succeeded */
 	bool in_config;		    /* used by the current configuration */
-	bool for_maintenancedir;    /* requested only through resolver_lookup() */
+	bool for_maintenancedir;    /* requested only through resolver_get_and_watch() */
 	struct blocking_job *lookup_job;
 	struct loop_timer refresh_timer;
 };
@@ -190,8 +190,8 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 	return complete;
 }
 
-bool resolver_lookup(struct resolver *resolver, const char *host, int family,
-		     struct inet *ret_address)
+bool resolver_get_and_watch(struct resolver *resolver, const char *host, int family,
+			    struct inet *ret_address)
 {
 	struct resolver_entry *item = find_or_add_entry(resolver, host, family);
 

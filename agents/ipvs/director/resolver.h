@@ -43,5 +43,5 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
  * Gets the address of a name that is not a configured server, and refreshes it from now on. Returns
  * false if the address is not known yet.
  */
-bool resolver_lookup(struct resolver *resolver, const char *host, int family,
-		     struct inet *ret_address);
+bool resolver_get_and_watch(struct resolver *resolver, const char *host, int family,
+			    struct inet *ret_address);

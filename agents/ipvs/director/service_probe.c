@@ -71,7 +71,7 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 }
 
 /* Adds the test request as a health check of a server at the virtual address. Returns 0 or -ENOMEM. */
-static int service_probe_add_service(struct service_probe *test, const struct lb_service *tested)
+static int add_test_request_for_service(struct service_probe *test, const struct lb_service *tested)
 {
 	const struct config_reader reader = {.lb_config = &test->lb_config};
 	struct lb_service *service;
@@ -176,7 +176,7 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 		.control_request = request, .loop = loop, .prober = PROBER_INIT};
 	loop_timer_init(&test->timeout_timer, loop, service_probe_send_reply, test);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		if (service_probe_add_service(test, &lb_config->services[i]))
+		if (add_test_request_for_service(test, &lb_config->services[i]))
 			r = fault_no_memory(&fault);
 	if (!r && test->lb_config.service_count)
 		r = service_probe_start_prober(test, &fault);

@@ -123,7 +123,7 @@ int table_claim_configured_services(struct table_manager *table, const struct lb
 }
 
 /* A claim is unused once its service is in neither the configuration nor the kernel's table. */
-static int table_drop_unused_claims(struct table_manager *table, struct fault *fault)
+static int disown_removed_services(struct table_manager *table, struct fault *fault)
 {
 	const struct ipvs_table *configured = &table->configured_services;
 	const struct ipvs_table *kept = configured->service_count ? configured : &table->desired;
@@ -135,10 +135,10 @@ static int table_drop_unused_claims(struct table_manager *table, struct fault *f
 
 static int table_open_ipvs(struct table_manager *table, struct fault *fault)
 {
-	table->deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
+	table->netlink_deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0)
 		return 0;
-	return ipvs_open(&table->ipvs_socket, &table->deadline, fault);
+	return ipvs_open(&table->ipvs_socket, &table->netlink_deadline, fault);
 }
 
 int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_have,
@@ -156,7 +156,7 @@ int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_h
 void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have)
 {
 	*ret_have = IPVS_TABLE_INIT;
-	table->deadline = deadline_in(TABLE_STATUS_READ_TIMEOUT_MS);
+	table->netlink_deadline = deadline_in(TABLE_STATUS_READ_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0 && ipvs_dump(&table->ipvs_socket, NULL, ret_have))
 		ipvs_close(&table->ipvs_socket);
 }
@@ -175,7 +175,7 @@ static int table_apply_differences(struct table_manager *table, const struct ipv
 			    ipvs_apply_changes(&table->ipvs_socket, &changes, fault);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
-	return r ? r : table_drop_unused_claims(table, fault);
+	return r ? r : disown_removed_services(table, fault);
 }
 
 int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *ret_changes,

@@ -24,7 +24,7 @@ struct table_manager {
 	const char *owned_services_path;
 	const struct log *log;
 	struct ipvs_socket ipvs_socket; /* connected when it is first needed */
-	struct deadline deadline;
+	struct deadline netlink_deadline;
 	struct ipvs_table desired, owned_services;
 	/* all configured services, which stay owned even while they are withdrawn from the kernel */
 	struct ipvs_table configured_services;

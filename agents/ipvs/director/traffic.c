@@ -19,7 +19,7 @@ static double clamp(double value, double min, double max)
 }
 
 /* Updates the decayed totals. Returns the bytes transferred since the previous step. */
-static double bytraffic_update_byte_totals(struct bytraffic_server *server)
+static double update_recent_byte_totals(struct bytraffic_server *server)
 {
 	struct bytraffic_state *b = server->state;
 	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
@@ -28,7 +28,7 @@ static double bytraffic_update_byte_totals(struct bytraffic_server *server)
 	const double bytes = b->has_byte_counter ? (double)delta : 0;
 
 	b->recent_bytes = b->recent_bytes * BYTRAFFIC_DECAY_PER_STEP + bytes;
-	b->expected_recent_bytes *= BYTRAFFIC_DECAY_PER_STEP;
+	b->recent_bytes_if_conns_equal *= BYTRAFFIC_DECAY_PER_STEP;
 	b->last_byte_counter = server->byte_counter;
 	b->has_byte_counter = true;
 	if (b->weight_factor < 1 / BYTRAFFIC_FACTOR_MAX / BYTRAFFIC_FACTOR_MAX)
@@ -47,15 +47,16 @@ static bool server_gets_new_connections(const struct bytraffic_server *server)
  */
 static void bytraffic_adjust_weight_factor(struct bytraffic_state *b)
 {
-	const double load_ratio =
-		b->expected_recent_bytes > 0 ? b->recent_bytes / b->expected_recent_bytes : 1;
+	const double load_ratio = b->recent_bytes_if_conns_equal > 0 ?
+					  b->recent_bytes / b->recent_bytes_if_conns_equal :
+					  1;
 	const double target = 1 / clamp(load_ratio, 1 / BYTRAFFIC_FACTOR_MAX, BYTRAFFIC_FACTOR_MAX);
 
 	b->weight_factor += (target - b->weight_factor) / 2;
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */
-static int bytraffic_round_weight(struct bytraffic_server *server, double scale)
+static int round_weight_with_carry(struct bytraffic_server *server, double scale)
 {
 	struct bytraffic_state *b = server->state;
 	const double exact =
@@ -74,7 +75,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 	       total_weight = 0, scale = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		const double delta = bytraffic_update_byte_totals(&servers[i]);
+		const double delta = update_recent_byte_totals(&servers[i]);
 
 		if (servers[i].configured_weight > 0) {
 			total_weight += servers[i].configured_weight;
@@ -92,7 +93,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 
 		if (!server_gets_new_connections(&servers[i]))
 			continue;
-		b->expected_recent_bytes +=
+		b->recent_bytes_if_conns_equal +=
 			bytes * b->weight_factor * servers[i].configured_weight / adjusted_weights;
 		if (recent_bytes >= BYTRAFFIC_MIN_BYTES_TO_ADJUST)
 			bytraffic_adjust_weight_factor(b);
@@ -104,7 +105,7 @@ void bytraffic_update_weights(struct bytraffic_server *servers, size_t count)
 
 		if (server_gets_new_connections(s))
 			s->state->weight_factor /= mean;
-		s->adjusted_weight = bytraffic_round_weight(s, scale / total_weight);
+		s->adjusted_weight = round_weight_with_carry(s, scale / total_weight);
 	}
 }
 
@@ -145,7 +146,7 @@ void mark_completed_drains(struct config_generation *g, const struct server_over
 	}
 }
 
-void restore_completed_drains(struct config_generation *g, const struct ipvs_table *kernel)
+void infer_completed_drains(struct config_generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->probe_plan.server_count; i++)
 		g->server_states[i].drain_complete =
@@ -174,7 +175,7 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 			planned_server_find_in_table(kernel, &g->probe_plan.servers[id]);
 
 		servers[i] = (struct bytraffic_server){
-			.state = &g->server_states[id].bytraffic_state,
+			.state = &g->server_states[id].bytraffic_weight_state,
 			.configured_weight = service->servers[i].ipvs.weight,
 			.up_without_override = g->server_states[id].alive &&
 					       !g->server_states[id].override,
@@ -186,7 +187,7 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 			servers[i].adjusted_weight;
 }
 
-void traffic_rebalance(struct config_generation *g, const struct ipvs_table *kernel)
+void traffic_adjust_weights(struct config_generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->lb_config.service_count; i++)
 		if (g->lb_config.services[i].balance_mode == BALANCE_BY_TRAFFIC)

@@ -18,7 +18,7 @@ struct server_overrides;
 struct bytraffic_state {
 	uint64_t last_byte_counter; /* the kernel's byte counter at the previous step */
 	double recent_bytes;	    /* bytes transferred recently, with exponential decay */
-	double expected_recent_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
+	double recent_bytes_if_conns_equal; /* what `recent_bytes` would be if all connections carried equal traffic */
 	double weight_factor; /* multiplier of the configured weight; 0 before the first step */
 	double rounding_remainder; /* added in the next step */
 	bool has_byte_counter;
@@ -52,10 +52,9 @@ void mark_completed_drains(struct config_generation *generation,
 			   const struct ipvs_table *kernel);
 
 /* At daemon startup, marks the drain of each server that is not in the kernel as complete. */
-void restore_completed_drains(struct config_generation *generation,
-			      const struct ipvs_table *kernel);
+void infer_completed_drains(struct config_generation *generation, const struct ipvs_table *kernel);
 
 bool any_service_balances_by_traffic(const struct config_generation *generation);
 
 /* Call it every BYTRAFFIC_STEP_INTERVAL_MS. */
-void traffic_rebalance(struct config_generation *generation, const struct ipvs_table *kernel);
+void traffic_adjust_weights(struct config_generation *generation, const struct ipvs_table *kernel);

@@ -26,7 +26,7 @@ struct server_state {
 	bool drain_complete;  /* set by the caller */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
 	int effective_weight; /* effective weight, or -1 for the configured one */
-	struct bytraffic_state bytraffic_state;
+	struct bytraffic_state bytraffic_weight_state;
 	int bytraffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *departed_node;

@@ -128,7 +128,7 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 
 	if (!added)
 		return -ENOMEM;
-	added->origin_server_id = s->id;
+	added->used_by_server_id = s->id;
 	added->target = (struct check_target){
 		.check = check,
 		.url = url,
@@ -202,7 +202,7 @@ static int plan_merge_equal_checks(struct probe_plan *plan)
 		qsort(plan->checks, plan->check_count, sizeof(*plan->checks), plan_compare_checks);
 	for (size_t i = 0; i < plan->check_count; i++) {
 		struct planned_check check = plan->checks[i];
-		struct planned_server *server = &plan->servers[check.origin_server_id];
+		struct planned_server *server = &plan->servers[check.used_by_server_id];
 		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)

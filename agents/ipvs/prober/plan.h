@@ -18,9 +18,9 @@
 
 struct planned_check {
 	struct check_target target;
-	size_t origin_server_id; /* one of the servers that use it */
-	char *dedup_key;	 /* owned; identifies the check, also across plans */
-	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
+	size_t used_by_server_id; /* one of the servers that use it */
+	char *dedup_key;	  /* owned; identifies the check, also across plans */
+	struct pattern *pattern;  /* owned, as is `tls`; `target` points to both */
 	struct tls_context *tls;
 	bool runs_program; /* the director runs a program, and the prober skips this check */
 };

@@ -516,7 +516,7 @@ int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *tar
 }
 
 /* Runs the probes that were queued before this turn. */
-static void probe_loop_run_queue(struct probe_loop *loop)
+static void probe_loop_resume_queued(struct probe_loop *loop)
 {
 	struct probe *next = TAKE_PTR(loop->ready_queue), *probe;
 
@@ -578,7 +578,7 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 						 probe->max_deadline));
 	for (int i = 0; i < count; i++)
 		probe_handle_events(events[i].data.ptr, events[i].events);
-	probe_loop_run_queue(loop);
+	probe_loop_resume_queued(loop);
 	while ((first = timer_heap_first(&loop->timers)) && first->due_at <= now) {
 		timer_heap_remove(&loop->timers, first);
 		first->fire(first);

@@ -89,7 +89,7 @@ struct scheduled_check {
 	struct check_state state;
 	struct probe_loop *loop;
 	const struct check_target *target;
-	struct shared_result *shared_result;
+	struct shared_result *shared_memory_result;
 	unsigned int stagger_index;
 	bool first_probe_scheduled;
 	struct probe **running_probes; /* owned; NULL in free slots */
@@ -129,9 +129,9 @@ static void prober_on_probe_done(struct probe *probe, const struct probe_outcome
 	/* The first probes start almost together; later ones are spread over the interval. */
 	if (first && c->state.result.state_known)
 		prober_stagger_next_probe(c, now);
-	shared_result_write(c->shared_result, &c->state.result);
+	shared_result_write(c->shared_memory_result, &c->state.result);
 	if (changes != CHECK_STATE_SAME) {
-		__atomic_add_fetch(&c->shared_result->change_count, 1, __ATOMIC_SEQ_CST);
+		__atomic_add_fetch(&c->shared_memory_result->change_count, 1, __ATOMIC_SEQ_CST);
 		(void)eventfd_write(PROBER_EVENTFD, 1);
 	}
 	start_due_probe_and_reschedule(c);
@@ -194,13 +194,14 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 		*c = (struct scheduled_check){.next_probe_timer.fire = prober_on_timer,
 					      .loop = &loop,
 					      .target = &plan->checks[i].target,
-					      .shared_result = &results->items[i],
+					      .shared_memory_result = &results->items[i],
 					      .stagger_index = (unsigned int)i};
 		c->max_parallel_probes = (size_t)max_parallel_probes(check);
 		c->running_probes = calloc(c->max_parallel_probes, sizeof(struct probe *));
 		if (!c->running_probes)
 			return;
-		c->state = (struct check_state){.check = check, .result = c->shared_result->result};
+		c->state = (struct check_state){.check = check,
+						.result = c->shared_memory_result->result};
 		if (c->state.result.state_known)
 			prober_stagger_next_probe(c, loop.now);
 	}

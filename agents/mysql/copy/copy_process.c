@@ -30,7 +30,7 @@
 #define COPY_CONNECT_TIMEOUT_S 5
 #define COPY_LISTEN_BACKLOG 64
 #define REPAIR_TIMEOUT_MS (24 * 3600 * 1000LL)
-#define REPAIR_STOP_TIMEOUT_MS 60000
+#define SERVER_SHUTDOWN_TIMEOUT_MS 60000
 #define STDERR_TAIL_BYTES 4096 /* searched for an error message */
 
 /* The replication password is the first line of stdin. A stdio buffer would keep a copy of it. */
@@ -47,7 +47,7 @@ int copy_process_run(const struct command_line *line)
 {
 	const struct rlimit no_core = {0, 0};
 	struct copy_process process = {.last_report_at_ns = 0};
-	struct call *call = &process.call;
+	struct call *call = &process.ocf_call;
 	int r = call_init(call, &agent, "daemon");
 
 	(void)setrlimit(RLIMIT_CORE, &no_core);
@@ -61,7 +61,7 @@ int copy_process_run(const struct command_line *line)
 	if (!r)
 		r = read_password_from_stdin(&process.ctx);
 	if (!r)
-		r = ((const struct copy_command *)line->command)->handler(&process);
+		r = ((const struct copy_subcommand *)line->command)->handler(&process);
 	if (r)
 		(void)printf("failed %s\n", call->fault.kind ? call->fault.reason : strerror(-r));
 	context_close(&process.ctx);
@@ -139,7 +139,7 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 int copy_check_installable(struct copy_process *process)
 {
 	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
-	const int r = staging_open(&staging, &process->call, process->ctx.config);
+	const int r = staging_open(&staging, &process->ocf_call, process->ctx.config);
 
 	return r ? r : staging_check_installable(&staging);
 }
@@ -185,10 +185,10 @@ static bool repair_needs_restart(struct context *ctx)
 	       !faccessat(staging.datadir_fd, STAGING_COPY_INFO_FILE, F_OK, 0);
 }
 
-int repair_replica_via_start(struct copy_process *process)
+int repair_rerun_start_action(struct copy_process *process)
 {
 	struct context *ctx = &process->ctx;
-	struct call *call = &process->call;
+	struct call *call = &process->ocf_call;
 	struct deadline stop;
 	bool restart;
 	int r;
@@ -198,10 +198,10 @@ int repair_replica_via_start(struct copy_process *process)
 	if (!ctx->config->replication_passwd_file)
 		((struct mysql_config *)call->config)->replication_passwd = ctx->repl_password;
 	r = role_lock_and_load_record(call);
-	if (r || !context_is_repairing(call))
+	if (r || !context_server_in_repair(call))
 		return r;
 	restart = repair_needs_restart(ctx);
-	stop = deadline_in(REPAIR_STOP_TIMEOUT_MS);
+	stop = deadline_in(SERVER_SHUTDOWN_TIMEOUT_MS);
 	if (restart)
 		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
 	run_record_set_flag(ctx, RECORD_REPAIR_ERROR, false);

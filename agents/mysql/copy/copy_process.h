@@ -32,7 +32,7 @@ struct copy_status {
 };
 
 struct copy_process {
-	struct call call;
+	struct call ocf_call;
 	struct context ctx;
 	const char *peer; /* the progress, as in struct copy_status */
 	long long bytes_done, bytes_total;
@@ -40,7 +40,7 @@ struct copy_process {
 };
 
 /* The subcommand of one of these processes. `handler` returns 0 or -errno. */
-struct copy_command {
+struct copy_subcommand {
 	struct command command;
 	int (*handler)(struct copy_process *process);
 };
@@ -74,7 +74,7 @@ int copy_check_installable(struct copy_process *process);
  * its timeouts. RECORD_REPAIR_STATE keeps the agent's actions away instead of the instance lock, so that
  * none of them has to wait.
  */
-int repair_replica_via_start(struct copy_process *process);
+int repair_rerun_start_action(struct copy_process *process);
 
 /* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);

@@ -76,7 +76,7 @@ static int send_stream(struct copy_process *p, struct tls_psk_conn *tls, struct 
  */
 static int make_target_dir(struct copy_process *p, const struct passwd *user, char path[PATH_MAX])
 {
-	(void)snprintf(path, PATH_MAX, "%s.donate%s%s", p->call.record_path, user ? "/" : "",
+	(void)snprintf(path, PATH_MAX, "%s.donate%s%s", p->ocf_call.record_path, user ? "/" : "",
 		       user ? user->pw_name : "");
 	if ((mkdir(path, user ? 0700 : 0711) < 0 && errno != EEXIST) ||
 	    (user && lchown(path, user->pw_uid, user->pw_gid) < 0))
@@ -142,7 +142,7 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 		return r;
 	r = user && user->pw_uid ? donor_stream_backup_as_user(p, tls, user) : -EACCES;
 	if (r && !p->bytes_done) {
-		p->call.fault = FAULT_INIT;
+		p->ocf_call.fault = FAULT_INIT;
 		r = donor_stream_backup_as_user(p, tls, NULL);
 	}
 	return r ? r : tls_psk_send(tls, COPY_MESSAGE_END, NULL, 0, p->ctx.fault);
@@ -164,8 +164,8 @@ static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
 		return context_fail(
 			&p->ctx, -EPROTO,
 			"invalid copy request, or the requesting node is not in the donor's node_list");
-	if ((int)strlen(request->resource) != resource_name_length(p->call.instance) ||
-	    strncmp(request->resource, p->call.instance, strlen(request->resource)) != 0)
+	if ((int)strlen(request->resource) != resource_name_length(p->ocf_call.instance) ||
+	    strncmp(request->resource, p->ocf_call.instance, strlen(request->resource)) != 0)
 		return context_fail(&p->ctx, -ENOENT,
 				    "the donor does not serve resource %.80s on this resync_port",
 				    request->resource);
@@ -187,7 +187,7 @@ static void donor_serve(struct copy_process *p, struct tls_psk_conn *tls)
 		(void)tls_psk_send(tls, COPY_MESSAGE_FAILED, fault->reason, strlen(fault->reason),
 				   NULL);
 	if (r)
-		log_line(&p->call.log, LOG_WARNING, "sending a full copy failed: %s",
+		log_line(&p->ocf_call.log, LOG_WARNING, "sending a full copy failed: %s",
 			 fault->reason);
 	*fault = FAULT_INIT;
 	(void)puts("idle");
@@ -203,7 +203,7 @@ int donor_listen_and_serve(struct copy_process *p)
 		.options = {.is_server = true,
 			    .secret = p->ctx.repl_password,
 			    .timeout_ms = COPY_HANDSHAKE_TIMEOUT_MS},
-		.log = &p->call.log,
+		.log = &p->ocf_call.log,
 	};
 	char target[PATH_MAX];
 	int r = make_target_dir(p, NULL, target);

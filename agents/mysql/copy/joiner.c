@@ -21,7 +21,7 @@
 #include "ocf/role.h"
 
 #define DONOR_CATCH_UP_TIMEOUT_MS 60000 /* time for a donor to catch up with the primary */
-#define INSTANCE_LOCK_TIMEOUT_MS 60000
+#define RESOURCE_LOCK_TIMEOUT_MS 60000
 #define BACKUP_INFO_BYTES_MAX 65536
 #define CLONE_TIMEOUT_MS (7LL * 24 * 3600 * 1000)
 #define CLONE_PROGRESS_QUERY_TIMEOUT_MS 5000
@@ -226,8 +226,8 @@ static int joiner_fetch_backup(struct joiner *j)
 	int r = joiner_drop_privileges(j);
 
 	(void)snprintf(request, sizeof(request), "backup %.*s %s",
-		       resource_name_length(j->process->call.instance), j->process->call.instance,
-		       j->ctx->local_node);
+		       resource_name_length(j->process->ocf_call.instance),
+		       j->process->ocf_call.instance, j->ctx->local_node);
 	if (!r)
 		r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
@@ -320,7 +320,7 @@ static void *clone_thread(void *data)
 static int clone_with_progress(struct copy_process *process, const char *statement)
 {
 	struct clone_thread_args clone = {.ctx = &process->ctx, .statement = statement};
-	struct context observer = {.config = process->ctx.config, .call = &process->call};
+	struct context observer = {.config = process->ctx.config, .call = &process->ocf_call};
 	struct timespec until;
 	pthread_t thread;
 	int r = pthread_create(&thread, NULL, clone_thread, &clone);
@@ -384,7 +384,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone_from_donor(struct joiner *j)
 {
-	AUTO_STAGING_DIRS struct staging sibling = STAGING_SIBLING_DIR_INIT;
+	AUTO_STAGING_DIRS struct staging sibling = STAGING_OUTSIDE_DATADIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(j->staged_datadir)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
@@ -400,7 +400,7 @@ static int joiner_clone_from_donor(struct joiner *j)
 	if (!j->staging.datadir_is_mount_point)
 		return r;
 	if (!r)
-		r = staging_move_from_sibling_dir(&j->staging, &sibling);
+		r = staging_move_from_outside_datadir(&j->staging, &sibling);
 	staging_discard_incomplete(&sibling);
 	return r;
 }
@@ -430,8 +430,8 @@ int joiner_receive_copy(struct copy_process *process)
 int joiner_request_reinit(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
-	AUTO_STAGING_DIRS struct staging sibling = STAGING_SIBLING_DIR_INIT;
-	struct call *call = &process->call;
+	AUTO_STAGING_DIRS struct staging sibling = STAGING_OUTSIDE_DATADIR_INIT;
+	struct call *call = &process->ocf_call;
 	long long size = 0;
 	int r = joiner_check_preconditions(&j, true);
 
@@ -439,7 +439,7 @@ int joiner_request_reinit(struct copy_process *process)
 		r = connect_to_best_donor(&j);
 	if (!r)
 		r = donor_estimate_size(process->ctx.config, &call->fault, &size);
-	call->deadline = deadline_in(INSTANCE_LOCK_TIMEOUT_MS);
+	call->deadline = deadline_in(RESOURCE_LOCK_TIMEOUT_MS);
 	if (!r)
 		r = staging_check_space(&j.staging, size);
 	if (!r && process->ctx.config->resync == RESYNC_CLONE_PLUGIN &&

@@ -137,7 +137,7 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 	s->copy_parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (s->copy_parent_fd < 0)
 		return -errno;
-	s->datadir_is_mount_point = !s->force_sibling_dir &&
+	s->datadir_is_mount_point = !s->force_outside_datadir &&
 				    entry_is_mount_point(s->copy_parent_fd, basename(s->datadir));
 	(void)snprintf(s->dir_name_prefix, sizeof(s->dir_name_prefix), "%s",
 		       s->datadir_is_mount_point ? "data" : basename(s->datadir));
@@ -273,7 +273,7 @@ int staging_mark_complete(const struct staging *s, const struct record *copied)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
-	int r = record_format(copied, &text);
+	int r = record_format_kv(copied, &text);
 
 	if (!r)
 		r = staging_open_copy_dirs(s, &root, &data);
@@ -420,7 +420,7 @@ static int staging_check_entry_movable(int dir, const char *name, void *data)
 				"is a mount point; mount the data directory as a whole");
 }
 
-static int staging_read_layout(struct server_file_layout *layout, const struct staging *s)
+static int read_layout_from_options(struct server_file_layout *layout, const struct staging *s)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	int r = settings_read(&options, s->config, &s->call->deadline, &s->call->fault);
@@ -494,7 +494,7 @@ static int staging_move_entry(int from, const char *name, void *data)
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
-int staging_move_from_sibling_dir(const struct staging *s, const struct staging *sibling)
+int staging_move_from_outside_datadir(const struct staging *s, const struct staging *sibling)
 {
 	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
 	int r = staging_open_copy_dirs(s, &root, &data);
@@ -545,7 +545,8 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 }
 
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
-static int save_or_prune_dir(const struct server_file_layout *layout, size_t location, bool prune)
+static int back_up_dir_or_prune_backups(const struct server_file_layout *layout, size_t location,
+					bool prune)
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
@@ -572,11 +573,11 @@ static int save_or_prune_dir(const struct server_file_layout *layout, size_t loc
 
 static int staging_save_or_prune_old_data(const struct server_file_layout *layout, bool prune)
 {
-	int r = save_or_prune_dir(layout, SIZE_MAX, prune);
+	int r = back_up_dir_or_prune_backups(layout, SIZE_MAX, prune);
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->relocated_file_dirs); i++)
 		if (layout->relocated_file_dirs[i].dir_fd >= 0)
-			r = save_or_prune_dir(layout, i, prune);
+			r = back_up_dir_or_prune_backups(layout, i, prune);
 	return r;
 }
 
@@ -589,7 +590,7 @@ static int staging_destination_dir(const struct server_file_layout *layout, cons
 }
 
 /* Checks that a file of the copy fits into its place, which may be on another file system. */
-static int staging_check_file_fits(int dir, const char *name, void *data)
+static int check_disk_space_for_file(int dir, const char *name, void *data)
 {
 	const struct server_file_layout *layout = data;
 	const int to = staging_destination_dir(layout, name);
@@ -610,12 +611,12 @@ int staging_check_installable(const struct staging *s)
 {
 	AUTO_STAGING_LAYOUT struct server_file_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
-	const int r = staging_read_layout(&layout, s);
+	const int r = read_layout_from_options(&layout, s);
 
 	if (r || staging_open_copy_dirs(s, &root, &data) ||
 	    !entry_exists(data, STAGING_COPY_INFO_FILE))
 		return r;
-	return for_each_entry(data, staging_check_file_fits, &layout);
+	return for_each_entry(data, check_disk_space_for_file, &layout);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)
@@ -654,9 +655,9 @@ static int staging_read_install_phase(struct server_file_layout *layout)
 
 	layout->install_started_at = time(NULL);
 	if (!r)
-		r = record_parse(&record, text.data, text.length);
+		r = record_parse_kv(&record, text.data, text.length);
 	phase = record_get(&record, "phase");
-	if (!r && (!record_has_version(&record, "1") || !phase ||
+	if (!r && (!record_has_file_format(&record, "1") || !phase ||
 		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->install_started_at)))
 		r = -EINVAL;
 	(void)strftime(layout->backup_suffix, sizeof(layout->backup_suffix),
@@ -722,7 +723,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 		call->fault = FAULT_INIT;
 		return 0;
 	}
-	r = staging_read_layout(&layout, &s);
+	r = read_layout_from_options(&layout, &s);
 	if (r)
 		return r;
 	r = staging_replace_data(&layout, root, data);

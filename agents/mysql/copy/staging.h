@@ -41,22 +41,22 @@ struct staging {
 	int copy_parent_fd; /* the directory of BASE; -1 if missing */
 	struct stat datadir_stat;
 	bool datadir_is_mount_point;
-	bool force_sibling_dir;		    /* even then, use DATADIR.copy as a temporary place */
+	bool force_outside_datadir;	    /* even then, use DATADIR.copy as a temporary place */
 	char datadir[PATH_MAX];		    /* without symbolic links */
 	char dir_name_prefix[NAME_MAX + 1]; /* the last component of BASE */
 	char copy_dir[PATH_MAX + 32];	    /* BASE.copy */
 };
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .copy_parent_fd = -1})
-#define STAGING_SIBLING_DIR_INIT                                                                   \
-	((struct staging){.datadir_fd = -1, .copy_parent_fd = -1, .force_sibling_dir = true})
+#define STAGING_OUTSIDE_DATADIR_INIT                                                               \
+	((struct staging){.datadir_fd = -1, .copy_parent_fd = -1, .force_outside_datadir = true})
 #define AUTO_STAGING_DIRS CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
-/* Moves the copy from a STAGING_SIBLING_DIR_INIT into the staging directory. */
-int staging_move_from_sibling_dir(const struct staging *staging, const struct staging *sibling);
+/* Moves the copy from a STAGING_OUTSIDE_DATADIR_INIT into the staging directory. */
+int staging_move_from_outside_datadir(const struct staging *staging, const struct staging *sibling);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);

@@ -204,16 +204,16 @@ static int tls_write(struct tls_psk_conn *t, const void *bytes, size_t length, s
 int tls_psk_send(struct tls_psk_conn *tls, enum copy_message_type kind, const void *bytes,
 		 size_t length, struct fault *fault)
 {
-	const uint8_t header[TLS_PSK_HEADER_SIZE] = {(uint8_t)kind, (uint8_t)(length >> 24),
-						     (uint8_t)(length >> 16),
-						     (uint8_t)(length >> 8), (uint8_t)length};
+	const uint8_t header[COPY_MESSAGE_HEADER_SIZE] = {(uint8_t)kind, (uint8_t)(length >> 24),
+							  (uint8_t)(length >> 16),
+							  (uint8_t)(length >> 8), (uint8_t)length};
 	int r = tls_write(tls, header, sizeof(header), fault);
 
 	return r || !length ? r : tls_write(tls, bytes, length, fault);
 }
 
-int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
-			 enum copy_message_type *ret_kind, size_t *ret_length)
+int tls_psk_parse_message_header(const uint8_t header[COPY_MESSAGE_HEADER_SIZE],
+				 enum copy_message_type *ret_kind, size_t *ret_length)
 {
 	const size_t length = (size_t)header[1] << 24 | (size_t)header[2] << 16 |
 			      (size_t)header[3] << 8 | header[4];
@@ -242,12 +242,12 @@ static int tls_psk_read(struct tls_psk_conn *t, void *bytes, size_t length, stru
 int tls_psk_receive(struct tls_psk_conn *tls, enum copy_message_type *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault)
 {
-	uint8_t header[TLS_PSK_HEADER_SIZE];
+	uint8_t header[COPY_MESSAGE_HEADER_SIZE];
 	int r = tls_psk_read(tls, header, sizeof(header), fault);
 
 	if (r)
 		return r;
-	if (tls_psk_parse_header(header, ret_kind, ret_length))
+	if (tls_psk_parse_message_header(header, ret_kind, ret_length))
 		return fault_set(fault, FAULT_GENERIC, -EPROTO, "TLS read: invalid message header");
 	bytes[*ret_length] = '\0';
 	return tls_psk_read(tls, bytes, *ret_length, fault);
@@ -280,7 +280,7 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 		return 0;
 	if (fd < 0)
 		return fault_set_errno(fault, -errno, "cannot accept a connection on resync_port");
-	if (listener->pending_client_count == TLS_LISTENER_CLIENTS_MAX)
+	if (listener->pending_client_count == TLS_LISTENER_PENDING_MAX)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
 	r = tls_psk_create(fd, &listener->options, fault,
@@ -296,7 +296,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 	int r = 0;
 
 	while (!r) {
-		struct pollfd polled[TLS_LISTENER_CLIENTS_MAX + 1] = {
+		struct pollfd polled[TLS_LISTENER_PENDING_MAX + 1] = {
 			{.fd = listener->fd, .events = POLLIN}};
 		const size_t count = listener->pending_client_count;
 

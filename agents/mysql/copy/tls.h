@@ -29,11 +29,11 @@ enum copy_message_type {
 };
 
 #define TLS_PSK_MESSAGE_MAX 65536
-#define TLS_PSK_HEADER_SIZE 5
+#define COPY_MESSAGE_HEADER_SIZE 5
 
 /* Returns 0 or -EPROTO. */
-int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
-			 enum copy_message_type *ret_kind, size_t *ret_length);
+int tls_psk_parse_message_header(const uint8_t header[COPY_MESSAGE_HEADER_SIZE],
+				 enum copy_message_type *ret_kind, size_t *ret_length);
 
 struct tls_psk_options {
 	bool is_server;
@@ -59,14 +59,14 @@ int tls_psk_receive(struct tls_psk_conn *tls, enum copy_message_type *ret_kind,
 
 #define AUTO_TLS_PSK_CONN CLEANUP(tls_psk_close)
 
-#define TLS_LISTENER_CLIENTS_MAX 64 /* when exceeded, the oldest connection is closed */
+#define TLS_LISTENER_PENDING_MAX 64 /* when exceeded, the oldest connection is closed */
 
 /* Handshakes run concurrently, each with its own deadline, so a silent client delays no other. */
 struct tls_listener {
 	int fd; /* the non-blocking listening socket; owned */
 	struct tls_psk_options options;
 	const struct log *log;
-	struct tls_psk_conn *pending_clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
+	struct tls_psk_conn *pending_clients[TLS_LISTENER_PENDING_MAX]; /* oldest first */
 	size_t pending_client_count;
 };
 

@@ -28,7 +28,7 @@
 
 /* Above the IDs that are derived from IPv4 addresses. The low bits hold the fingerprint. */
 #define SYNTHETIC_SERVER_ID_BASE 0xf0000000U
-#define BOOTSTRAP_FINGERPRINT_MASK 0x0fffffffU
+#define SCHEMA_FINGERPRINT_MASK 0x0fffffffU
 
 #define ARCHIVED_BINLOG_PREFIX "quorate.before-"
 #define BACKUP_INFO_BYTES_MAX 65536U
@@ -48,7 +48,7 @@
  * are none, or -errno. Binary logging is off meanwhile: the query opens every table, and MariaDB would
  * log the truncation of each MEMORY table.
  */
-static int bootstrap_fingerprint_data(struct context *ctx, uint32_t *ret_fingerprint)
+static int bootstrap_fingerprint_schemas(struct context *ctx, uint32_t *ret_fingerprint)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_execute(ctx, "SET sql_log_bin=0");
@@ -75,7 +75,7 @@ static int bootstrap_set_gtid_purged(struct context *ctx)
 	uint32_t fingerprint = 0;
 	int r = ctx->status.executed_gtids.range_count ?
 			0 :
-			bootstrap_fingerprint_data(ctx, &fingerprint);
+			bootstrap_fingerprint_schemas(ctx, &fingerprint);
 
 	if (r <= 0)
 		return r;
@@ -131,7 +131,7 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	now = rows_get(&rows, 0, "state");
 	if (r || !now || *now || !rows_is_true(&rows, 0, "log"))
 		return r;
-	r = bootstrap_fingerprint_data(ctx, &fingerprint);
+	r = bootstrap_fingerprint_schemas(ctx, &fingerprint);
 	if (r <= 0)
 		return r;
 	if (ctx->repl.epoch)
@@ -139,7 +139,7 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	gtid_print(&ctx->status.slave_pos, &state);
 	if (!state.length)
 		buf_addf(&state, "0-%" PRIu32 "-1",
-			 SYNTHETIC_SERVER_ID_BASE | (fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
+			 SYNTHETIC_SERVER_ID_BASE | (fingerprint & SCHEMA_FINGERPRINT_MASK));
 	if (buf_error(&state))
 		return fault_no_memory(ctx->fault);
 	context_log(ctx, LOG_INFO,
@@ -179,7 +179,7 @@ static bool bootstrap_has_diverged(const struct context *ctx, const struct serve
 static int bootstrap_report_divergence(struct context *ctx, const char *other)
 {
 	uint32_t fingerprint;
-	const int r = bootstrap_fingerprint_data(ctx, &fingerprint);
+	const int r = bootstrap_fingerprint_schemas(ctx, &fingerprint);
 
 	if (r < 0)
 		return r;
@@ -221,7 +221,7 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 				       replica_reset_gtid_history(ctx, text.data, NULL);
 }
 
-int bootstrap_check_and_copy_history(struct context *ctx, const struct config_node *primary)
+int bootstrap_check_and_copy_gtid_history(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 
@@ -312,7 +312,7 @@ static bool bootstrap_peer_needs_binlogs(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int binlog_is_complete_or_purged(struct context *ctx, const struct logfile_access *logs)
+static int binlogs_safe_for_empty_replica(struct context *ctx, const struct logfile_access *logs)
 {
 	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
@@ -392,7 +392,7 @@ int bootstrap_archive_binlogs(struct context *ctx)
 	r = context_locate_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
-	r = binlog_is_complete_or_purged(ctx, &logs);
+	r = binlogs_safe_for_empty_replica(ctx, &logs);
 	if (r)
 		return r < 0 ? r : 0;
 	if (bootstrap_peer_needs_binlogs(ctx)) {

@@ -103,7 +103,7 @@ int demote_publish_final_position(struct context *ctx)
 	if (r || !context_is_primary(ctx) || ctx->repl.freshness != FRESHNESS_CURRENT)
 		return r;
 	next = ctx->repl;
-	repl_state_set_min_position(&next, &final);
+	repl_state_set_promotion_min(&next, &final);
 	return context_write_repl_state(ctx, &next);
 }
 

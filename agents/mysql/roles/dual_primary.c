@@ -87,7 +87,7 @@ bool dual_primary_peer_is_writable(struct context *ctx)
 	/* A lost node is not queried, which would delay the takeover. */
 	return context_is_dual_primary(ctx) && ctx->status.receiving &&
 	       !context_require_quorum(ctx) &&
-	       node_names_has(&ctx->cluster_members, dual_primary_peer(ctx)->name) &&
+	       node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name) &&
 	       dual_primary_query_peer_writable(ctx, &theirs);
 }
 
@@ -120,7 +120,7 @@ int dual_primary_join(struct context *ctx)
 		return context_fail(ctx, -EBUSY,
 				    "%s accepts writes, and this node is not in sync with it yet",
 				    other);
-	r = eligibility_require_verified_data(ctx);
+	r = eligibility_require_complete_data(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
 	if (r)
@@ -199,7 +199,7 @@ bool dual_primary_must_stop_following(const struct context *ctx)
  * Stops the receiver, and refuses writes unless the relay log is applied shortly. While commits still
  * wait, an earlier attempt may have failed to disconnect the clients.
  */
-static int stop_receiver_may_block_writes(struct context *ctx)
+static int stop_receiver_block_writes_on_lag(struct context *ctx)
 {
 	const struct deadline grace = deadline_capped(&ctx->deadline, BLOCK_WRITES_DELAY_MS);
 	const struct server_status *status = &ctx->status;
@@ -226,7 +226,7 @@ int dual_primary_stop_following(struct context *ctx)
 	int r = context_read_server_status(ctx);
 
 	if (!r)
-		r = stop_receiver_may_block_writes(ctx);
+		r = stop_receiver_block_writes_on_lag(ctx);
 	if (!r)
 		r = source_set_semisync(ctx, false);
 	/* The relay log stays until the conflict is resolved. */
@@ -242,6 +242,6 @@ int dual_primary_stop_following(struct context *ctx)
 	if (!r)
 		r = dual_primary_set_writes_blocked(ctx, false);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	return r ? r : context_read_server_status(ctx);
 }

@@ -16,16 +16,16 @@ long long eligibility_errant_count(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	if (!ctx->required_gtid_watermark.position || !status->has_source ||
+	if (!ctx->datadir_required_gtids.position || !status->has_source ||
 	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
-	    status->own_gtid_count <= ctx->required_gtid_watermark.own_gtid_count)
+	    status->own_gtid_count <= ctx->datadir_required_gtids.own_gtid_count)
 		return status->errant_count;
-	return status->own_gtid_count - ctx->required_gtid_watermark.own_gtid_count;
+	return status->own_gtid_count - ctx->datadir_required_gtids.own_gtid_count;
 }
 
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 {
-	const struct gtid_watermark *mark = &ctx->required_gtid_watermark;
+	const struct gtid_watermark *mark = &ctx->datadir_required_gtids;
 	struct datadir_facts facts = {.node = ctx->local_node,
 				      .cluster_repl_state = &ctx->repl,
 				      .datadir_repl_state = &ctx->datadir_state.repl,
@@ -44,11 +44,11 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 	return facts;
 }
 
-enum data_verdict eligibility_data_verdict(const struct context *ctx)
+enum data_consistency eligibility_data_consistency(const struct context *ctx)
 {
 	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
 
-	return data_verdict_from_facts(&facts);
+	return data_consistency_from_facts(&facts);
 }
 
 bool eligibility_may_vote(const struct context *ctx)
@@ -68,24 +68,24 @@ bool eligibility_may_vote(const struct context *ctx)
 	return data_may_vote(&facts);
 }
 
-int eligibility_require_verified_data(struct context *ctx)
+int eligibility_require_complete_data(struct context *ctx)
 {
-	const enum data_verdict verdict = eligibility_data_verdict(ctx);
+	const enum data_consistency verdict = eligibility_data_consistency(ctx);
 
-	if (verdict == DATA_VERIFIED)
+	if (verdict == DATA_COMPLETE)
 		return 0;
 	return context_fail(
 		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
-		ctx->local_node, data_verdict_message(verdict));
+		ctx->local_node, data_consistency_message(verdict));
 }
 
 /* If `durable` is NULL, the previous durable position is kept. */
-static int watermark_save_position(const struct context *ctx, struct gtid_watermark mark,
-				   const struct gtid_set *position, const struct gtid_set *durable,
-				   const struct gtid_watermark *previous)
+static int save_required_gtids(const struct context *ctx, struct gtid_watermark mark,
+			       const struct gtid_set *position, const struct gtid_set *durable,
+			       const struct gtid_watermark *previous)
 {
-	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->datadir_required_gtids;
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
@@ -102,11 +102,11 @@ static int watermark_save_position(const struct context *ctx, struct gtid_waterm
 }
 
 /* Stores positions in the current watermark, if the data is verified. An exact one has no datadir_id. */
-static void watermark_save_if_verified(const struct context *ctx, bool exact,
-				       const struct gtid_set *position,
-				       const struct gtid_set *durable)
+static void save_required_gtids_if_verified(const struct context *ctx, bool exact,
+					    const struct gtid_set *position,
+					    const struct gtid_set *durable)
 {
-	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->datadir_required_gtids;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .own_gtid_count = current->position ?
 								      current->own_gtid_count :
@@ -114,53 +114,53 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 					    .datadir_id = exact ? "" : NULL};
 
 	if (context_uses_elections(ctx) && mark.epoch && ctx->status.may_vote &&
-	    eligibility_data_verdict(ctx) == DATA_VERIFIED)
-		(void)watermark_save_position(ctx, mark, position, durable, exact ? NULL : current);
+	    eligibility_data_consistency(ctx) == DATA_COMPLETE)
+		(void)save_required_gtids(ctx, mark, position, durable, exact ? NULL : current);
 }
 
 /*
  * A stopped receiver may still show a relay log that was purged, and a primary that cannot write its
  * binary log shows transactions that a crash would lose.
  */
-void watermark_advance(const struct context *ctx)
+void watermark_raise_required_gtids(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
 	if (status->read_only ? status->receiving :
 				context_is_primary(ctx) && !disk_is_full(ctx->config->datadir, 0))
-		watermark_save_if_verified(
+		save_required_gtids_if_verified(
 			ctx, false,
 			status->read_only ? &status->received_gtids : &status->executed_gtids,
 			status->commits_are_durable ? &status->executed_gtids : NULL);
 }
 
-void watermark_save_final_position(const struct context *ctx)
+void watermark_finalize_required_gtids(const struct context *ctx)
 {
-	watermark_save_if_verified(ctx, true, &ctx->status.received_gtids,
-				   &ctx->status.received_gtids);
+	save_required_gtids_if_verified(ctx, true, &ctx->status.received_gtids,
+					&ctx->status.received_gtids);
 }
 
-static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
-			     const struct gtid_set *position)
+static int replace_required_gtids(struct context *ctx, struct gtid_watermark mark,
+				  const struct gtid_set *position)
 {
-	const int r = watermark_save_position(ctx, mark, position, position, NULL);
+	const int r = save_required_gtids(ctx, mark, position, position, NULL);
 
 	if (!r)
-		watermark_load(&ctx->required_gtid_watermark, ctx->call->instance);
+		watermark_load(&ctx->datadir_required_gtids, ctx->call->instance);
 	return fault_set_errno(ctx->fault, r,
 			       "cannot store the GTID position of this node in /var/lib/quorate");
 }
 
 int watermark_mark_relay_log_lost(struct context *ctx)
 {
-	const struct gtid_watermark *current = &ctx->required_gtid_watermark;
+	const struct gtid_watermark *current = &ctx->datadir_required_gtids;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 
 	if (current->position &&
 	    (!*current->datadir_id || !strcmp(current->datadir_id, mark.datadir_id)))
 		return 0;
-	return watermark_replace(ctx, mark, &ctx->status.executed_gtids);
+	return replace_required_gtids(ctx, mark, &ctx->status.executed_gtids);
 }
 
 int watermark_set_required_gtids(struct context *ctx, const struct server_status *required,
@@ -170,5 +170,5 @@ int watermark_set_required_gtids(struct context *ctx, const struct server_status
 					    .own_gtid_count = status_count_gtids_from_uuid(
 						    primary, ctx->status.server_id_or_uuid)};
 
-	return watermark_replace(ctx, mark, &required->executed_gtids);
+	return replace_required_gtids(ctx, mark, &required->executed_gtids);
 }

@@ -38,14 +38,14 @@
 #define ERRANT_BINLOG_FILES_MAX 60 /* binary log files that errant transactions may span */
 /* Newer clients verify the certificate by default, even on a UNIX socket. */
 #define CLIENT_NO_TLS_VERIFY_OPTION "--loose-skip-ssl-verify-server-cert"
-#define UNSAFE_TABLE_NAME_MESSAGE "a table name contains control characters"
+#define UNPRINTABLE_TABLE_NAME_MESSAGE "a table name contains control characters"
 #define ENCRYPTED_BINLOG_MESSAGE "the binary log is encrypted"
 #define MYSQL_UUID_FILE "auto.cnf" /* holds the server UUID; regenerated if missing */
 #define SQL_SYNTAX_ERROR 1064
 #define MYSQL_SCANNED_BINLOGS_MAX 4 /* errant transactions are detected within seconds */
 
 /* The data directory, whose owner can replace any file in it, and the binary logs. */
-struct errant_job {
+struct errant_binlogs {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
@@ -55,13 +55,13 @@ struct errant_job {
 	char last_created_file[64]; /* of the file from the last errant_create_file() */
 };
 
-static void errant_job_release(struct errant_job *e)
+static void errant_binlogs_release(struct errant_binlogs *e)
 {
 	cleanup_close(&e->datadir_fd);
 	logfile_list_release(&e->binlog_files);
 }
 
-#define AUTO_ERRANT_JOB CLEANUP(errant_job_release)
+#define AUTO_ERRANT_BINLOGS CLEANUP(errant_binlogs_release)
 
 static int errant_refuse_rollback(struct context *ctx, const char *why)
 {
@@ -69,7 +69,7 @@ static int errant_refuse_rollback(struct context *ctx, const char *why)
 }
 
 /* A stopped server has none if this node was never the primary, or if they were removed. */
-static int errant_open_binlogs(struct errant_job *e, bool running)
+static int errant_open_binlogs(struct errant_binlogs *e, bool running)
 {
 	struct context *ctx = e->ctx;
 	AUTO_BUF struct buf index = BUF_INIT;
@@ -116,7 +116,7 @@ int save_binlog_index_path(struct context *ctx)
 
 /* Saving ---------------------------------------------------------------------------------------- */
 
-static int errant_create_file(struct errant_job *e, const char *suffix, int *ret_fd)
+static int errant_create_file(struct errant_binlogs *e, const char *suffix, int *ret_fd)
 {
 	const time_t now = time(NULL);
 	char timestamp[32];
@@ -133,7 +133,7 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
-static int errant_finish_file(struct errant_job *e, int file, int error, const char *what)
+static int errant_finish_file(struct errant_binlogs *e, int file, int error, const char *what)
 {
 	struct context *ctx = e->ctx;
 
@@ -149,8 +149,8 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 				  fault_set_errno(ctx->fault, error, "%s", e->last_created_file);
 }
 
-static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
-					  const char *from, const char *to)
+static int errant_finish_transaction_file(struct errant_binlogs *e, int file, int error,
+					  uint64_t count, const char *from, const char *to)
 {
 	char what[200];
 
@@ -172,7 +172,7 @@ static int errant_copy_bytes(int fd, int log, uint64_t from, uint64_t to)
 }
 
 /* Saves the binary log files from number `first` onwards as they are, for the reason `why`. */
-static int copy_binlogs(struct errant_job *e, size_t first, const char *suffix, const char *why)
+static int copy_binlogs(struct errant_binlogs *e, size_t first, const char *suffix, const char *why)
 {
 	char what[200];
 	int r = 0;
@@ -244,7 +244,7 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  * Writes the errant transactions to `output` as SQL. Runs mariadb-binlog as the server's user, with
  * `option` as an additional option.
  */
-static int errant_dump_sql(struct errant_job *e, const char *option, int output)
+static int errant_dump_sql(struct errant_binlogs *e, const char *option, int output)
 {
 	const struct log_scan *tail = &e->tail_scan;
 	const size_t first = logfile_list_find(&e->binlog_files, tail->tail_start_file);
@@ -281,22 +281,23 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
  * Saves the errant transactions as SQL. Copies the binary log files instead if they are encrypted,
  * or if a table name could escape from a comment and inject a statement.
  */
-static int errant_save_to_file(struct errant_job *e)
+static int errant_save_to_file(struct errant_binlogs *e)
 {
 	const struct log_scan *tail = &e->tail_scan;
 	AUTO_CLOSE int file = -1;
 	int r;
 
-	if (tail->has_unsafe_table_name || tail->encrypted)
-		return copy_binlogs(
-			e, logfile_list_find(&e->binlog_files, tail->tail_start_file), "binlog",
-			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
+	if (tail->has_unprintable_table_name || tail->encrypted)
+		return copy_binlogs(e, logfile_list_find(&e->binlog_files, tail->tail_start_file),
+				    "binlog",
+				    tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE :
+						      UNPRINTABLE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	if (r)
 		return r;
 	r = errant_dump_sql(e, "--verbose", file); /* adds the changed rows as comments */
-	return errant_finish_transaction_file(e, file, r, tail->tail_trx_count,
-					      tail->first_tail_gtid, tail->last_tail_gtid);
+	return errant_finish_transaction_file(e, file, r, tail->extra_trx_count,
+					      tail->first_extra_gtid, tail->last_extra_gtid);
 }
 
 static int is_crash_binlog_copy(const struct dirent *entry)
@@ -308,7 +309,7 @@ static int is_crash_binlog_copy(const struct dirent *entry)
  * Saves the last binary log file, in case crash recovery cuts something off. That can only be
  * unacknowledged commits, so the copies from earlier crashes expire.
  */
-static int errant_copy_last_binlog(struct errant_job *e, const char *why)
+static int copy_last_binlog_prune_older(struct errant_binlogs *e, const char *why)
 {
 	struct dirent **entries = NULL;
 	const int count =
@@ -325,20 +326,20 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 
 int errant_save_from_stopped_server(struct context *ctx, const struct binlog_state *theirs)
 {
-	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
 	int r = errant_open_binlogs(&e, false);
 
 	if (r || !e.binlog_files.count)
 		return r;
 	if (!theirs->count)
-		return errant_copy_last_binlog(
+		return copy_last_binlog_prune_older(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_beyond_history(&e.tail_scan, &e.binlog_access, theirs, ctx->fault);
+	r = log_scan_for_extra_gtids(&e.tail_scan, &e.binlog_access, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail_scan.tail_trx_count ? r : errant_save_to_file(&e);
+		return r || !e.tail_scan.extra_trx_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
-	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
+	return copy_last_binlog_prune_older(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
 
 /*
@@ -373,7 +374,7 @@ static int errant_execute_script(struct context *ctx, int script)
  * does not contain those, so a flashback cannot restore them. The query opens all tables, which
  * would log the truncation of MEMORY tables.
  */
-static int errant_refuse_fk_cascades(struct errant_job *e)
+static int errant_refuse_fk_cascades(struct errant_binlogs *e)
 {
 	struct context *ctx = e->ctx;
 	AUTO_ROWS struct rows keys = ROWS_INIT;
@@ -411,7 +412,7 @@ static int errant_refuse_fk_cascades(struct errant_job *e)
  * interrupted one can be neither resumed nor repeated. The script stays in memory, because it is not
  * encrypted.
  */
-static int errant_run_flashback(struct errant_job *e)
+static int errant_run_flashback(struct errant_binlogs *e)
 {
 	struct context *ctx = e->ctx;
 	AUTO_CLOSE int script = memfd_create("flashback", MFD_CLOEXEC);
@@ -444,13 +445,13 @@ static int errant_reset_gtid_history(struct context *ctx, const struct server_st
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
 static const char *errant_why_no_flashback(const struct log_scan *tail, const char *image)
 {
-	if (tail->has_known_after_errant)
+	if (tail->has_common_trx_after_errant)
 		return "replicated transactions were applied after the errant ones";
-	if (tail->has_unsafe_table_name)
-		return UNSAFE_TABLE_NAME_MESSAGE;
+	if (tail->has_unprintable_table_name)
+		return UNPRINTABLE_TABLE_NAME_MESSAGE;
 	if (tail->has_statement_events)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_trx_count < tail->tail_trx_count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_trx_count < tail->extra_trx_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -459,19 +460,19 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
  * Saving and undoing data changes can take any time, so it is left to the watcher's repair, which a
  * monitor starts after -ESTALE. Without a watcher, a start does it.
  */
-static int errant_save_or_defer(struct errant_job *e)
+static int errant_save_or_defer(struct errant_binlogs *e)
 {
 	struct context *ctx = e->ctx;
 	const bool monitor = context_is_action(ctx, "monitor");
 
-	if (!monitor && (context_is_repairing(ctx->call) || !watcher_is_installed()))
+	if (!monitor && (context_server_in_repair(ctx->call) || !watcher_is_installed()))
 		return errant_save_to_file(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->tail_scan.first_tail_gtid, e->tail_scan.last_tail_gtid);
+			    e->tail_scan.first_extra_gtid, e->tail_scan.last_extra_gtid);
 }
 
-static int errant_save_and_undo(struct errant_job *e)
+static int errant_save_and_undo(struct errant_binlogs *e)
 {
 	struct context *ctx = e->ctx;
 	const struct log_scan *tail = &e->tail_scan;
@@ -479,7 +480,7 @@ static int errant_save_and_undo(struct errant_job *e)
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_trx_count == tail->tail_trx_count))
+	if (r || (!obstacle && tail->maintenance_trx_count == tail->extra_trx_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -489,27 +490,27 @@ static int errant_save_and_undo(struct errant_job *e)
 	return r ? r : errant_run_flashback(e);
 }
 
-static int errant_scan_binlogs(struct errant_job *e, const struct server_status *primary)
+static int errant_scan_binlogs(struct errant_binlogs *e, const struct server_status *primary)
 {
 	const int r = errant_open_binlogs(e, true);
 
 	if (r || !*e->binlog_access.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_beyond_history(&e->tail_scan, &e->binlog_access, &primary->binlog_state,
-				       e->ctx->fault);
+	return log_scan_for_extra_gtids(&e->tail_scan, &e->binlog_access, &primary->binlog_state,
+					e->ctx->fault);
 }
 
 int errant_scan_and_save(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	if (r || e.tail_scan.maintenance_trx_count == e.tail_scan.tail_trx_count)
+	if (r || e.tail_scan.maintenance_trx_count == e.tail_scan.extra_trx_count)
 		return r;
 	return errant_save_or_defer(&e);
 }
 
-static int errant_rollback_mariadb(struct errant_job *e, const struct server_status *primary)
+static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server_status *primary)
 {
 	struct context *ctx = e->ctx;
 	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
@@ -525,8 +526,8 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_scan_binlogs(e, primary);
-	if (!r && (!e->tail_scan.tail_trx_count ||
-		   e->tail_scan.tail_trx_count < (uint64_t)ctx->status.errant_count))
+	if (!r && (!e->tail_scan.extra_trx_count ||
+		   e->tail_scan.extra_trx_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
@@ -537,7 +538,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
-			    e->tail_scan.first_tail_gtid, e->tail_scan.last_tail_gtid);
+			    e->tail_scan.first_extra_gtid, e->tail_scan.last_extra_gtid);
 	return r;
 }
 
@@ -548,7 +549,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
  * discards the server UUID. Otherwise the server would reuse the removed GTIDs, and a node that
  * received the originals could not tell them apart. Returns 0 or -errno.
  */
-static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t length)
+static int errant_truncate_and_drop_uuid(struct errant_binlogs *e, int log, uint64_t length)
 {
 	AUTO_CLOSE int fd = -1;
 	char fd_path[40];
@@ -567,7 +568,7 @@ static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t
 
 int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 {
-	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
 	AUTO_CLOSE int log = -1, file = -1;
 	struct mysql_errant_tail tail = {.transaction_count = 0};
 	const char *name;
@@ -610,7 +611,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
-static uint64_t count_maintenance_statements(struct errant_job *e, const struct gtid_set *known,
+static uint64_t count_maintenance_statements(struct errant_binlogs *e, const struct gtid_set *known,
 					     uint64_t wanted)
 {
 	const struct logfile_list *files = &e->binlog_files;
@@ -629,7 +630,7 @@ static uint64_t count_maintenance_statements(struct errant_job *e, const struct 
 	return count;
 }
 
-static int errant_rollback_mysql(struct errant_job *e, const struct server_status *primary)
+static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_status *primary)
 {
 	struct context *ctx = e->ctx;
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL),
@@ -666,7 +667,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 
 int errant_rollback(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
 	int r;
 
 	if (ctx->config->rejoin == REJOIN_MANUAL)
@@ -681,7 +682,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->datadir_state.may_lack_commits &&
-	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.tail_trx_count))
+	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.extra_trx_count))
 		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

@@ -19,10 +19,10 @@
 #include "mysql/watcher_client.h"
 
 /* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
-#define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* commits wait without progress */
-#define RECORD_ACK_COUNT_AT_STALL "waiting_acked"    /* "EPOCH:COUNT" when that timer started */
-#define RECORD_REPLICA_MISSING_SINCE "missing_since" /* an in-sync replica is disconnected */
-#define RECORD_COMMITS_RELEASED_AT "released_since"  /* when stalled commits were last released */
+#define RECORD_COMMITS_WAITING_SINCE "waiting_since"  /* commits wait without progress */
+#define RECORD_ACK_COUNT_AT_STALL "waiting_acked"     /* "EPOCH:COUNT" when that timer started */
+#define RECORD_REPLICA_MISSING_SINCE "missing_since"  /* an in-sync replica is disconnected */
+#define RECORD_ACK_STALL_RELEASED_AT "released_since" /* when stalled commits were last released */
 /*
  * When stalled commits were released for the second time within SYNC_REJOIN_DELAY_MS; no replica may
  * join for that long afterwards.
@@ -30,8 +30,8 @@
 #define RECORD_REJOIN_DELAY_SINCE "hold_since"
 
 #define SYNC_REJOIN_DELAY_MS 20000
-#define ACK_TIMEOUT_MARGIN_MS 6000 /* of ack_timeout: to detect a stall and store the state */
-#define SECOND_PRIMARY_STALL_DELAY_MS 2000 /* so that both primaries do not react concurrently */
+#define ACK_TIMEOUT_RESERVED_MS 6000 /* of ack_timeout: to detect a stall and store the state */
+#define SECOND_PRIMARY_EXTRA_ACK_WAIT_MS 2000 /* so that both primaries do not react concurrently */
 #define LOCAL_SERVER_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
@@ -70,8 +70,8 @@ static bool is_unfit_for_sync_set(const struct context *ctx, const char *node,
  * Returns whether the replica holds `position`. Having it in the relay log is enough, except on a
  * second primary, which will accept writes as soon as it is in sync.
  */
-static bool replica_has_position(const struct context *ctx, const struct server_status *theirs,
-				 const struct gtid_set *position)
+static bool replica_reached_position(const struct context *ctx, const struct server_status *theirs,
+				     const struct gtid_set *position)
 {
 	const bool joins_as_primary = context_is_dual_primary(ctx) && theirs->read_only;
 
@@ -91,7 +91,7 @@ static int poll_replica_until_caught_up(struct context *ctx, const struct config
 	const int r = context_query_peer_status(ctx, node, deadline_left_ms(&wait), theirs);
 
 	while (!r && peer_is_semisync_client(ctx, theirs) &&
-	       !replica_has_position(ctx, theirs, position)) {
+	       !replica_reached_position(ctx, theirs, position)) {
 		struct server_status later = {.lag_s = 0};
 
 		(void)poll(NULL, 0, PRIMARY_POLL_INTERVAL_MS);
@@ -115,27 +115,26 @@ static bool replica_rows_contain(const struct rows *replicas, const char *column
 	return false;
 }
 
-/* One round of queries to the replicas. */
-struct replica_observation {
+struct replica_query_round {
 	struct gtid_set primary_position; /* the primary's, taken first */
 	struct rows connected_replicas;	  /* the server's list of connected replicas */
 	struct node_names
 		possible_semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
-static void replica_observation_release(struct replica_observation *seen)
+static void replica_query_round_release(struct replica_query_round *seen)
 {
 	gtid_release(&seen->primary_position);
 	rows_release(&seen->connected_replicas);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
-				   struct replica_observation *seen, long long timeout_ms,
+				   struct replica_query_round *seen, long long timeout_ms,
 				   struct sync_set_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
 	const struct gtid_set *position = &seen->primary_position;
-	const bool member = node_names_has(&ctx->cluster_members, node->name);
+	const bool member = node_names_has(&ctx->partition_members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const bool down = node_names_has(&facts->server_down_nodes, node->name);
 	int r = poll_replica_until_caught_up(
@@ -160,8 +159,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return 0;
 	(void)node_names_add(&facts->acking_replicas, node->name);
 	/* A promotion would have ended its replication from this node. */
-	(void)node_names_add(&ctx->nodes_without_newer_repl, node->name);
-	if (!replica_has_position(ctx, &theirs, position))
+	(void)node_names_add(&ctx->no_newer_repl_state_nodes, node->name);
+	if (!replica_reached_position(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up_nodes, node->name);
 	/*
@@ -179,14 +178,14 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
  * the queries may prove nothing.
  */
 static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
-				    struct sync_set_facts *facts, struct replica_observation *seen)
+				    struct sync_set_facts *facts, struct replica_query_round *seen)
 {
 	int r = context_read_server_status(ctx);
 	const long long clients = ctx->status.semisync_clients;
 	long long known;
 	bool denied;
 
-	facts->required_ack_before_query = ctx->status.semisync_source;
+	facts->acks_were_already_required = ctx->status.semisync_source;
 	if (!r && gtid_copy(&seen->primary_position, &ctx->status.executed_gtids))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
@@ -207,7 +206,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 			(void)node_names_add(&seen->possible_semisync_nodes, node->name);
 		if (!node_names_has(&facts->nodes_unable_to_ack, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&
-		    (node_names_has(&ctx->cluster_members, node->name) ||
+		    (node_names_has(&ctx->partition_members, node->name) ||
 		     node_names_has(&ctx->repl.ack_nodes, node->name)))
 			r = primary_observe_replica(ctx, node, seen, timeout_ms, facts);
 	}
@@ -227,12 +226,12 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 	const int r = context_require_quorum(ctx);
 
 	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
-	facts->has_majority = ctx->cluster_members.count > 1;
+	facts->has_majority = ctx->partition_members.count > 1;
 	facts->unclean_nodes.count = 0;
 	for (size_t i = 0; !r && i < ctx->repl.ack_nodes.count; i++) {
 		const char *node = ctx->repl.ack_nodes.names[i];
 
-		if (!node_names_has(&ctx->cluster_members, node) &&
+		if (!node_names_has(&ctx->partition_members, node) &&
 		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
 		    !node_names_has(&facts->nodes_unable_to_ack, node) &&
 		    !node_is_down_in_cib(node, &ctx->deadline))
@@ -276,7 +275,7 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
-	if (facts->required_ack_before_query)
+	if (facts->acks_were_already_required)
 		context_log(ctx, LOG_WARNING,
 			    "no replica is in sync: commits no longer wait for an acknowledgement");
 	if (ctx->sql && dual_primary_must_stop_following(ctx))
@@ -292,21 +291,21 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts,
 				long long timeout_ms)
 {
-	CLEANUP(replica_observation_release)
-	struct replica_observation seen = {.possible_semisync_nodes.count = 0};
+	CLEANUP(replica_query_round_release)
+	struct replica_query_round seen = {.possible_semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync_set;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
 	int r = 0;
 
-	facts.required_ack_before_query = ctx->status.semisync_source;
+	facts.acks_were_already_required = ctx->status.semisync_source;
 	if (!facts.commit_acks_stalled)
 		r = primary_observe_replicas(ctx, timeout_ms, &facts, &seen);
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
 	if (!node_names_has_all(&before, &plan.next_state.sync_set))
-		repl_state_set_min_position(&plan.next_state, &seen.primary_position);
+		repl_state_set_promotion_min(&plan.next_state, &seen.primary_position);
 	r = context_write_repl_state(ctx, &plan.next_state);
 	node_names_print(&ctx->repl.sync_set, &names);
 	if (!node_names_equal(&before, &ctx->repl.sync_set))
@@ -315,9 +314,9 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 									       LOG_WARNING,
 			    "the in-sync set is now %s", names.data);
 	if (!r && (dual_primary_must_stop_following(ctx) ||
-		   (facts.required_ack_before_query && !plan.requires_ack)))
+		   (facts.acks_were_already_required && !plan.requires_ack)))
 		return primary_stop_requiring_acks(ctx, &facts);
-	if (r || plan.requires_ack == facts.required_ack_before_query)
+	if (r || plan.requires_ack == facts.acks_were_already_required)
 		return r;
 	r = source_set_semisync(ctx, true);
 	return r ? r : 1;
@@ -327,7 +326,7 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
  * Only the first of two primaries maintains the in-sync set. The second takes that over, in a new
  * epoch, if the first has stopped writing or acknowledging.
  */
-static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts *facts)
+static int second_primary_take_sync_set(struct context *ctx, struct sync_set_facts *facts)
 {
 	const char *first = ctx->repl.primary;
 	struct repl_state next;
@@ -353,7 +352,7 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 	int r = context_read_repl_state(ctx);
 
 	if (!r && context_is_primary(ctx) && context_remote_primary(ctx))
-		r = primary_take_over_sync_set(ctx, &facts);
+		r = second_primary_take_sync_set(ctx, &facts);
 	if (r || !context_is_primary(ctx) || strcmp(ctx->repl.primary, ctx->local_node) != 0)
 		return r;
 	if (ctx->cib_repl_state_stale)
@@ -389,15 +388,15 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	return r ? r : update_sync_set(ctx, facts, timeout_ms);
 }
 
-static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
+static bool replica_ack_is_overdue(const struct context *ctx, long long elapsed)
 {
 	const long long limit = ctx->config->ack_timeout;
-	const long long extra = context_remote_primary(ctx) ? SECOND_PRIMARY_STALL_DELAY_MS : 0;
+	const long long extra = context_remote_primary(ctx) ? SECOND_PRIMARY_EXTRA_ACK_WAIT_MS : 0;
 
-	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_MARGIN_MS, limit / 4) + extra;
+	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_RESERVED_MS, limit / 4) + extra;
 }
 
-static const char *format_epoch_and_ack_count(const struct context *ctx, char text[48])
+static const char *format_ack_progress_marker(const struct context *ctx, char text[48])
 {
 	(void)snprintf(text, 48, "%lld:%lld", ctx->repl.epoch, ctx->status.acked_commits);
 	return text;
@@ -409,7 +408,7 @@ long long primary_commits_stalled_for_ms(const struct context *ctx)
 	char now[48];
 
 	if (ctx->status.commits_awaiting_ack <= 0 || !before ||
-	    strcmp(before, format_epoch_and_ack_count(ctx, now)))
+	    strcmp(before, format_ack_progress_marker(ctx, now)))
 		return -1;
 	return timer_elapsed_ms(ctx->call, RECORD_COMMITS_WAITING_SINCE);
 }
@@ -440,7 +439,7 @@ static bool is_within_rejoin_delay(const struct context *ctx, const char *timer)
 }
 
 /* Updates the timers. Returns whether commits are stalled, but not yet for too long. */
-static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set_facts *facts)
+static bool update_timers_should_await_acks(struct context *ctx, struct sync_set_facts *facts)
 {
 	const long long stalled = primary_commits_stalled_for_ms(ctx);
 	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync_set.count;
@@ -448,12 +447,12 @@ static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set
 
 	if (stalled < 0) {
 		(void)record_set(&ctx->call->run_record, RECORD_ACK_COUNT_AT_STALL,
-				 format_epoch_and_ack_count(ctx, acked));
+				 format_ack_progress_marker(ctx, acked));
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE,
 				       ctx->status.commits_awaiting_ack > 0);
 	}
-	facts->commit_acks_stalled = primary_ack_is_overdue(ctx, stalled);
-	facts->reconnect_overdue = primary_ack_is_overdue(
+	facts->commit_acks_stalled = replica_ack_is_overdue(ctx, stalled);
+	facts->reconnect_overdue = replica_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
 	facts->rejoin_delay_active = is_within_rejoin_delay(ctx, RECORD_REJOIN_DELAY_SINCE);
 	return stalled >= 0 && !facts->commit_acks_stalled && ctx->config->ack_timeout;
@@ -467,7 +466,7 @@ static bool update_stall_timers_should_wait(struct context *ctx, struct sync_set
 static int primary_create_gtid_gap(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(ctx->dialect->flavour);
-	int r = gtid_parse(&lost, ctx->required_gtid_watermark.position);
+	int r = gtid_parse(&lost, ctx->datadir_required_gtids.position);
 
 	if (!r && lost.flavour == GTID_MYSQL)
 		return context_execute(ctx,
@@ -498,7 +497,7 @@ static int primary_recover_from_gtid_reset(struct context *ctx)
 	if (!r)
 		r = context_read_server_status(ctx);
 	next = ctx->repl;
-	repl_state_set_min_position(&next, &ctx->status.executed_gtids);
+	repl_state_set_promotion_min(&next, &ctx->status.executed_gtids);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
 	return r ? r : watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
@@ -535,7 +534,7 @@ int primary_publish_disabled_events(struct context *ctx)
  * Connects to the local server unless already connected. If that fails, ctx->status is kept: a
  * stalled account statement, such as GRANT, can block every new login, and must still be released.
  */
-static int primary_ensure_connected(struct context *ctx)
+static int ensure_local_sql_connection(struct context *ctx)
 {
 	const struct deadline action_deadline = ctx->deadline;
 	int r;
@@ -552,7 +551,7 @@ static int primary_ensure_connected(struct context *ctx)
 
 int primary_reconcile(struct context *ctx, bool thorough)
 {
-	const bool reset = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
+	const bool reset = eligibility_data_consistency(ctx) == DATA_LACKS_TRANSACTIONS &&
 			   !context_is_dual_primary(ctx);
 	struct sync_set_facts facts = {.commit_acks_stalled = false};
 	int r;
@@ -561,20 +560,20 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
 	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if ((update_stall_timers_should_wait(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
+	if ((update_timers_should_await_acks(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.commit_acks_stalled && all_replicas_are_in_sync(ctx) &&
 	    !run_record_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
-	r = primary_ensure_connected(ctx);
+	r = ensure_local_sql_connection(ctx);
 	if (facts.commit_acks_stalled) {
 		context_log_and_clear_fault(ctx, LOG_INFO);
 		r = update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
 		timer_restart_or_clear(ctx->call, RECORD_REJOIN_DELAY_SINCE,
-				       is_within_rejoin_delay(ctx, RECORD_COMMITS_RELEASED_AT));
-		timer_restart_or_clear(ctx->call, RECORD_COMMITS_RELEASED_AT, true);
+				       is_within_rejoin_delay(ctx, RECORD_ACK_STALL_RELEASED_AT));
+		timer_restart_or_clear(ctx->call, RECORD_ACK_STALL_RELEASED_AT, true);
 		timer_restart_or_clear(ctx->call, RECORD_COMMITS_WAITING_SINCE, false);
 		return 0;
 	}

@@ -292,7 +292,7 @@ bool promote_is_possible(struct context *ctx)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 
-	if (eligibility_require_verified_data(ctx))
+	if (eligibility_require_complete_data(ctx))
 		return false;
 	votes_collect(ctx, &votes);
 	/* One of two primaries is promoted first. Their positions may differ until the other joins. */
@@ -316,7 +316,7 @@ bool promote_is_possible(struct context *ctx)
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
 	long long phase_start_ns; /* of CLOCK_MONOTONIC */
-	char durations[PROMOTION_STATS_TEXT_MAX];
+	char durations[PROMOTION_TIMINGS_TEXT_MAX];
 };
 
 static void promotion_timing_end_phase(struct promotion_timing *timing, const char *name)
@@ -335,11 +335,11 @@ static void promotion_timing_end_phase(struct promotion_timing *timing, const ch
  */
 static int promote_replay_and_verify_data(struct context *ctx)
 {
-	const bool behind = eligibility_data_verdict(ctx) == DATA_BELOW_WATERMARK &&
+	const bool behind = eligibility_data_consistency(ctx) == DATA_LACKS_TRANSACTIONS &&
 			    !ctx->status.applying && context_is_in_sync_set(ctx);
-	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
+	const int r = behind || replica_replay_pending(ctx) ? replica_apply_relay_log(ctx) : 0;
 
-	return r ? r : eligibility_require_verified_data(ctx);
+	return r ? r : eligibility_require_complete_data(ctx);
 }
 
 /*
@@ -457,18 +457,18 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	struct repl_state next;
 	int r = save_binlog_index_path(ctx);
 
-	ctx->nodes_without_newer_repl.count = 0;
+	ctx->no_newer_repl_state_nodes.count = 0;
 	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(&ctx->nodes_without_newer_repl, votes->list[i].node);
-	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->nodes_without_newer_repl);
-	repl_state_set_min_position(&next, &ctx->status.executed_gtids);
+		(void)node_names_add(&ctx->no_newer_repl_state_nodes, votes->list[i].node);
+	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->no_newer_repl_state_nodes);
+	repl_state_set_promotion_min(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;
 	if (!r && ctx->status.has_source) {
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
-			watermark_save_final_position(ctx);
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
+			watermark_finalize_required_gtids(ctx);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	}
 	if (!r)
 		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);

@@ -151,7 +151,7 @@ static void recovery_set_may_lack_commits(struct context *ctx, bool discards)
 {
 	AUTO_CLOSE int dir = -1;
 
-	if (!ctx->required_gtid_watermark.position || !*ctx->required_gtid_watermark.datadir_id ||
+	if (!ctx->datadir_required_gtids.position || !*ctx->datadir_required_gtids.datadir_id ||
 	    ctx->datadir_state.repl.sync_set.count < 2)
 		return;
 	ctx->datadir_state.may_lack_commits = discards;

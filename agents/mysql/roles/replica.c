@@ -192,7 +192,7 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 		return r;
 	/* A full disk or a power failure has damaged master.info, which only a reset removes. */
 	context_log_and_clear_fault(ctx, LOG_WARNING);
-	r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
+	r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	return r ? r : replica_configure_source(ctx, node);
 }
 
@@ -295,9 +295,9 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	return !text || gtid_parse(&start, text) || !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
-int replica_detect_unlogged_change(struct context *ctx)
+int replica_flag_unlogged_change(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.tail_trx_count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.extra_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_access logs;
 	uint64_t appliers;
@@ -312,7 +312,7 @@ int replica_detect_unlogged_change(struct context *ctx)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
-	if (log_scan_beyond_history(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
+	if (log_scan_for_extra_gtids(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	else if (!pending.first_irreversible_ordinal ||
 		 pending.first_irreversible_ordinal > (appliers ? appliers : 1))
@@ -339,7 +339,7 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  */
 static int start_replay_from_relay_files(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.tail_trx_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.extra_trx_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_access logs;
@@ -353,7 +353,7 @@ static int start_replay_from_relay_files(struct context *ctx)
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 		return watermark_mark_relay_log_lost(ctx);
 	}
-	if (r || !relay.tail_trx_count)
+	if (r || !relay.extra_trx_count)
 		return r;
 	sql_quote(&file, basename(relay.tail_start_file));
 	if (buf_error(&file))
@@ -361,7 +361,7 @@ static int start_replay_from_relay_files(struct context *ctx)
 	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.tail_start_file,
 		    relay.tail_start_offset);
 	replica_record_target_position(ctx, &relay.received_gtids);
-	if (!replica_is_replaying(ctx))
+	if (!replica_replay_pending(ctx))
 		run_record_set_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
 				      rows_number(&rows, 0, "appliers", 0));
 	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
@@ -428,14 +428,14 @@ static int replica_restore_durability(struct context *ctx)
 	return 0;
 }
 
-bool replica_is_replaying(const struct context *ctx)
+bool replica_replay_pending(const struct context *ctx)
 {
 	return run_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS) >= 0;
 }
 
 bool replica_catch_up_pending(const struct context *ctx)
 {
-	return replica_is_replaying(ctx) || run_record_value(ctx, RECORD_CATCH_UP_POSITION);
+	return replica_replay_pending(ctx) || run_record_value(ctx, RECORD_CATCH_UP_POSITION);
 }
 
 long long replica_unapplied_count(const struct context *ctx)
@@ -450,7 +450,7 @@ long long replica_unapplied_count(const struct context *ctx)
 	return (long long)(gtid_count_transactions(&rest) & GTID_NUMBER_MAX);
 }
 
-bool replica_has_data_error(const struct server_status *status, enum data_verdict verdict)
+bool replica_has_data_error(const struct server_status *status, enum data_consistency verdict)
 {
 	return status->has_source && !status->applying && status_has_data_error(status) &&
 	       !status->errant_count && verdict != DATA_ERRANT && verdict != DATA_TAINTED;
@@ -495,7 +495,7 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 			r = context_connect_read_status(ctx, process_find(ctx->config));
 		}
 		if (!r && ctx->promoting)
-			r = sessions_unblock_applier(ctx);
+			r = sessions_kill_all_to_unblock(ctx);
 		if (!r && !ctx->status.applying)
 			r = context_fail(ctx, -EIO, "the applier has stopped: %s",
 					 ctx->status.last_repl_error);
@@ -555,7 +555,7 @@ int replica_catch_up(struct context *ctx)
 	int r = 0, restored;
 
 	/* During a replay or a fetch, the server does not show where its work ends. */
-	if (target && (replica_is_replaying(ctx) || ctx->status.receiving))
+	if (target && (replica_replay_pending(ctx) || ctx->status.receiving))
 		r = gtid_parse(&wanted, target);
 	if (r || gtid_merge(&wanted, &ctx->status.received_gtids))
 		return context_fail(ctx, -ESTALE,
@@ -585,7 +585,7 @@ int replica_drop_stale_relay_log(struct context *ctx)
 		return 0;
 	r = replica_require_space(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");
@@ -640,7 +640,7 @@ int replica_publish_may_vote(struct context *ctx)
 {
 	/* During a replay, the server's position does not include the rest of the relay log. */
 	const bool may_vote = eligibility_may_vote(ctx) &&
-			      !(replica_is_replaying(ctx) && replica_unapplied_count(ctx));
+			      !(replica_replay_pending(ctx) && replica_unapplied_count(ctx));
 	const int r = context_execute(ctx, "SET GLOBAL relay_log_purge=%d", may_vote);
 
 	if (!r)

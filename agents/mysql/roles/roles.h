@@ -133,7 +133,7 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
  * Returns whether a replay of the relay log is unfinished. The server then does not replicate by
  * GTID, and replication must be set up again.
  */
-bool replica_is_replaying(const struct context *ctx);
+bool replica_replay_pending(const struct context *ctx);
 
 /* Returns whether an earlier action has left the applier working on the relay log. No I/O. */
 bool replica_catch_up_pending(const struct context *ctx);
@@ -145,7 +145,7 @@ long long replica_unapplied_count(const struct context *ctx);
  * Returns whether the applier has stopped at a transaction that conflicts with the local data, which
  * a restart does not fix. Excludes errant transactions and tainted data, which a start deals with.
  */
-bool replica_has_data_error(const struct server_status *status, enum data_verdict verdict);
+bool replica_has_data_error(const struct server_status *status, enum data_consistency verdict);
 
 /*
  * Makes the node the replication source and purges the relay logs. Replication must be stopped, and
@@ -160,7 +160,7 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
  * server has errant transactions, and its relay log continues with a change that cannot be rolled
  * back, or is unreadable. Call it with replication stopped, before anything purges the relay log.
  */
-int replica_detect_unlogged_change(struct context *ctx);
+int replica_flag_unlogged_change(struct context *ctx);
 
 /*
  * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
@@ -270,7 +270,7 @@ int dual_primary_stop_following(struct context *ctx);
 bool recovery_defer_to_watcher(struct context *ctx, bool starts);
 
 /*
- * Kills the server, and leaves its start to a repair (see repair_replica_via_start()). A monitor requests that
+ * Kills the server, and leaves its start to a repair (see repair_rerun_start_action()). A monitor requests that
  * when the storage works, and a primary that has stepped down has a successor.
  */
 int recovery_kill_and_defer_start(struct context *ctx);
@@ -296,23 +296,23 @@ int recovery_start_former_primary(struct context *ctx);
 /* eligibility.c -------------------------------------------------------------------------------- */
 
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx);
-enum data_verdict eligibility_data_verdict(const struct context *ctx);
+enum data_consistency eligibility_data_consistency(const struct context *ctx);
 bool eligibility_may_vote(const struct context *ctx);
 
 /* Returns the number of transactions that were written on this replica. */
 long long eligibility_errant_count(const struct context *ctx);
 
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
-int eligibility_require_verified_data(struct context *ctx);
+int eligibility_require_complete_data(struct context *ctx);
 
 /* Raises the watermark to the server's position if the data is verified. Needs no lock. */
-void watermark_advance(const struct context *ctx);
+void watermark_raise_required_gtids(const struct context *ctx);
 
 /*
  * Stores the server's final position as an exact watermark, if the data is verified. Call it when
  * the server can receive no more transactions.
  */
-void watermark_save_final_position(const struct context *ctx);
+void watermark_finalize_required_gtids(const struct context *ctx);
 
 /*
  * Records that a relay log is missing. It may have held acknowledged commits, so the data counts as
@@ -379,7 +379,7 @@ enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx);
  * primary does not answer, or with the fault set: -ESTALE for errant transactions, -EEXIST for
  * pre-existing databases, which are never replaced or rolled back.
  */
-int bootstrap_check_and_copy_history(struct context *ctx, const struct config_node *primary);
+int bootstrap_check_and_copy_gtid_history(struct context *ctx, const struct config_node *primary);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another
@@ -410,7 +410,7 @@ int sessions_kill(struct context *ctx);
 int sessions_are_blocking_applier(struct context *ctx);
 
 /* Kills the clients if they block the applier. The server cannot tell which one holds the lock. */
-int sessions_unblock_applier(struct context *ctx);
+int sessions_kill_all_to_unblock(struct context *ctx);
 
 /*
  * Returns the age in seconds of the oldest uncommitted write or schema change, which a demotion

@@ -44,7 +44,7 @@ int sessions_are_blocking_applier(struct context *ctx)
 	return r ? r : rows_count(&rows) > 0;
 }
 
-int sessions_unblock_applier(struct context *ctx)
+int sessions_kill_all_to_unblock(struct context *ctx)
 {
 	const int r = sessions_are_blocking_applier(ctx);
 

@@ -21,8 +21,8 @@
 /* A short wait for the replication threads, because other operations wait for this one. */
 #define REPLICATION_THREAD_TIMEOUT_MS 1000
 #define FOLLOW_POLL_INTERVAL_MS 3
-#define ACK_PERMISSION_TIMEOUT_MS 5000
-#define ACK_PERMISSION_POLL_INTERVAL_MS 100
+#define SEMISYNC_ADMISSION_TIMEOUT_MS 5000
+#define SEMISYNC_ADMISSION_POLL_INTERVAL_MS 100
 
 /* Starting and waiting ------------------------------------------------------------------------- */
 
@@ -59,7 +59,7 @@ static int check_settings_and_init_gtids(struct context *ctx)
  * A newly installed full copy has no binary log, so the server gets its position and binlog state
  * before it follows a primary.
  */
-static int standby_load_copied_position(struct context *ctx)
+static int set_gtids_from_full_copy(struct context *ctx)
 {
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -71,7 +71,7 @@ static int standby_load_copied_position(struct context *ctx)
 		r = untrusted_dir_read_file(dir, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX,
 					    &text);
 	if (!r)
-		r = record_parse(&copied, text.data, text.length);
+		r = record_parse_kv(&copied, text.data, text.length);
 	if (r == -ENOENT)
 		return 0;
 	if (r)
@@ -79,7 +79,7 @@ static int standby_load_copied_position(struct context *ctx)
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
 	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	else
 		r = replica_reset_gtid_history(ctx, history ? history : "",
 					       position ? position : "");
@@ -107,8 +107,8 @@ int standby_start(struct context *ctx)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
 		run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED,
-				    ctx->required_gtid_watermark.position &&
-					    *ctx->required_gtid_watermark.datadir_id);
+				    ctx->datadir_required_gtids.position &&
+					    *ctx->datadir_required_gtids.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
@@ -124,11 +124,11 @@ int standby_finish_start(struct context *ctx)
 	int r = context_connect(ctx, process_find(ctx->config));
 
 	if (!r && clustered)
-		r = standby_load_copied_position(ctx);
+		r = set_gtids_from_full_copy(ctx);
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (!r && clustered)
-		r = replica_detect_unlogged_change(ctx);
+		r = replica_flag_unlogged_change(ctx);
 	return r || !clustered ? r : check_settings_and_init_gtids(ctx);
 }
 
@@ -174,13 +174,13 @@ static int follow_query_primary(struct context *ctx, const struct config_node *p
 	if (ret_status->read_only)
 		return context_fail(ctx, -EAGAIN, "there is no primary: %s is read-only",
 				    primary->name);
-	if (!context_peer_meets_promotion_min(ctx, ret_status))
+	if (!context_peer_has_promotion_gtids(ctx, ret_status))
 		return context_fail(
 			ctx, -EAGAIN,
 			"not replicating from %s: it has lost transactions since its promotion",
 			primary->name);
 	/* A replaced primary may still be writable, and must get no acknowledgements. */
-	return context_require_latest_state(ctx);
+	return context_require_latest_repl_state(ctx);
 }
 
 /* Refreshes ctx->status until the condition holds or the time is up. */
@@ -196,24 +196,24 @@ static int wait_until(struct context *ctx, bool (*holds)(const struct context *)
 	return r;
 }
 
-static bool follow_applier_is_idle(const struct context *ctx)
+static bool applier_is_idle(const struct context *ctx)
 {
 	return !ctx->status.applying || !replica_unapplied_count(ctx);
 }
 
-static bool follow_connect_attempt_ended(const struct context *ctx)
+static bool receiver_connect_ended(const struct context *ctx)
 {
 	return !ctx->status.receiver_connecting;
 }
 
-static bool follow_receiver_has_stopped(const struct context *ctx)
+static bool receiver_has_stopped(const struct context *ctx)
 {
 	return !ctx->status.receiving;
 }
 
-static bool follow_catch_up_ended(const struct context *ctx)
+static bool catch_up_has_ended(const struct context *ctx)
 {
-	return !ctx->status.receiving || eligibility_data_verdict(ctx) == DATA_VERIFIED;
+	return !ctx->status.receiving || eligibility_data_consistency(ctx) == DATA_COMPLETE;
 }
 
 /*
@@ -224,9 +224,9 @@ static bool follow_catch_up_ended(const struct context *ctx)
 static int follow_await_applier(struct context *ctx)
 {
 	const uint64_t before = gtid_count_transactions(&ctx->status.executed_gtids);
-	int r = wait_until(ctx, follow_applier_is_idle, REPLICATION_THREAD_TIMEOUT_MS);
+	int r = wait_until(ctx, applier_is_idle, REPLICATION_THREAD_TIMEOUT_MS);
 
-	if (r || follow_applier_is_idle(ctx))
+	if (r || applier_is_idle(ctx))
 		return r;
 	r = sessions_are_blocking_applier(ctx);
 	if (r < 0 || (!r && (ctx->status.has_apply_delay ||
@@ -261,23 +261,23 @@ static int drain_and_stop_replication(struct context *ctx)
 }
 
 /* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */
-static int refuse_tainted_data(struct context *ctx, const struct server_status *theirs)
+static int refuse_if_tables_may_differ(struct context *ctx, const struct server_status *theirs)
 {
 	int r = 0;
 
-	if (eligibility_data_verdict(ctx) != DATA_TAINTED)
+	if (eligibility_data_consistency(ctx) != DATA_TAINTED)
 		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
 		r = errant_scan_and_save(ctx, theirs);
-	return r ? r : context_fail(ctx, -ESTALE, "%s", data_verdict_message(DATA_TAINTED));
+	return r ? r : context_fail(ctx, -ESTALE, "%s", data_consistency_message(DATA_TAINTED));
 }
 
 /* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_reconcile_history(struct context *ctx, const struct server_status *theirs)
 {
 	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
-	const bool verified = data_verdict_from_facts(&facts) == DATA_VERIFIED;
+	const bool verified = data_consistency_from_facts(&facts) == DATA_COMPLETE;
 	const bool errant = status_has_errant(&ctx->status, theirs);
 	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.has_apply_delay);
 	int r = 0;
@@ -307,10 +307,11 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
  * unless it is a semi-synchronous replica. A notification does not wait, because the primary may be
  * notified later.
  */
-static int follow_await_ack_permission(struct context *ctx, const struct server_status *theirs)
+static int follow_await_semisync_admission(struct context *ctx, const struct server_status *theirs)
 {
 	const struct deadline wait = deadline_capped(
-		&ctx->deadline, context_is_action(ctx, "notify") ? 0 : ACK_PERMISSION_TIMEOUT_MS);
+		&ctx->deadline,
+		context_is_action(ctx, "notify") ? 0 : SEMISYNC_ADMISSION_TIMEOUT_MS);
 	const long long epoch = ctx->repl.epoch;
 	long long self = 0;
 	int r = 0;
@@ -325,7 +326,7 @@ static int follow_await_ack_permission(struct context *ctx, const struct server_
 				ctx, -EAGAIN,
 				"waiting for primary %s to admit this node as a replica",
 				ctx->repl.primary);
-		(void)poll(NULL, 0, ACK_PERMISSION_POLL_INTERVAL_MS);
+		(void)poll(NULL, 0, SEMISYNC_ADMISSION_POLL_INTERVAL_MS);
 		r = context_read_repl_state(ctx);
 	}
 	if (r || ctx->repl.epoch == epoch)
@@ -346,15 +347,15 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	if (!r)
 		r = drain_and_stop_replication(ctx);
 	if (!r) /* the server may have been restarted outside the cluster */
-		r = replica_detect_unlogged_change(ctx);
+		r = replica_flag_unlogged_change(ctx);
 	if (!r)
 		r = events_disable(ctx);
 	if (!r)
 		r = follow_query_primary(ctx, primary, &theirs);
 	if (!r) /* the applier's last statement may have tainted the data */
-		r = refuse_tainted_data(ctx, &theirs);
+		r = refuse_if_tables_may_differ(ctx, &theirs);
 	if (!r)
-		r = follow_await_ack_permission(ctx, &theirs);
+		r = follow_await_semisync_admission(ctx, &theirs);
 	if (!r)
 		r = follow_reconcile_history(ctx, &theirs);
 	if (!r)
@@ -394,11 +395,11 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)
-		r = wait_until(ctx, follow_connect_attempt_ended, FOLLOW_CONNECT_TIMEOUT_MS);
+		r = wait_until(ctx, receiver_connect_ended, FOLLOW_CONNECT_TIMEOUT_MS);
 	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
-		r = wait_until(ctx, follow_receiver_has_stopped, REPLICATION_THREAD_TIMEOUT_MS);
+		r = wait_until(ctx, receiver_has_stopped, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
-		r = wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
+		r = wait_until(ctx, catch_up_has_ended, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
 		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)
@@ -422,12 +423,12 @@ static int follow_start_replication(struct context *ctx, const char *statement)
  */
 static bool replication_can_resume(const struct context *ctx, const struct server_status *theirs)
 {
-	const enum data_verdict verdict = eligibility_data_verdict(ctx);
+	const enum data_consistency verdict = eligibility_data_consistency(ctx);
 
 	return !status_has_errant(&ctx->status, theirs) &&
-	       (verdict == DATA_VERIFIED ||
-		(verdict == DATA_BELOW_WATERMARK &&
-		 status_has_received_position_str(theirs, ctx->required_gtid_watermark.position)));
+	       (verdict == DATA_COMPLETE ||
+		(verdict == DATA_LACKS_TRANSACTIONS &&
+		 status_has_received_position_str(theirs, ctx->datadir_required_gtids.position)));
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
@@ -437,7 +438,7 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	int r = follow_query_primary(ctx, primary, &theirs);
 
 	if (!r)
-		r = refuse_tainted_data(ctx, &theirs);
+		r = refuse_if_tables_may_differ(ctx, &theirs);
 	if (r)
 		return r;
 	if (status_may_reorder_commits(status))
@@ -493,7 +494,8 @@ static int follow_await_first_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->datadir_state.repl.epoch ? 0 : bootstrap_check_and_copy_history(ctx, primary);
+	int r = ctx->datadir_state.repl.epoch ? 0 :
+						bootstrap_check_and_copy_gtid_history(ctx, primary);
 
 	if (!r && !primary_refused_empty_replica(ctx)) {
 		r = follow_set_up_replication(ctx, primary);

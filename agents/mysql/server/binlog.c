@@ -204,7 +204,7 @@ static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 	reader->show_events_index = 0;
 	if (buf_error(&name))
 		return -ENOMEM;
-	return sql_query(logs->decrypting_sql, logs->query_deadline, &reader->query_fault,
+	return sql_query(logs->decrypting_connection, logs->query_deadline, &reader->query_fault,
 			 &reader->show_events_rows,
 			 "SHOW %s EVENTS IN %s FROM %" PRIu64 " LIMIT %u",
 			 logs->kind == LOGFILE_RELAY ? "RELAYLOG" : "BINLOG", name.data,
@@ -216,7 +216,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 					struct binlog_event *event)
 {
 	static const struct {
-		const char *name;
+		const char *type_name;
 		enum binlog_event_type type;
 	} types[] = {{"Gtid", BINLOG_MARIADB_GTID},	 {"Query", BINLOG_QUERY},
 		     {"Query_compressed", BINLOG_QUERY}, {"Xid", BINLOG_XID},
@@ -237,7 +237,7 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 	if (r || !type || rows_number(rows, row, "Pos", -1) != (long long)reader->position)
 		return r ? r : -EPROTO;
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (!strcmp(type, types[i].name))
+		if (!strcmp(type, types[i].type_name))
 			event->type = types[i].type;
 	event->show_events_info = rows_get_or_empty(rows, row, "Info");
 	return 0;
@@ -269,7 +269,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
-	return reader->encrypted && !(logs && logs->decrypting_sql) ? -EOPNOTSUPP : 1;
+	return reader->encrypted && !(logs && logs->decrypting_connection) ? -EOPNOTSUPP : 1;
 }
 
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)

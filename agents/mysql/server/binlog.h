@@ -34,7 +34,7 @@ struct logfile_access {
 	uid_t server_uid;
 	enum logfile_kind kind;
 	struct sql_connection
-		*decrypting_sql; /* reads encrypted files; NULL if the server is stopped */
+		*decrypting_connection; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *query_deadline;
 };
 

@@ -81,7 +81,7 @@ static bool row_conflict_reader_open(struct row_conflict_reader *log)
 /* Hashes only the rows, because the servers may split them into events differently. */
 static void hash_rows(struct row_conflict_cursor *cursor, const struct binlog_event *event)
 {
-	struct transaction_digest *t = &cursor->transaction;
+	struct hashed_transaction *t = &cursor->transaction;
 	const size_t images =
 		event->type == BINLOG_UPDATE_ROWS_V1 || event->type == BINLOG_UPDATE_ROWS ? 2 : 1;
 	const size_t trailer = cursor->has_checksums ? BINLOG_CHECKSUM_SIZE : 0;
@@ -97,26 +97,26 @@ static void hash_rows(struct row_conflict_cursor *cursor, const struct binlog_ev
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	t->column_bitmap_hash_mask |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
+	t->column_bitmaps_fingerprint |= 1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	t->rows_hash = hash_update(t->rows_hash, body + rows, event->body_size - rows - trailer);
 }
 
-static void row_conflict_digest_event(struct row_conflict_cursor *cursor,
-				      const struct binlog_event *event, bool is_local)
+static void hash_event_into_transaction(struct row_conflict_cursor *cursor,
+					const struct binlog_event *event, bool is_local)
 {
-	struct transaction_digest *t = &cursor->transaction;
+	struct hashed_transaction *t = &cursor->transaction;
 	const uint8_t *body = event->body;
 	struct binlog_gtid gtid;
 
 	if (event->type == BINLOG_FORMAT_DESCRIPTION && event->body_size > BINLOG_CHECKSUM_SIZE)
 		cursor->has_checksums = body[event->body_size - BINLOG_CHECKSUM_SIZE - 1] == 1;
 	else if (binlog_gtid_parse(event, &gtid))
-		*t = (struct transaction_digest){.gtid_source_hash = is_local ? 0 :
+		*t = (struct hashed_transaction){.gtid_source_hash = is_local ? 0 :
 										gtid.domain + 1ULL,
 						 .sequence = gtid.sequence};
 	else if (event->type == BINLOG_MYSQL_GTID && event->body_size >= 1 + UUID_SIZE + 8)
-		*t = (struct transaction_digest){
+		*t = (struct hashed_transaction){
 			.gtid_source_hash = is_local ? 0 :
 						       hash_update(HASH_SEED, body + 1, UUID_SIZE),
 			.sequence = binlog_read_le64(body + 1 + UUID_SIZE)};
@@ -140,8 +140,8 @@ static bool read_transaction(struct row_conflict_reader *log, const struct deadl
 		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
 		    !log->reader.encrypted) {
 			cursor->offset = log->reader.position;
-			row_conflict_digest_event(cursor, &event,
-						  event.server_id == log->own_server_id);
+			hash_event_into_transaction(cursor, &event,
+						    event.server_id == log->own_server_id);
 		} else if (++log->file_index < log->files.count) {
 			row_conflict_reader_open_file(log);
 		} else {
@@ -161,7 +161,7 @@ uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
 					       .cursor = &scan->relay_cursor},
 				   applied = {.logfile_access = binary,
 					      .cursor = &scan->binlog_cursor};
-	struct transaction_digest *theirs = &scan->relay_cursor.transaction,
+	struct hashed_transaction *theirs = &scan->relay_cursor.transaction,
 				  *ours = &scan->binlog_cursor.transaction;
 
 	if (!row_conflict_reader_open(&applied) || !row_conflict_reader_open(&received))
@@ -178,7 +178,7 @@ uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->gtid_source_hash = 0;
-		if (ours->column_bitmap_hash_mask == theirs->column_bitmap_hash_mask &&
+		if (ours->column_bitmaps_fingerprint == theirs->column_bitmaps_fingerprint &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

@@ -18,11 +18,11 @@ struct deadline;
 struct logfile_access;
 
 /* A transaction of another server. */
-struct transaction_digest {
+struct hashed_transaction {
 	uint64_t gtid_source_hash; /* 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;		  /* hash of the updated and deleted rows */
-	uint64_t column_bitmap_hash_mask; /* one bit per hash; only equal sets compare */
+	uint64_t rows_hash;		     /* hash of the updated and deleted rows */
+	uint64_t column_bitmaps_fingerprint; /* one bit per hash; only equal sets compare */
 	bool commit_seen;
 };
 
@@ -31,7 +31,7 @@ struct row_conflict_cursor {
 	uint64_t file_identity; /* tells the file from a later one with the same name */
 	uint64_t offset;
 	bool has_checksums; /* events end in one */
-	struct transaction_digest transaction;
+	struct hashed_transaction transaction;
 };
 
 /* Where the previous search ended. Zero-initialize it. */

@@ -55,7 +55,7 @@ const struct dialect dialect_mariadb = {
 	.start_io_thread = "START SLAVE IO_THREAD",
 	.stop_io_thread = "STOP SLAVE IO_THREAD",
 	.stop_replica = "STOP SLAVE",
-	.reset_replica = "RESET SLAVE ALL",
+	.reset_replica_all = "RESET SLAVE ALL",
 	.gtid_wait_function = "MASTER_GTID_WAIT",
 	.disable_writes = "SET GLOBAL read_only=1",
 	.enable_writes = "SET GLOBAL read_only=0",
@@ -92,7 +92,7 @@ const struct dialect dialect_mariadb = {
 	.start_io_thread = "START REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                     \
 	.stop_io_thread = "STOP REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                       \
 	.stop_replica = "STOP REPLICA" FOR_DEFAULT_CHANNEL,                                                   \
-	.reset_replica = "RESET REPLICA ALL" FOR_DEFAULT_CHANNEL,                                             \
+	.reset_replica_all = "RESET REPLICA ALL" FOR_DEFAULT_CHANNEL,                                         \
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
@@ -105,7 +105,7 @@ const struct dialect dialect_mariadb = {
 	.received_gtids_column = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"),
-					.option_defaults_version = 9,
+					.mysql_version_for_defaults = 9,
 					.server_options = dialect_mysql_options + 1};
 const struct dialect dialect_mysql_8 = {DIALECT_MYSQL("source", "replica"),
 					.server_options = dialect_mysql_options};

@@ -21,7 +21,7 @@ struct fault;
 
 struct dialect {
 	enum gtid_flavour flavour;
-	int option_defaults_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
+	int mysql_version_for_defaults; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
 	const char *const *server_options; /* for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *allowed_auth_plugins;
@@ -32,7 +32,7 @@ struct dialect {
 	const char *all_channels_status_query; /* one row per channel */
 	const char *connected_replicas_query;  /* with the column Host */
 	const char *start_replica, *start_sql_thread, *start_io_thread, *stop_io_thread,
-		*stop_replica, *reset_replica;
+		*stop_replica, *reset_replica_all;
 	const char *gtid_wait_function; /* (position, seconds); returns 0 once it is applied */
 	const char *disable_writes, *enable_writes;
 	const char *semisync_source_prefix, *semisync_replica_prefix; /* of variable names */

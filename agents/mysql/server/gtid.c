@@ -264,7 +264,7 @@ static const struct gtid_range *find_range_containing(const struct gtid_set *set
 }
 
 /* Returns whether both ranges end at the same sequence number, written by different servers. */
-static bool gtid_ranges_conflict(const struct gtid_range *a, const struct gtid_range *b)
+static bool gtid_ranges_diverge(const struct gtid_range *a, const struct gtid_range *b)
 {
 	return a->to == b->to && a->server_id != b->server_id;
 }
@@ -275,7 +275,7 @@ bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
 		const struct gtid_range *r = &b->ranges[i];
 		const struct gtid_range *found = find_range_containing(a, *r, r->from);
 
-		if (!found || found->to < r->to || gtid_ranges_conflict(found, r))
+		if (!found || found->to < r->to || gtid_ranges_diverge(found, r))
 			return false;
 	}
 	return true;
@@ -299,7 +299,7 @@ int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 		const struct gtid_range *found =
 			find_range_containing(other, set->ranges[i], set->ranges[i].to);
 
-		if (found && gtid_ranges_conflict(found, &set->ranges[i]))
+		if (found && gtid_ranges_diverge(found, &set->ranges[i]))
 			return -ESTALE;
 	}
 	for (size_t i = 0; !r && i < other->range_count; i++)
@@ -336,7 +336,7 @@ static int gtid_append_difference(const struct gtid_range *range, const struct g
 			r = gtid_append(left, &piece);
 		}
 		piece.from = other->to + 1;
-		if (piece.from > range->to && gtid_ranges_conflict(other, range))
+		if (piece.from > range->to && gtid_ranges_diverge(other, range))
 			piece.from = range->to;
 	}
 	piece.to = range->to;

@@ -40,16 +40,16 @@ static void scan_add_tail_transaction(struct log_scan *scan, const char *text)
 {
 	const struct scanned_transaction *trx = &scan->current_transaction;
 
-	scan->tail_trx_count++;
+	scan->extra_trx_count++;
 	scan->maintenance_trx_count += trx->changes_no_data;
 	scan->has_statement_events |= trx->has_statement_event && !trx->changes_no_data;
-	scan->has_unsafe_table_name |= trx->has_unsafe_table_name;
+	scan->has_unprintable_table_name |= trx->has_unprintable_table_name;
 	if (trx->irreversible && !trx->changes_no_data && !scan->first_irreversible_ordinal)
-		scan->first_irreversible_ordinal = scan->tail_trx_count;
-	(void)snprintf(scan->last_tail_gtid, sizeof(scan->last_tail_gtid), "%s", text);
-	if (scan->tail_trx_count > 1)
+		scan->first_irreversible_ordinal = scan->extra_trx_count;
+	(void)snprintf(scan->last_extra_gtid, sizeof(scan->last_extra_gtid), "%s", text);
+	if (scan->extra_trx_count > 1)
 		return;
-	(void)snprintf(scan->first_tail_gtid, sizeof(scan->first_tail_gtid), "%s", text);
+	(void)snprintf(scan->first_extra_gtid, sizeof(scan->first_extra_gtid), "%s", text);
 	(void)snprintf(scan->tail_start_file, sizeof(scan->tail_start_file), "%s", trx->file);
 	scan->tail_start_offset = trx->start_offset;
 }
@@ -70,13 +70,13 @@ static int scan_finish_transaction(struct log_scan *scan)
 	trx->in_progress = false;
 	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, trx->gtid.domain, trx->gtid.server_id,
 		       trx->gtid.sequence);
-	if (scan->reference_history) {
-		if (!history_contains(scan->reference_history, &trx->gtid))
+	if (scan->known_gtids_to_skip) {
+		if (!history_contains(scan->known_gtids_to_skip, &trx->gtid))
 			scan_add_tail_transaction(scan, text);
-		else if (scan->tail_trx_count)
-			scan->has_known_after_errant = true;
+		else if (scan->extra_trx_count)
+			scan->has_common_trx_after_errant = true;
 		else
-			scan->has_known_before_errant = true;
+			scan->has_common_trx_before_errant = true;
 		return 0;
 	}
 	r = gtid_parse(&single, text);
@@ -93,10 +93,10 @@ static int scan_finish_transaction(struct log_scan *scan)
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed_history || scan->tail_trx_count ||
+	if (!scan->executed_history || scan->extra_trx_count ||
 	    history_contains(scan->executed_history, &trx->gtid))
 		return 0;
-	(void)snprintf(scan->first_tail_gtid, sizeof(scan->first_tail_gtid), "%s", text);
+	(void)snprintf(scan->first_extra_gtid, sizeof(scan->first_extra_gtid), "%s", text);
 	return -ESTALE;
 }
 
@@ -120,7 +120,7 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	scan->encrypted |= event->show_events_info != NULL;
 	if (event_ends_transaction(trx, event))
 		return scan_finish_transaction(scan);
-	trx->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
+	trx->has_unprintable_table_name |= binlog_table_name_is_unprintable(event);
 	trx->has_statement_event |= event->type == BINLOG_QUERY ||
 				    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
@@ -148,7 +148,7 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_access *lo
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
-			scan->first_tail_gtid);
+			scan->first_extra_gtid);
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
@@ -179,20 +179,20 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
  * Searches backward for the last file that starts with a transaction in `known`, then scans forward
  * from there: the errant transactions start in that file or a later one.
  */
-int log_scan_beyond_history(struct log_scan *scan, const struct logfile_access *logs,
-			    const struct binlog_state *known, struct fault *fault)
+int log_scan_for_extra_gtids(struct log_scan *scan, const struct logfile_access *logs,
+			     const struct binlog_state *known, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 	size_t first = files.count;
 
 	*scan = (struct log_scan){.received_gtids = GTID_SET_INIT(GTID_MARIADB),
-				  .reference_history = known};
+				  .known_gtids_to_skip = known};
 	while (!r && first) {
-		struct log_scan single = {.reference_history = known};
+		struct log_scan single = {.known_gtids_to_skip = known};
 
 		r = scan_read_file(&single, logs, files.names[--first], fault);
-		if (single.has_known_before_errant)
+		if (single.has_common_trx_before_errant)
 			break;
 	}
 	for (; !r && first < files.count; first++)

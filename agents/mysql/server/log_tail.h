@@ -25,7 +25,8 @@
 
 /* A transaction that is being read; it may continue in the next file. */
 struct scanned_transaction {
-	bool in_progress, has_statement_event, changes_no_data, has_unsafe_table_name, irreversible;
+	bool in_progress, has_statement_event, changes_no_data, has_unprintable_table_name,
+		irreversible;
 	struct binlog_gtid gtid;
 	uint64_t start_offset;
 	char file[LOG_SCAN_FILE_NAME_MAX];
@@ -34,7 +35,7 @@ struct scanned_transaction {
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received_gtids;
-	uint64_t tail_trx_count; /* unapplied (or errant) transactions */
+	uint64_t extra_trx_count; /* unapplied (or errant) transactions */
 	/* Where the first of them starts; the file is named as in the index. */
 	char tail_start_file[LOG_SCAN_FILE_NAME_MAX];
 	uint64_t tail_start_offset;
@@ -50,16 +51,16 @@ struct log_scan {
 	 * unapplied ones in a relay log. They form the "tail" that the fields below describe.
 	 * `received_gtids` stays empty.
 	 */
-	const struct binlog_state *reference_history;
+	const struct binlog_state *known_gtids_to_skip;
 	uint64_t maintenance_trx_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t first_irreversible_ordinal;
-	bool has_known_after_errant; /* a transaction in `reference_history` follows an errant one */
-	bool has_statement_events;   /* the tail contains statements, which flashback cannot undo */
-	bool has_unsafe_table_name;  /* control characters in a table name could inject SQL */
-	bool has_known_before_errant; /* a transaction in `reference_history` precedes the first errant one */
-	bool encrypted;		      /* the server has described some of the events */
-	char first_tail_gtid[64], last_tail_gtid[64];
+	bool has_common_trx_after_errant; /* a transaction in `known_gtids_to_skip` follows an errant one */
+	bool has_statement_events; /* the tail contains statements, which flashback cannot undo */
+	bool has_unprintable_table_name; /* control characters in a table name could inject SQL */
+	bool has_common_trx_before_errant; /* a transaction in `known_gtids_to_skip` precedes the first errant one */
+	bool encrypted;			   /* the server has described some of the events */
+	char first_extra_gtid[64], last_extra_gtid[64];
 };
 
 void log_scan_release(struct log_scan *scan);
@@ -83,8 +84,8 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
  * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
  * with the fault set.
  */
-int log_scan_beyond_history(struct log_scan *scan, const struct logfile_access *logs,
-			    const struct binlog_state *known, struct fault *fault);
+int log_scan_for_extra_gtids(struct log_scan *scan, const struct logfile_access *logs,
+			     const struct binlog_state *known, struct fault *fault);
 
 #define AUTO_LOG_SCAN CLEANUP(log_scan_release)
 

@@ -54,7 +54,7 @@
 #define SD_NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define WRAPPER_PERMISSION_ERROR (-EBADE) /* no system call in a start returns it */
+#define MYSQLD_WRAPPER_DENIED_ERROR (-EBADE) /* no system call in a start returns it */
 #define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
@@ -322,7 +322,7 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 
 /*
  * Sets the fault to the exit reason that was logged after `begin`. Returns -ECHILD, or
- * WRAPPER_PERMISSION_ERROR if a wrapper script lacked a permission.
+ * MYSQLD_WRAPPER_DENIED_ERROR if a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 {
@@ -335,7 +335,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	read_file_tail(fd, begin, text, sizeof(text));
 	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
-	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_PERMISSION_ERROR : -ECHILD,
+	return fault_set(fault, FAULT_GENERIC, denied ? MYSQLD_WRAPPER_DENIED_ERROR : -ECHILD,
 			 "the server exited during startup: %s",
 			 *reason ? reason : "no error was logged");
 }
@@ -585,7 +585,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 									      buf_error(args);
 }
 
-struct process_launch {
+struct launched_server {
 	pid_t pid;
 	int pidfd, notify_fd, log_fd; /* a pidfd, the sd_notify(3) socket and the error log */
 	off_t log_size_at_start;      /* size of the log before the start */
@@ -631,7 +631,7 @@ static int process_open_notify_socket(char variable[SD_NOTIFY_SOCKET_ENV_MAX])
  * its environment.
  */
 static int process_spawn(const struct buf *arguments, const char *notify_variable,
-			 const struct server_os_user *account, struct process_launch *launch)
+			 const struct server_os_user *account, struct launched_server *launch)
 {
 	char *argv[PROCESS_ARGUMENTS_MAX + 1];
 	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
@@ -690,7 +690,7 @@ static void process_enter_systemd_scope(pid_t server, const struct log *log,
 			 fault.reason);
 }
 
-static bool process_received_sd_ready(struct process_launch *launch)
+static bool process_received_sd_ready(struct launched_server *launch)
 {
 	char text[512];
 	ssize_t n;
@@ -731,7 +731,7 @@ static bool process_sends_greeting(const struct mysql_config *c)
 }
 
 /* Waits until the server is ready or has exited. Returns -EINPROGRESS at the deadline. */
-static int process_await_ready(const struct mysql_config *c, struct process_launch *launch,
+static int process_await_ready(const struct mysql_config *c, struct launched_server *launch,
 			       const struct deadline *deadline, struct fault *fault)
 {
 	struct pollfd polled[2] = {{.fd = launch->notify_fd, .events = POLLIN},
@@ -756,7 +756,7 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 	return -EINPROGRESS;
 }
 
-static void process_launch_release(struct process_launch *launch)
+static void launched_server_release(struct launched_server *launch)
 {
 	cleanup_close(&launch->pidfd);
 	cleanup_close(&launch->notify_fd);
@@ -769,8 +769,8 @@ static int process_start_as_user(const struct mysql_config *config,
 				 const struct deadline *deadline, struct fault *fault)
 {
 	AUTO_BUF struct buf arguments = BUF_INIT;
-	CLEANUP(process_launch_release)
-	struct process_launch launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
+	CLEANUP(launched_server_release)
+	struct launched_server launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
 	const struct dialect *dialect = &dialect_mariadb;
 	char notify_variable[SD_NOTIFY_SOCKET_ENV_MAX];
 	struct deadline wait;
@@ -821,7 +821,7 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 				    NULL;
 	if (!root_reason)
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-	if (r == WRAPPER_PERMISSION_ERROR && account.uid)
+	if (r == MYSQLD_WRAPPER_DENIED_ERROR && account.uid)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
 		log_line(plan->agent_log, LOG_WARNING,
@@ -830,10 +830,10 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 		*fault = FAULT_INIT;
 		account.uid = 0;
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-		if (r == -ECHILD || r == WRAPPER_PERMISSION_ERROR)
+		if (r == -ECHILD || r == MYSQLD_WRAPPER_DENIED_ERROR)
 			fault_prepend(fault, "started as root: ");
 	}
-	return r == WRAPPER_PERMISSION_ERROR ? -ECHILD : r;
+	return r == MYSQLD_WRAPPER_DENIED_ERROR ? -ECHILD : r;
 }
 
 /* RHEL's socket is in the data directory, where unlink(2) would block a stop while the storage hangs. */

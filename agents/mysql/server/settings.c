@@ -303,7 +303,7 @@ static const char *settings_find_rule_value(const struct setting_rule *rule,
 	}
 	if (scope->checks_live_variables ||
 	    (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
-	     scope->option_defaults_version >= MYSQL_GTID_DEFAULT_ON_VERSION))
+	     scope->mysql_version_for_defaults >= MYSQL_GTID_DEFAULT_ON_VERSION))
 		return NULL;
 	return scope->flavour == GTID_MARIADB ? rule->mariadb_default : rule->mysql_default;
 }

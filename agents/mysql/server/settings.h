@@ -25,8 +25,8 @@ struct settings_check_scope {
 	bool checks_live_variables; /* variables of a running server; otherwise options, with defaults */
 	bool fatal_rules_only;	    /* check only required settings and plugins */
 	bool uses_replication;	    /* the resource has more than one node */
-	bool uses_clone_plugin;	     /* resync=clone */
-	int option_defaults_version; /* MySQL's major version, which determines option defaults */
+	bool uses_clone_plugin;		/* resync=clone */
+	int mysql_version_for_defaults; /* MySQL's major version, which determines option defaults */
 	bool node_addr_not_loopback; /* this node's address in node_list is not a loopback address */
 };
 

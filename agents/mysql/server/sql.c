@@ -19,7 +19,7 @@
 
 #define LIBMARIADB_SONAME "libmariadb.so.3"
 #define SQL_STATEMENT_MAX 65536
-#define SQL_ABORT_CALL_TRIES 8 /* attempts for the library to notice the socket shutdown */
+#define LIBMARIADB_CANCEL_TRIES 8 /* attempts for the library to notice the socket shutdown */
 
 /* Result sets ---------------------------------------------------------------------------------- */
 
@@ -150,7 +150,7 @@ static int wait_for_socket(struct sql_connection *sql, int wanted, const struct 
 
 /* Completes a non-blocking library call. `status` is the result of its *_start() function. */
 #define SQL_AWAIT_ASYNC_CALL(sql, deadline, status, cont, ret_value)                               \
-	for (int sql_tries = 0; (status) && sql_tries < SQL_ABORT_CALL_TRIES;                      \
+	for (int sql_tries = 0; (status) && sql_tries < LIBMARIADB_CANCEL_TRIES;                   \
 	     sql_tries += (sql)->connection_lost)                                                  \
 	(status) = (sql)->libmariadb.cont((ret_value), (sql)->mysql,                               \
 					  wait_for_socket((sql), (status), (deadline)))

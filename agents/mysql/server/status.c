@@ -353,7 +353,7 @@ enum status_field_type {
 #define STATUS_FIELD(kind, member) STATUS_FIELD_WITH_KEY(kind, member, #member)
 
 static const struct status_field {
-	const char *name;
+	const char *record_key;
 	enum status_field_type kind;
 	size_t offset, size;
 } status_fields[] = {
@@ -430,9 +430,10 @@ int status_print(const struct server_status *status, pid_t server, struct buf *t
 		AUTO_BUF struct buf value = BUF_INIT;
 
 		status_print_field(field->kind, (const char *)status + field->offset, &value);
-		r = buf_error(&value) ? -ENOMEM : record_set(&record, field->name, value.data);
+		r = buf_error(&value) ? -ENOMEM :
+					record_set(&record, field->record_key, value.data);
 	}
-	return r ? r : record_format(&record, text);
+	return r ? r : record_format_kv(&record, text);
 }
 
 static int status_parse_field(const struct status_field *field, void *member, const char *value)
@@ -462,7 +463,7 @@ int status_parse(struct server_status *status, const char *text, pid_t *ret_serv
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	long long server = 0, mysql = 0;
-	int r = record_parse(&record, text, strlen(text));
+	int r = record_parse_kv(&record, text, strlen(text));
 
 	if (r)
 		return r;
@@ -473,7 +474,7 @@ int status_parse(struct server_status *status, const char *text, pid_t *ret_serv
 										  GTID_MARIADB;
 	for (size_t i = 0; !r && i < ARRAY_SIZE(status_fields); i++) {
 		const struct status_field *field = &status_fields[i];
-		const char *value = record_get(&record, field->name);
+		const char *value = record_get(&record, field->record_key);
 
 		if (value)
 			r = status_parse_field(field, (char *)status + field->offset, value);

@@ -47,8 +47,8 @@ struct server_status {
 	long long lag_s;	 /* or STATUS_LAG_UNKNOWN */
 	long long io_errno, sql_errno;
 	long long threads_connected, max_connections;
-	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
-	long long own_gtid_count;  /* MySQL: executed transactions that originated on this server */
+	long long scheduler_event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
 	/* Number of transactions written on this replica (status_exclude_errant_mariadb()). */
 	long long errant_count;
 	char source_host[256];

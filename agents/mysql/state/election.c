@@ -66,7 +66,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 	for (size_t i = 0; i < count; i++)
 		(void)node_names_add(&answered, votes[i].node);
 	if (!missing)
-		missing = repl_state_node_to_wait_for(repl, &answered);
+		missing = repl_state_possibly_newer_node(repl, &answered);
 	if (missing || !best)
 		return fault_set(fault, FAULT_GENERIC, ELECTION_TOO_FEW_VOTES,
 				 ELECTION_NOT_VOTED_MESSAGE, missing ? missing : candidate);
@@ -84,7 +84,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 		if (order == GTID_SUPERSET)
 			best = &votes[i];
 	}
-	if (!repl_state_min_position_reached(repl, &best->received_gtids))
+	if (!repl_state_promotion_min_reached(repl, &best->received_gtids))
 		return fault_set(
 			fault, FAULT_GENERIC, ELECTION_TOO_FEW_VOTES,
 			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",
@@ -95,9 +95,9 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 /* Eligibility ---------------------------------------------------------------------------------- */
 
-enum data_verdict data_verdict_from_facts(const struct datadir_facts *f)
+enum data_consistency data_consistency_from_facts(const struct datadir_facts *f)
 {
-	const enum data_verdict complete = f->has_errant_gtids ? DATA_ERRANT : DATA_VERIFIED;
+	const enum data_consistency complete = f->has_errant_gtids ? DATA_ERRANT : DATA_COMPLETE;
 	const struct repl_state *repl = f->cluster_repl_state;
 
 	if (!repl->epoch || (repl->election_forced && node_names_has(&repl->ack_nodes, f->node)))
@@ -108,24 +108,24 @@ enum data_verdict data_verdict_from_facts(const struct datadir_facts *f)
 		return f->datadir_repl_state->epoch ? complete : DATA_NEVER_REPLICATED;
 	if (!f->watermark_datadir_matches)
 		return DATA_FILES_REPLACED;
-	return f->reaches_watermark ? complete : DATA_BELOW_WATERMARK;
+	return f->reaches_watermark ? complete : DATA_LACKS_TRANSACTIONS;
 }
 
 bool data_may_vote(const struct datadir_facts *f)
 {
 	struct datadir_facts voter = *f;
-	enum data_verdict verdict;
+	enum data_consistency verdict;
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
 	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
-	verdict = data_verdict_from_facts(&voter);
-	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
+	verdict = data_consistency_from_facts(&voter);
+	if (verdict == DATA_COMPLETE || verdict == DATA_ERRANT)
 		return true;
 	/*
 	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
 	 * election that ended that epoch collected every commit that the node held.
 	 */
-	return verdict == DATA_BELOW_WATERMARK &&
+	return verdict == DATA_LACKS_TRANSACTIONS &&
 	       f->datadir_repl_state->epoch == f->watermark_epoch &&
 	       strcmp(f->cluster_repl_state->primary, f->node) != 0 &&
 	       !repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state);
@@ -138,14 +138,14 @@ bool data_must_catch_up(const struct datadir_facts *f, bool rolls_back)
 		repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state));
 }
 
-const char *data_verdict_message(enum data_verdict verdict)
+const char *data_consistency_message(enum data_consistency verdict)
 {
 	static const char *const messages[] = {
-		[DATA_VERIFIED] = "the data directory is complete",
+		[DATA_COMPLETE] = "the data directory is complete",
 		[DATA_NEVER_REPLICATED] = "the data directory has never replicated in this cluster",
 		[DATA_FILES_REPLACED] =
 			"the data directory was replaced or lost a relay log, and may lack acknowledged commits",
-		[DATA_BELOW_WATERMARK] =
+		[DATA_LACKS_TRANSACTIONS] =
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",
 		[DATA_TAINTED] =

@@ -61,13 +61,13 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
  * replace, restore and write to. The verdict says whether one still holds what the cluster expects of
  * its node. The evidence is the node's watermark (state/node_state.h).
  */
-enum data_verdict {
-	DATA_VERIFIED,
+enum data_consistency {
+	DATA_COMPLETE,
 	DATA_NEVER_REPLICATED, /* in this cluster */
 	/* Files were replaced or deleted, and the position that they had reached is unknown. */
 	DATA_FILES_REPLACED,
-	DATA_BELOW_WATERMARK, /* lacks transactions that this node is expected to hold */
-	DATA_ERRANT,	      /* complete, but also contains transactions written on this replica */
+	DATA_LACKS_TRANSACTIONS, /* lacks transactions that this node is expected to hold */
+	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
 	DATA_TAINTED, /* the tables may differ from the position (context_set_data_tainted()) */
 };
 
@@ -81,11 +81,11 @@ struct datadir_facts {
 	bool has_errant_gtids, data_tainted;
 };
 
-enum data_verdict data_verdict_from_facts(const struct datadir_facts *facts);
+enum data_consistency data_consistency_from_facts(const struct datadir_facts *facts);
 
 /*
  * Returns whether the node's position may count in an election: it includes every commit that the
- * node acknowledged in this epoch. Promotion requires DATA_VERIFIED.
+ * node acknowledged in this epoch. Promotion requires DATA_COMPLETE.
  */
 bool data_may_vote(const struct datadir_facts *facts);
 
@@ -95,4 +95,4 @@ bool data_may_vote(const struct datadir_facts *facts);
  */
 bool data_must_catch_up(const struct datadir_facts *facts, bool rolls_back);
 
-const char *data_verdict_message(enum data_verdict verdict);
+const char *data_consistency_message(enum data_consistency verdict);

@@ -154,7 +154,7 @@ void data_loss_alert_load(const char *instance, char *message, size_t size)
 	const char *found;
 
 	if (!statedir_read_file(instance, "alert", &text))
-		(void)record_parse(&record, text.data, text.length);
+		(void)record_parse_kv(&record, text.data, text.length);
 	found = record_get(&record, "message");
 	(void)snprintf(message, size, "%s", found ? found : "");
 }
@@ -192,19 +192,19 @@ static void watermark_read_boot_id(struct buf *boot)
 
 void watermark_release(struct gtid_watermark *mark)
 {
-	record_release(&mark->parsed_file);
+	record_release(&mark->string_storage);
 	*mark = (struct gtid_watermark){.position = NULL};
 }
 
 void watermark_load(struct gtid_watermark *mark, const char *instance)
 {
 	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
-	struct record *record = &mark->parsed_file;
+	struct record *record = &mark->string_storage;
 	const char *written;
 
 	watermark_release(mark);
 	if (statedir_read_file(instance, "watermark", &text) ||
-	    record_parse(record, text.data, text.length))
+	    record_parse_kv(record, text.data, text.length))
 		return;
 	mark->datadir_id = record_get(record, "files");
 	mark->durable_position = record_get(record, "durable");

@@ -78,7 +78,7 @@ struct gtid_watermark {
 	const char *datadir_id;
 	const char *position;	      /* NULL if there is no watermark */
 	const char *durable_position; /* the part of `position` that survives a power failure */
-	struct record parsed_file;    /* owns the strings of a loaded watermark */
+	struct record string_storage; /* owns the strings of a loaded watermark */
 };
 
 /*

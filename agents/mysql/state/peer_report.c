@@ -24,7 +24,7 @@ void peer_report_release(struct peer_report *report)
 const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
 
 static const struct {
-	const char *name, *description;
+	const char *problem_keyword, *problem_text;
 } primary_problems[PROBLEM_COUNT] = {
 	[PROBLEM_NONE] = {"none", ""},
 	[PROBLEM_SLOW_COMMITS] =
@@ -40,7 +40,8 @@ static const struct {
 
 const char *primary_problem_text(long long problem)
 {
-	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].description : "";
+	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].problem_text :
+							 "";
 }
 
 const char *primary_problem_text_with_port(long long problem, const struct config_node *primary,
@@ -67,8 +68,8 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 report->in_reply_to.sender_id, report->in_reply_to.query_id, report->lag_s,
 		 semisync_role_names[report->semisync_role], report->commits_awaiting_ack);
 	node_names_print(&report->sync_set, text);
-	buf_addf(text,
-		 " office=%s received=", *report->promotion_stats ? report->promotion_stats : "-");
+	buf_addf(text, " office=%s received=",
+		 *report->promotion_timings ? report->promotion_timings : "-");
 	gtid_print(&vote->received_gtids, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
 	if (report->errant_count || report->awaits_full_copy || report->unapplied_transactions ||
@@ -81,7 +82,7 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	if (!health->problem && !health->can_take_over && !health->reachable_nodes.count &&
 	    !health->unreachable_nodes.count)
 		return;
-	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name,
+	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].problem_keyword,
 		 health->can_take_over);
 	node_names_print(&health->reachable_nodes, text);
 	buf_adds(text, ":");
@@ -112,7 +113,7 @@ static long long parse_node_and_number(struct field_parser *f, const char *key, 
 }
 
 /* The promotion stats are only displayed, and limited to characters that need no quoting. */
-static bool promotion_stats_are_valid(const char *text)
+static bool promotion_timings_are_valid(const char *text)
 {
 	for (const char *c = text; *c; c++)
 		if (!isalnum((unsigned char)*c) && !strchr(":,=@.-", *c))
@@ -130,7 +131,7 @@ static void peer_report_parse_health(struct peer_report *report, char *text)
 		if (!(parts[i] = strsep(&text, ":")))
 			return;
 	for (int i = 0; i < PROBLEM_COUNT; i++)
-		if (!strcmp(parts[1], primary_problems[i].name))
+		if (!strcmp(parts[1], primary_problems[i].problem_keyword))
 			health.problem = (enum primary_problem)i;
 	health.can_take_over = !strcmp(parts[2], "1");
 	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reachable_nodes, parts[3]) &&
@@ -161,10 +162,12 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	report->commits_awaiting_ack = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
 		return -EINVAL;
-	fields_copy_next(&f, "office=", report->promotion_stats, sizeof(report->promotion_stats));
+	fields_copy_next(&f, "office=", report->promotion_timings,
+			 sizeof(report->promotion_timings));
 	position = fields_next_text(&f, "received=");
 	if (f.parse_failed || !line_is_key_value_list(f.unparsed_text) ||
-	    !node_name_is_valid(vote->node) || !promotion_stats_are_valid(report->promotion_stats))
+	    !node_name_is_valid(vote->node) ||
+	    !promotion_timings_are_valid(report->promotion_timings))
 		return -EINVAL;
 	report->errant_count = fields_next_number(&f, "errant=", 0, LLONG_MAX);
 	report->awaits_full_copy = fields_next_number(&f, "copying=", 0, 1);

@@ -18,7 +18,7 @@
 
 #define PEER_REPORT_LAG_UNKNOWN (-1)
 
-#define PROMOTION_STATS_TEXT_MAX 200
+#define PROMOTION_TIMINGS_TEXT_MAX 200
 
 enum semisync_role {
 	SEMISYNC_OFF,
@@ -83,7 +83,7 @@ struct peer_report {
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
 	struct node_names sync_set;
 	/* The timing of this node's promotion (roles/promote.c), or "-". */
-	char promotion_stats[PROMOTION_STATS_TEXT_MAX];
+	char promotion_timings[PROMOTION_TIMINGS_TEXT_MAX];
 };
 
 void peer_report_release(struct peer_report *report);

@@ -122,7 +122,7 @@ bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
 	return a->epoch != b->epoch ? a->epoch > b->epoch : a->revision > b->revision;
 }
 
-void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set *position)
+void repl_state_set_promotion_min(struct repl_state *repl, const struct gtid_set *position)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	size_t length;
@@ -139,7 +139,8 @@ void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set 
 						   (long long)gtid_count_transactions(position);
 }
 
-bool repl_state_min_position_reached(const struct repl_state *repl, const struct gtid_set *position)
+bool repl_state_promotion_min_reached(const struct repl_state *repl,
+				      const struct gtid_set *position)
 {
 	AUTO_GTID struct gtid_set min_position = GTID_SET_INIT(position->flavour);
 
@@ -167,28 +168,30 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	return next;
 }
 
-static bool may_edit_node_sets(const struct repl_state *repl, const char *primary, const char *node)
+static bool may_edit_sync_and_ack_sets(const struct repl_state *repl, const char *primary,
+				       const char *node)
 {
 	return repl->epoch && !strcmp(repl->primary, primary) && strcmp(primary, node) != 0;
 }
 
 int repl_state_add_ack_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!may_edit_node_sets(repl, primary, node))
+	if (!may_edit_sync_and_ack_sets(repl, primary, node))
 		return -EPERM;
 	return node_names_has(&repl->ack_nodes, node) ? 0 : node_names_add(&repl->ack_nodes, node);
 }
 
 int repl_state_add_to_sync_set(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!may_edit_node_sets(repl, primary, node) || !node_names_has(&repl->ack_nodes, node))
+	if (!may_edit_sync_and_ack_sets(repl, primary, node) ||
+	    !node_names_has(&repl->ack_nodes, node))
 		return -EPERM;
 	return node_names_has(&repl->sync_set, node) ? 0 : node_names_add(&repl->sync_set, node);
 }
 
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!may_edit_node_sets(repl, primary, node))
+	if (!may_edit_sync_and_ack_sets(repl, primary, node))
 		return -EPERM;
 	node_names_remove(&repl->sync_set, node);
 	node_names_remove(&repl->ack_nodes, node);
@@ -198,7 +201,7 @@ int repl_state_remove_node(struct repl_state *repl, const char *primary, const c
 bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 				const struct repl_state *own)
 {
-	if (repl->freshness == FRESHNESS_CIB_ONLY)
+	if (repl->freshness == FRESHNESS_ONLY_IN_CIB)
 		return true;
 	if (!node_names_has(&repl->ack_nodes, node) || !strcmp(repl->primary, node))
 		return false;
@@ -233,7 +236,7 @@ void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char
  * this promotion never happened. A writable primary is evidence only while its state is announced:
  * otherwise it has left the cluster, and may have been replaced meanwhile.
  */
-static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
+static bool cib_promotion_is_disproved(const struct repl_state_copies *copies,
 				       const struct repl_state *latest)
 {
 	const char *claimed = copies->cib_option.primary;
@@ -253,7 +256,7 @@ static struct repl_state repl_state_with_freshness(const struct repl_state *repl
 	return copy;
 }
 
-static struct repl_state latest_unversioned_repl_state(const struct repl_state_copies *copies)
+static struct repl_state latest_state_without_revision(const struct repl_state_copies *copies)
 {
 	const struct repl_state *datadir = &copies->datadir_copy, *disk = &copies->statedir_copy;
 	const struct repl_state *known = datadir->epoch > disk->epoch ? datadir : disk;
@@ -274,7 +277,7 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->statedir_copy;
 
 	if (!latest->revision)
-		return latest_unversioned_repl_state(copies);
+		return latest_state_without_revision(copies);
 	if (option->epoch > latest->epoch) {
 		/*
 		 * An earlier release recorded its epoch only in the data directory. On a node with a
@@ -282,15 +285,15 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 		 */
 		if (copies->no_local_copy && option->epoch == copies->datadir_copy.epoch)
 			return repl_state_with_freshness(option, FRESHNESS_CURRENT);
-		if (!cib_option_is_contradicted(copies, latest))
-			return repl_state_with_freshness(option, FRESHNESS_CIB_ONLY);
+		if (!cib_promotion_is_disproved(copies, latest))
+			return repl_state_with_freshness(option, FRESHNESS_ONLY_IN_CIB);
 	}
 	return repl_state_with_freshness(latest,
 					 announced ? FRESHNESS_CURRENT : FRESHNESS_MAY_BE_STALE);
 }
 
-const char *repl_state_node_to_wait_for(const struct repl_state *repl,
-					const struct node_names *answered)
+const char *repl_state_possibly_newer_node(const struct repl_state *repl,
+					   const struct node_names *answered)
 {
 	for (size_t i = 0; repl->freshness != FRESHNESS_CURRENT && i < repl->sync_set.count; i++)
 		if (!node_names_has(answered, repl->sync_set.names[i]))

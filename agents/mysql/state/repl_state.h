@@ -53,7 +53,7 @@ enum repl_state_freshness {
 	 * As FRESHNESS_MAY_BE_STALE, and only the CIB option names this epoch. Either a primary of an earlier
 	 * release wrote it, or it was edited.
 	 */
-	FRESHNESS_CIB_ONLY,
+	FRESHNESS_ONLY_IN_CIB,
 };
 
 struct repl_state {
@@ -99,10 +99,10 @@ bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
  * field, it keeps the sources that fit and the total number of transactions. The cluster's history
  * is linear, so an earlier position has fewer.
  */
-void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set *position);
+void repl_state_set_promotion_min(struct repl_state *repl, const struct gtid_set *position);
 
-bool repl_state_min_position_reached(const struct repl_state *repl,
-				     const struct gtid_set *position);
+bool repl_state_promotion_min_reached(const struct repl_state *repl,
+				      const struct gtid_set *position);
 
 /*
  * Returns the replication state after the promotion of `node`: the next epoch, with `node` as the
@@ -124,7 +124,7 @@ int repl_state_remove_node(struct repl_state *repl, const char *primary, const c
  * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must
  * be applied before it is purged. `own` is the replication state in which the node last started
  * replicating. That can be the previous epoch: a replica reconnects to a re-elected primary without
- * the agent. A FRESHNESS_CIB_ONLY state is no evidence to the contrary, so the result is then true.
+ * the agent. A FRESHNESS_ONLY_IN_CIB state is no evidence to the contrary, so the result is then true.
  */
 bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 				const struct repl_state *own);
@@ -163,8 +163,8 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
  * Only a member of `sync_set` can have done so, and its stored copy is visible only while it runs the
  * resource. Until all of them are in `answered`, no node may write the state or start replicating.
  */
-const char *repl_state_node_to_wait_for(const struct repl_state *repl,
-					const struct node_names *answered);
+const char *repl_state_possibly_newer_node(const struct repl_state *repl,
+					   const struct node_names *answered);
 
 /*
  * Returns whether a result of repl_state_select_latest() may be saved to disk. An uncertain state for which

@@ -26,7 +26,7 @@
 #define CRM_EX_NOSUCH 105
 #define CRM_EX_CONFIG 78
 
-struct pcmk_tool {
+struct pcmk_tool_run {
 	const char *argv[10];
 	const char *name;	    /* for messages; NULL: argv[0] */
 	bool ignore_no_such_object; /* treat "no such object" as success, with empty output */
@@ -35,14 +35,15 @@ struct pcmk_tool {
 	int spawn_error;
 };
 
-struct pcmk_tools {
-	struct pcmk_tool list[NODE_NAMES_MAX];
+struct pcmk_tool_runs {
+	struct pcmk_tool_run list[NODE_NAMES_MAX];
 	size_t count;
 };
 
-#define AUTO_PCMK_TOOLS CLEANUP(pcmk_tools_release)
+#define AUTO_PCMK_TOOL_RUNS CLEANUP(pcmk_tool_runs_release)
 
-static int await_tool(struct pcmk_tool *tool, const struct deadline *deadline, struct fault *fault)
+static int await_tool(struct pcmk_tool_run *tool, const struct deadline *deadline,
+		      struct fault *fault)
 {
 	const char *name = tool->name ? tool->name : tool->argv[0];
 	int status = 0, code, r = tool->spawn_error;
@@ -71,11 +72,12 @@ static int await_tool(struct pcmk_tool *tool, const struct deadline *deadline, s
  * Runs the tools concurrently. A tool that does not finish within PCMK_TOOL_TIMEOUT_MS is run
  * again until the deadline, so each must be idempotent.
  */
-static int run_tools(struct pcmk_tools *tools, const struct deadline *deadline, struct fault *fault)
+static int run_tools(struct pcmk_tool_runs *tools, const struct deadline *deadline,
+		     struct fault *fault)
 {
 	int first = 0;
 
-	for (struct pcmk_tool *tool = tools->list; tool < tools->list + tools->count; tool++) {
+	for (struct pcmk_tool_run *tool = tools->list; tool < tools->list + tools->count; tool++) {
 		tool->output = BUF_INIT;
 		tool->spawn_error = spawn_begin(tool->argv, &tool->spawn);
 	}
@@ -87,7 +89,7 @@ static int run_tools(struct pcmk_tools *tools, const struct deadline *deadline, 
 	return first;
 }
 
-static void pcmk_tools_release(struct pcmk_tools *tools)
+static void pcmk_tool_runs_release(struct pcmk_tool_runs *tools)
 {
 	while (tools->count)
 		buf_release(&tools->list[--tools->count].output);
@@ -104,11 +106,11 @@ static const char *repl_store_attribute_name(const struct repl_store *store, con
 	return name;
 }
 
-static struct pcmk_tool attribute_query_tool(const char *name)
+static struct pcmk_tool_run attribute_query_tool(const char *name)
 {
-	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name),
-				  .name = ATTRD_UPDATER_PATH,
-				  .ignore_no_such_object = true};
+	return (struct pcmk_tool_run){.argv = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name),
+				      .name = ATTRD_UPDATER_PATH,
+				      .ignore_no_such_object = true};
 }
 
 void repl_store_parse_attributes(char *output, struct repl_state_copies *copies,
@@ -127,7 +129,7 @@ static int repl_store_read_attribute(const struct repl_store *store, const char 
 				     repl_state_copies_add_fn *add)
 {
 	char name[REPL_ATTRIBUTE_NAME_MAX];
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
 		{attribute_query_tool(repl_store_attribute_name(store, kind, name))}, 1};
 	const int r = run_tools(&tools, store->deadline, store->fault);
 
@@ -139,7 +141,7 @@ static int repl_store_read_attribute(const struct repl_store *store, const char 
 int repl_store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
 {
 	char option[REPL_ATTRIBUTE_NAME_MAX], current[REPL_ATTRIBUTE_NAME_MAX];
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   repl_store_attribute_name(store, "ledger", option), "-G", "-q"},
 		  .ignore_no_such_object = true},
@@ -203,7 +205,7 @@ static int repl_store_await_attrd(const struct repl_store *store, const struct n
 }
 
 /* Runs tools that have `text` among their arguments. */
-static int repl_store_run_write_tools(const struct repl_store *store, struct pcmk_tools *tools,
+static int repl_store_run_write_tools(const struct repl_store *store, struct pcmk_tool_runs *tools,
 				      const struct buf *text)
 {
 	return buf_error(text) ? fault_no_memory(store->fault) :
@@ -213,7 +215,7 @@ static int repl_store_run_write_tools(const struct repl_store *store, struct pcm
 int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
 			   struct repl_state *repl)
 {
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 0};
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 	int r;
@@ -223,35 +225,35 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 	repl_state_print_full(repl, &text);
 	(void)repl_store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
-		tools.list[tools.count] =
-			(struct pcmk_tool){.argv = {ATTRD_UPDATER_PATH, "-n", name, "-p", "-N",
-						    members->names[tools.count], "-U", text.data}};
+		tools.list[tools.count] = (struct pcmk_tool_run){
+			.argv = {ATTRD_UPDATER_PATH, "-n", name, "-p", "-N",
+				 members->names[tools.count], "-U", text.data}};
 	r = repl_store_run_write_tools(store, &tools, &text);
 	return r ? r : repl_store_await_attrd(store, members, repl);
 }
 
 int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 
 	repl_state_print(repl, &text);
-	tools.list[0] = (struct pcmk_tool){
+	tools.list[0] = (struct pcmk_tool_run){
 		.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			 repl_store_attribute_name(store, "ledger", name), "-v", text.data}};
 	return repl_store_run_write_tools(store, &tools, &text);
 }
 
-int repl_store_publish_statedir_copy(const struct repl_store *store, const struct repl_state *repl)
+int repl_store_statedir_copy_to_attrd(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {.count = 1};
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 
 	if (repl)
 		repl_state_print_full(repl, &text);
-	tools.list[0] = (struct pcmk_tool){
+	tools.list[0] = (struct pcmk_tool_run){
 		.argv = {ATTRD_UPDATER_PATH, "-n", repl_store_attribute_name(store, "stored", name),
 			 "-p", repl ? "-U" : "-D", repl ? text.data : NULL}};
 	return repl_store_run_write_tools(store, &tools, &text);
@@ -262,7 +264,7 @@ int repl_store_publish_statedir_copy(const struct repl_store *store, const struc
 int query_partition_members(const struct repl_store *store, const struct node_names *preferred,
 			    struct node_names *ret_members)
 {
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
 		{{.argv = {CRM_NODE_PATH, "-q"}}, {.argv = {CRM_NODE_PATH, "-p"}}}, 2};
 	const int r = run_tools(&tools, store->deadline, store->fault);
 	char *members = tools.list[1].output.data;
@@ -284,7 +286,7 @@ int query_partition_members(const struct repl_store *store, const struct node_na
 bool node_is_down_in_cib(const char *node, const struct deadline *deadline)
 {
 	char path[NODE_NAME_MAX + 64];
-	AUTO_PCMK_TOOLS struct pcmk_tools tools = {
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
 		{{.argv = {CIBADMIN_PATH, "--query", "--no-children", "--xpath", path}}}, 1};
 
 	(void)snprintf(path, sizeof(path), "//node_state[@uname='%s'][@expected='down']", node);

@@ -42,7 +42,8 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
  * Publishes this node's stored copy in a private node attribute, for the other nodes to read.
  * Deletes the attribute if `repl` is NULL.
  */
-int repl_store_publish_statedir_copy(const struct repl_store *store, const struct repl_state *repl);
+int repl_store_statedir_copy_to_attrd(const struct repl_store *store,
+				      const struct repl_state *repl);
 
 typedef void repl_state_copies_add_fn(struct repl_state_copies *, const char *,
 				      const struct repl_state *);

@@ -49,7 +49,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 
 		if (!strcmp(node, next->primary))
 			continue;
-		if (!usable || !facts->required_ack_before_query ||
+		if (!usable || !facts->acks_were_already_required ||
 		    ((left || facts->reconnect_overdue) && !caught_up))
 			node_names_remove(&next->sync_set, node);
 		if (!usable || facts->rejoin_delay_active)
@@ -58,13 +58,13 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		 * A replica joins in two steps: commits first start to wait for acknowledgements,
 		 * and a later call adds the replica if it has caught up since.
 		 */
-		if (caught_up && facts->required_ack_before_query)
+		if (caught_up && facts->acks_were_already_required)
 			(void)repl_state_add_to_sync_set(next, next->primary, node);
-		plan.requires_ack |= caught_up || (facts->required_ack_before_query &&
+		plan.requires_ack |= caught_up || (facts->acks_were_already_required &&
 						   node_names_has(&facts->acking_replicas, node));
 	}
 	plan.requires_ack |= next->sync_set.count > 1;
-	if (facts->required_ack_before_query && !plan.requires_ack &&
+	if (facts->acks_were_already_required && !plan.requires_ack &&
 	    !sync_plan_may_skip_acks(next, facts))
 		return (struct sync_plan){.next_state = *repl, .requires_ack = true};
 	return plan;

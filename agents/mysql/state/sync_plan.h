@@ -13,7 +13,7 @@
 #include "mysql/state/repl_state.h"
 
 struct sync_set_facts {
-	bool required_ack_before_query; /* commits required an acknowledgement before the replicas were queried */
+	bool acks_were_already_required; /* commits required an acknowledgement before the replicas were queried */
 	bool commit_acks_stalled; /* commits have waited for too long */
 	bool reconnect_overdue;	  /* an in-sync replica has been disconnected for too long */
 	bool rejoin_delay_active; /* commits stalled repeatedly, so no replica may join yet */

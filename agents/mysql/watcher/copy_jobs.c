@@ -105,7 +105,7 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 	if (job == &jobs->replica_repair) {
 		jobs->copy_awaits_install = false;
 		background_monitor_schedule(job->watcher);
-	} else if (!status && job == &jobs->reinit_check) {
+	} else if (!status && job == &jobs->reinit_precheck) {
 		*jobs->joiner.error = '\0';
 		retry_reset(&jobs->joiner.retry);
 		loop_timer_set(&jobs->joiner.retry.timer, 0);
@@ -140,7 +140,7 @@ static int copy_job_start(struct copy_job *job)
 
 	if (job->child)
 		return 0;
-	r = context_read_password(&ctx);
+	r = context_read_repl_password(&ctx);
 	if (!r) {
 		job->password_hash = hash_text(ctx.repl_password);
 		*job->error = '\0';
@@ -173,7 +173,7 @@ void copy_jobs_init(struct watcher *w)
 {
 	copy_job_init(&w->copy_jobs.donor, w, "donate");
 	copy_job_init(&w->copy_jobs.joiner, w, "receive");
-	copy_job_init(&w->copy_jobs.reinit_check, w, "request");
+	copy_job_init(&w->copy_jobs.reinit_precheck, w, "request");
 	copy_job_init(&w->copy_jobs.replica_repair, w, "repair");
 	if (w->uses_elections && w->config->resync == RESYNC_MARIABACKUP)
 		loop_timer_set(&w->copy_jobs.donor.retry.timer, 0);
@@ -204,7 +204,7 @@ int copy_jobs_set_copy_requested(struct watcher *w, bool requested)
 	return 0;
 }
 
-int copy_jobs_start_repair(struct watcher *w)
+int copy_jobs_start_replica_repair(struct watcher *w)
 {
 	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
@@ -257,7 +257,7 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 		refusal = "there is no primary to copy from";
 	else if (w->copy_jobs.replica_repair.child)
 		refusal = "the replica is being repaired";
-	else if (copy_job_start(&w->copy_jobs.reinit_check))
+	else if (copy_job_start(&w->copy_jobs.reinit_precheck))
 		refusal = "the watcher cannot start a process; see its log";
 	return refusal ? fault_set(fault, FAULT_GENERIC, -ENOTSUP, "%s", refusal) : 0;
 }
@@ -267,17 +267,17 @@ static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
 	const struct local_server *s = &w->server;
 	const bool pending = copy_jobs_copy_is_pending(&w->copy_jobs);
 
-	call_load_record(&w->ocf_call);
-	if (w->copy_jobs.reinit_check.child)
+	call_load_state_file(&w->ocf_call);
+	if (w->copy_jobs.reinit_precheck.child)
 		return "checking that a copy is possible";
 	if (copy->length && pending)
 		return copy->data;
-	if (pending || context_is_repairing(&w->ocf_call) || !s->has_status)
+	if (pending || context_server_in_repair(&w->ocf_call) || !s->has_status)
 		return "installing the copy";
 	if (record_get(&w->ocf_call.run_record, RECORD_REINIT_REQUESTED) ||
 	    record_get(&w->ocf_call.run_record, RECORD_RESYNC_REASON))
 		return "stopping replication";
-	if (s->poll_results.data_verdict == DATA_VERIFIED &&
+	if (s->poll_results.data_consistency == DATA_COMPLETE &&
 	    node_names_has(&s->repl.sync_set, w->local_node))
 		return REINIT_STAGE_IN_SYNC;
 	return REINIT_STAGE_CATCHING_UP;
@@ -294,10 +294,10 @@ void reinit_handle_request(struct watcher *w, struct control_request *request, b
 	struct fault fault = FAULT_INIT;
 	int r = start ? reinit_start(w, &fault) : 0;
 
-	if (!r && *jobs->reinit_check.error)
+	if (!r && *jobs->reinit_precheck.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
-			      jobs->reinit_check.error);
-	if (!r && *copy_jobs_joiner_error(jobs) && !jobs->reinit_check.child)
+			      jobs->reinit_precheck.error);
+	if (!r && *copy_jobs_joiner_error(jobs) && !jobs->reinit_precheck.child)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
 			      copy_jobs_joiner_error(jobs));

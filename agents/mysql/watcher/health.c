@@ -124,7 +124,7 @@ static enum commit_probe_outcome classify_commit_probe(const struct server_job *
 	return sql_is_storage_error(error) ? COMMIT_PROBE_STORAGE_ERROR : COMMIT_PROBE_OTHER_ERROR;
 }
 
-static void health_record_commit(struct watcher *w)
+static void health_on_commit_seen(struct watcher *w)
 {
 	w->health.last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 	w->health.no_commit_since_promotion = false;
@@ -141,7 +141,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 	if (!w->server.has_status)
 		w->health.last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 	else if (committed && !last->read_only && !next->read_only)
-		health_record_commit(w);
+		health_on_commit_seen(w);
 }
 
 static void on_commit_probe_done(struct watcher *w, struct server_job *job)
@@ -154,13 +154,13 @@ static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 			 job->ocf_call.fault.reason);
 	health_check_mark_ended(&h->commit_probe, (int)outcome);
 	if (!job->result)
-		health_record_commit(w);
+		health_on_commit_seen(w);
 }
 
 static bool is_writable_cluster_primary(const struct watcher *w)
 {
 	return w->peers && w->health.nodes.count > 1 && server_is_writable(w) &&
-	       w->server.node_state.server_state == STATE_PRIMARY &&
+	       w->server.datadir_state.server_state == STATE_PRIMARY &&
 	       w->write_fence.stopping_writes_since_ms < 0;
 }
 
@@ -174,7 +174,7 @@ void health_start_commit_probe(struct watcher *w)
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
 	    is_writable_cluster_primary(w) && !w->server.poll_error &&
-	    w->server.poll_results.data_verdict == DATA_VERIFIED &&
+	    w->server.poll_results.data_consistency == DATA_COMPLETE &&
 	    !w->server.commit_acks_stalled && health_check_is_due(&h->commit_probe))
 		health_check_mark_started(&h->commit_probe,
 					  server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
@@ -361,7 +361,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 	return false;
 }
 
-void health_start_failover_tests(struct watcher *w)
+void health_test_if_primary_suspect(struct watcher *w)
 {
 	if (!health_primary_is_suspect(w))
 		return;
@@ -390,7 +390,8 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 	}
 	report->can_take_over = suspect && !health_check_result(&h->storage_test) &&
 				!report->problem && s->has_status &&
-				s->poll_results.data_verdict == DATA_VERIFIED && s->status.applying;
+				s->poll_results.data_consistency == DATA_COMPLETE &&
+				s->status.applying;
 }
 
 static void health_evaluate(struct watcher *w)
@@ -482,9 +483,9 @@ void health_tick(struct watcher *w)
 	struct health *h = &w->health;
 
 	health_start_login_tests(w, false);
-	health_start_failover_tests(w);
+	health_test_if_primary_suspect(w);
 	if (is_writable_cluster_primary(w)) {
-		h->last_epoch_as_primary = w->server.node_state.repl.epoch;
+		h->last_epoch_as_primary = w->server.datadir_state.repl.epoch;
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};

@@ -24,13 +24,13 @@ bool server_is_writable(const struct watcher *w)
 bool server_is_hung(const struct watcher *w)
 {
 	return w->server.pid &&
-	       clock_ms(CLOCK_MONOTONIC) - w->server.answered_at_ms > POLL_TIMEOUT_MS;
+	       clock_ms(CLOCK_MONOTONIC) - w->server.answered_at_ms > SQL_POLL_TIMEOUT_MS;
 }
 
 void watcher_defer(struct watcher *w, unsigned tasks)
 {
 	w->deferred_task_mask |= tasks;
-	loop_timer_set(&w->defer_timer, 0);
+	loop_timer_set(&w->deferred_task_timer, 0);
 }
 
 int watcher_spawn_subcommand(struct watcher *w, struct child_options plan, struct child **ret_child,

@@ -77,13 +77,13 @@ static struct output_row build_row(const struct cluster_status *s, const struct 
 struct last_failover {
 	long long epoch;
 	long long promoted_at_unix;
-	char phase_timings[PROMOTION_STATS_TEXT_MAX];
+	char phase_timings[PROMOTION_TIMINGS_TEXT_MAX];
 };
 
 static bool parse_last_failover(const struct peer_entry *primary, struct last_failover *failover)
 {
 	return primary &&
-	       sscanf(primary->report.promotion_stats, "%lld@%lld:%199s", &failover->epoch,
+	       sscanf(primary->report.promotion_timings, "%lld@%lld:%199s", &failover->epoch,
 		      &failover->promoted_at_unix, failover->phase_timings) == 3;
 }
 

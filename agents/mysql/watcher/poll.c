@@ -115,7 +115,8 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
  * Compares the server with the previous check, and taints its data directory if it has skipped a
  * transaction. Returns 0, or -errno with the fault set.
  */
-static int detect_skipped_gtids(struct gtid_skip_detector *now, struct context *ctx, pid_t server)
+static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct context *ctx,
+				      pid_t server)
 {
 	const struct gtid_skip_detector last = *now;
 	int r;
@@ -210,17 +211,17 @@ static int inspect_and_adjust_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->poll_results;
-	const bool answers_peer = job->poll_options.peer_query_count;
+	const bool answers_peer = job->poll_options.received_query_count;
 	const long long limit =
 		plan_max_connections(&results->max_connections_override, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
-	if (detect_skipped_gtids(&results->gtid_skip_detector, ctx, job->server_pid) ||
+	if (detect_and_flag_gtid_skips(&results->gtid_skip_detector, ctx, job->server_pid) ||
 	    (!answers_peer && inspect_write_conflicts(ctx, &results->write_conflict_scan)))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
-	results->data_verdict = eligibility_data_verdict(ctx);
+	results->data_consistency = eligibility_data_consistency(ctx);
 	results->may_vote = eligibility_may_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
 	results->unapplied_transactions = replica_unapplied_count(ctx);
@@ -230,7 +231,7 @@ static int inspect_and_adjust_replication(struct server_job *job)
 		answers_peer && !ctx->status.read_only ? sessions_oldest_write_age_s(ctx) : 0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!answers_peer)
-		watermark_advance(ctx);
+		watermark_raise_required_gtids(ctx);
 	if (limit) {
 		context_log(
 			ctx, LOG_WARNING,
@@ -277,7 +278,7 @@ static int inspect_server(struct server_job *job)
 	if (!r)
 		r = sum_status_vars(ctx, "Threads_connected", &status->threads_connected);
 	if (!r && !status->read_only)
-		r = sum_status_vars(ctx, "Com%event", &status->event_ddl_count);
+		r = sum_status_vars(ctx, "Com%event", &status->scheduler_event_ddl_count);
 	status->max_connections_reached = status->max_connections &&
 					  status->threads_connected >= status->max_connections;
 	if (!r)
@@ -321,8 +322,8 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 	const struct server_status *status = &s->status;
 
 	*report = (struct peer_report){
-		.vote = {.epoch = s->node_state.repl.epoch,
-			 .may_lack_commits = s->node_state.may_lack_commits,
+		.vote = {.epoch = s->datadir_state.repl.epoch,
+			 .may_lack_commits = s->datadir_state.may_lack_commits,
 			 .received_gtids.flavour = status->received_gtids.flavour},
 		.state = classify_server_state(w),
 		.lag_s = PEER_REPORT_LAG_UNKNOWN,
@@ -331,7 +332,7 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 		.sync_set = s->repl.sync_set,
 	};
 	(void)STR_CONCAT(report->vote.node, w->local_node);
-	(void)STR_CONCAT(report->promotion_stats, s->promotion_stats);
+	(void)STR_CONCAT(report->promotion_timings, s->promotion_timings);
 	if (w->peers)
 		peers_get_ring_id(w->peers, &report->ring_leader_id, &report->ring_seq);
 	health_add_to_report(w, &report->health);
@@ -388,10 +389,10 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	forget_server_process(w);
 	broadcast_local_report(w, NULL);
 	if (w->write_fence.server_killed)
-		write_fence_restart_server(w);
+		write_fence_restart_after_kill(w);
 	else
 		health_on_server_exit(w);
-	poll_start(w, POLL_TIMEOUT_MS);
+	poll_start(w, SQL_POLL_TIMEOUT_MS);
 }
 
 /* The results ---------------------------------------------------------------------------------- */
@@ -417,12 +418,12 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	struct context *ctx = &job->ctx;
 	const char *promotion = record_get(&job->ocf_call.run_record, "office");
 
-	(void)STR_CONCAT(s->promotion_stats, promotion ? promotion : "");
+	(void)STR_CONCAT(s->promotion_timings, promotion ? promotion : "");
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at_ms = clock_ms(CLOCK_MONOTONIC);
 	s->poll_fault = job->ocf_call.fault;
-	s->node_state = ctx->datadir_state;
+	s->datadir_state = ctx->datadir_state;
 	s->repl = ctx->repl;
 	s->poll_results.max_connections_override = job->poll_results.max_connections_override;
 	s->poll_results.gtid_skip_detector = job->poll_results.gtid_skip_detector;
@@ -467,7 +468,7 @@ static void add_cluster_state_to_status(struct watcher *w)
 	s->status.primary_reported_unwritable = primary && primary->report.state != STATE_PRIMARY;
 	s->status.primary_reported_writable = primary && !s->status.primary_reported_unwritable;
 	s->status.repl_state_stale =
-		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
+		peer_reports_max_epoch(&w->reports) > s->datadir_state.repl.epoch ||
 		(primary && !node_names_equal(&primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
@@ -482,7 +483,7 @@ static void add_cluster_state_to_status(struct watcher *w)
  */
 static void poll_answer_requests(struct watcher *w)
 {
-	struct poll_queue *q = &w->server_poll_queue;
+	struct poll_scheduler *q = &w->poll_scheduler;
 	const struct local_server *s = &w->server;
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = s->poll_error || !q->request_count ? s->poll_error :
@@ -490,7 +491,7 @@ static void poll_answer_requests(struct watcher *w)
 	size_t kept = 0;
 
 	for (size_t i = 0; i < q->request_count; i++)
-		if ((w->server.poll_error == -ETIMEDOUT || i >= q->requests_before_poll) &&
+		if ((w->server.poll_error == -ETIMEDOUT || i >= q->request_count_at_poll_start) &&
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
@@ -502,7 +503,7 @@ static void poll_answer_requests(struct watcher *w)
 
 static void poll_on_done(struct watcher *w, struct server_job *job)
 {
-	struct poll_queue *q = &w->server_poll_queue;
+	struct poll_scheduler *q = &w->poll_scheduler;
 
 	q->job = NULL;
 	if (job->new_server_pidfd >= 0) {
@@ -520,10 +521,10 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 	(void)report_startup_status(NULL); /* a server exit is detected from now on */
 	poll_answer_requests(w);
 	write_fence_on_poll_done(w);
-	if (!job->poll_options.peer_query_count)
+	if (!job->poll_options.received_query_count)
 		broadcast_local_report(w, NULL);
-	for (size_t i = 0; i < job->poll_options.peer_query_count; i++)
-		broadcast_local_report(w, &job->poll_options.peer_queries[i]);
+	for (size_t i = 0; i < job->poll_options.received_query_count; i++)
+		broadcast_local_report(w, &job->poll_options.received_queries[i]);
 	copy_jobs_on_password_update(&w->copy_jobs, job->ctx.repl_password);
 	if (q->may_start_background_monitor && (w->server.pid || health_storage_state(w)) &&
 	    !w->exclusive_server_job)
@@ -531,12 +532,12 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 	q->may_start_background_monitor = false;
 	if (q->has_queued_poll || q->request_count)
 		poll_start(w, q->request_count ? deadline_left_ms(&q->requests[0].deadline) :
-						 POLL_TIMEOUT_MS);
+						 SQL_POLL_TIMEOUT_MS);
 }
 
 void poll_start(struct watcher *w, long long milliseconds)
 {
-	struct poll_queue *q = &w->server_poll_queue;
+	struct poll_scheduler *q = &w->poll_scheduler;
 	struct server_job plan = {.run = inspect_server,
 				  .done = poll_on_done,
 				  .poll_options = q->next_options,
@@ -548,8 +549,8 @@ void poll_start(struct watcher *w, long long milliseconds)
 	plan.poll_options.read_max_remote_session_id = w->health.decision.problem ==
 						       PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE_PTR(w->server.sql);
-	q->next_options = (struct poll_options){.peer_query_count = 0};
-	q->requests_before_poll = q->request_count;
+	q->next_options = (struct poll_options){.received_query_count = 0};
+	q->request_count_at_poll_start = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
 		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");
 }
@@ -560,11 +561,11 @@ void poll_start(struct watcher *w, long long milliseconds)
  */
 void poll_tick(struct watcher *w)
 {
-	struct poll_queue *q = &w->server_poll_queue;
+	struct poll_scheduler *q = &w->poll_scheduler;
 
 	q->may_start_background_monitor = true;
 	if (!q->job) {
-		poll_start(w, POLL_TIMEOUT_MS);
+		poll_start(w, SQL_POLL_TIMEOUT_MS);
 		return;
 	}
 	if (!server_is_hung(w))
@@ -575,13 +576,13 @@ void poll_tick(struct watcher *w)
 		return;
 	for (size_t i = 0; i < q->request_count; i++)
 		control_send_answer(q->requests[i].request, -ETIMEDOUT, "");
-	q->request_count = q->requests_before_poll = 0;
+	q->request_count = q->request_count_at_poll_start = 0;
 }
 
 void poll_enqueue_request(struct watcher *w, struct control_request *request,
 			  long long milliseconds)
 {
-	struct poll_queue *q = &w->server_poll_queue;
+	struct poll_scheduler *q = &w->poll_scheduler;
 
 	if (q->request_count == PENDING_REQUESTS_MAX) {
 		control_send_answer(request, -EBUSY, "too many concurrent monitors");

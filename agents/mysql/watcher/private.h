@@ -24,16 +24,16 @@
 struct blocking_job;
 struct watcher;
 
-#define PENDING_REQUESTS_MAX 8 /* pending requests or queries of one kind */
-#define POLL_TIMEOUT_MS 2000   /* timeout of a background poll */
+#define PENDING_REQUESTS_MAX 8	 /* pending requests or queries of one kind */
+#define SQL_POLL_TIMEOUT_MS 2000 /* timeout of a background poll */
 
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
 	bool disable_semisync;		 /* to release stalled commits */
 	bool read_max_remote_session_id; /* fill in that result */
 	bool read_repl_state;
-	struct peer_query peer_queries[PENDING_REQUESTS_MAX]; /* answer these with a report */
-	size_t peer_query_count;
+	struct peer_query received_queries[PENDING_REQUESTS_MAX]; /* answer these with a report */
+	size_t received_query_count;
 };
 
 /* The end of the binary log at the previous check for skipped transactions. */
@@ -51,7 +51,7 @@ struct poll_results {
 	struct max_connections_override max_connections_override;
 	struct gtid_skip_detector gtid_skip_detector;
 	struct row_conflict_scan write_conflict_scan;
-	enum data_verdict data_verdict; /* like the next two, from roles/eligibility.c */
+	enum data_consistency data_consistency; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
@@ -87,9 +87,9 @@ struct local_server {
 	int poll_error;		  /* of the last poll */
 	long long answered_at_ms; /* when a poll last ended without a timeout */
 	struct fault poll_fault;
-	struct node_state node_state;
+	struct node_state datadir_state;
 	struct repl_state repl; /* this node's copy of the replication state */
-	char promotion_stats[PROMOTION_STATS_TEXT_MAX]; /* as in struct peer_report */
+	char promotion_timings[PROMOTION_TIMINGS_TEXT_MAX]; /* as in struct peer_report */
 	bool has_status; /* the remaining fields describe the current server process */
 	struct server_status status;
 	struct poll_results poll_results;
@@ -98,7 +98,7 @@ struct local_server {
 	long long commit_acked_at_ms, applier_progress_at_ms;
 };
 
-struct poll_queue {
+struct poll_scheduler {
 	struct blocking_job *job; /* the running poll */
 	bool has_queued_poll;
 	bool may_start_background_monitor; /* when the next poll completes */
@@ -108,20 +108,20 @@ struct poll_queue {
 		struct deadline deadline;
 	} requests[PENDING_REQUESTS_MAX]; /* monitor operations that wait for a poll */
 	size_t request_count;
-	size_t requests_before_poll; /* number of requests that arrived before the running poll started */
+	size_t request_count_at_poll_start; /* number of requests that arrived before the running poll started */
 };
 
 struct write_fence {
-	bool expects_quorum;	  /* Pacemaker started this watcher, or the node has had quorum */
-	bool corosync_gone;	  /* the connection to it is lost */
-	bool primary_replaced;	  /* another node is the primary of a later epoch */
-	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
-	bool fenced;		  /* writes were stopped, and quorum has not returned */
-	bool run_record_outdated; /* the run record does not show the fence yet */
+	bool quorum_required;  /* Pacemaker started this watcher, or the node has had quorum */
+	bool corosync_gone;    /* the connection to it is lost */
+	bool primary_replaced; /* another node is the primary of a later epoch */
+	bool server_killed;    /* SIGKILL was sent; the server has not been restarted yet */
+	bool fenced;	       /* writes were stopped, and quorum has not returned */
+	bool agent_not_yet_informed;	    /* the run record does not show the fence yet */
 	long long stopping_writes_since_ms; /* -1: not in progress */
 	struct async_attribute promotion_score;
-	char score_while_fenced[24];  /* its value after writes were stopped */
-	struct loop_timer kill_timer; /* expires after retire_timeout */
+	char score_while_fenced[24];	     /* its value after writes were stopped */
+	struct loop_timer kill_server_timer; /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -147,12 +147,12 @@ struct health {
 
 struct background_monitor {
 	struct child *child;
-	uint64_t state_hash_at_tick, state_hash_at_run; /* from hash_monitor_inputs() */
+	uint64_t inputs_hash_last_tick, inputs_hash_last_run; /* from hash_monitor_inputs() */
 	long long started_at_ms;
 	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *report_failure_child;
 	struct child *read_fail_count_child; /* reads the fail count from before the report */
-	long long prior_fail_count;
+	long long fail_count_before_report;
 };
 
 struct copy_jobs {
@@ -168,7 +168,7 @@ struct copy_jobs {
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
-	} donor, joiner, reinit_check, replica_repair;
+	} donor, joiner, reinit_precheck, replica_repair;
 	bool copy_requested;
 	bool copy_awaits_install; /* it has been received */
 };
@@ -183,7 +183,7 @@ struct peer_query_round {
 			REPLY_WITH_STATUS_JSON
 		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
-		long long first_round_query_id; /* the first query completed for it, or 0 */
+		long long first_completed_query_id; /* the first query completed for it, or 0 */
 	} requests[PENDING_REQUESTS_MAX];
 	size_t request_count;
 	long long query_id;		       /* identifies the outstanding query; 0: none */
@@ -201,8 +201,8 @@ struct watcher {
 	struct daemon_ctl daemon_ctl;
 	int daemon_lock_fd;
 	struct control_server *control_server;
-	struct loop_timer tick_timer, defer_timer;
-	unsigned deferred_task_mask; /* the tasks that `defer_timer` runs */
+	struct loop_timer tick_timer, deferred_task_timer;
+	unsigned deferred_task_mask; /* the tasks that `deferred_task_timer` runs */
 
 	atomic_int server_job_count; /* including abandoned ones */
 	/* Only one job at a time may change the server. */
@@ -212,7 +212,7 @@ struct watcher {
 	struct write_fence write_fence;
 	struct health health;
 	struct local_server server;
-	struct poll_queue server_poll_queue;
+	struct poll_scheduler poll_scheduler;
 
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
@@ -228,9 +228,9 @@ bool server_is_writable(const struct watcher *w);
 bool server_is_hung(const struct watcher *w);
 
 enum watcher_task {
-	TASK_WRITE_FENCE = 1,	   /* write_fence_evaluate() */
-	TASK_BROADCAST_REPORT = 2, /* broadcast_local_report() */
-	TASK_POLL = 4,		   /* poll_start() */
+	TASK_ENFORCE_WRITE_FENCE = 1, /* write_fence_enforce() */
+	TASK_BROADCAST_REPORT = 2,    /* broadcast_local_report() */
+	TASK_POLL = 4,		      /* poll_start() */
 };
 
 /* Runs a set of tasks in the next iteration of the loop. */
@@ -291,7 +291,7 @@ void report_resource_failure(struct watcher *w, const char *why);
 void copy_jobs_init(struct watcher *w);
 
 /* Starts the repair, unless it is running. Returns 0 or -errno. */
-int copy_jobs_start_repair(struct watcher *w);
+int copy_jobs_start_replica_repair(struct watcher *w);
 
 /* Requests or cancels a full copy. Returns 0, or -ENOENT without a cluster. */
 int copy_jobs_set_copy_requested(struct watcher *w, bool requested);
@@ -319,7 +319,7 @@ void write_fence_init(struct watcher *w);
  * Decides whether writes must stop or the server must be killed, and acts on that. Call it whenever
  * quorum or the server's state may have changed.
  */
-void write_fence_evaluate(struct watcher *w);
+void write_fence_enforce(struct watcher *w);
 
 /* Returns whether writes are being stopped, or may be at any moment because quorum is unconfirmed. */
 bool write_fence_is_imminent(const struct watcher *w);
@@ -330,7 +330,7 @@ void write_fence_on_poll_done(struct watcher *w);
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events);
 
 /* Restarts the server after the fence has killed it. */
-void write_fence_restart_server(struct watcher *w);
+void write_fence_restart_after_kill(struct watcher *w);
 
 /* health.c: whether the primary commits and can be reached ------------------------------------- */
 
@@ -344,7 +344,7 @@ void health_tick(struct watcher *w);
 void health_start_commit_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
-void health_start_failover_tests(struct watcher *w);
+void health_test_if_primary_suspect(struct watcher *w);
 
 /* Looks for commits between w->server.status and the next status of the same server. */
 void health_on_poll_done(struct watcher *w, const struct server_status *next);
@@ -368,7 +368,7 @@ void health_add_to_status(struct watcher *w, struct server_status *status);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
-/* Starts a poll that carries out w->server_poll_queue.next_options, or queues one if a poll is running. */
+/* Starts a poll that carries out w->poll_scheduler.next_options, or queues one if a poll is running. */
 void poll_start(struct watcher *w, long long milliseconds);
 
 /* Called every second. Starts a poll, or deals with one that the server does not answer. */

@@ -46,7 +46,7 @@ static uint64_t hash_monitor_inputs(const struct watcher *w)
 	const bool step_down = status->must_step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,
-				 s->poll_results.data_verdict,
+				 s->poll_results.data_consistency,
 				 s->repl.epoch,
 				 status->read_only,
 				 status->receiving,
@@ -55,7 +55,7 @@ static uint64_t hash_monitor_inputs(const struct watcher *w)
 				 status->max_connections_reached,
 				 status->semisync_source,
 				 status->semisync_clients,
-				 status->event_ddl_count,
+				 status->scheduler_event_ddl_count,
 				 status->primary_problem,
 				 status->freeze_sync_set,
 				 step_down,
@@ -86,7 +86,7 @@ static long long background_monitor_interval(const struct watcher *w)
 	const long long replicas = (long long)s->repl.sync_set.count - 1;
 
 	if (!server_is_writable(w))
-		return s->status.repl_state_stale && s->repl.epoch == s->node_state.repl.epoch ?
+		return s->status.repl_state_stale && s->repl.epoch == s->datadir_state.repl.epoch ?
 			       MONITOR_REPLICA_JOIN_INTERVAL_MS :
 			       MONITOR_REPLICA_INTERVAL_MS;
 	if (s->commit_acks_stalled || s->status.semisync_clients < replicas ||
@@ -103,7 +103,7 @@ static void on_monitor_exit(int status, bool timed_out, void *data)
 	w->background_monitor.child = NULL;
 	if (status)
 		background_monitor_schedule(w);
-	watcher_defer(w, TASK_WRITE_FENCE); /* the instance lock is free */
+	watcher_defer(w, TASK_ENFORCE_WRITE_FENCE); /* the instance lock is free */
 	if (w->background_monitor.pending_failure)
 		report_resource_failure(w, TAKE_PTR(w->background_monitor.pending_failure));
 }
@@ -122,13 +122,13 @@ void background_monitor_tick(struct watcher *w)
 					   .data = w};
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = hash_monitor_inputs(w);
-	const bool changed = hash != m->state_hash_at_run && hash == m->state_hash_at_tick;
+	const bool changed = hash != m->inputs_hash_last_run && hash == m->inputs_hash_last_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	m->state_hash_at_tick = hash;
+	m->inputs_hash_last_tick = hash;
 	if (m->child || !(changed || now - m->started_at_ms >= background_monitor_interval(w)))
 		return;
-	m->state_hash_at_run = hash;
+	m->inputs_hash_last_run = hash;
 	m->started_at_ms = now;
 	if (watcher_spawn_subcommand(w, plan, &m->child, &fault))
 		log_line(&w->log, LOG_WARNING,
@@ -138,7 +138,7 @@ void background_monitor_tick(struct watcher *w)
 
 void background_monitor_schedule(struct watcher *w)
 {
-	w->background_monitor.state_hash_at_run = 0;
+	w->background_monitor.inputs_hash_last_run = 0;
 }
 
 void background_monitor_cancel(struct watcher *w)
@@ -189,7 +189,7 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 static void on_fail_count_output(bool errors, const char *bytes, size_t length, void *data)
 {
 	AUTO_FREE char *text = errors ? NULL : strndup(bytes, length);
-	long long *count = &((struct watcher *)data)->background_monitor.prior_fail_count;
+	long long *count = &((struct watcher *)data)->background_monitor.fail_count_before_report;
 	const char *node, *value;
 
 	if (node_attribute_parse_next(&(char *){text}, &node, &value) && *value &&
@@ -202,9 +202,9 @@ static void record_prior_fail_count(int status, bool timed_out, void *data)
 	struct watcher *w = data;
 
 	w->background_monitor.read_fail_count_child = NULL;
-	if (!timed_out && w->background_monitor.prior_fail_count >= 0)
+	if (!timed_out && w->background_monitor.fail_count_before_report >= 0)
 		run_record_set_number(&w->ocf_call, RECORD_FAIL_COUNT_BEFORE_REPORT,
-				      w->background_monitor.prior_fail_count);
+				      w->background_monitor.fail_count_before_report);
 }
 
 /*
@@ -224,7 +224,7 @@ static void query_prior_fail_count(struct watcher *w)
 
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
-	m->prior_fail_count = 0; /* a missing attribute prints nothing */
+	m->fail_count_before_report = 0; /* a missing attribute prints nothing */
 	if (!m->read_fail_count_child)
 		(void)child_start(w->loop, &plan, &m->read_fail_count_child, NULL);
 }
@@ -246,9 +246,10 @@ void report_resource_failure(struct watcher *w, const char *why)
 		m->pending_failure = why;
 		return;
 	}
-	call_load_record(&w->ocf_call);
+	call_load_state_file(&w->ocf_call);
 	if (m->report_failure_child || !record_get(&w->ocf_call.run_record, "role") ||
-	    context_is_repairing(&w->ocf_call) || lockfile_take(w->ocf_call.lock_path, &now, &lock))
+	    context_server_in_repair(&w->ocf_call) ||
+	    lockfile_take(w->ocf_call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
 	log_line(&w->log, LOG_WARNING,

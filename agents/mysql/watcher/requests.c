@@ -34,8 +34,9 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 		.local_node = w->local_node,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_peer_query_id = waiting->first_round_query_id,
-		.last_peer_query_id = waiting->first_round_query_id ? w->query_round.query_id : 0,
+		.first_peer_query_id = waiting->first_completed_query_id,
+		.last_peer_query_id = waiting->first_completed_query_id ? w->query_round.query_id :
+									  0,
 		.uses_elections = w->uses_elections,
 		.quorate = local_node_is_quorate(w),
 		.write_fenced = w->write_fence.fenced,
@@ -104,9 +105,9 @@ static void end_peer_query_round(void *data)
 	for (size_t i = 0; i < r->request_count; i++) {
 		struct waiting_request *waiting = &r->requests[i];
 
-		if (!waiting->query_sent ||
-		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_round_query_id)) {
-			waiting->first_round_query_id = waiting->query_sent ? r->query_id : 0;
+		if (!waiting->query_sent || (waiting->reply_format != REPLY_WITH_VOTES &&
+					     !waiting->first_completed_query_id)) {
+			waiting->first_completed_query_id = waiting->query_sent ? r->query_id : 0;
 			r->requests[kept++] = *waiting;
 		} else if (waiting->reply_format == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
@@ -138,7 +139,7 @@ static void requests_await_reports(struct watcher *w, struct control_request *re
 				   enum reply_format format)
 {
 	const struct waiting_request waiting = {request, .reply_format = format};
-	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
+	const bool joined = w->peers && peers_cpg_state(w->peers) == PEERS_JOINED;
 
 	if (!joined && format == REPLY_WITH_VOTES) {
 		control_send_answer(request, -ENOTCONN, "not connected to the cluster");
@@ -166,7 +167,7 @@ static void requests_on_request(struct control_request *request, const char *lin
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
-	w->server_poll_queue.next_options.disable_semisync |= !strcmp(line, "release");
+	w->poll_scheduler.next_options.disable_semisync |= !strcmp(line, "release");
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
 		poll_enqueue_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
@@ -176,13 +177,13 @@ static void requests_on_request(struct control_request *request, const char *lin
 			request, copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
 			"");
 	else if (!strcmp(line, "release"))
-		poll_enqueue_request(w, request, POLL_TIMEOUT_MS);
+		poll_enqueue_request(w, request, SQL_POLL_TIMEOUT_MS);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_handle_request(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, QUERY_NODE_QUORATE))
 		control_send_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
-		control_send_answer(request, copy_jobs_start_repair(w), "");
+		control_send_answer(request, copy_jobs_start_replica_repair(w), "");
 	else if (!strcmp(line, WATCHER_RECOVER_SERVER))
 		control_send_answer(request,
 				    server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,

@@ -104,7 +104,7 @@ static bool primary_was_replaced(const struct health_facts *f)
 static enum primary_problem diagnose_primary_problem(const struct health_facts *f)
 {
 	const enum commit_probe_outcome probe = f->commit_probe_outcome;
-	const bool overdue = f->since_commit_ms >= NO_COMMIT_TIMEOUT_MS;
+	const bool overdue = f->since_commit_ms >= COMMIT_OVERDUE_AFTER_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
 	if (overdue && probe != COMMIT_PROBE_LOCK_TIMEOUT &&
@@ -140,7 +140,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	 * is only one other node, which may be the one at fault.
 	 */
 	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->reachable_by_clients &&
-		     (f->since_commit_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 ||
+		     (f->since_commit_ms < COMMIT_OVERDUE_AFTER_MS || f->node_count == 2 ||
 		      !f->health_timeout_ms);
 	/* If the previous failover has not helped, neither would the next. */
 	keeps_role |= !d.has_successor || !f->committed_since_promotion;

@@ -58,7 +58,7 @@ struct health_decision {
 	bool step_down;
 };
 
-#define NO_COMMIT_TIMEOUT_MS 5500 /* without a commit for this long, there is a problem */
+#define COMMIT_OVERDUE_AFTER_MS 5500 /* without a commit for this long, there is a problem */
 
 /* Decides whether the primary is healthy and keeps its role. `since` is from the last decision. */
 struct health_decision health_decide(const struct health_facts *facts, long long since);

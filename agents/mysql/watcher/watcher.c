@@ -30,7 +30,7 @@ static void watcher_on_tick(void *data)
 	struct watcher *w = data;
 
 	loop_timer_set(&w->tick_timer, WATCHER_TICK_INTERVAL_MS);
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 	health_tick(w);
 	poll_tick(w);
 }
@@ -41,25 +41,25 @@ static void watcher_run_deferred(void *data)
 	const unsigned tasks = w->deferred_task_mask;
 
 	w->deferred_task_mask = 0;
-	if (tasks & TASK_WRITE_FENCE)
-		write_fence_evaluate(w);
+	if (tasks & TASK_ENFORCE_WRITE_FENCE)
+		write_fence_enforce(w);
 	if (tasks & TASK_BROADCAST_REPORT)
 		broadcast_local_report(w, NULL);
 	if (tasks & TASK_POLL)
-		poll_start(w, POLL_TIMEOUT_MS);
+		poll_start(w, SQL_POLL_TIMEOUT_MS);
 }
 
 static void watcher_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct watcher *w = data;
-	struct poll_options *next = &w->server_poll_queue.next_options;
+	struct poll_options *next = &w->poll_scheduler.next_options;
 	struct peer_query query;
 	struct peer_report report = {.lag_s = 0};
 
 	if (!peer_query_parse(&query, bytes, length)) {
-		if (next->peer_query_count < PENDING_REQUESTS_MAX)
-			next->peer_queries[next->peer_query_count++] = query;
-		poll_start(w, POLL_TIMEOUT_MS);
+		if (next->received_query_count < PENDING_REQUESTS_MAX)
+			next->received_queries[next->received_query_count++] = query;
+		poll_start(w, SQL_POLL_TIMEOUT_MS);
 		return;
 	}
 	report.vote.received_gtids = GTID_SET_INIT(w->server.status.received_gtids.flavour);
@@ -73,11 +73,11 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	if (peer_reports_update(&w->reports, from.nodeid, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
-	if (server_is_writable(w) && !w->server_poll_queue.job &&
-	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
-		poll_start(w, POLL_TIMEOUT_MS);
+	if (server_is_writable(w) && !w->poll_scheduler.job &&
+	    peer_reports_max_epoch(&w->reports) > w->server.datadir_state.repl.epoch)
+		poll_start(w, SQL_POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
-	health_start_failover_tests(w);
+	health_test_if_primary_suspect(w);
 	end_peer_query_round_if_complete(w);
 }
 
@@ -93,7 +93,7 @@ static void watcher_on_members_changed(const struct peers_change *changes, size_
 	end_peer_query_round_if_complete(w);
 }
 
-static void watcher_on_cpg_state(enum peers_state state, void *data)
+static void watcher_on_cpg_state(enum peers_cpg_state state, void *data)
 {
 	struct watcher *w = data;
 
@@ -112,10 +112,10 @@ static void on_quorum_changed(unsigned events, const struct quorum_status *quoru
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	write_fence_on_quorum_changed(w, events);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && server_is_writable(w)) {
-		w->server_poll_queue.next_options.read_repl_state = true;
+		w->poll_scheduler.next_options.read_repl_state = true;
 		poll_start(w, REPL_STATE_READ_TIMEOUT_MS);
 	}
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 }
 
 static int watcher_join_cluster(struct watcher *w, struct fault *fault)
@@ -179,7 +179,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	copy_jobs_init(w);
 	w->background_monitor.started_at_ms = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_init(&w->tick_timer, w->loop, watcher_on_tick, w);
-	loop_timer_init(&w->defer_timer, w->loop, watcher_run_deferred, w);
+	loop_timer_init(&w->deferred_task_timer, w->loop, watcher_run_deferred, w);
 	r = watcher_join_cluster(w, fault);
 	if (!r)
 		r = control_socket_open(w, fault);

@@ -64,7 +64,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 {
 	w->exclusive_server_job = NULL;
 	if (w->write_fence.server_killed)
-		return; /* write_fence_restart_server() follows */
+		return; /* write_fence_restart_after_kill() follows */
 	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
 		write_fence_mark_writes_stopped(w);
 		return;
@@ -95,19 +95,19 @@ static void write_fence_lower_score(struct watcher *w)
  * Tells the agent about the fence, and about the low score so that it later restores the normal one.
  * The run record is locked while an operation runs, so every step retries this.
  */
-static void write_fence_update_run_record(struct watcher *w)
+static void write_fence_inform_agent(struct watcher *w)
 {
 	const char *role;
 
 	if (call_store_in_record(&w->ocf_call, "score", w->write_fence.score_while_fenced) ==
 	    -ETIMEDOUT)
 		return;
-	call_load_record(&w->ocf_call);
+	call_load_state_file(&w->ocf_call);
 	role = record_get(&w->ocf_call.run_record, "role");
 	if (role && !strcmp(role, "active") &&
 	    call_store_in_record(&w->ocf_call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
 		return;
-	w->write_fence.run_record_outdated = false;
+	w->write_fence.agent_not_yet_informed = false;
 	if (role)
 		write_fence_lower_score(w);
 }
@@ -123,7 +123,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
 	f->stopping_writes_since_ms = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&f->kill_timer, facts->kill_server_after_ms);
+	loop_timer_set(&f->kill_server_timer, facts->kill_server_after_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(f->score_while_fenced, sizeof(f->score_while_fenced), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
@@ -132,29 +132,29 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	if (server_job_start(w, &plan, facts->kill_server_after_ms, &w->exclusive_server_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
-	f->run_record_outdated = true;
+	f->agent_not_yet_informed = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
-static bool write_fence_is_in_effect(const struct watcher *w)
+static bool write_fence_is_armed(const struct watcher *w)
 {
-	return w->uses_elections && w->config->write_fence && w->write_fence.expects_quorum;
+	return w->uses_elections && w->config->write_fence && w->write_fence.quorum_required;
 }
 
 bool write_fence_is_imminent(const struct watcher *w)
 {
 	return w->write_fence.stopping_writes_since_ms >= 0 ||
-	       (write_fence_is_in_effect(w) && !quorum_is_confirmed(w->quorum));
+	       (write_fence_is_armed(w) && !quorum_is_confirmed(w->quorum));
 }
 
-void write_fence_evaluate(struct watcher *w)
+void write_fence_enforce(struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
 	struct write_fence *f = &w->write_fence;
 	const long long since = f->stopping_writes_since_ms;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
-		.may_trigger = write_fence_is_in_effect(w),
+		.may_trigger = write_fence_is_armed(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
@@ -167,31 +167,31 @@ void write_fence_evaluate(struct watcher *w)
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stop_writes_elapsed_ms < 0) {
 		async_attribute_release(&f->promotion_score);
-		f->run_record_outdated = false;
+		f->agent_not_yet_informed = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
 		write_fence_stop_writes(w, &facts);
 	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill_server(w, "writes did not stop within retire_timeout");
-	if (f->run_record_outdated)
-		write_fence_update_run_record(w);
+	if (f->agent_not_yet_informed)
+		write_fence_inform_agent(w);
 }
 
 static void write_fence_on_timer(void *data)
 {
-	write_fence_evaluate(data);
+	write_fence_enforce(data);
 }
 
 void write_fence_on_poll_done(struct watcher *w)
 {
 	const struct repl_state *repl = &w->server.repl;
-	const long long epoch = w->server.node_state.repl.epoch;
+	const long long epoch = w->server.datadir_state.repl.epoch;
 
 	w->write_fence.primary_replaced =
 		server_is_writable(w) &&
 		(peer_reports_max_epoch(&w->reports) > epoch ||
 		 (repl->epoch > epoch && strcmp(repl->primary, w->local_node) != 0));
-	write_fence_evaluate(w);
+	write_fence_enforce(w);
 }
 
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
@@ -204,7 +204,7 @@ void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 		return;
 	if (f->fenced)
 		report_resource_failure(w, "this node was the primary when quorum was lost");
-	f->expects_quorum = true;
+	f->quorum_required = true;
 	f->corosync_gone = f->fenced = false;
 }
 
@@ -215,9 +215,9 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 }
 
 /* The run record holds a role only while the resource is started on this node. */
-void write_fence_restart_server(struct watcher *w)
+void write_fence_restart_after_kill(struct watcher *w)
 {
-	call_load_record(&w->ocf_call);
+	call_load_state_file(&w->ocf_call);
 	blocking_job_abandon(&w->exclusive_server_job);
 	if (!record_get(&w->ocf_call.run_record, "role") ||
 	    server_job_start_recovery(w, SERVER_RESTART_TIMEOUT_MS,
@@ -230,9 +230,9 @@ void write_fence_init(struct watcher *w)
 	char name[ATTRIBUTE_NAME_MAX];
 
 	/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
-	w->write_fence.expects_quorum = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
+	w->write_fence.quorum_required = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
 	w->write_fence.stopping_writes_since_ms = -1;
 	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
 	async_attribute_init(&w->write_fence.promotion_score, w->loop, name);
-	loop_timer_init(&w->write_fence.kill_timer, w->loop, write_fence_on_timer, w);
+	loop_timer_init(&w->write_fence.kill_server_timer, w->loop, write_fence_on_timer, w);
 }

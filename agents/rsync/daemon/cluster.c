@@ -26,9 +26,9 @@ static bool cluster_has_all_states(const struct cluster *c)
 	return count;
 }
 
-void cluster_update_states_received(struct cluster *c)
+void cluster_check_all_states_received(struct cluster *c)
 {
-	const bool timed_out = peers_state(c->peers) != PEERS_DISCONNECTED &&
+	const bool timed_out = peers_cpg_state(c->peers) != PEERS_DISCONNECTED &&
 			       clock_sec(CLOCK_MONOTONIC) - c->membership_changed_at >=
 				       NODE_STATES_TIMEOUT_S;
 
@@ -63,7 +63,7 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 		if ((entry = node_table_find(&c->node_table, from.nodeid)))
 			c->ops->on_node_state(entry, c->callback_data);
 	}
-	cluster_update_states_received(c);
+	cluster_check_all_states_received(c);
 }
 
 static void cluster_on_membership(const struct peers_change *changes, size_t count, void *data)
@@ -84,7 +84,7 @@ static void cluster_on_membership(const struct peers_change *changes, size_t cou
 	c->ops->on_membership(source_left, c->callback_data);
 }
 
-static void cluster_on_peers_state(enum peers_state state, void *data)
+static void cluster_on_peers_state(enum peers_cpg_state state, void *data)
 {
 	struct cluster *c = data;
 

@@ -22,7 +22,7 @@ struct cluster_ops {
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);
 
-	void (*on_corosync_connection)(enum peers_state state, void *data);
+	void (*on_corosync_connection)(enum peers_cpg_state state, void *data);
 	struct quorum_ops quorum;
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
@@ -49,4 +49,4 @@ int cluster_send_state(struct cluster *cluster, const struct lineage *lineage,
 		       const struct reported_state *state);
 
 /* Call it periodically: it also sets `all_states_received` after a timeout. */
-void cluster_update_states_received(struct cluster *cluster);
+void cluster_check_all_states_received(struct cluster *cluster);

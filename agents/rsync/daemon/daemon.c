@@ -37,7 +37,7 @@
 static void daemon_update_promotable(struct daemon *d)
 {
 	if (local_copy_update_promotable(&d->local_copy))
-		publish_state_soon(d);
+		publish_to_peers_soon(d);
 }
 
 /* Requests ------------------------------------------------------------------------------------- */
@@ -74,8 +74,8 @@ static void print_unreplicated_warnings(const struct unreplicated_scan *scan, st
 {
 	if (scan->paths_warning.length)
 		buf_addf(text, "  %s\n", scan->paths_warning.data);
-	if (scan->database_warning.length)
-		buf_addf(text, "  %s\n", scan->database_warning.data);
+	if (scan->sqlite_warning.length)
+		buf_addf(text, "  %s\n", scan->sqlite_warning.data);
 }
 
 static void requests_print_status(struct daemon *d, uint64_t updates, struct buf *text)
@@ -113,7 +113,7 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 				 CONTENT_SIZE_FILE_COUNT(at->sequence));
 		if (e->state.flags & NODE_FLAG_DELETIONS_HELD)
 			buf_adds(text, ", deletions are held: run quorate-rsync allow");
-		if (e->state.flags & NODE_FLAG_DIR_REJECTED)
+		if (e->state.flags & NODE_FLAG_DIR_CHECK_FAILED)
 			buf_adds(text, ", directory rejected");
 		buf_addf(text, "%s%s\n", e->state.error[0] ? ": " : "", e->state.error);
 	}
@@ -125,7 +125,7 @@ static json_t *node_to_json(const struct daemon *d, const struct node_table_entr
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const uint32_t flags = e->state.flags;
 	const bool failing = flags & NODE_FLAG_SYNC_FAILING && source &&
-			     !(source->state.flags & NODE_FLAG_DIR_REFILLING);
+			     !(source->state.flags & NODE_FLAG_IN_DEPLOYMENT);
 
 	return json_pack(
 		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
@@ -134,13 +134,13 @@ static json_t *node_to_json(const struct daemon *d, const struct node_table_entr
 		"pending", (json_int_t)e->state.pending_paths, "whole",
 		!!(flags & NODE_FLAG_COPY_COMPLETE), "dirty", !!(flags & NODE_FLAG_OUT_OF_SYNC),
 		"held", !!(flags & NODE_FLAG_DELETIONS_HELD), "sick",
-		!!(flags & NODE_FLAG_DIR_REJECTED), "node",
+		!!(flags & NODE_FLAG_DIR_CHECK_FAILED), "node",
 		json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
 		"stale", node_table_entry_reply_pending(e, updates), "problem",
 		json_sanitized_string(failing ? e->state.error : ""), "complete",
 		!!(flags & NODE_FLAG_COPY_COMPLETE), "rejected",
-		!!(flags & NODE_FLAG_DIR_REJECTED));
+		!!(flags & NODE_FLAG_DIR_CHECK_FAILED));
 }
 
 static void requests_print_status_json(struct daemon *d, uint64_t updates, struct buf *text)
@@ -160,8 +160,8 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 				 (json_int_t)target.paths_total);
 	status = json_pack(
 		"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
-		"quorate", s.quorate, "serving", s.serving, "sick", s.dir_rejected, "rejected",
-		s.dir_rejected, "held", s.deletions_held, "score", s.score, "watches",
+		"quorate", s.quorate, "serving", s.serving, "sick", s.dir_check_failed, "rejected",
+		s.dir_check_failed, "held", s.deletions_held, "score", s.score, "watches",
 		(json_int_t)watcher.watches, "watch_bytes", (json_int_t)watcher.memory_bytes,
 		"scanning", watcher.scanning, "resource", json_sanitized_string(in->resource),
 		"node", json_sanitized_string(instance_node_name(in, in->nodes.local_id)),
@@ -169,7 +169,7 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		s.is_source ? "source" : "target", "error", json_sanitized_string(s.message),
 		"pass", pass, "omitted",
 		json_sanitized_string(in->unreplicated_scan.paths_warning.data), "warning",
-		json_sanitized_string(in->unreplicated_scan.database_warning.data), "nodes", nodes);
+		json_sanitized_string(in->unreplicated_scan.sqlite_warning.data), "nodes", nodes);
 	json_dump_and_free(status, JSON_COMPACT, text);
 }
 
@@ -276,7 +276,7 @@ static void on_reload_request(struct control_request *request, struct daemon *d)
  * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
  * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
  */
-static bool accept_would_promote(const struct daemon *d)
+static bool admin_accept_would_promote(const struct daemon *d)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
@@ -285,17 +285,18 @@ static bool accept_would_promote(const struct daemon *d)
 	       source->node != d->instance.nodes.local_id;
 }
 
-static void on_accept_request(struct control_request *request, struct daemon *d)
+static void on_admin_accept_request(struct control_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
 	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.rejected_as_source;
 	struct fault fault = FAULT_INIT;
-	const int r = local_copy_accept(&d->local_copy, resumes || accept_would_promote(d), &fault);
+	const int r = local_copy_accept_as_valid(&d->local_copy,
+						 resumes || admin_accept_would_promote(d), &fault);
 
 	daemon_update_promotable(d);
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
-	publish_state(d);
+	publish_to_peers(d);
 	follower_update_source(d);
 }
 
@@ -312,12 +313,12 @@ static void on_demote_request(struct control_request *request, const char *line,
 }
 
 /* Handles the request "renew NUMBER PROGRAM". */
-static void on_renew_request(struct control_request *request, const char *line, struct daemon *d)
+static void on_reexec_request(struct control_request *request, const char *line, struct daemon *d)
 {
 	const char *program = strchr(line + strlen("renew "), ' ');
 	const long long number = strtoll(line + strlen("renew "), NULL, 10);
 
-	if (number == d->completed_renew_id) {
+	if (number == d->completed_reexec_id) {
 		control_send_answer(request, 0, "done\n");
 	} else if (!program || access(program + 1, X_OK) < 0) {
 		control_send_answer(request, -ENOENT,
@@ -331,7 +332,7 @@ static void on_renew_request(struct control_request *request, const char *line, 
 		/* The request is not answered. The client repeats it, and the new program answers. */
 		(void)snprintf(d->reexec_program_path, sizeof(d->reexec_program_path), "%s",
 			       program + 1);
-		d->renew_request_id = number;
+		d->reexec_request_id = number;
 		loop_timer_set(&d->reexec_timer, 0);
 	}
 }
@@ -356,11 +357,11 @@ static void requests_dispatch(struct control_request *request, const char *line,
 	else if (!strcmp(line, "progress"))
 		on_progress_request(request, d);
 	else if (!strcmp(line, "accept"))
-		on_accept_request(request, d);
+		on_admin_accept_request(request, d);
 	else if (!strcmp(line, "rollback"))
 		role_change_roll_back_snapshot(d, request);
 	else if (!strncmp(line, "renew ", 6))
-		on_renew_request(request, line, d);
+		on_reexec_request(request, line, d);
 	else
 		control_send_answer(request, -EINVAL, "unknown request");
 }
@@ -376,7 +377,7 @@ static void daemon_on_tick(void *data)
 		source_verify_directory(d->local_source);
 	else
 		daemon_update_promotable(d);
-	cluster_update_states_received(&d->cluster);
+	cluster_check_all_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
 	private_dir_restore_permissions(d->instance.config->directory);
@@ -396,13 +397,13 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	if (source && source->node == now->node && follower_is_stalled(d))
 		d->local_copy.known_up_to_date = false;
 	election_on_node_state(d, now);
-	d->local_copy.pass_history.source_refilled = source &&
-						     source->state.flags & NODE_FLAG_DIR_REFILLED;
+	d->local_copy.pass_history.deployment_done = source && source->state.flags &
+								       NODE_FLAG_DEPLOYMENT_DONE;
 	publish_score_soon(d);
 	role_change_advance(d);
 	follower_update_source(d);
 	if (now->state.flags & NODE_FLAG_STATE_QUERY)
-		publish_state(d);
+		publish_to_peers(d);
 	requests_answer_status_if_due(d);
 }
 
@@ -414,7 +415,7 @@ static void daemon_on_membership(bool source_left, void *data)
 	if (source_left)
 		follower_on_source_lost(d);
 	election_gather_inputs(d);
-	publish_state(d);
+	publish_to_peers(d);
 	/* Pacemaker is about to choose a new source, and needs the latest score. */
 	if (source_left || !node_table_find_source(&d->cluster.node_table))
 		publish_score(d);
@@ -422,13 +423,13 @@ static void daemon_on_membership(bool source_left, void *data)
 	requests_answer_status_if_due(d);
 }
 
-static void daemon_on_corosync_connection(enum peers_state state, void *data)
+static void daemon_on_corosync_connection(enum peers_cpg_state state, void *data)
 {
 	struct daemon *d = data;
 
 	if (state == PEERS_DISCONNECTED)
 		d->attribute_resend_due = true;
-	publish_state(d);
+	publish_to_peers(d);
 	if (state != PEERS_JOINED || !d->attribute_resend_due)
 		return;
 	/* Corosync was restarted, and Pacemaker with it. */
@@ -456,10 +457,10 @@ static void daemon_on_quorum(unsigned events, const struct quorum_status *view, 
 
 	log_line(&d->instance.log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	if (events & (QUORUM_LOST | QUORUM_DISCONNECTED | QUORUM_GRACE_EXPIRED))
-		role_change_on_quorum_lost(d);
+		role_change_suspend_serving(d);
 	if (events & QUORUM_CONFIRMED) {
-		publish_ready_if_score_known(d);
-		publish_state(d);
+		publish_startup_done_if_scored(d);
+		publish_to_peers(d);
 		/* Messages are totally ordered, so a new source's state arrives before this node's own. */
 		loop_timer_set(&d->resume_serving_timer, RESUME_SERVING_DELAY_MS);
 	}
@@ -504,7 +505,7 @@ static void daemon_finish_reexec(struct daemon *d)
 		return;
 	}
 	log_line(&d->instance.log, LOG_INFO, "version %s has taken over", version_text);
-	publish_ready(d);
+	publish_startup_done(d);
 }
 
 /* A timer is needed because the control socket's server cannot be closed from within a request. */
@@ -531,9 +532,9 @@ static void daemon_on_reexec_timer(void *data)
 	d->reexec_as_source = d->role == ROLE_SOURCE;
 	if (d->reexec_as_source) {
 		d->role = ROLE_TARGET;
-		publish_state(d);
+		publish_to_peers(d);
 	}
-	publisher_close(d); /* keeps the score in Pacemaker unchanged */
+	publish_free_attrs_and_timers(d); /* keeps the score in Pacemaker unchanged */
 	loop_timer_set(&d->reexec_timer, d->reexec_as_source ? DAEMON_REEXEC_DELAY_MS : 0);
 }
 
@@ -557,15 +558,15 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	struct loop *loop = d->instance.loop;
 	int r;
 
-	d->completed_renew_id = reexec_take_number("number");
-	publisher_open(d);
+	d->completed_reexec_id = reexec_take_number("number");
+	publish_init_attrs_and_timers(d);
 	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
 	loop_timer_init(&d->status_request_timer, loop, requests_answer_status_if_due, d);
 	loop_timer_init(&d->hooks_start_timer, loop, follower_run_hooks, d);
 	loop_timer_init(&d->role_change_step_timer, loop, role_change_advance, d);
 	loop_timer_init(&d->resume_serving_timer, loop, resume_serving_if_quorate, d);
-	loop_timer_init(&d->ready_timeout_timer, loop, publish_ready, d);
+	loop_timer_init(&d->ready_timeout_timer, loop, publish_startup_done, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);
 	if (!r)
@@ -590,8 +591,8 @@ static void daemon_shut_down(struct daemon *d)
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->local_copy);
-	election_close(d);
-	publisher_close(d);
+	election_free_resources(d);
+	publish_free_attrs_and_timers(d);
 	control_server_close(&d->control_server);
 	instance_close(&d->instance);
 }
@@ -609,7 +610,7 @@ static void daemon_reexec(struct daemon *d)
 		source_hand_over(&d->local_source, &d->reexec_state);
 	}
 	reexec_pass_fd(&d->reexec_state, "lock", d->instance.lock_fd);
-	reexec_pass_number(&d->reexec_state, "number", d->renew_request_id);
+	reexec_pass_number(&d->reexec_state, "number", d->reexec_request_id);
 	daemon_shut_down(d);
 	r = reexec_daemon(&d->reexec_state, d->reexec_program_path, record);
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->reexec_program_path,
@@ -621,7 +622,7 @@ int daemon_run(const char *record)
 	struct daemon daemon = {.last_change_attr_output = BUF_INIT};
 	struct daemon *d = &daemon;
 	struct fault fault = FAULT_INIT;
-	int r = instance_open(&d->instance, record, &fault);
+	int r = instance_lock_and_configure(&d->instance, record, &fault);
 
 	if (!r)
 		r = local_copy_load_state(&d->local_copy, &d->instance, &fault);
@@ -635,9 +636,9 @@ int daemon_run(const char *record)
 			(void)fprintf(stderr, "%s\n", fault.reason);
 	} else {
 		daemon_update_promotable(d);
-		role_change_resume_after_reexec(d);
+		role_change_resume_source_role(d);
 		if (d->role == ROLE_SOURCE) /* its score needs its state in the node table */
-			publish_state(d);
+			publish_to_peers(d);
 		daemon_on_tick(d);
 		loop_run(d->instance.loop);
 	}

@@ -61,16 +61,16 @@ struct daemon {
 	struct loop_timer reexec_timer;
 	struct reexec_state reexec_state;
 	char reexec_program_path[512]; /* the new executable, or "" if no renewal was requested */
-	long long renew_request_id;
-	long long completed_renew_id; /* of the request that started this program, or -1 */
-	bool reexec_as_source;	      /* the source announces itself as a target meanwhile */
+	long long reexec_request_id;
+	long long completed_reexec_id; /* of the request that started this program, or -1 */
+	bool reexec_as_source;	       /* the source announces itself as a target meanwhile */
 	bool reexec_due;
 	int reexec_resume_poll_count;
 
 	/* role_change.c */
 	enum node_role role;
 	struct source *local_source;	/* while the node is the source and there is quorum */
-	uint32_t cert_identity_flags;	/* from certificate_identity_flags() */
+	uint32_t own_cert_match_flags;	/* from certificate_identity_flags() */
 	bool checkpoint_on_next_change; /* because the membership has changed */
 	bool local_source_failing; /* the source has a problem, described in local_copy.source_role_error */
 	struct loop_timer role_change_step_timer;
@@ -84,19 +84,19 @@ struct daemon {
 	struct sync_target *local_target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
-	uint64_t newer_local_sequence, older_local_sequence;
-	long long sequence_sampled_at;	     /* in monotonic seconds */
+	uint64_t own_sequence_last_sample, own_sequence_prev_sample;
+	long long own_sequence_sampled_at;   /* in monotonic seconds */
 	struct loop_timer hooks_start_timer; /* runs the hooks when a burst of passes has ended */
-	long long hooks_start_deadline;	     /* in monotonic seconds; 0 if no hook is due */
+	long long hooks_must_start_by;	     /* in monotonic seconds; 0 if no hook is due */
 	char logged_error[256];		     /* the last error that was logged, or "" */
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t size_rank_plus_one; /* 0: not known yet */
+	uint64_t content_size_plus_one; /* 0: not known yet */
 	struct child *last_change_attr_query;
 	struct buf last_change_attr_output;
 	/* cluster.membership_changed_at when the last query ended */
-	long long membership_time_at_attr_query;
+	long long queried_membership_changed_at;
 
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;
@@ -116,8 +116,8 @@ void answer_request(struct control_request **request, int result, const char *re
 void role_change_promote(struct daemon *d, struct control_request *request);
 void role_change_demote(struct daemon *d, struct control_request *request, long long seconds);
 void role_change_advance(void *data);
-void role_change_resume_after_reexec(struct daemon *d);
-void role_change_on_quorum_lost(struct daemon *d);
+void role_change_resume_source_role(struct daemon *d);
+void role_change_suspend_serving(struct daemon *d);
 void role_change_resume_serving(struct daemon *d);
 void role_change_roll_back_snapshot(struct daemon *d, struct control_request *request);
 
@@ -133,21 +133,21 @@ void follower_on_changes(const struct sync_message *changes, void *data);
 /* election.c */
 void election_gather_inputs(struct daemon *d);
 void election_on_node_state(struct daemon *d, const struct node_table_entry *entry);
-void election_close(struct daemon *d);
+void election_free_resources(struct daemon *d);
 
 /* publish.c */
 struct rsync_status daemon_status(const struct daemon *d);
 void publish_score(void *data);
 void publish_score_soon(struct daemon *d);
 void publish_attributes(struct daemon *d);
-void publish_state(void *data);
-void publish_state_soon(struct daemon *d);
+void publish_to_peers(void *data);
+void publish_to_peers_soon(struct daemon *d);
 void publish_state_and_query_peers(struct daemon *d);
-void publish_ready(void *data);
-void publish_ready_if_score_known(struct daemon *d);
+void publish_startup_done(void *data);
+void publish_startup_done_if_scored(struct daemon *d);
 void publish_state_and_score(struct daemon *d);
-void publisher_open(struct daemon *d);
-void publisher_close(struct daemon *d);
+void publish_init_attrs_and_timers(struct daemon *d);
+void publish_free_attrs_and_timers(struct daemon *d);
 
 /* score.c */
 int score_check_promotable(const struct daemon *d, struct fault *fault);

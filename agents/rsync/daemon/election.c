@@ -29,7 +29,7 @@ struct content_size_job { /* owned by the thread until it is done */
 	struct daemon *daemon;
 	struct filter filter;
 	char *directory;
-	uint64_t size_rank;
+	uint64_t packed_content_size;
 };
 
 static void content_size_job_free(void *data)
@@ -45,17 +45,17 @@ static void content_size_job_run(void *data)
 {
 	struct content_size_job *job = data;
 
-	job->size_rank = guard_measure_content_size(job->directory, &job->filter);
+	job->packed_content_size = guard_measure_content_size(job->directory, &job->filter);
 }
 
 static void content_size_job_done(void *data)
 {
 	struct content_size_job *job = data;
 	struct daemon *d = job->daemon;
-	const bool changed = d->size_rank_plus_one != job->size_rank + 1;
+	const bool changed = d->content_size_plus_one != job->packed_content_size + 1;
 
 	d->content_size_job = NULL;
-	d->size_rank_plus_one = job->size_rank + 1;
+	d->content_size_plus_one = job->packed_content_size + 1;
 	content_size_job_free(job);
 	if (changed)
 		publish_state_and_score(d);
@@ -89,11 +89,11 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	struct state_file *state = &copy->state;
 
 	/* The first one is enough, and the state file is not rewritten for each change of a busy source. */
-	if (state->missed_change_position.generation ||
+	if (state->unreceived_change_position.generation ||
 	    !position_is_after(changed, &state->lineage.position))
 		return;
-	state->missed_change_position = *changed;
-	state->missed_change_holder = node;
+	state->unreceived_change_position = *changed;
+	state->unreceived_change_node = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
 	local_copy_write_state_or_log(copy);
 }
@@ -115,7 +115,7 @@ static void on_last_change_attr_query_done(int status, bool timed_out, void *dat
 	struct sync_position changed;
 
 	d->last_change_attr_query = NULL;
-	d->membership_time_at_attr_query = d->cluster.membership_changed_at;
+	d->queried_membership_changed_at = d->cluster.membership_changed_at;
 	while (may_have_missed_changes(d) && node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
@@ -143,7 +143,8 @@ void election_gather_inputs(struct daemon *d)
 {
 	if (is_first_election(d) && !d->content_size_job)
 		measure_content_size(d);
-	if (may_have_missed_changes(d) && !d->local_copy.state.missed_change_position.generation &&
+	if (may_have_missed_changes(d) &&
+	    !d->local_copy.state.unreceived_change_position.generation &&
 	    !d->last_change_attr_query && d->cluster.all_states_received &&
 	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
 		query_last_change_attrs(d);
@@ -152,12 +153,12 @@ void election_gather_inputs(struct daemon *d)
 /* Call for each state message of another node. */
 void election_on_node_state(struct daemon *d, const struct node_table_entry *entry)
 {
-	const bool rejected = entry->state.flags & NODE_FLAG_DIR_REJECTED;
+	const bool rejected = entry->state.flags & NODE_FLAG_DIR_CHECK_FAILED;
 	struct state_file *state = &d->local_copy.state;
-	struct sync_position *missed = &state->missed_change_position;
+	struct sync_position *missed = &state->unreceived_change_position;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (missed->generation && state->missed_change_holder == entry->node &&
+	if (missed->generation && state->unreceived_change_node == entry->node &&
 	    (rejected || position_is_after(missed, &entry->lineage.position))) {
 		missed->generation = 0;
 		local_copy_write_state_or_log(&d->local_copy);
@@ -167,7 +168,7 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 					      &entry->lineage.last_change_position);
 }
 
-void election_close(struct daemon *d)
+void election_free_resources(struct daemon *d)
 {
 	blocking_job_abandon(&d->content_size_job);
 	child_kill(&d->last_change_attr_query);

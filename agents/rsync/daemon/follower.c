@@ -18,14 +18,15 @@
 #define FOLLOWER_HOOKS_DELAY_MS 500 /* idle time that ends a burst of passes */
 #define FOLLOWER_HOOKS_DELAY_MAX_S 10
 /* a source announces a write within this time after the debounce */
-#define SOURCE_ANNOUNCE_DELAY_MAX_S 3
+#define WRITE_ANNOUNCE_LATENCY_MAX_S 3
 /* time for Pacemaker to promote a node whose generation is higher than the source's */
 #define NEWER_COPY_PROMOTE_TIMEOUT_S 30
 
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_error(struct daemon *d, const struct target_status *status)
 {
-	const bool has_error = status->failing || status->deletions_held || status->dir_rejected;
+	const bool has_error = status->failing || status->deletions_held ||
+			       status->dir_check_failed;
 	const char *text = has_error ? status->error : "";
 
 	if ((!has_error && !status->in_sync) || !strcmp(text, d->logged_error))
@@ -42,11 +43,11 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 	struct lineage lineage = copy->receipt_context.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
-	const bool urgent = changed || copy->state.missed_change_position.generation;
+	const bool urgent = changed || copy->state.unreceived_change_position.generation;
 	struct fault fault = FAULT_INIT;
 
-	if (guard_write_generation_token(d->instance.config->directory, lineage.position.generation,
-					 &fault)) {
+	if (guard_write_generation_file(d->instance.config->directory, lineage.position.generation,
+					&fault)) {
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 		return;
 	}
@@ -63,12 +64,12 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->local_copy;
 	struct lineage *own = &copy->state.lineage;
-	const long long settle = SOURCE_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
+	const long long settle = WRITE_ANNOUNCE_LATENCY_MAX_S + d->instance.config->debounce / 1000;
 
-	if (clock_sec(CLOCK_MONOTONIC) - d->sequence_sampled_at >= settle) {
-		d->older_local_sequence = d->newer_local_sequence;
-		d->newer_local_sequence = own->position.sequence;
-		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
+	if (clock_sec(CLOCK_MONOTONIC) - d->own_sequence_sampled_at >= settle) {
+		d->own_sequence_prev_sample = d->own_sequence_last_sample;
+		d->own_sequence_last_sample = own->position.sequence;
+		d->own_sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
 	own->last_change_position = copy->receipt_context.source_lineage.last_change_position;
 	lineage_set_sequence(own, sequence);
@@ -84,7 +85,7 @@ static void update_position_after_pass(struct daemon *d, const struct target_sta
 {
 	struct local_copy *copy = &d->local_copy;
 	struct sync_position *own = &copy->state.lineage.position,
-			     *missed = &copy->state.missed_change_position;
+			     *missed = &copy->state.unreceived_change_position;
 	const bool same =
 		position_same_generation(own, &copy->receipt_context.source_lineage.position);
 
@@ -104,11 +105,11 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	struct daemon *d = data;
 
 	if (hooks_due_or_running(&d->instance.hooks)) {
-		if (!d->hooks_start_deadline)
-			d->hooks_start_deadline =
+		if (!d->hooks_must_start_by)
+			d->hooks_must_start_by =
 				clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
 		if (!d->hooks_start_timer.is_armed ||
-		    clock_sec(CLOCK_MONOTONIC) < d->hooks_start_deadline)
+		    clock_sec(CLOCK_MONOTONIC) < d->hooks_must_start_by)
 			loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
 	}
 	follower_log_error(d, status);
@@ -119,7 +120,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	}
 	if (status->in_sync)
 		d->local_copy.state.last_in_sync_at_s = time(NULL);
-	publish_state_soon(d);
+	publish_to_peers_soon(d);
 	if (d->role == ROLE_PROMOTING)
 		loop_timer_set(&d->role_change_step_timer, 0);
 }
@@ -129,11 +130,11 @@ void follower_run_hooks(void *data)
 	struct daemon *d = data;
 
 	if (target_get_status(d->local_target).pass_running &&
-	    clock_sec(CLOCK_MONOTONIC) < d->hooks_start_deadline) {
+	    clock_sec(CLOCK_MONOTONIC) < d->hooks_must_start_by) {
 		loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
 		return;
 	}
-	d->hooks_start_deadline = 0;
+	d->hooks_must_start_by = 0;
 	hooks_run_due(&d->instance.ctx);
 }
 
@@ -179,8 +180,8 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
-	d->newer_local_sequence = d->older_local_sequence = local.sequence;
-	d->local_copy.receipt_context.lost_source_trusted_up_to = state->lost_source_trusted_up_to;
+	d->own_sequence_last_sample = d->own_sequence_prev_sample = local.sequence;
+	d->local_copy.receipt_context.files_may_be_unique_after = state->files_may_be_unique_after;
 	target_follow(d->local_target, &source, &local);
 }
 
@@ -232,8 +233,8 @@ void follower_update_source(struct daemon *d)
 	/* Change messages may have overtaken the source's last state. */
 	if (!same || entry->lineage.position.sequence >= source->position.sequence)
 		*source = entry->lineage;
-	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_unique_files &&
-				   !state->was_source;
+	source->includes_all_older = source->includes_all_older && !state->may_have_unique_files &&
+				     !state->was_source;
 	if (d->follows_source && same)
 		target_on_source_sequence(d->local_target, source->position.sequence);
 	else
@@ -257,9 +258,9 @@ void follower_on_source_lost(struct daemon *d)
 	if (!d->local_target || !source->position.generation)
 		return;
 	state->may_have_unique_files = true;
-	if (!state->lost_source_trusted_up_to.generation) {
-		state->lost_source_trusted_up_to = source->position;
-		state->lost_source_trusted_up_to.sequence = d->older_local_sequence;
+	if (!state->files_may_be_unique_after.generation) {
+		state->files_may_be_unique_after = source->position;
+		state->files_may_be_unique_after.sequence = d->own_sequence_prev_sample;
 	}
 	local_copy_write_state_or_log(&d->local_copy);
 }

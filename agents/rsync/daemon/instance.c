@@ -127,7 +127,7 @@ static int instance_find_listen_address(struct instance *i, struct fault *fault)
 		own->address);
 }
 
-int instance_open(struct instance *i, const char *record, struct fault *fault)
+int instance_lock_and_configure(struct instance *i, const char *record, struct fault *fault)
 {
 	const char *name = getenv("OCF_RESOURCE_INSTANCE");
 	const struct rlimit none = {0, 0};

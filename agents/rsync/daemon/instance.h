@@ -42,7 +42,7 @@ struct instance {
  * Takes the lock, and reads the parameters and the filter from the instance's run record. Returns
  * 0, or -errno with the fault set.
  */
-int instance_open(struct instance *instance, const char *record, struct fault *fault);
+int instance_lock_and_configure(struct instance *instance, const char *record, struct fault *fault);
 
 /* Also determines the local address. Returns 0, or -errno with the fault set. */
 int instance_init_loop_and_nodes(struct instance *instance, struct fault *fault);

@@ -158,7 +158,7 @@ void local_copy_open(struct local_copy *copy)
 	copy->instance->ctx.pass_history = &copy->pass_history;
 	copy->instance->ctx.receipt_context = &copy->receipt_context;
 	copy->instance->ctx.lineage = &copy->state.lineage;
-	copy->pass_history.legacy_demoted_at_ns = copy->state.legacy_demoted_at_ns;
+	copy->pass_history.pre_upgrade_demotion_ns = copy->state.pre_upgrade_demotion_ns;
 	copy->state.unclean_shutdown = true;
 	local_copy_write_state_or_log(copy);
 }
@@ -180,7 +180,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	struct state_file *state = &copy->state;
 
 	state->lineage = *lineage;
-	state->lost_source_trusted_up_to = state->missed_change_position =
+	state->files_may_be_unique_after = state->unreceived_change_position =
 		(struct sync_position){.generation = 0};
 	state->was_source = state->may_have_unique_files = copy->receipt_context.unclean_shutdown =
 		copy->admin_accepted_as_source = false;
@@ -192,7 +192,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 static uint64_t local_copy_generation(const struct local_copy *copy)
 {
 	const uint64_t generation = copy->state.lineage.position.generation;
-	struct directory_state dir = {.has_generation_token = false};
+	struct directory_state dir = {.has_generation_file = false};
 
 	if (copy->state_file_damaged &&
 	    !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
@@ -200,7 +200,7 @@ static uint64_t local_copy_generation(const struct local_copy *copy)
 	return generation ? generation : copy->state.highest_generation;
 }
 
-int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
+int local_copy_accept_as_valid(struct local_copy *copy, bool raise, struct fault *fault)
 {
 	const char *directory = copy->instance->config->directory;
 	const uint64_t generation = local_copy_generation(copy) + raise;
@@ -227,7 +227,7 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 		receipts_set_current_position(receipts, &state->lineage.position);
 	}
 	state->highest_generation = MAX(state->highest_generation, generation);
-	state->missed_change_position.generation = 0;
+	state->unreceived_change_position.generation = 0;
 	copy->state_file_damaged = false;
 	copy->admin_accepted_as_source = true;
 	return local_copy_checkpoint(copy, fault);
@@ -241,7 +241,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 {
 	struct lineage *lineage = &copy->state.lineage;
 	const char *directory = copy->instance->config->directory;
-	const bool stamped = lineage->position.generation_id && lineage->position.sequence;
+	const bool stamped = lineage->position.promotion_id && lineage->position.sequence;
 	AUTO_CLOSE int receipts = stamped ? receipts_open(directory, true) : -1;
 	const struct sync_position stamp = receipts_current_position(receipts);
 

@@ -58,7 +58,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
  * Handles "accept": the administrator declares the directory valid, whatever other nodes have. With
  * `raise`, it gets a higher generation than any that is known. Returns 0, or -errno with the fault set.
  */
-int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault);
+int local_copy_accept_as_valid(struct local_copy *copy, bool raise, struct fault *fault);
 
 /* Checks whether the directory is fit to be the source. Returns whether that has changed. */
 bool local_copy_update_promotable(struct local_copy *copy);

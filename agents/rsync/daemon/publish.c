@@ -21,7 +21,7 @@
 /* While there is a source, an outdated node simply catches up. */
 static bool daemon_awaits_newer_copy(const struct daemon *d, struct fault *fault)
 {
-	return d->local_copy.state.missed_change_position.generation &&
+	return d->local_copy.state.unreceived_change_position.generation &&
 	       !node_table_find_source(&d->cluster.node_table) && score_check_promotable(d, fault);
 }
 
@@ -58,14 +58,14 @@ struct rsync_status daemon_status(const struct daemon *d)
 	const bool serves = d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
 	const bool refilling = d->follows_source && entry &&
-			       entry->state.flags & NODE_FLAG_DIR_REFILLING;
+			       entry->state.flags & NODE_FLAG_IN_DEPLOYMENT;
 	const struct target_status target = target_get_status(d->local_target);
 	const struct source_status source = source_get_status(d->local_source);
 	struct rsync_status status = {
 		.is_source = serves,
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
 		.serving = source.serving,
-		.dir_rejected = target.dir_rejected || copy->rejected_as_source,
+		.dir_check_failed = target.dir_check_failed || copy->rejected_as_source,
 		.deletions_held = target.deletions_held && !refilling,
 		.failing = serves ? d->local_source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
@@ -134,15 +134,16 @@ static uint32_t build_state_message_flags(const struct daemon *d, const struct r
 	       (status->generation ? NODE_FLAG_COPY_COMPLETE : 0) |
 	       (status->pending_paths || status->lag_s ? NODE_FLAG_OUT_OF_SYNC : 0) |
 	       (status->deletions_held ? NODE_FLAG_DELETIONS_HELD : 0) |
-	       (status->dir_rejected ? NODE_FLAG_DIR_REJECTED : 0) |
+	       (status->dir_check_failed ? NODE_FLAG_DIR_CHECK_FAILED : 0) |
 	       (target_get_status(d->local_target).failing ? NODE_FLAG_SYNC_FAILING : 0) |
-	       (d->local_copy.pass_history.paths_under_mounts ? NODE_FLAG_PATHS_UNDER_MOUNT : 0) |
-	       (source.dir_refilling ? NODE_FLAG_DIR_REFILLING : 0) |
-	       (source.dir_refilled ? NODE_FLAG_DIR_REFILLED : 0) |
-	       (status->is_source ? d->cert_identity_flags : 0);
+	       (d->local_copy.pass_history.paths_hidden_by_mounts ? NODE_FLAG_MOUNT_HIDES_PATHS :
+								    0) |
+	       (source.in_deployment ? NODE_FLAG_IN_DEPLOYMENT : 0) |
+	       (source.deployment_done ? NODE_FLAG_DEPLOYMENT_DONE : 0) |
+	       (status->is_source ? d->own_cert_match_flags : 0);
 }
 
-void publish_state(void *data)
+void publish_to_peers(void *data)
 {
 	struct daemon *d = data;
 	const struct rsync_status status = daemon_status(d);
@@ -155,7 +156,7 @@ void publish_state(void *data)
 	struct lineage lineage = d->local_copy.state.lineage;
 
 	if (is_first_election(d))
-		lineage.position.sequence = d->size_rank_plus_one;
+		lineage.position.sequence = d->content_size_plus_one;
 	if (status.serving) {
 		state.address = d->instance.listen_address;
 		state.port = (uint16_t)d->instance.config->port;
@@ -163,7 +164,7 @@ void publish_state(void *data)
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
 		       *status.message		  ? status.message :
 		       scan->paths_warning.length ? scan->paths_warning.data :
-						    scan->database_warning.data);
+						    scan->sqlite_warning.data);
 	loop_timer_clear(&d->state_send_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_send_timer, PUBLISH_SCORE_DELAY_MS);
@@ -172,7 +173,7 @@ void publish_state(void *data)
 	publish_score_soon(d);
 }
 
-void publish_state_soon(struct daemon *d)
+void publish_to_peers_soon(struct daemon *d)
 {
 	if (!d->state_send_timer.is_armed)
 		loop_timer_set(&d->state_send_timer, PUBLISH_STATE_DELAY_MS);
@@ -181,11 +182,11 @@ void publish_state_soon(struct daemon *d)
 void publish_state_and_query_peers(struct daemon *d)
 {
 	d->peer_state_query_due = true;
-	publish_state(d);
+	publish_to_peers(d);
 }
 
 /* Reports readiness to the agent's start action. */
-void publish_ready(void *data)
+void publish_startup_done(void *data)
 {
 	struct daemon *d = data;
 
@@ -195,28 +196,28 @@ void publish_ready(void *data)
 }
 
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
-void publish_ready_if_score_known(struct daemon *d)
+void publish_startup_done_if_scored(struct daemon *d)
 {
 	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received &&
 	    !d->last_change_attr_query)
-		publish_ready(d);
+		publish_startup_done(d);
 }
 
 /* Call after something that ranks this node has changed. */
 void publish_state_and_score(struct daemon *d)
 {
-	publish_state(d);
+	publish_to_peers(d);
 	publish_score(d);
 	if (d->ready_timeout_timer.is_armed)
-		publish_ready_if_score_known(d);
+		publish_startup_done_if_scored(d);
 }
 
-void publisher_open(struct daemon *d)
+void publish_init_attrs_and_timers(struct daemon *d)
 {
 	static const char *const suffixes[] = {"", "-lag", "-pending", "-generation"};
 	char name[ATTRIBUTE_NAME_MAX];
 
-	loop_timer_init(&d->state_send_timer, d->instance.loop, publish_state, d);
+	loop_timer_init(&d->state_send_timer, d->instance.loop, publish_to_peers, d);
 	loop_timer_init(&d->score_timer, d->instance.loop, publish_score, d);
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%s", i == ATTRIBUTE_SCORE ? "master-" : "",
@@ -225,7 +226,7 @@ void publisher_open(struct daemon *d)
 	}
 }
 
-void publisher_close(struct daemon *d)
+void publish_free_attrs_and_timers(struct daemon *d)
 {
 	loop_timer_clear(&d->state_send_timer);
 	loop_timer_clear(&d->score_timer);

@@ -24,8 +24,8 @@
 #include "rsync/state/guard.h"
 #include "rsync/target/snapshot.h"
 
-#define PROMOTE_TIMEOUT_S 10	 /* wait for quorum, and for the old source to step down */
-#define PROMOTE_PASS_TIMEOUT_S 3 /* wait for a running pass, which is then aborted */
+#define PROMOTE_TIMEOUT_S 10	     /* wait for quorum, and for the old source to step down */
+#define PROMOTE_ABORT_PASS_AFTER_S 3 /* wait for a running pass, which is then aborted */
 /* wait after a membership change, until Pacemaker has all scores */
 #define PROMOTE_SCORE_SETTLE_DELAY_S 15
 #define DEMOTE_TIMEOUT_S 10 /* wait for the targets to catch up */
@@ -44,7 +44,7 @@ static void start_following_source(struct daemon *d)
 
 	if (!d->local_target && follower_start(d, &fault))
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
-	publish_state(d);
+	publish_to_peers(d);
 	follower_update_source(d);
 }
 
@@ -78,7 +78,7 @@ static bool broadcast_file_changes(const struct changes *changes, void *data)
 	/* After a power failure, the state file must show that a node which had left is outdated. */
 	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_on_next_change);
 	d->checkpoint_on_next_change = d->checkpoint_on_next_change && changes->needs_full_sync;
-	publish_state_soon(d);
+	publish_to_peers_soon(d);
 	return true;
 }
 
@@ -89,11 +89,11 @@ static void on_source_scan_found_changes(void *data)
 
 	lineage->last_change_position = lineage->position;
 	local_copy_checkpoint_soon(&d->local_copy, true);
-	publish_state_soon(d);
+	publish_to_peers_soon(d);
 }
 
 /* Called whenever the rsync server starts, since it rereads the certificate then. */
-static void role_change_read_certificate(struct daemon *d)
+static void read_tls_cert_identity(struct daemon *d)
 {
 	struct instance *i = &d->instance;
 	const char *name = instance_node_name(i, i->nodes.local_id);
@@ -101,9 +101,9 @@ static void role_change_read_certificate(struct daemon *d)
 
 	if (i->config->transport != CONFIG_TRANSPORT_TLS)
 		return;
-	d->cert_identity_flags = certificate_identity_flags(i->config->tls_certificate_file, name,
-							    &i->listen_address);
-	if (!d->cert_identity_flags)
+	d->own_cert_match_flags = certificate_identity_flags(i->config->tls_certificate_file, name,
+							     &i->listen_address);
+	if (!d->own_cert_match_flags)
 		log_line(
 			&i->log, LOG_WARNING,
 			"certificate %s names neither %s nor %s, so targets accept any certificate of its CA as this source",
@@ -115,13 +115,13 @@ static void on_source_serving(void *data)
 {
 	struct daemon *d = data;
 
-	role_change_read_certificate(d);
+	read_tls_cert_identity(d);
 	d->local_source_failing = false;
 	d->local_copy.source_role_error[0] = '\0';
 	log_line(&d->instance.log, LOG_INFO, "serving %s, generation %llu",
 		 d->instance.config->directory,
 		 (unsigned long long)d->local_copy.state.lineage.position.generation);
-	publish_state(d);
+	publish_to_peers(d);
 	answer_request(&d->promote_request, 0, NULL);
 }
 
@@ -133,13 +133,13 @@ static void on_source_failing(const struct fault *fault, void *data)
 	(void)snprintf(d->local_copy.source_role_error, sizeof(d->local_copy.source_role_error),
 		       "%.150s", fault->reason);
 	log_line(&d->instance.log, LOG_WARNING, "%s", fault->reason);
-	publish_state(d);
+	publish_to_peers(d);
 	if (d->promote_request)
 		loop_timer_set(&d->role_change_step_timer, 0);
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
-static void on_source_dir_refill_change(void *data)
+static void on_source_deployment_change(void *data)
 {
 	struct daemon *d = data;
 	const char *text = d->local_copy.source_role_error;
@@ -151,14 +151,14 @@ static void on_source_dir_refill_change(void *data)
 			d->local_copy.source_role_error, sizeof(d->local_copy.source_role_error),
 			"%.80s is empty; waiting for new content before another node takes over",
 			d->instance.config->directory);
-	else if (status.dir_refilled)
+	else if (status.deployment_done)
 		text = "deployment complete; the targets run a full comparison";
-	else if (status.dir_refilling)
+	else if (status.in_deployment)
 		text = "the replicated directory has new content after it was emptied or replaced";
 	else
 		text = "deployment grace period has ended; targets report held deletions and failed transfers again";
 	log_line(&d->instance.log, LOG_INFO, "%s", text);
-	publish_state(d);
+	publish_to_peers(d);
 }
 
 /* This runs inside the source, so stopping the source is left to role_change_advance(). */
@@ -177,7 +177,7 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 					      .on_scan_found_changes = on_source_scan_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
-					      .on_dir_refill_change = on_source_dir_refill_change,
+					      .on_deployment_change = on_source_deployment_change,
 					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -189,7 +189,7 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 
 /* Promotion ------------------------------------------------------------------------------------ */
 
-static int prepare_dir_for_generation(struct daemon *d, uint64_t generation, struct fault *fault)
+static int prepare_dir_for_source_role(struct daemon *d, uint64_t generation, struct fault *fault)
 {
 	const struct rsync_config *config = d->instance.config;
 	int r = config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -206,18 +206,18 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	const uint64_t known = node_table_highest_generation(&d->cluster.node_table);
 	const uint64_t generation = MAX(known, state->highest_generation) + 1;
 	struct lineage lineage = state->lineage;
-	int r = prepare_dir_for_generation(d, generation, fault);
+	int r = prepare_dir_for_source_role(d, generation, fault);
 
 	if (r)
 		return r;
 	follower_stop(d);
 	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
-	if (d->local_copy.pass_history.paths_under_mounts)
+	if (d->local_copy.pass_history.paths_hidden_by_mounts)
 		lineage = (struct lineage){.parent_count = 0};
 	lineage_start_generation(&lineage, generation);
 	local_copy_mark_complete(&d->local_copy, &lineage);
 	state->was_source = true;
-	state->legacy_demoted_at_ns = 0;
+	state->pre_upgrade_demotion_ns = 0;
 	r = local_copy_checkpoint(&d->local_copy, fault);
 	if (!r)
 		r = role_change_open_source(d, fault);
@@ -230,7 +230,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 		"promoted to source, generation %llu; the local copy was generation %llu, sequence %llu",
 		(unsigned long long)generation, (unsigned long long)before.generation,
 		(unsigned long long)before.sequence);
-	publish_state(d);
+	publish_to_peers(d);
 	return 0;
 }
 
@@ -256,7 +256,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 			"another node has a newer copy and now has a higher promotion score");
 	if (target_get_status(d->local_target).pass_running &&
 	    clock_sec(CLOCK_MONOTONIC) <
-		    d->role_change_deadline - PROMOTE_TIMEOUT_S + PROMOTE_PASS_TIMEOUT_S)
+		    d->role_change_deadline - PROMOTE_TIMEOUT_S + PROMOTE_ABORT_PASS_AFTER_S)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 				 "a replication pass is still running");
 	return 0;
@@ -278,7 +278,7 @@ static void role_change_try_to_promote(struct daemon *d)
 	int r;
 
 	if (local_copy_update_promotable(&d->local_copy))
-		publish_state_soon(d);
+		publish_to_peers_soon(d);
 	r = role_change_check_promotion(d, &fault);
 	if (r == -EAGAIN && clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline) {
 		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
@@ -364,9 +364,9 @@ static struct target_catch_up_counts role_change_count_targets(const struct daem
 		targets.total++;
 		targets.with_pre_demote_writes += has_writes;
 		targets.caught_up += has_writes && at->sequence >= own->sequence;
-		targets.catching_up +=
-			at->generation && !has_writes &&
-			!(entry->state.flags & (NODE_FLAG_DIR_REJECTED | NODE_FLAG_SYNC_FAILING));
+		targets.catching_up += at->generation && !has_writes &&
+				       !(entry->state.flags &
+					 (NODE_FLAG_DIR_CHECK_FAILED | NODE_FLAG_SYNC_FAILING));
 	}
 	return targets;
 }
@@ -467,7 +467,7 @@ void role_change_advance(void *data)
  * Resumes the source role after a re-exec. An older release passes the sequence number 0. Its daemon
  * was demoted first, so the state file contains the real number.
  */
-void role_change_resume_after_reexec(struct daemon *d)
+void role_change_resume_source_role(struct daemon *d)
 {
 	struct state_file *state = &d->local_copy.state;
 	const long long sequence = reexec_take_number("sequence");
@@ -477,13 +477,13 @@ void role_change_resume_after_reexec(struct daemon *d)
 	if (sequence)
 		state->lineage.position.sequence = (uint64_t)sequence;
 	state->was_source = d->local_copy.known_up_to_date = true;
-	(void)prepare_dir_for_generation(d, state->lineage.position.generation, NULL);
+	(void)prepare_dir_for_source_role(d, state->lineage.position.generation, NULL);
 	local_copy_write_state_or_log(&d->local_copy);
 	follower_stop(d);
 	d->role = ROLE_SOURCE;
 }
 
-void role_change_on_quorum_lost(struct daemon *d)
+void role_change_suspend_serving(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
 	d->local_copy.known_up_to_date = d->local_copy.known_up_to_date && d->role != ROLE_TARGET;
@@ -520,8 +520,8 @@ void role_change_roll_back_snapshot(struct daemon *d, struct control_request *re
 	source_stop(&d->local_source);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
-		r = prepare_dir_for_generation(d, d->local_copy.state.lineage.position.generation,
-					       &fault);
+		r = prepare_dir_for_source_role(d, d->local_copy.state.lineage.position.generation,
+						&fault);
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
 }

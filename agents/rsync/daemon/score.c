@@ -30,11 +30,11 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
 			directory);
-	if (copy->state.missed_change_position.generation)
+	if (copy->state.unreceived_change_position.generation)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-			instance_node_name(&d->instance, copy->state.missed_change_holder));
+			instance_node_name(&d->instance, copy->state.unreceived_change_node));
 	return 0;
 }
 
@@ -50,7 +50,7 @@ static bool better_source_may_exist(const struct daemon *d)
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
 	if (d->last_change_attr_query &&
-	    d->membership_time_at_attr_query != d->cluster.membership_changed_at)
+	    d->queried_membership_changed_at != d->cluster.membership_changed_at)
 		return true;
 	if (!is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)
 		return false;

@@ -84,7 +84,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 	if (appeared > e->current_baseline_id)
 		return;
 	e->surviving_entry_count--;
-	e->deleted_entries_weight += directory ? 2 : 1;
+	e->deleted_count_dirs_twice += directory ? 2 : 1;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -368,7 +368,7 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
+static int inotify_scan_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
 {
 	for (size_t done = 0;
 	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->next_dir_to_list < watcher->dir_count;) {
@@ -514,7 +514,7 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int fanotify_list_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
+static int fanotify_scan_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
 {
 	struct buf *pending = &watcher->pending_dirs;
 
@@ -616,8 +616,8 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 		r = watcher->uses_fanotify ? fanotify_read_events(watcher, changes) :
 					     inotify_read_events(watcher, changes);
 	if (!r)
-		r = watcher->uses_fanotify ? fanotify_list_queued_dirs(watcher, changes) :
-					     inotify_list_queued_dirs(watcher, changes);
+		r = watcher->uses_fanotify ? fanotify_scan_queued_dirs(watcher, changes) :
+					     inotify_scan_queued_dirs(watcher, changes);
 	if (!r && watcher->status.scanning) { /* changes made before the scan caused no event */
 		changes_require_full_sync(changes);
 		dir_watcher_set_baseline(watcher);
@@ -635,7 +635,7 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 
 	/* A single file does not count, because editors replace files that way. */
 	status.content_replaced = !e->overflowed && !e->surviving_entry_count &&
-				  e->deleted_entries_weight > 1;
+				  e->deleted_count_dirs_twice > 1;
 	return status;
 }
 
@@ -643,5 +643,5 @@ void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
 	watcher->top_level_entries.current_baseline_id++;
 	watcher->top_level_entries.surviving_entry_count = watcher->top_level_entries.count;
-	watcher->top_level_entries.deleted_entries_weight = 0;
+	watcher->top_level_entries.deleted_count_dirs_twice = 0;
 }

@@ -39,8 +39,8 @@ struct top_level_entries {
 	struct path_times first_baseline_by_name;
 	int64_t current_baseline_id;
 	size_t count, surviving_entry_count; /* of all names, and of the last baseline's */
-	size_t deleted_entries_weight; /* names of that baseline that were deleted; a directory counts twice */
-	bool overflowed;	       /* `first_baseline_by_name` has overflowed */
+	size_t deleted_count_dirs_twice; /* names of that baseline that were deleted; a directory counts twice */
+	bool overflowed;		 /* `first_baseline_by_name` has overflowed */
 };
 
 struct dir_watcher {

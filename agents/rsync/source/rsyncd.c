@@ -54,7 +54,7 @@ struct rsyncd {
 	struct rsyncd_ops ops;
 	void *callback_data;
 	struct inet address;
-	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX], secrets_copy_path[PATH_MAX];
+	char conf_path[PATH_MAX], stunnel_conf_path[PATH_MAX], secrets_copy_path[PATH_MAX];
 	struct stat secrets_stat; /* of secrets_file, when it was last read */
 	bool serves_cwd;	  /* the server's working directory is the one to serve */
 	bool uses_secrets_copy;	  /* rsync reads a cleaned copy of the secrets */
@@ -122,7 +122,7 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 }
 
 /* stunnel accepts the connections and runs an rsync for each, as inetd would. */
-static int rsyncd_write_tls_conf(const struct rsyncd *server, struct fault *fault)
+static int rsyncd_write_stunnel_conf(const struct rsyncd *server, struct fault *fault)
 {
 	AUTO_BUF struct buf conf = BUF_INIT;
 	const struct rsync_config *c = server->ctx->config;
@@ -136,7 +136,7 @@ static int rsyncd_write_tls_conf(const struct rsyncd *server, struct fault *faul
 		 "execArgs = rsync --daemon --config=%s\n",
 		 inet_text_no_prefix(&server->address, host), c->port, c->tls_certificate_file,
 		 c->tls_key_file, c->tls_ca_file, server->conf_path);
-	return rsyncd_write_file(server->tls_conf_path, &conf, fault);
+	return rsyncd_write_file(server->stunnel_conf_path, &conf, fault);
 }
 
 /*
@@ -184,7 +184,7 @@ static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
 	if (!r)
 		r = rsyncd_write_conf(server, path, fault);
 	if (!r && config->transport == CONFIG_TRANSPORT_TLS)
-		r = rsyncd_write_tls_conf(server, fault);
+		r = rsyncd_write_stunnel_conf(server, fault);
 	return r;
 }
 
@@ -287,7 +287,7 @@ static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 	}
 }
 
-static void rsyncd_do_housekeeping(void *data)
+static void reload_secrets_kill_abandoned(void *data)
 {
 	struct rsyncd *server = data;
 
@@ -297,7 +297,7 @@ static void rsyncd_do_housekeeping(void *data)
 }
 
 /* Returns whether a socket listens on the server's address. Like the server, it sets SO_REUSEADDR. */
-static bool rsyncd_port_is_used(const struct rsyncd *server)
+static bool rsyncd_port_is_bound(const struct rsyncd *server)
 {
 	const struct addrinfo numeric = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
 	AUTO_CLOSE int fd = socket(server->address.family, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -321,7 +321,7 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 	char directory[32];
 
 	if (server->ctx->config->transport != CONFIG_TRANSPORT_SSH &&
-	    (!rsyncd_port_is_used(server) || !process_has_socket(pid, socket_is_listening))) {
+	    (!rsyncd_port_is_bound(server) || !process_has_socket(pid, socket_is_listening))) {
 		loop_timer_set(&server->ready_or_restart_timer, RSYNCD_READY_CHECK_INTERVAL_MS);
 		return;
 	}
@@ -403,12 +403,12 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 		[CONFIG_TRANSPORT_RSYNC] = {RSYNC_PROGRAM, "--daemon", "--no-detach", "--config",
 					    server->conf_path},
 		[CONFIG_TRANSPORT_SSH] = {SLEEP_PROGRAM, "infinity"},
-		[CONFIG_TRANSPORT_TLS] = {STUNNEL_PROGRAM, server->tls_conf_path}};
+		[CONFIG_TRANSPORT_TLS] = {STUNNEL_PROGRAM, server->stunnel_conf_path}};
 	const struct privileges privileges = {
 		.capabilities = RSYNCD_PRIVILEGES | (config->xattrs ? RSYNC_XATTR_PRIVILEGES : 0),
 		.no_new_privs = true};
 	const struct child_options plan = {.argv = commands[config->transport],
-					   .nosymfollow = nosymfollow_mounts_propagate(),
+					   .nosymfollow = nosymfollow_root_mount_is_shared(),
 					   .max_privileges = &privileges,
 					   .ops = &ops,
 					   .data = server};
@@ -423,7 +423,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 		/* A server that an earlier release has started does not run in the directory. */
 		server->serves_cwd = !file_read(server->conf_path, RSYNCD_CONF_SIZE_MAX, &conf) &&
 				     strstr(conf.data, "\npath = " RSYNCD_PROC_CWD_PATH "\n");
-	else if (!ssh && rsyncd_port_is_used(server)) /* rsync would not name the other program */
+	else if (!ssh && rsyncd_port_is_bound(server)) /* rsync would not name the other program */
 		r = other_resource_report_port_in_use(server->ctx->run_file_prefix, config, fault);
 	else
 		r = chdir_to_served_dir(server, fault);
@@ -454,9 +454,11 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		.ctx = ctx, .ops = *ops, .callback_data = data, .address = *address};
 	loop_timer_init(&server->ready_or_restart_timer, ctx->loop, rsyncd_on_startup_timer,
 			server);
-	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_do_housekeeping, server);
+	loop_timer_init(&server->housekeeping_timer, ctx->loop, reload_secrets_kill_abandoned,
+			server);
 	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, prefix);
-	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX, prefix);
+	(void)snprintf(server->stunnel_conf_path, PATH_MAX, "%s" RSYNCD_STUNNEL_CONF_SUFFIX,
+		       prefix);
 	(void)snprintf(server->secrets_copy_path, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX, prefix);
 	r = rsyncd_spawn_or_adopt(server, fault);
 	if (!r)
@@ -495,7 +497,7 @@ void rsyncd_stop(struct rsyncd **rsyncd)
 		return;
 	child_kill(&server->child);
 	file_remove(server->conf_path);
-	file_remove(server->tls_conf_path);
+	file_remove(server->stunnel_conf_path);
 	file_remove(server->secrets_copy_path);
 	(void)!chdir("/");
 	rsyncd_free(server);

@@ -19,7 +19,7 @@ struct reexec_state;
 struct loop;
 struct rsyncd;
 
-#define RSYNCD_TLS_CONF_SUFFIX ".stunnel.conf"
+#define RSYNCD_STUNNEL_CONF_SUFFIX ".stunnel.conf"
 /* suffix of the cleaned copy of a secrets_file that rsync would misread */
 #define RSYNCD_SECRETS_SUFFIX ".secrets"
 

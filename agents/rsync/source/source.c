@@ -29,16 +29,16 @@
 #include "rsync/state/unreplicated_scan.h"
 
 #define ANNOUNCE_RETRY_DELAY_MS 1000
-#define SOURCE_REFILL_TIMEOUT_S 60 /* how long the directory may be empty during a deployment */
-#define SOURCE_REFILL_SETTLE_DELAY_MS 3000  /* idle time that completes the new content */
-#define SOURCE_REFILL_GRACE_PERIOD_MS 60000 /* time for the targets' full comparison */
-#define IMMEDIATE_DELETIONS_MAX 1 /* up to this many deletions are announced immediately */
+#define SOURCE_DIR_EMPTY_TIMEOUT_S 60 /* how long the directory may be empty during a deployment */
+#define DEPLOYMENT_SETTLE_DELAY_MS 3000	 /* idle time that completes the new content */
+#define DEPLOYMENT_GRACE_PERIOD_MS 60000 /* time for the targets' full comparison */
+#define IMMEDIATE_DELETIONS_MAX 1	 /* up to this many deletions are announced immediately */
 /* time to wait for more deletions, which may be the start of a deployment */
 #define DELETION_DELAY_MS 500
 #define DELETION_DELAY_MAX_S 5
 #define DIR_LISTING_WAIT_MAX_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation token */
-#define GENERATION_TOKEN_DELAY_MAX_S 600
+#define GENERATION_FILE_RESTORE_DELAY_MAX_S 600
 
 #define STALE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
 #define SCAN_RETRY_DELAY_MS 1000
@@ -76,10 +76,10 @@ struct file_tracker {
 	struct loop_timer scan_step_timer; /* set during a scan */
 	struct dir_walk walk;
 	int receipts_fd;		   /* open during a scan */
-	int64_t last_full_announcement_ns; /* FILE_TIME_CLOCK at the last full announcement */
+	int64_t full_sync_announced_at_ns; /* FILE_TIME_CLOCK at the last full announcement */
 	bool rescan_due, scan_expires_receipts;
-	bool scan_finds_replaced_files; /* the scan completes `replaced_files` */
-	bool scan_issued_receipt;
+	bool scan_must_find_replaced; /* the scan completes `replaced_files` */
+	bool scan_found_changes;
 	size_t scanned_entry_count; /* counted by the last scan */
 	size_t receipts_since_expiry;
 };
@@ -101,28 +101,28 @@ struct source {
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
 	 * had time to compare it.
 	 */
-	struct loop_timer dir_refill_phase_timer;
+	struct loop_timer deployment_phase_timer;
 	/* fires once deletions have stopped */
-	struct loop_timer generation_token_restore_timer;
-	struct dir_walk open_files_walk; /* the scan before a demotion */
-	struct changes open_files;	 /* files open for writing, found by `open_files_walk` */
-	struct loop_timer open_files_step_timer;
+	struct loop_timer generation_file_restore_timer;
+	struct dir_walk open_files_scan; /* the scan before a demotion */
+	struct changes open_files;	 /* files open for writing, found by `open_files_scan` */
+	struct loop_timer open_files_scan_timer;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
-	long long generation_token_lost_at; /* the generation token */
-	long long dir_empty_since;	    /* since when the directory has been empty */
+	long long generation_file_lost_at; /* the generation token */
+	long long dir_empty_since;	   /* since when the directory has been empty */
 	long long content_reappeared_at;
 	long long deletions_delayed_since;
 	long long awaiting_dir_listing_since; /* the wait delays an announcement */
-	bool refilling;
-	bool refill_complete;
+	bool in_deployment;
+	bool deployment_done;
 	size_t deletions_at_last_check; /* number of unannounced deletions at the last check */
 	int reported_watch_error; /* the last reported value of dir_watcher_status.reported_watch_error */
 };
 
 /* The file tracker ----------------------------------------------------------------------------- */
 
-static void tracker_save_replaced_files(struct file_tracker *t)
+static void tracker_save_replaced_list(struct file_tracker *t)
 {
 	t->replaced_list_dirty = !replaced_list_save(&t->replaced_files, t->top_dir_fd);
 }
@@ -172,7 +172,7 @@ static void tracker_detect_replaced_files(struct file_tracker *t, const struct c
 	}
 	if (changes->needs_full_sync) {
 		t->replaced_list_dirty = t->replaced_files.scanning = true;
-		t->scan_finds_replaced_files = false;
+		t->scan_must_find_replaced = false;
 	}
 }
 
@@ -187,9 +187,9 @@ static void tracker_end_scan(struct file_tracker *t)
 	walk_release(&t->walk);
 	cleanup_close(&t->receipts_fd);
 	t->receipts_fd = -1;
-	if (t->scan_issued_receipt)
+	if (t->scan_found_changes)
 		t->on_changes_found(t->callback_data);
-	t->rescan_due = t->scan_issued_receipt = false;
+	t->rescan_due = t->scan_found_changes = false;
 }
 
 static void tracker_start_scan(struct file_tracker *t)
@@ -207,11 +207,11 @@ static void tracker_start_scan(struct file_tracker *t)
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
 	t->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || should_prune_receipts(t);
 	if (t->scan_expires_receipts) {
-		receipts_begin_expiry(t->receipts_fd);
+		receipts_begin_renewal(t->receipts_fd);
 		t->receipts_since_expiry = 0;
 	}
 	t->scanned_entry_count = 0;
-	t->scan_finds_replaced_files = t->replaced_files.scanning;
+	t->scan_must_find_replaced = t->replaced_files.scanning;
 	walk_start(&t->walk, t->top_dir_fd, "", t->ctx->filter);
 	loop_timer_set(&t->scan_step_timer, 0);
 }
@@ -222,7 +222,7 @@ static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 
 	t->scanned_entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
-	if (t->scan_finds_replaced_files &&
+	if (t->scan_must_find_replaced &&
 	    (entry_is_directory(e) ?
 		     statx_time_ns(e->st.stx_ctime) != statx_time_ns(e->st.stx_mtime) :
 		     file_has_preserved_mtime(e, e->st.stx_ctime.tv_sec)))
@@ -230,10 +230,10 @@ static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 	if (receipts_get_entry_position(t->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(t->ctx->lineage, &stamp)) {
 		receipts_renew(t->receipts_fd, e, &stamp, t->ctx->lineage);
-	} else if (statx_time_ns(e->st.stx_ctime) <= t->last_full_announcement_ns &&
+	} else if (statx_time_ns(e->st.stx_ctime) <= t->full_sync_announced_at_ns &&
 		   !(t->demoting && entry_is_open_for_writing(e))) {
 		receipts_add(t->receipts_fd, e);
-		t->scan_issued_receipt = true;
+		t->scan_found_changes = true;
 	}
 }
 
@@ -254,10 +254,10 @@ static void tracker_scan_step(void *data)
 		}
 	}
 	if (t->scan_expires_receipts)
-		receipts_end_expiry(t->receipts_fd);
-	if (t->scan_finds_replaced_files) {
+		receipts_drop_unrenewed(t->receipts_fd);
+	if (t->scan_must_find_replaced) {
 		t->replaced_files.scanning = false;
-		tracker_save_replaced_files(t);
+		tracker_save_replaced_list(t);
 	}
 	if (t->rescan_due)
 		tracker_start_scan(t);
@@ -273,7 +273,7 @@ static void tracker_record_announced(struct file_tracker *t, const struct change
 
 	receipts_set_current_position(receipts, &t->ctx->lineage->position);
 	if (scan)
-		t->last_full_announcement_ns = clock_ns(FILE_TIME_CLOCK);
+		t->full_sync_announced_at_ns = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
 		    entry_open(t->top_dir_fd, changes->items[n].path, &e))
@@ -291,25 +291,25 @@ static void tracker_record_announced(struct file_tracker *t, const struct change
 }
 
 /* Starts with the saved record of a directory. Another one than the first has replaced everything. */
-static void tracker_init_replaced_files(struct file_tracker *t, bool first)
+static void tracker_init_replaced_list(struct file_tracker *t, bool first)
 {
 	struct stat st;
 
 	if (first)
 		(void)replaced_list_load(&t->replaced_files, t->top_dir_fd);
 	else
-		t->replaced_files.all_replaced_at = time(NULL);
+		t->replaced_files.top_dir_replaced_at = time(NULL);
 	/* Switching a symbolic link to the directory, as a rollback does, replaces everything. */
 	if (!lstat(t->ctx->config->directory, &st) && S_ISLNK(st.st_mode) &&
-	    st.st_ctime > t->replaced_files.all_replaced_at)
-		t->replaced_files.all_replaced_at = st.st_ctime;
+	    st.st_ctime > t->replaced_files.top_dir_replaced_at)
+		t->replaced_files.top_dir_replaced_at = st.st_ctime;
 	t->replaced_files.scanning = true;
-	tracker_save_replaced_files(t);
+	tracker_save_replaced_list(t);
 }
 
 /* The directory -------------------------------------------------------------------------------- */
 
-static int source_switch_directory(struct source *s, struct fault *fault);
+static int reopen_replaced_directory(struct source *s, struct fault *fault);
 
 static void source_close_watcher(struct source *s)
 {
@@ -318,16 +318,16 @@ static void source_close_watcher(struct source *s)
 		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
 	tracker_end_scan(&s->tracker);
-	walk_release(&s->open_files_walk);
-	s->open_files_walk.error = -ESTALE;
+	walk_release(&s->open_files_scan);
+	s->open_files_scan.error = -ESTALE;
 	cleanup_close(&s->tracker.top_dir_fd);
 	s->tracker.top_dir_fd = -1;
 }
 
 static void source_end_open_files_scan(struct source *s)
 {
-	loop_timer_clear(&s->open_files_step_timer);
-	walk_release(&s->open_files_walk);
+	loop_timer_clear(&s->open_files_scan_timer);
+	walk_release(&s->open_files_scan);
 	s->scanning_open_files = false;
 	changes_clear(&s->open_files);
 }
@@ -338,9 +338,9 @@ static void stop_watcher_and_server(struct source *s)
 	source_close_watcher(s);
 	source_end_open_files_scan(s);
 	loop_timer_clear(&s->announce_timer);
-	loop_timer_clear(&s->dir_refill_phase_timer);
-	loop_timer_clear(&s->generation_token_restore_timer);
-	s->refilling = false;
+	loop_timer_clear(&s->deployment_phase_timer);
+	loop_timer_clear(&s->generation_file_restore_timer);
+	s->in_deployment = false;
 }
 
 /* Returns an enum served_dir_status, or -errno with the fault set. */
@@ -357,38 +357,38 @@ static int inspect_served_dir(const struct source *s, struct fault *fault)
 	return guard_check_served_dir(config, &dir, s->generation, fault);
 }
 
-static void source_begin_refilling(struct source *s)
+static void source_on_deployment_start(struct source *s)
 {
-	s->refilling = true;
-	s->refill_complete = false;
+	s->in_deployment = true;
+	s->deployment_done = false;
 	s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
-	loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-	s->ops->on_dir_refill_change(s->callback_data);
+	loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_SETTLE_DELAY_MS);
+	s->ops->on_deployment_change(s->callback_data);
 }
 
 /* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
-static void schedule_generation_token_restore(struct source *s)
+static void schedule_generation_file_restore(struct source *s)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
-	if (!s->generation_token_lost_at)
-		s->generation_token_lost_at = now;
-	if (!s->generation_token_restore_timer.is_armed ||
+	if (!s->generation_file_lost_at)
+		s->generation_file_lost_at = now;
+	if (!s->generation_file_restore_timer.is_armed ||
 	    (changes_count_kind(&s->changes, CHANGE_DELETED) &&
-	     now - s->generation_token_lost_at < GENERATION_TOKEN_DELAY_MAX_S))
-		loop_timer_set(&s->generation_token_restore_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	     now - s->generation_file_lost_at < GENERATION_FILE_RESTORE_DELAY_MAX_S))
+		loop_timer_set(&s->generation_file_restore_timer, DEPLOYMENT_SETTLE_DELAY_MS);
 }
 
-static void restore_generation_token(void *data)
+static void restore_generation_file(void *data)
 {
 	struct source *s = data;
 	struct fault fault = FAULT_INIT;
 
-	s->generation_token_lost_at = 0;
-	if (inspect_served_dir(s, &fault) == SERVED_DIR_TOKEN_MISSING &&
+	s->generation_file_lost_at = 0;
+	if (inspect_served_dir(s, &fault) == SERVED_DIR_NO_GENERATION &&
 	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->callback_data);
-	tracker_save_replaced_files(&s->tracker);
+	tracker_save_replaced_list(&s->tracker);
 }
 
 /* Returns false if the source is waiting for content or has lost the directory. */
@@ -397,17 +397,17 @@ static bool source_revalidate_directory(struct source *s)
 	struct fault fault = FAULT_INIT;
 	int r = inspect_served_dir(s, &fault);
 
-	if (r == SERVED_DIR_TOKEN_MISSING) {
-		schedule_generation_token_restore(s);
-		r = SERVED_DIR_UNCHANGED;
+	if (r == SERVED_DIR_NO_GENERATION) {
+		schedule_generation_file_restore(s);
+		r = SERVED_DIR_INTACT;
 	}
-	if (r == SERVED_DIR_REPLACED || (r == SERVED_DIR_UNCHANGED && !s->watcher))
-		r = source_switch_directory(s, &fault);
+	if (r == SERVED_DIR_REPLACED || (r == SERVED_DIR_INTACT && !s->watcher))
+		r = reopen_replaced_directory(s, &fault);
 	if (r == SERVED_DIR_EMPTIED && s->dir_empty_since &&
-	    clock_sec(CLOCK_MONOTONIC) - s->dir_empty_since > SOURCE_REFILL_TIMEOUT_S)
+	    clock_sec(CLOCK_MONOTONIC) - s->dir_empty_since > SOURCE_DIR_EMPTY_TIMEOUT_S)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
-			      s->ctx->config->directory, SOURCE_REFILL_TIMEOUT_S);
+			      s->ctx->config->directory, SOURCE_DIR_EMPTY_TIMEOUT_S);
 	if (r < 0) {
 		stop_watcher_and_server(s);
 		s->ops->on_directory_lost(&fault, s->callback_data);
@@ -415,21 +415,21 @@ static bool source_revalidate_directory(struct source *s)
 	if (r == SERVED_DIR_EMPTIED) {
 		if (!s->dir_empty_since) {
 			s->dir_empty_since = clock_sec(CLOCK_MONOTONIC);
-			source_begin_refilling(s);
-			loop_timer_clear(&s->dir_refill_phase_timer);
+			source_on_deployment_start(s);
+			loop_timer_clear(&s->deployment_phase_timer);
 		}
 		loop_timer_set(&s->announce_timer, ANNOUNCE_RETRY_DELAY_MS);
 	}
-	if (r != SERVED_DIR_UNCHANGED)
+	if (r != SERVED_DIR_INTACT)
 		return false;
-	if (!s->generation_token_lost_at && s->tracker.replaced_list_dirty)
-		tracker_save_replaced_files(&s->tracker);
+	if (!s->generation_file_lost_at && s->tracker.replaced_list_dirty)
+		tracker_save_replaced_list(&s->tracker);
 	if (s->dir_empty_since) {
 		dir_watcher_set_baseline(s->watcher);
 		s->dir_empty_since = 0;
 		s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
-		loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-		s->ops->on_dir_refill_change(s->callback_data);
+		loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_SETTLE_DELAY_MS);
+		s->ops->on_deployment_change(s->callback_data);
 	}
 	return true;
 }
@@ -461,7 +461,7 @@ static bool source_awaits_more_deletions(struct source *s)
 
 static const struct changes full_sync_request = {.needs_full_sync = true};
 
-static bool announce_and_record(struct source *s, const struct changes *changes)
+static bool announce_with_receipts(struct source *s, const struct changes *changes)
 {
 	if (!s->ops->announce(changes, s->callback_data))
 		return false;
@@ -486,9 +486,9 @@ static bool announce_including_hard_links(struct source *s, const struct changes
 	for (size_t i = 0; i < changes->count; i++)
 		unreplicated_scan_detect_database(s->ctx->unreplicated_scan,
 						  changes->items[i].path);
-	return announce_and_record(s, changes) &&
+	return announce_with_receipts(s, changes) &&
 	       (!s->ctx->config->hard_links || !changes_include_hard_link(s, changes) ||
-		announce_and_record(s, &full_sync_request));
+		announce_with_receipts(s, &full_sync_request));
 }
 
 static void source_announce_non_deletions(struct source *s)
@@ -538,29 +538,29 @@ static void source_on_announce_timer(void *data)
 	changes_clear(&s->changes);
 	dir_watcher_set_baseline(s->watcher);
 	/* The wait is bounded, since a busy directory is never idle. */
-	if (s->refilling && !s->refill_complete &&
-	    clock_sec(CLOCK_MONOTONIC) - s->content_reappeared_at < SOURCE_REFILL_TIMEOUT_S)
-		loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	if (s->in_deployment && !s->deployment_done &&
+	    clock_sec(CLOCK_MONOTONIC) - s->content_reappeared_at < SOURCE_DIR_EMPTY_TIMEOUT_S)
+		loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_SETTLE_DELAY_MS);
 }
 
 /*
  * The new content is complete. A full comparison makes the targets delete the remaining old content and
  * release held deletions.
  */
-static void source_on_refill_timer(void *data)
+static void source_on_deployment_timer(void *data)
 {
 	struct source *s = data;
 
-	if (s->refill_complete) {
-		s->refilling = false;
-		s->ops->on_dir_refill_change(s->callback_data);
+	if (s->deployment_done) {
+		s->in_deployment = false;
+		s->ops->on_deployment_change(s->callback_data);
 		return;
 	}
-	s->refill_complete = true;
-	s->ops->on_dir_refill_change(s->callback_data);
+	s->deployment_done = true;
+	s->ops->on_deployment_change(s->callback_data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
-	loop_timer_set(&s->dir_refill_phase_timer, SOURCE_REFILL_GRACE_PERIOD_MS);
+	loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_GRACE_PERIOD_MS);
 }
 
 /* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
@@ -583,7 +583,7 @@ static void handle_watcher_status(struct source *s)
 	if (status.content_replaced && !s->dir_empty_since &&
 	    !replicated_dir_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);
-		source_begin_refilling(s);
+		source_on_deployment_start(s);
 	}
 }
 
@@ -622,11 +622,11 @@ static void source_open_files_scan_step(void *data)
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct source *s = data;
 
-	while (walk_next_replicated(&s->open_files_walk)) {
-		if (entry_is_open_for_writing(&s->open_files_walk.entry))
-			changes_add(&s->open_files, CHANGE_FILE, s->open_files_walk.entry.path);
+	while (walk_next_replicated(&s->open_files_scan)) {
+		if (entry_is_open_for_writing(&s->open_files_scan.entry))
+			changes_add(&s->open_files, CHANGE_FILE, s->open_files_scan.entry.path);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&s->open_files_step_timer, 0);
+			loop_timer_set(&s->open_files_scan_timer, 0);
 			return;
 		}
 	}
@@ -638,13 +638,13 @@ static void source_open_files_scan_step(void *data)
 	}
 	if (!s->changes.needs_full_sync)
 		changes_add_all(&s->open_files, &s->changes);
-	if ((s->open_files.count && !announce_and_record(s, &s->open_files)) ||
-	    !announce_and_record(s, &full_sync_request)) {
-		loop_timer_set(&s->open_files_step_timer, ANNOUNCE_RETRY_DELAY_MS);
+	if ((s->open_files.count && !announce_with_receipts(s, &s->open_files)) ||
+	    !announce_with_receipts(s, &full_sync_request)) {
+		loop_timer_set(&s->open_files_scan_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
 	changes_clear(&s->changes);
-	s->pre_demote_writes_announced = !s->open_files_walk.error;
+	s->pre_demote_writes_announced = !s->open_files_scan.error;
 	source_end_open_files_scan(s);
 }
 
@@ -656,8 +656,8 @@ void source_prepare_demotion(struct source *s)
 	s->scanning_open_files = s->rsyncd && s->watcher;
 	if (!s->scanning_open_files)
 		return;
-	walk_start(&s->open_files_walk, s->tracker.top_dir_fd, "", s->ctx->filter);
-	loop_timer_set(&s->open_files_step_timer, 0);
+	walk_start(&s->open_files_scan, s->tracker.top_dir_fd, "", s->ctx->filter);
+	loop_timer_set(&s->open_files_scan_timer, 0);
 }
 
 /* Starting and stopping ------------------------------------------------------------------------ */
@@ -683,9 +683,9 @@ static int start_watcher_and_server(struct source *s, struct fault *fault)
 		r = guard_inspect_directory(config, NULL, &s->served_dir, fault);
 	if (r)
 		return r;
-	if (!s->refilling)
+	if (!s->in_deployment)
 		s->generation = s->served_dir.generation;
-	tracker_init_replaced_files(&s->tracker, !s->refilling);
+	tracker_init_replaced_list(&s->tracker, !s->in_deployment);
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
@@ -700,14 +700,14 @@ static int start_watcher_and_server(struct source *s, struct fault *fault)
  * A deployment has replaced the directory with another one. Existing connections still serve the old one, so
  * the server is restarted.
  */
-static int source_switch_directory(struct source *s, struct fault *fault)
+static int reopen_replaced_directory(struct source *s, struct fault *fault)
 {
 	int r;
 
 	source_close_watcher(s);
 	changes_clear(&s->changes);
-	if (!s->refilling)
-		source_begin_refilling(s);
+	if (!s->in_deployment)
+		source_on_deployment_start(s);
 	rsyncd_stop(&s->rsyncd);
 	r = guard_init_dir_for_generation(s->ctx->config->directory, s->generation, fault);
 	return r ? r : start_watcher_and_server(s, fault);
@@ -734,9 +734,9 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
 	loop_timer_init(&s->watcher_step_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
-	loop_timer_init(&s->open_files_step_timer, ctx->loop, source_open_files_scan_step, s);
-	loop_timer_init(&s->generation_token_restore_timer, ctx->loop, restore_generation_token, s);
-	loop_timer_init(&s->dir_refill_phase_timer, ctx->loop, source_on_refill_timer, s);
+	loop_timer_init(&s->open_files_scan_timer, ctx->loop, source_open_files_scan_step, s);
+	loop_timer_init(&s->generation_file_restore_timer, ctx->loop, restore_generation_file, s);
+	loop_timer_init(&s->deployment_phase_timer, ctx->loop, source_on_deployment_timer, s);
 	loop_timer_init(&s->tracker.scan_step_timer, ctx->loop, tracker_scan_step, &s->tracker);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
 	r = start_watcher_and_server(s, fault);
@@ -776,8 +776,8 @@ struct source_status source_get_status(const struct source *s)
 	return (struct source_status){
 		.serving = rsyncd_is_serving(s->rsyncd),
 		.dir_emptied = s->dir_empty_since != 0,
-		.dir_refilling = s->refilling,
-		.dir_refilled = s->refilling && s->refill_complete,
+		.in_deployment = s->in_deployment,
+		.deployment_done = s->in_deployment && s->deployment_done,
 		.scanning_open_files = s->scanning_open_files,
 		.pre_demote_writes_announced = s->pre_demote_writes_announced,
 		.pending_paths = s->changes.count + s->changes.needs_full_sync,

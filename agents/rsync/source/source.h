@@ -41,10 +41,10 @@ struct source_ops {
 	void (*on_failure)(const struct fault *fault, void *data);
 
 	/*
-	 * Called when source_status.dir_emptied, .dir_refilling or .dir_refilled has changed, while a
+	 * Called when source_status.dir_emptied, .in_deployment or .deployment_done has changed, while a
 	 * deployment empties the directory and fills it again.
 	 */
-	void (*on_dir_refill_change)(void *data);
+	void (*on_deployment_change)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
 	void (*on_directory_lost)(const struct fault *fault, void *data);
@@ -57,8 +57,8 @@ struct source_status {
 	 * a deployment is in progress: from when the directory was emptied or replaced until the
 	 * targets have had time to fetch the new content
 	 */
-	bool dir_refilling;
-	bool dir_refilled; /* the new content is complete, and the targets are comparing it */
+	bool in_deployment;
+	bool deployment_done; /* the new content is complete, and the targets are comparing it */
 	bool scanning_open_files; /* source_prepare_demotion() is scanning */
 	bool pre_demote_writes_announced; /* all that was written before source_prepare_demotion() has been announced */
 	size_t pending_paths; /* paths that are not announced yet */

@@ -24,12 +24,13 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
 		   struct fault *fault)
 {
 	if (!config->conflict_dir)
-		return private_dir_open(config->directory, GUARD_CONFLICTS_DIR, ret_store, fault);
+		return private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_store, fault);
 	return create ? trusted_path_mkdirs(config->conflict_dir, ret_store, fault) :
 			trusted_path_open(config->conflict_dir, ret_store, fault);
 }
 
-static int save_in_set(int store, const char *set, int top_fd, const struct fs_entry *e, bool copy)
+static int save_in_dated_dir(int store, const char *set, int top_fd, const struct fs_entry *e,
+			     bool copy)
 {
 	AUTO_FS_ENTRY struct fs_entry saved = FS_ENTRY_INIT;
 	AUTO_BUF struct buf path = BUF_INIT;
@@ -61,7 +62,7 @@ int conflicts_save(int store, const struct conflict_set_id *set, int top_fd,
 	for (int i = 0; (r == -EEXIST || r == -ENOTDIR) && i < CONFLICTS_SAVE_ATTEMPTS_MAX; i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%.0d-%" PRIu64, date, i ? "." : "", i,
 			       set->generation);
-		r = save_in_set(store, name, top_fd, e, copy);
+		r = save_in_dated_dir(store, name, top_fd, e, copy);
 	}
 	return r;
 }
@@ -118,12 +119,12 @@ time_t conflict_set_creation_time(const char *name)
 	return strptime(name, CONFLICTS_DATE_FORMAT, &day) ? timegm(&day) : 0;
 }
 
-uint64_t conflicts_entry_quota_bytes(const struct fs_entry *e)
+uint64_t conflicts_entry_used_bytes(const struct fs_entry *e)
 {
 	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_ACCOUNTED_BYTES);
 }
 
-uint64_t conflicts_total_quota_bytes(int store)
+uint64_t conflicts_total_used_bytes(int store)
 {
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	uint64_t bytes = 0;
@@ -132,7 +133,7 @@ uint64_t conflicts_total_quota_bytes(int store)
 		if (!strchr(walk.entry.path, '/'))
 			walk.descend = !fnmatch(CONFLICTS_SET_NAME_GLOB, walk.entry.name, 0);
 		else if (!entry_is_directory(&walk.entry))
-			bytes += conflicts_entry_quota_bytes(&walk.entry);
+			bytes += conflicts_entry_used_bytes(&walk.entry);
 	return bytes;
 }
 
@@ -141,7 +142,7 @@ void conflicts_find_newest_set(const struct rsync_config *config, char path[CONF
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
 	const char *base = config->conflict_dir ? config->conflict_dir : config->directory;
 	const char *below = config->conflict_dir ? "" :
-						   CONFIG_PRIVATE_DIR "/" GUARD_CONFLICTS_DIR "/";
+						   CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME "/";
 	AUTO_CLOSE int store = -1;
 
 	*path = '\0';

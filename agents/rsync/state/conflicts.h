@@ -59,8 +59,8 @@ time_t conflict_set_creation_time(const char *name);
 bool conflict_set_is_legacy(const char *name);
 
 /* Return the bytes that count against conflict_limit. The second reads the whole store. */
-uint64_t conflicts_entry_quota_bytes(const struct fs_entry *entry);
-uint64_t conflicts_total_quota_bytes(int store);
+uint64_t conflicts_entry_used_bytes(const struct fs_entry *entry);
+uint64_t conflicts_total_used_bytes(int store);
 
 /* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

@@ -22,8 +22,8 @@
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 
-#define GENERATION_TOKEN_SIZE_MAX 64
-#define PERCENT_LIMIT_EXEMPT_COUNT 10 /* this many are allowed at any percentage */
+#define GENERATION_FILE_SIZE_MAX 64
+#define MAX_DELETE_PERCENT_EXEMPT_COUNT 10 /* this many are allowed at any percentage */
 
 bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 {
@@ -39,8 +39,8 @@ bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 	return true;
 }
 
-static int read_generation_token(const char *directory, int fd, struct directory_state *dir,
-				 struct fault *fault)
+static int read_generation_file(const char *directory, int fd, struct directory_state *dir,
+				struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int private_dir = -1;
@@ -52,10 +52,10 @@ static int read_generation_token(const char *directory, int fd, struct directory
 		return 0;
 	if (r)
 		return private_dir_set_fault(directory, "", r, fault);
-	r = untrusted_dir_read_file(private_dir, GENERATION_TOKEN_FILE, GENERATION_TOKEN_SIZE_MAX,
+	r = untrusted_dir_read_file(private_dir, GENERATION_FILE_NAME, GENERATION_FILE_SIZE_MAX,
 				    &text);
 	if (r && r != -ENOENT && r != -EFBIG)
-		return private_dir_set_fault(directory, GENERATION_TOKEN_FILE, r, fault);
+		return private_dir_set_fault(directory, GENERATION_FILE_NAME, r, fault);
 	if (r || !text.length)
 		return 0;
 	text.data[strcspn(text.data, "\n")] = '\0';
@@ -66,7 +66,7 @@ static int read_generation_token(const char *directory, int fd, struct directory
 	if (strncmp(text.data, "generation=", 11) || !line_is_key_value_list(more) ||
 	    num_parse(text.data + 11, 0, INT64_MAX, &generation))
 		return 0;
-	dir->has_generation_token = true;
+	dir->has_generation_file = true;
 	dir->generation = (uint64_t)generation;
 	return 0;
 }
@@ -99,7 +99,7 @@ int guard_inspect_directory(const struct rsync_config *config,
 					  ret_dir->mount_id != previous->mount_id);
 	ret_dir->was_replaced = previous &&
 				(r || ret_dir->remounted || ret_dir->inode != previous->inode);
-	return r ? 0 : read_generation_token(config->directory, fd, ret_dir, fault);
+	return r ? 0 : read_generation_file(config->directory, fd, ret_dir, fault);
 }
 
 int guard_check_target_dir(const struct rsync_config *config, const struct directory_state *dir,
@@ -114,7 +114,7 @@ int guard_check_target_dir(const struct rsync_config *config, const struct direc
 	if (config->require_mountpoint && !dir->is_mountpoint)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "nothing is mounted on %s, but mountpoint=yes is set", d);
-	if (generation && !dir->has_generation_token)
+	if (generation && !dir->has_generation_file)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has lost its token file: unmounted or replaced? If its content is valid, run quorate-rsync accept",
@@ -132,7 +132,7 @@ int guard_check_source_dir(const struct rsync_config *config, const struct direc
 	if (generation && dir->empty)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty but had content before", config->directory);
-	if (dir->has_generation_token && dir->generation < generation)
+	if (dir->has_generation_file && dir->generation < generation)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is an older copy: generation %llu, expected %llu",
 				 config->directory, (unsigned long long)dir->generation,
@@ -154,8 +154,8 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	 */
 	if (!dir->remounted) {
 		now.was_replaced = false;
-		now.has_generation_token = true;
-		now.generation = dir->has_generation_token ? dir->generation : generation;
+		now.has_generation_file = true;
+		now.generation = dir->has_generation_file ? dir->generation : generation;
 	}
 	now.empty = false;
 	r = guard_check_source_dir(config, &now, generation, fault);
@@ -165,7 +165,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 		return SERVED_DIR_EMPTIED;
 	if (dir->was_replaced)
 		return SERVED_DIR_REPLACED;
-	return dir->has_generation_token ? SERVED_DIR_UNCHANGED : SERVED_DIR_TOKEN_MISSING;
+	return dir->has_generation_file ? SERVED_DIR_INTACT : SERVED_DIR_NO_GENERATION;
 }
 
 int guard_check_deletion_limits(const struct rsync_config *config, size_t deletions, size_t paths,
@@ -180,7 +180,8 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 			"%zu paths would be deleted, max_delete is %zu: quorate-rsync allow confirms them",
 			deletions, limit);
 	if ((deletions >= paths && paths > 1) ||
-	    (paths && deletions > PERCENT_LIMIT_EXEMPT_COUNT && deletions * 100 > percent * paths))
+	    (paths && deletions > MAX_DELETE_PERCENT_EXEMPT_COUNT &&
+	     deletions * 100 > percent * paths))
 		return fault_set(
 			fault, FAULT_GENERIC, -EDQUOT,
 			"%zu of %zu paths would be deleted, max_delete_percent is %zu: quorate-rsync allow confirms them",
@@ -203,17 +204,17 @@ uint64_t guard_measure_content_size(const char *directory, const struct filter *
 	return MIN(files, INT32_MAX) << 32 | MIN(bytes, INT32_MAX);
 }
 
-int guard_write_generation_token(const char *directory, uint64_t generation, struct fault *fault)
+int guard_write_generation_file(const char *directory, uint64_t generation, struct fault *fault)
 {
 	AUTO_CLOSE int private_dir = -1;
-	char text[GENERATION_TOKEN_SIZE_MAX];
+	char text[GENERATION_FILE_SIZE_MAX];
 	int r = private_dir_open(directory, "", &private_dir, fault);
 
 	if (r)
 		return r;
 	(void)snprintf(text, sizeof(text), "generation=%llu\n", (unsigned long long)generation);
-	r = untrusted_dir_replace_file(private_dir, GENERATION_TOKEN_FILE, text, strlen(text));
-	return private_dir_set_fault(directory, GENERATION_TOKEN_FILE, r, fault);
+	r = untrusted_dir_replace_file(private_dir, GENERATION_FILE_NAME, text, strlen(text));
+	return private_dir_set_fault(directory, GENERATION_FILE_NAME, r, fault);
 }
 
 int guard_create_private_dirs(const char *directory, struct fault *fault)
@@ -231,7 +232,7 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 	}
 	/* Opening the conflict store later reports any error, and follows no symbolic link. */
 	if (!r)
-		(void)mkdirat(private_dir, GUARD_CONFLICTS_DIR, 0700);
+		(void)mkdirat(private_dir, CONFLICTS_SUBDIR_NAME, 0700);
 	return r;
 }
 
@@ -242,5 +243,5 @@ int guard_init_dir_for_generation(const char *directory, uint64_t generation, st
 
 	/* With a token but unused receipts, its files would count as copies made by an earlier release. */
 	receipts_set_verified_generation(receipts, 0);
-	return r ? r : guard_write_generation_token(directory, generation, fault);
+	return r ? r : guard_write_generation_file(directory, generation, fault);
 }

@@ -30,7 +30,7 @@ struct directory_state {
 	bool remounted;	   /* it is on another mount than before */
 	bool is_mountpoint;
 	bool empty; /* it contains no replicated entry */
-	bool has_generation_token;
+	bool has_generation_file;
 	uint64_t generation; /* read from the generation token */
 };
 
@@ -60,8 +60,8 @@ int guard_check_target_dir(const struct rsync_config *config, const struct direc
  * there. An unmounted directory, or an older copy in its place, is an error instead.
  */
 enum served_dir_status {
-	SERVED_DIR_UNCHANGED,
-	SERVED_DIR_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
+	SERVED_DIR_INTACT,
+	SERVED_DIR_NO_GENERATION, /* its generation token is missing, perhaps because `rm -r` is running */
 	SERVED_DIR_EMPTIED,  /* it is empty; a deployment may be running */
 	SERVED_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */
 };
@@ -83,8 +83,9 @@ int guard_check_deletion_limits(const struct rsync_config *config, size_t deleti
 uint64_t guard_measure_content_size(const char *directory, const struct filter *filter);
 #define CONTENT_SIZE_FILE_COUNT(content_size) ((content_size) >> 32)
 
-#define GENERATION_TOKEN_FILE "generation"
-#define GUARD_CONFLICTS_DIR "conflicts" /* subdirectory of .quorate (rsync/state/trusted_path.h) */
+#define GENERATION_FILE_NAME "generation"
+#define CONFLICTS_SUBDIR_NAME                                                                      \
+	"conflicts" /* subdirectory of .quorate (rsync/state/trusted_path.h) */
 
 /* Creates .quorate and its subdirectories. Returns 0, or -errno with the fault set. */
 int guard_create_private_dirs(const char *directory, struct fault *fault);
@@ -93,7 +94,7 @@ int guard_create_private_dirs(const char *directory, struct fault *fault);
  * Writes the generation token atomically and durably, after guard_create_private_dirs(). Returns 0, or -errno
  * with the fault set.
  */
-int guard_write_generation_token(const char *directory, uint64_t generation, struct fault *fault);
+int guard_write_generation_file(const char *directory, uint64_t generation, struct fault *fault);
 
 /* Calls guard_create_private_dirs(), creates the receipts if necessary, and writes the token. */
 int guard_init_dir_for_generation(const char *directory, uint64_t generation, struct fault *fault);

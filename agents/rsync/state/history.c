@@ -9,12 +9,12 @@
 #include "daemon/blocking_job.h"
 
 /* a deployment may add this many paths to a directory of any size */
-#define DEPLOYMENT_GROWTH_SLACK_PATHS 10
+#define DEPLOYMENT_EXTRA_PATHS_ALLOWED 10
 
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->path_arrival_times);
-	path_times_release(&history->relink_delete_grace_starts);
+	path_times_release(&history->symlink_or_delete_grace_starts);
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->deferred_deletions);
 	changes_clear(&history->content_unverified_files);
@@ -46,13 +46,13 @@ size_t history_track_net_deletions(struct pass_history *history, size_t before, 
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	size_t reference;
 
-	if (!history->path_count_before_hold) {
-		history->path_count_before_hold = before;
+	if (!history->paths_when_deletions_held) {
+		history->paths_when_deletions_held = before;
 		history->deletions_held_since = now;
 	}
-	reference = history->path_count_before_hold;
-	if (now - history->deletions_held_since > DEPLOYMENT_REFILL_TIMEOUT_S ||
-	    after > reference + reference / 4 + DEPLOYMENT_GROWTH_SLACK_PATHS)
+	reference = history->paths_when_deletions_held;
+	if (now - history->deletions_held_since > DEPLOYMENT_TIMEOUT_S ||
+	    after > reference + reference / 4 + DEPLOYMENT_EXTRA_PATHS_ALLOWED)
 		return SIZE_MAX;
 	return reference > after ? reference - after : 0;
 }

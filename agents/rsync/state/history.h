@@ -18,23 +18,24 @@
 
 #define DELETION_WINDOW_S 60 /* the deletion guard's time window */
 /* time allowed for a deployment to refill the directory that it has emptied */
-#define DEPLOYMENT_REFILL_TIMEOUT_S 600
+#define DEPLOYMENT_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times path_arrival_times;	      /* in monotonic seconds */
-	struct path_times relink_delete_grace_starts; /* of links and deletions, in monotonic ns */
-	struct changes held_deletion_paths; /* deletions that wait for the administrator */
+	struct path_times path_arrival_times; /* in monotonic seconds */
+	struct path_times
+		symlink_or_delete_grace_starts; /* of links and deletions, in monotonic ns */
+	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes deferred_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes content_unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
-	size_t path_count_before_hold;
-	long long deletions_held_since; /* in monotonic seconds */
-	long long legacy_demoted_at_ns; /* copy of state_file.legacy_demoted_at_ns */
-	bool source_refilled;		/* the source was emptied and has new content */
+	size_t paths_when_deletions_held;
+	long long deletions_held_since;	   /* in monotonic seconds */
+	long long pre_upgrade_demotion_ns; /* copy of state_file.pre_upgrade_demotion_ns */
+	bool deployment_done;		   /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
-	size_t paths_under_mounts;
+	size_t paths_hidden_by_mounts;
 	char newest_conflict_dir[CONFLICTS_PATH_MAX]; /* see conflicts_find_newest_set() */
 	struct trash trash;
 };
@@ -49,7 +50,7 @@ size_t history_count_recent_arrivals(const struct pass_history *history);
 /*
  * Called when a full pass would exceed the deletion limits. `before` is the number of local paths,
  * excluding those that arrived in the last minute, and `after` the number on the source. The first
- * value of `before` is used until `path_count_before_hold` is reset. Returns by how many paths the directory
+ * value of `before` is used until `paths_when_deletions_held` is reset. Returns by how many paths the directory
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */

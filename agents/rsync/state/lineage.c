@@ -14,7 +14,7 @@
 bool position_same_generation(const struct sync_position *a, const struct sync_position *b)
 {
 	return a->generation == b->generation &&
-	       (a->generation_id == b->generation_id || !a->generation_id || !b->generation_id);
+	       (a->promotion_id == b->promotion_id || !a->promotion_id || !b->promotion_id);
 }
 
 bool position_is_after(const struct sync_position *a, const struct sync_position *b)
@@ -31,7 +31,7 @@ bool lineage_contains(const struct lineage *l, const struct sync_position *posit
 		return true;
 	for (size_t i = 0; !position_same_generation(step, position); step = &l->parents[i++])
 		if (i == l->parent_count)
-			return l->ancestry_assumed && position->generation < step->generation;
+			return l->includes_all_older && position->generation < step->generation;
 	return position->sequence <= step->sequence;
 }
 
@@ -45,13 +45,13 @@ enum lineage_relation lineage_compare(const struct lineage *a, const struct line
 struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence)
 {
 	return (struct lineage){.position = {.generation = generation, .sequence = sequence},
-				.ancestry_assumed = true};
+				.includes_all_older = true};
 }
 
-static bool lineage_has_assumed_ancestry(const struct lineage *l)
+static bool oldest_generation_lacks_id(const struct lineage *l)
 {
-	return !(l->parent_count ? l->parents[l->parent_count - 1].generation_id :
-				   l->position.generation_id);
+	return !(l->parent_count ? l->parents[l->parent_count - 1].promotion_id :
+				   l->position.promotion_id);
 }
 
 void lineage_push_generation(struct lineage *l, uint64_t generation, uint32_t id)
@@ -61,8 +61,8 @@ void lineage_push_generation(struct lineage *l, uint64_t generation, uint32_t id
 		memmove(l->parents + 1, l->parents, (l->parent_count - 1) * sizeof(*l->parents));
 		l->parents[0] = l->position;
 	}
-	l->position = (struct sync_position){.generation = generation, .generation_id = id};
-	l->ancestry_assumed = lineage_has_assumed_ancestry(l);
+	l->position = (struct sync_position){.generation = generation, .promotion_id = id};
+	l->includes_all_older = oldest_generation_lacks_id(l);
 }
 
 void lineage_start_generation(struct lineage *l, uint64_t generation)
@@ -82,7 +82,7 @@ void lineage_set_sequence(struct lineage *l, uint64_t sequence)
 
 void position_print(const struct sync_position *p, struct buf *text)
 {
-	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->generation_id,
+	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->promotion_id,
 		 p->sequence);
 }
 
@@ -134,6 +134,6 @@ int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
 	*ret_lineage = (struct lineage){
 		.last_change_position = words[0], .position = words[1], .parent_count = count - 2};
 	memcpy(ret_lineage->parents, words + 2, (count - 2) * sizeof(*words));
-	ret_lineage->ancestry_assumed = lineage_has_assumed_ancestry(ret_lineage);
+	ret_lineage->includes_all_older = oldest_generation_lacks_id(ret_lineage);
 	return 0;
 }

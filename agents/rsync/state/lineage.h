@@ -19,7 +19,7 @@ struct buf;
 struct sync_position {
 	uint64_t generation; /* 0: no position */
 	/* 0 if an earlier Quorate release has reported the generation; its number then identifies it */
-	uint32_t generation_id;
+	uint32_t promotion_id;
 	uint64_t sequence; /* the last change message of the generation that was fully applied */
 };
 
@@ -31,7 +31,7 @@ struct lineage {
 	struct sync_position parents[LINEAGE_PARENTS_MAX];
 	size_t parent_count;
 	/* the oldest generation has no ID, and is assumed to descend from all lower numbers */
-	bool ancestry_assumed;
+	bool includes_all_older;
 };
 
 enum lineage_relation {

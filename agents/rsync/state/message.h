@@ -35,17 +35,17 @@ enum message_role {
 };
 
 /* Bits of reported_state.flags. */
-#define NODE_FLAG_OUT_OF_SYNC 1U    /* not in sync: a pull has failed, is running or is due */
-#define NODE_FLAG_DELETIONS_HELD 2U /* deletions over the limit wait for the administrator */
-#define NODE_FLAG_DIR_REJECTED 4U   /* the guard has rejected the directory */
+#define NODE_FLAG_OUT_OF_SYNC 1U      /* not in sync: a pull has failed, is running or is due */
+#define NODE_FLAG_DELETIONS_HELD 2U   /* deletions over the limit wait for the administrator */
+#define NODE_FLAG_DIR_CHECK_FAILED 4U /* the guard has rejected the directory */
 /* the node has a complete copy of its generation, up to its sequence number */
 #define NODE_FLAG_COPY_COMPLETE 8U
-#define NODE_FLAG_DIR_REFILLING 16U	 /* the source was emptied; new content is expected */
-#define NODE_FLAG_DIR_REFILLED 32U	 /* the source's new content is complete */
+#define NODE_FLAG_IN_DEPLOYMENT 16U	 /* the source was emptied; new content is expected */
+#define NODE_FLAG_DEPLOYMENT_DONE 32U	 /* the source's new content is complete */
 #define NODE_FLAG_CERT_HAS_NAME 64U	 /* the source's certificate was issued for its node name */
 #define NODE_FLAG_CERT_HAS_ADDRESS 128U	 /* the source's certificate was issued for its address */
 #define NODE_FLAG_SYNC_FAILING 256U	 /* transfers to this target are failing */
-#define NODE_FLAG_PATHS_UNDER_MOUNT 512U /* a mount on this target covers paths of the source */
+#define NODE_FLAG_MOUNT_HIDES_PATHS 512U /* a mount on this target covers paths of the source */
 #define NODE_FLAG_STATE_QUERY 1024U	 /* requests a state message from every other node */
 #define NODE_FLAG_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */
 #define NODE_FLAG_RESENT_FOR_OLD_PEERS 4096U /* the state repeats a history message */

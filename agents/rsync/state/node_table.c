@@ -107,7 +107,7 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 		const bool keeps_up = e->state.lag_s < LAG_TOLERANCE_S &&
 				      !(e->state.flags & NODE_FLAG_SYNC_FAILING);
 
-		ranks[i][0] = !(e->state.flags & NODE_FLAG_DIR_REJECTED);
+		ranks[i][0] = !(e->state.flags & NODE_FLAG_DIR_CHECK_FAILED);
 		ranks[i][1] = e->lineage.position.generation;
 		ranks[i][2] = e->state.flags & NODE_FLAG_COPY_COMPLETE;
 		ranks[i][3] = by_lag ? keeps_up : e->lineage.position.sequence;
@@ -167,7 +167,7 @@ int node_table_promotion_score(const struct node_table *table, uint32_t node)
 
 	if (!own)
 		return SCORE_TARGET_BASE;
-	if (own->state.flags & NODE_FLAG_DIR_REJECTED)
+	if (own->state.flags & NODE_FLAG_DIR_CHECK_FAILED)
 		return SCORE_REJECTED_COPY;
 	if (own->state.role == MESSAGE_ROLE_SOURCE)
 		return SCORE_CURRENT_SOURCE;

@@ -30,7 +30,7 @@ static int check_other_resources(const char *own_record, const struct rsync_conf
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	int r = 0;
 
-	(void)sibling_files_list(own_record, &records, NULL);
+	(void)siblings_list_by_agent(own_record, &records, NULL);
 	for (size_t i = 0; !r && i < records.count; i++) {
 		const struct sibling_resource *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;

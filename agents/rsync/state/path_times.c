@@ -8,7 +8,7 @@
 #include "base/hash.h"
 
 #define PATH_TIMES_INITIAL_SLOTS 1024
-#define PATH_TIMES_REFUSALS_PER_REBUILD 4096
+#define REFUSED_INSERTS_PER_REBUILD 4096
 
 static uint64_t path_times_hash(const char *path)
 {
@@ -57,7 +57,7 @@ void path_times_set(struct path_times *times, const char *path, int64_t time, in
 
 	/* If nothing expires, rebuilding a full table at every call would be slow. */
 	if (times->used_slots * 2 >= times->slot_count &&
-	    (times->refused_inserts++ % PATH_TIMES_REFUSALS_PER_REBUILD ||
+	    (times->refused_inserts++ % REFUSED_INSERTS_PER_REBUILD ||
 	     path_times_rebuild(times, oldest)))
 		return;
 	slot = path_times_find_slot(times, hash);

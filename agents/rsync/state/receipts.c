@@ -21,19 +21,19 @@
 
 struct receipts_slot {
 	uint64_t key : 56;
-	uint64_t renewed_in_round : 8;
-	uint32_t generation, generation_id;
+	uint64_t last_seen_in_scan : 8;
+	uint32_t generation, promotion_id;
 	uint64_t sequence;
 };
 
 struct receipts_header {
 	uint64_t magic;
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
-	uint64_t file_inode;
+	uint64_t this_file_inode;
 	uint64_t verified_generation;
-	struct receipts_slot slot_template; /* the stamp and round of new receipts */
+	struct receipts_slot new_slot_defaults; /* the stamp and round of new receipts */
 	uint64_t
-		oldest_valid_round; /* equals slot_template.renewed_in_round, except during a round */
+		oldest_valid_scan; /* equals new_slot_defaults.last_seen_in_scan, except during a round */
 };
 
 struct receipts_bucket {
@@ -59,13 +59,13 @@ static bool receipts_write_header(int fd, const struct receipts_header *header)
 
 static struct sync_position receipts_slot_position(const struct receipts_slot *slot)
 {
-	return (struct sync_position){slot->generation, slot->generation_id, slot->sequence};
+	return (struct sync_position){slot->generation, slot->promotion_id, slot->sequence};
 }
 
 static void set_slot_position(struct receipts_slot *slot, const struct sync_position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
-	slot->generation_id = stamp->generation_id;
+	slot->promotion_id = stamp->promotion_id;
 	slot->sequence = stamp->sequence;
 }
 
@@ -104,8 +104,8 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 static bool slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key && receipts_bucket_index(slot->key, b->buckets_in_file) == b->index &&
-	       (slot->renewed_in_round == b->file_header.slot_template.renewed_in_round ||
-		slot->renewed_in_round == b->file_header.oldest_valid_round);
+	       (slot->last_seen_in_scan == b->file_header.new_slot_defaults.last_seen_in_scan ||
+		slot->last_seen_in_scan == b->file_header.oldest_valid_scan);
 }
 
 /*
@@ -158,7 +158,7 @@ static void receipts_insert_key(int fd, uint64_t key, const struct sync_position
 			for (i = 0; i < RECEIPTS_SLOTS_PER_BUCKET && slot_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
-			b.slots[i] = b.file_header.slot_template;
+			b.slots[i] = b.file_header.new_slot_defaults;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
 				set_slot_position(&b.slots[i], stamp);
@@ -213,7 +213,7 @@ int receipts_open(const char *directory, bool create)
 	if (fd < 0 && !create)
 		return -1;
 	old = receipts_read_header(fd);
-	if (fd < 0 || fstat(fd, &st) < 0 || old.file_inode != st.st_ino ||
+	if (fd < 0 || fstat(fd, &st) < 0 || old.this_file_inode != st.st_ino ||
 	    st.st_size > (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BUCKET_SIZE)
 		old.magic = 0;
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
@@ -225,7 +225,7 @@ int receipts_open(const char *directory, bool create)
 	if (untrusted_dir_create_file(private_dir, RECEIPTS_FILE, &created) ||
 	    fstat(created, &st) < 0)
 		return -1;
-	header.file_inode = st.st_ino;
+	header.this_file_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||
 	    ftruncate(created, 2 * RECEIPTS_BUCKET_SIZE) < 0)
 		return -1;
@@ -251,30 +251,30 @@ struct sync_position receipts_current_position(int fd)
 {
 	const struct receipts_header header = receipts_read_header(fd);
 
-	return receipts_slot_position(&header.slot_template);
+	return receipts_slot_position(&header.new_slot_defaults);
 }
 
 void receipts_set_current_position(int fd, const struct sync_position *position)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	set_slot_position(&header.slot_template, position);
+	set_slot_position(&header.new_slot_defaults, position);
 	(void)receipts_write_header(fd, &header);
 }
 
-void receipts_begin_expiry(int fd)
+void receipts_begin_renewal(int fd)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	header.slot_template.renewed_in_round = (uint8_t)(header.oldest_valid_round + 1);
+	header.new_slot_defaults.last_seen_in_scan = (uint8_t)(header.oldest_valid_scan + 1);
 	(void)receipts_write_header(fd, &header);
 }
 
-void receipts_end_expiry(int fd)
+void receipts_drop_unrenewed(int fd)
 {
 	struct receipts_header header = receipts_read_header(fd);
 
-	header.oldest_valid_round = header.slot_template.renewed_in_round;
+	header.oldest_valid_scan = header.new_slot_defaults.last_seen_in_scan;
 	(void)receipts_write_header(fd, &header);
 }
 
@@ -282,7 +282,7 @@ void receipts_end_expiry(int fd)
  * For a directory only the path and type count, since the rest changes with its entries and between
  * snapshots.
  */
-static uint64_t receipts_key(const struct fs_entry *e)
+static uint64_t hash_path_and_stat(const struct fs_entry *e)
 {
 	const uint64_t facts[] = {e->st.stx_mode & S_IFMT, e->st.stx_ino, e->st.stx_size,
 				  (uint64_t)statx_time_ns(e->st.stx_mtime)};
@@ -293,7 +293,7 @@ static uint64_t receipts_key(const struct fs_entry *e)
 
 bool receipts_get_entry_position(int fd, const struct fs_entry *e, struct sync_position *ret_stamp)
 {
-	return receipts_lookup_key(fd, receipts_key(e), ret_stamp);
+	return receipts_lookup_key(fd, hash_path_and_stat(e), ret_stamp);
 }
 
 bool receipts_has(int fd, const struct fs_entry *e)
@@ -303,7 +303,7 @@ bool receipts_has(int fd, const struct fs_entry *e)
 
 void receipts_add(int fd, const struct fs_entry *e)
 {
-	receipts_insert_key(fd, receipts_key(e), NULL);
+	receipts_insert_key(fd, hash_path_and_stat(e), NULL);
 }
 
 void receipts_renew(int fd, const struct fs_entry *e, const struct sync_position *stamp,
@@ -313,12 +313,12 @@ void receipts_renew(int fd, const struct fs_entry *e, const struct sync_position
 	const bool old = lineage->parent_count > middle &&
 			 !position_is_after(stamp, &lineage->parents[middle]);
 
-	receipts_insert_key(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);
+	receipts_insert_key(fd, hash_path_and_stat(e), old ? &lineage->parents[0] : stamp);
 }
 
 void receipts_remove(int fd, const struct fs_entry *e)
 {
-	receipts_erase_key(fd, receipts_key(e));
+	receipts_erase_key(fd, hash_path_and_stat(e));
 	if (entry_is_directory(e))
 		receipts_erase_key(fd, hash_text(e->path));
 }

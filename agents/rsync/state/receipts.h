@@ -27,7 +27,7 @@ struct fs_entry;
 struct receipt_context {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
-	struct sync_position lost_source_trusted_up_to;
+	struct sync_position files_may_be_unique_after;
 	bool unclean_shutdown; /* files from this position on may have been lost from the page cache */
 	struct sync_position flushed_position;
 };
@@ -58,8 +58,8 @@ void receipts_renew(int receipts, const struct fs_entry *entry, const struct syn
 		    const struct lineage *lineage);
 
 /* Between these two calls, all receipts that are neither added nor kept expire. */
-void receipts_begin_expiry(int receipts);
-void receipts_end_expiry(int receipts);
+void receipts_begin_renewal(int receipts);
+void receipts_drop_unrenewed(int receipts);
 
 /*
  * Marks a directory that was created after the initial synchronization. It may be a new release of

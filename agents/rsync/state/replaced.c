@@ -14,13 +14,13 @@
 #include "base/untrusted_dir.h"
 #include "rsync/state/entry.h"
 
-#define REPLACED_LIST_HEADER_COMPLETE "replaced 1"
-#define REPLACED_LIST_HEADER_SCANNING "scanning 1"
+#define LIST_HEADER_SCAN_FINISHED "replaced 1"
+#define LIST_HEADER_SCAN_RUNNING "scanning 1"
 
 long long replaced_list_latest_time(const struct replaced_files *r, const char *path)
 {
 	AUTO_FREE char *part = strdup(path);
-	long long latest = part ? r->all_replaced_at : LLONG_MAX;
+	long long latest = part ? r->top_dir_replaced_at : LLONG_MAX;
 
 	for (char *end = part ? strchr(part, '\0') : NULL; end; end = strrchr(part, '/')) {
 		const struct change *found;
@@ -47,11 +47,11 @@ static void replaced_list_merge_oldest(struct replaced_files *r)
 
 	memcpy(sorted, r->times, sizeof(sorted));
 	qsort(sorted, REPLACED_PATHS_MAX, sizeof(*sorted), compare_timestamps);
-	if (sorted[REPLACED_PATHS_MAX / 2] > r->all_replaced_at)
-		r->all_replaced_at = sorted[REPLACED_PATHS_MAX / 2];
+	if (sorted[REPLACED_PATHS_MAX / 2] > r->top_dir_replaced_at)
+		r->top_dir_replaced_at = sorted[REPLACED_PATHS_MAX / 2];
 	changes_move(&old, &r->paths);
 	for (size_t i = 0; i < old.count; i++)
-		if (r->times[i] > r->all_replaced_at) {
+		if (r->times[i] > r->top_dir_replaced_at) {
 			r->times[r->paths.count] = r->times[i];
 			changes_add(&r->paths, CHANGE_FILE, old.items[i].path);
 		}
@@ -71,14 +71,14 @@ void replaced_list_add(struct replaced_files *r, const char *path, long long tim
 
 int replaced_list_parse(struct replaced_files *r, const char *bytes, size_t length)
 {
-	const char *const end = bytes + length, *at = bytes + sizeof(REPLACED_LIST_HEADER_COMPLETE);
+	const char *const end = bytes + length, *at = bytes + sizeof(LIST_HEADER_SCAN_FINISHED);
 	long long time;
 
-	if (length <= sizeof(REPLACED_LIST_HEADER_COMPLETE) || end[-1])
+	if (length <= sizeof(LIST_HEADER_SCAN_FINISHED) || end[-1])
 		return -EBADMSG;
-	r->scanning = !strcmp(bytes, REPLACED_LIST_HEADER_SCANNING);
-	if ((!r->scanning && strcmp(bytes, REPLACED_LIST_HEADER_COMPLETE) != 0) ||
-	    num_parse(at, 0, LLONG_MAX, &r->all_replaced_at))
+	r->scanning = !strcmp(bytes, LIST_HEADER_SCAN_RUNNING);
+	if ((!r->scanning && strcmp(bytes, LIST_HEADER_SCAN_FINISHED) != 0) ||
+	    num_parse(at, 0, LLONG_MAX, &r->top_dir_replaced_at))
 		return -EBADMSG;
 	for (at += strlen(at) + 1; at < end; at += strlen(at) + 1) {
 		if (num_parse(at, 0, LLONG_MAX, &time))
@@ -113,8 +113,8 @@ bool replaced_list_save(const struct replaced_files *r, int top_fd)
 	AUTO_CLOSE int fd = -1;
 
 	buf_addf(&bytes, "%s%c%lld%c",
-		 r->scanning ? REPLACED_LIST_HEADER_SCANNING : REPLACED_LIST_HEADER_COMPLETE, 0,
-		 r->paths.needs_full_sync ? (long long)time(NULL) : r->all_replaced_at, 0);
+		 r->scanning ? LIST_HEADER_SCAN_RUNNING : LIST_HEADER_SCAN_FINISHED, 0,
+		 r->paths.needs_full_sync ? (long long)time(NULL) : r->top_dir_replaced_at, 0);
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
 	(void)entry_open(top_fd, REPLACED_LIST_PATH FILE_TEMP_SUFFIX, &file);

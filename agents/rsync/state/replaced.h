@@ -22,8 +22,8 @@
 #define REPLACED_PATHS_MAX 2048
 
 struct replaced_files {
-	long long all_replaced_at; /* the time for the whole directory */
-	struct changes paths;	   /* each covers everything below it */
+	long long top_dir_replaced_at; /* the time for the whole directory */
+	struct changes paths;	       /* each covers everything below it */
 	long long times[REPLACED_PATHS_MAX];
 	bool scanning; /* the record is incomplete */
 };

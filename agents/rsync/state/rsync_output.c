@@ -216,7 +216,7 @@ enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partia
 	if (!code || code == RSYNC_EXIT_VANISHED)
 		return partial ? OUTCOME_PARTIAL : OUTCOME_DONE;
 	if (stopped)
-		return OUTCOME_STOPPED;
+		return OUTCOME_CANCELLED;
 	if (full)
 		return OUTCOME_DISK_FULL;
 	return (size_t)code < ARRAY_SIZE(outcomes) && outcomes[code] ? outcomes[code] :
@@ -237,7 +237,7 @@ const char *outcome_text(enum sync_outcome outcome)
 		[OUTCOME_NETWORK_ERROR] = "the source does not answer",
 		[OUTCOME_AUTH_FAILED] = "the source rejected the login",
 		[OUTCOME_DELETE_REFUSED] = "a deletion limit was reached",
-		[OUTCOME_STOPPED] = "stopped",
+		[OUTCOME_CANCELLED] = "stopped",
 		[OUTCOME_DISK_FULL] = "the disk is full",
 		[OUTCOME_FAILED] = "rsync failed",
 	};

@@ -66,7 +66,7 @@ enum sync_outcome {
 	 * directory that was never a copy
 	 */
 	OUTCOME_DELETE_REFUSED,
-	OUTCOME_STOPPED, /* this daemon terminated rsync */
+	OUTCOME_CANCELLED, /* this daemon terminated rsync */
 	OUTCOME_DISK_FULL,
 	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
 	OUTCOME_FAILED,

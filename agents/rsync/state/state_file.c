@@ -30,12 +30,12 @@ static int state_file_parse_v2_keys(const struct record *record, struct state_fi
 	long long unclean, node;
 
 	if (!history || lineage_parse(history, strlen(history), &state->lineage) ||
-	    state_file_get_position(record, "doubt", &state->lost_source_trusted_up_to) ||
-	    state_file_get_position(record, "missed", &state->missed_change_position) ||
+	    state_file_get_position(record, "doubt", &state->files_may_be_unique_after) ||
+	    state_file_get_position(record, "missed", &state->unreceived_change_position) ||
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
-	state->missed_change_holder = (uint32_t)node;
+	state->unreceived_change_node = (uint32_t)node;
 	state->unclean_shutdown = unclean;
 	return 0;
 }
@@ -46,7 +46,7 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 	static const char *const keys[] = {"generation", "sequence",  "highest", "source",
 					   "whole",	 "conflicts", "in_step"};
 	long long values[ARRAY_SIZE(keys)] = {0}, source_until = 0;
-	int r = record_parse(&record, text, length);
+	int r = record_parse_kv(&record, text, length);
 	struct state_file state;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(keys); i++)
@@ -62,7 +62,7 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 		.was_source = values[3],
 		.may_have_unique_files = values[5],
 		.last_in_sync_at_s = values[6],
-		.legacy_demoted_at_ns = source_until,
+		.pre_upgrade_demotion_ns = source_until,
 	};
 	if ((record_get(&record, "version") && state_file_parse_v2_keys(&record, &state)) ||
 	    state.lineage.position.generation > state.highest_generation)
@@ -80,13 +80,13 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 (unsigned long long)state->lineage.position.sequence,
 		 (unsigned long long)state->highest_generation, state->was_source,
 		 state->lineage.position.generation != 0, state->may_have_unique_files,
-		 state->last_in_sync_at_s, state->legacy_demoted_at_ns, state->unclean_shutdown);
+		 state->last_in_sync_at_s, state->pre_upgrade_demotion_ns, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
 	buf_adds(text, "\ndoubt=");
-	position_print(&state->lost_source_trusted_up_to, text);
+	position_print(&state->files_may_be_unique_after, text);
 	buf_adds(text, "\nmissed=");
-	position_print(&state->missed_change_position, text);
-	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->missed_change_holder);
+	position_print(&state->unreceived_change_position, text);
+	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->unreceived_change_node);
 	return buf_error(text);
 }
 

@@ -27,18 +27,18 @@ struct state_file {
 	bool was_source;	     /* this node was the source of its current generation */
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool may_have_unique_files;
-	struct sync_position lost_source_trusted_up_to; /* see struct receipt_context */
+	struct sync_position files_may_be_unique_after; /* see struct receipt_context */
 	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
-	struct sync_position missed_change_position;
-	uint32_t missed_change_holder;
+	struct sync_position unreceived_change_position;
+	uint32_t unreceived_change_node;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long last_in_sync_at_s;
 	/*
 	 * When this node stopped being the source under an earlier Quorate release that kept no
 	 * receipts (rsync/state/receipts.h), in nanoseconds since the epoch; 0 if unknown.
 	 */
-	long long legacy_demoted_at_ns;
+	long long pre_upgrade_demotion_ns;
 };
 
 /* Returns 0 or -EBADMSG. Unknown keys are ignored. */

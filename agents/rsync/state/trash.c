@@ -22,40 +22,41 @@
 #include "rsync/state/trusted_path.h"
 
 /* The trash leaves a twentieth of the disk free, but no more than these amounts. */
-#define TRASH_RESERVE_BYTES_MAX (1ULL << 30)
-#define TRASH_RESERVE_INODES_MAX 100000
-#define TRASH_ENTRIES_MAX 1000000	 /* entries that fit in the automatic size limit, at most */
-#define TRASH_COPY_BYTES_MAX (16U << 20) /* largest file copied; copying blocks the event loop */
-#define TRASH_DISCARD_TIMEOUT_MS 200	 /* how long discarding may block the event loop */
+#define TRASH_KEEP_FREE_BYTES_MAX (1ULL << 30)
+#define TRASH_KEEP_FREE_INODES_MAX 100000
+#define TRASH_ENTRIES_MAX 1000000 /* entries that fit in the automatic size limit, at most */
+#define TRASH_COPY_FILE_SIZE_MAX                                                                   \
+	(16U << 20)		     /* largest file copied; copying blocks the event loop */
+#define TRASH_DISCARD_TIMEOUT_MS 200 /* how long discarding may block the event loop */
 #define TRASH_WARNING_INTERVAL_S 3600
-#define TRASH_NEWER_SETS_MAX 64
+#define TRASH_NEWER_PASSES_MAX 64
 #define TRASH_PATH_USAGE_SLOTS 16384
-#define TRASH_EVICTION_RANKS 512
+#define TRASH_SCORE_BUCKETS 512
 
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t bytes_over_reserve, inodes_over_reserve;
 	uint64_t total_bytes, free_bytes; /* as root sees them; the total is 0 if unknown */
-	uint64_t min_accounted_bytes; /* bytes that even a small entry counts against the limit */
+	uint64_t min_bytes_per_entry; /* bytes that even a small entry counts against the limit */
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_usage {
 	uint64_t hash;
-	uint64_t accounted_bytes, bytes_in_newer_sets; /* the latter without `last_set_index` */
-	int last_set_index;
-	unsigned newer_set_count; /* up to TRASH_NEWER_SETS_MAX */
+	uint64_t accounted_bytes, bytes_of_newer_passes; /* the latter without `last_pass_index` */
+	int last_pass_index;
+	unsigned newer_pass_count; /* up to TRASH_NEWER_PASSES_MAX */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
 	const struct daemon_context *ctx; /* not for the thread */
 	int trash_fd;
 	time_t expire_before;
-	uint64_t size_limit, awaited_free_bytes;
+	uint64_t size_limit, free_bytes_needed;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
-	uint64_t bytes_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
+	uint64_t bytes_by_rank[TRASH_SCORE_BUCKETS]; /* see trash_eviction_rank() */
 };
 
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
@@ -87,7 +88,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
-				     .min_accounted_bytes = CONFLICTS_MIN_ACCOUNTED_BYTES};
+				     .min_bytes_per_entry = CONFLICTS_MIN_ACCOUNTED_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -95,14 +96,14 @@ static struct trash_disk_space measure_disk(int store, uint64_t limit)
 	d.total_bytes = (uint64_t)fs.f_blocks * fs.f_frsize;
 	d.free_bytes = (uint64_t)fs.f_bfree * fs.f_frsize;
 	d.bytes_over_reserve = (int64_t)(fs.f_bavail * fs.f_frsize -
-					 MIN(d.total_bytes / 20, TRASH_RESERVE_BYTES_MAX));
+					 MIN(d.total_bytes / 20, TRASH_KEEP_FREE_BYTES_MAX));
 	d.inodes_over_reserve =
-		(int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES_MAX));
+		(int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_KEEP_FREE_INODES_MAX));
 	/* A tenth of the disk then also means at most a tenth of its inodes. */
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_accounted_bytes = MAX(d.min_accounted_bytes, d.total_bytes / fs.f_files);
+		d.min_bytes_per_entry = MAX(d.min_bytes_per_entry, d.total_bytes / fs.f_files);
 	return d;
 }
 
@@ -120,7 +121,7 @@ static uint64_t trash_entry_bytes(const struct fs_entry *e)
 static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 				       const struct trash_disk_space *d, uint64_t limit)
 {
-	const uint64_t rest = u->accounted_bytes - u->largest_set_accounted_bytes;
+	const uint64_t rest = u->accounted_bytes - u->largest_pass_accounted_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
 
 	if (!limit && d->total_bytes)
@@ -186,14 +187,14 @@ static uint64_t add_path_usage(struct trash_sweep *s, const char *path, int set,
 			continue;
 		}
 		if (c->hash != hash)
-			*c = (struct trash_path_usage){.hash = hash, .last_set_index = set};
-		if (c->last_set_index != set && c->bytes_in_newer_sets != c->accounted_bytes) {
-			c->bytes_in_newer_sets = c->accounted_bytes;
-			c->newer_set_count += c->newer_set_count < TRASH_NEWER_SETS_MAX;
+			*c = (struct trash_path_usage){.hash = hash, .last_pass_index = set};
+		if (c->last_pass_index != set && c->bytes_of_newer_passes != c->accounted_bytes) {
+			c->bytes_of_newer_passes = c->accounted_bytes;
+			c->newer_pass_count += c->newer_pass_count < TRASH_NEWER_PASSES_MAX;
 		}
-		c->last_set_index = set;
+		c->last_pass_index = set;
 		c->accounted_bytes += cost;
-		newer_cost += c->bytes_in_newer_sets * c->newer_set_count;
+		newer_cost += c->bytes_of_newer_passes * c->newer_pass_count;
 	}
 	return newer_cost;
 }
@@ -216,7 +217,7 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost = measure_disk(s->trash_fd, s->size_limit).min_accounted_bytes;
+	const uint64_t min_cost = measure_disk(s->trash_fd, s->size_limit).min_bytes_per_entry;
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 	bool discarded = false;
 
@@ -245,8 +246,8 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 			s->usage.disk_bytes += trash_entry_bytes(e);
 			s->usage.accounted_bytes += cost;
 		}
-		s->usage.largest_set_accounted_bytes = MAX(s->usage.largest_set_accounted_bytes,
-							   s->usage.accounted_bytes - newer_cost);
+		s->usage.largest_pass_accounted_bytes = MAX(s->usage.largest_pass_accounted_bytes,
+							    s->usage.accounted_bytes - newer_cost);
 	}
 	return discarded;
 }
@@ -256,11 +257,11 @@ static bool trash_shrink(struct trash_sweep *s)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
 	const struct trash_disk_space disk = measure_disk(s->trash_fd, s->size_limit);
-	unsigned last = TRASH_EVICTION_RANKS - 1;
+	unsigned last = TRASH_SCORE_BUCKETS - 1;
 	struct trash_usage usage;
 	uint64_t excess;
 
-	(void)trash_rank_and_evict(s, &sets, TRASH_EVICTION_RANKS, 0);
+	(void)trash_rank_and_evict(s, &sets, TRASH_SCORE_BUCKETS, 0);
 	usage = s->usage;
 	excess = trash_bytes_over_limit(&usage, &disk, s->size_limit);
 	if (!excess)
@@ -279,7 +280,7 @@ static void trash_sweep_run(void *data)
 	struct trash_sweep *s = data;
 
 	s->evicted_entries =
-		trash_discard_oldest(s->trash_fd, s->expire_before, s->awaited_free_bytes, NULL);
+		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_needed, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -312,7 +313,7 @@ static void trash_sweep_done(void *data)
 	t->measured_at = time(NULL);
 	t->usage.disk_bytes += s->usage.disk_bytes - s->usage_before.disk_bytes;
 	t->usage.accounted_bytes += s->usage.accounted_bytes - s->usage_before.accounted_bytes;
-	t->usage.largest_set_accounted_bytes = s->usage.largest_set_accounted_bytes;
+	t->usage.largest_pass_accounted_bytes = s->usage.largest_pass_accounted_bytes;
 	trash_warn_if_evicted(s->ctx, s->evicted_entries);
 	trash_sweep_free(s);
 }
@@ -333,7 +334,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.bytes_over_reserve < (int64_t)t->awaited_free_bytes ||
+	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
@@ -342,9 +343,9 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->awaited_free_bytes = t->awaited_free_bytes;
+	s->free_bytes_needed = t->free_bytes_needed;
 	s->usage_before = t->usage;
-	t->awaited_free_bytes = 0;
+	t->free_bytes_needed = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
@@ -366,7 +367,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_warn_if_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
-		t->awaited_free_bytes = bytes;
+		t->free_bytes_needed = bytes;
 	t->measured_at = 0;
 	trash_enforce_limits(ctx);
 	return evicted;
@@ -382,14 +383,14 @@ bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 					    t->usage.disk_bytes / 4);
 }
 
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-	      int top_fd, const struct fs_entry *e)
+int trash_back_up(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
+		  int top_fd, const struct fs_entry *e)
 {
 	const struct rsync_config *config = ctx->config;
 	/* A link would follow later writes to the file's other names. Snapshots share all files. */
 	const bool copy = config->hard_links && config->mode == CONFIG_MODE_LIVE &&
 			  entry_is_file(e) && e->st.stx_nlink > 1 &&
-			  e->st.stx_size <= TRASH_COPY_BYTES_MAX;
+			  e->st.stx_size <= TRASH_COPY_FILE_SIZE_MAX;
 	struct trash *t = &ctx->pass_history->trash;
 	int r = -ENOSPC;
 
@@ -405,7 +406,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			measure_disk(*store, config->trash_limit != 0).min_accounted_bytes;
+			measure_disk(*store, config->trash_limit != 0).min_bytes_per_entry;
 
 		t->usage.disk_bytes += trash_entry_bytes(e);
 		t->usage.accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;

@@ -29,14 +29,14 @@ struct rsync_config;
 struct trash_usage {
 	uint64_t disk_bytes;	  /* disk space */
 	uint64_t accounted_bytes; /* counted against the size limit; small files are rounded up */
-	uint64_t largest_set_accounted_bytes;
+	uint64_t largest_pass_accounted_bytes;
 };
 
 /* The state of expiry. Zero is the initial value. */
 struct trash {
 	struct trash_usage usage;	/* the last measurement, plus the files added since */
 	time_t measured_at, warned_at;	/* 0: never */
-	uint64_t awaited_free_bytes;	/* free bytes that a transfer waits for */
+	uint64_t free_bytes_needed;	/* free bytes that a transfer waits for */
 	struct blocking_job *sweep_job; /* the owner abandons it at the end */
 };
 
@@ -48,8 +48,8 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
  * the caller closes, initially -1. Returns 0 or -errno. It also returns 0 if the trash is turned
  * off, or if the disk is full although the trash is empty.
  */
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-	      int top_fd, const struct fs_entry *entry);
+int trash_back_up(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
+		  int top_fd, const struct fs_entry *entry);
 
 /*
  * Discards the oldest files until `bytes` more fit on the disk, unless even an empty trash would not

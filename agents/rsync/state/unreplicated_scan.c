@@ -15,8 +15,8 @@
 #include "rsync/state/trusted_path.h"
 
 #define SCAN_INTERVAL_MAX_MS 3600000
-#define UNREPLICATED_LISTED_MAX 20	/* further omitted paths are only counted */
-#define DATABASE_WARNING_TTL_MS 7200000 /* how long a database stays live after a write */
+#define UNREPLICATED_LISTED_MAX 20    /* further omitted paths are only counted */
+#define SQLITE_WARNING_TTL_MS 7200000 /* how long a database stays live after a write */
 
 static bool is_sqlite_database(const struct daemon_context *ctx, const char *path)
 {
@@ -50,14 +50,13 @@ void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *
 	AUTO_FREE char *database = journal ? strndup(path, (size_t)(suffix - path)) : NULL;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!database ||
-	    (s->database_warning.length && !strstr(s->database_warning.data, database)) ||
+	if (!database || (s->sqlite_warning.length && !strstr(s->sqlite_warning.data, database)) ||
 	    !is_sqlite_database(s->ctx, database))
 		return;
-	s->db_warning_expiry = deadline_in(DATABASE_WARNING_TTL_MS);
+	s->sqlite_warning_expiry = deadline_in(SQLITE_WARNING_TTL_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
-	replace_warning(s, &s->database_warning, &text);
+	replace_warning(s, &s->sqlite_warning, &text);
 }
 
 /* Returns why the walk's current entry is not replicated, or NULL if it is. */
@@ -116,8 +115,8 @@ static void unreplicated_scan_step(void *data)
 		buf_addf(&s->paths_warning_draft, " and %zu more",
 			 s->unreplicated_count - UNREPLICATED_LISTED_MAX);
 	replace_warning(s, &s->paths_warning, &s->paths_warning_draft);
-	if (deadline_passed(&s->db_warning_expiry))
-		buf_clear(&s->database_warning);
+	if (deadline_passed(&s->sqlite_warning_expiry))
+		buf_clear(&s->sqlite_warning);
 	unreplicated_scan_reset(s);
 	/* Nanoseconds to milliseconds, times a thousand. */
 	s->next_scan = deadline_in(MIN(s->elapsed_ns / 1000, SCAN_INTERVAL_MAX_MS));
@@ -140,7 +139,7 @@ void unreplicated_scan_set_role(struct unreplicated_scan *s, bool source)
 	if (!s)
 		return;
 	s->is_source = source;
-	buf_clear(&s->database_warning);
+	buf_clear(&s->sqlite_warning);
 	unreplicated_scan_reset(s);
 	loop_timer_clear(&s->step_timer);
 	s->next_scan = deadline_in(0);
@@ -149,7 +148,7 @@ void unreplicated_scan_set_role(struct unreplicated_scan *s, bool source)
 void unreplicated_scan_open(struct unreplicated_scan *s, const struct daemon_context *ctx)
 {
 	*s = (struct unreplicated_scan){.paths_warning = BUF_INIT,
-					.database_warning = BUF_INIT,
+					.sqlite_warning = BUF_INIT,
 					.ctx = ctx,
 					.top_fd = -1,
 					.paths_warning_draft = BUF_INIT};
@@ -164,5 +163,5 @@ void unreplicated_scan_close(struct unreplicated_scan *s)
 	unreplicated_scan_reset(s);
 	buf_release(&s->paths_warning_draft);
 	buf_release(&s->paths_warning);
-	buf_release(&s->database_warning);
+	buf_release(&s->sqlite_warning);
 }

@@ -19,8 +19,8 @@
 #define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* starts `paths_warning` */
 
 struct unreplicated_scan {
-	struct buf paths_warning;    /* a line that names the first omitted paths, or empty */
-	struct buf database_warning; /* a warning about a database, or empty */
+	struct buf paths_warning;  /* a line that names the first omitted paths, or empty */
+	struct buf sqlite_warning; /* a warning about a database, or empty */
 
 	const struct daemon_context *ctx;
 	bool is_source;
@@ -30,8 +30,8 @@ struct unreplicated_scan {
 	struct dir_walk walk;
 	struct buf paths_warning_draft;
 	size_t unreplicated_count;
-	long long elapsed_ns;		   /* spent in the scan */
-	struct deadline db_warning_expiry; /* until then, the database counts as live */
+	long long elapsed_ns;		       /* spent in the scan */
+	struct deadline sqlite_warning_expiry; /* until then, the database counts as live */
 };
 
 void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);

@@ -24,24 +24,25 @@
 #include "rsync/state/receipts.h"
 #include "rsync/target/pass_steps.h"
 
-#define DEPLOYED_RELEASE_MIN_PATHS 10
-#define OLD_RELEASE_SAMPLE_FILES_MAX 64 /* files that are looked up in a newer release */
-#define RELEASE_SCAN_ENTRIES_MAX 256
+#define APP_RELEASE_DIR_MIN_PATHS 10
+#define APP_RELEASE_SAMPLE_FILES_MAX 64 /* files that are looked up in a newer release */
+#define APP_RELEASE_SCAN_ENTRIES_MAX 256
 #define MASS_DELETION_THRESHOLD_PATHS 10 /* up to this many paths do not count as a mass deletion */
 
-static enum deletion_class deletions_classify(const struct deletions *d, const struct fs_entry *e)
+static enum delete_limit_class deletions_classify(const struct deletions *d,
+						  const struct fs_entry *e)
 {
 	const struct pass_history *history = d->installer->ctx->pass_history;
 
 	if (changes_find(d->moved_files, e->path) ||
 	    changes_find(&history->deferred_deletions, e->path))
-		return DELETION_HARMLESS;
+		return DELETION_LIMIT_EXEMPT;
 	if (changes_find(&history->held_deletion_paths, e->path))
 		return DELETION_HELD;
 	if (history_path_arrived_recently(history, e->path) ||
-	    (!d->data_loss_without_receipt && !receipts_has(d->installer->receipts_fd, e)))
-		return DELETION_HARMLESS;
-	return DELETION_DATA_LOSS;
+	    (!d->count_untracked_files && !receipts_has(d->installer->receipts_fd, e)))
+		return DELETION_LIMIT_EXEMPT;
+	return DELETION_TOWARD_LIMIT;
 }
 
 static void deletions_add(struct deletions *d, const struct fs_entry *e)
@@ -51,9 +52,9 @@ static void deletions_add(struct deletions *d, const struct fs_entry *e)
 	if (!changes_is_valid_path(e->path))
 		(void)installer_set_error(d->installer, "delete", e->path, -ENAMETOOLONG);
 	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
-	if (d->entries.count > d->entry_classes.length)
-		buf_add(&d->entry_classes, &class, 1);
-	if (d->entries.needs_full_sync || buf_error(&d->entry_classes)) {
+	if (d->entries.count > d->limit_classes.length)
+		buf_add(&d->limit_classes, &class, 1);
+	if (d->entries.needs_full_sync || buf_error(&d->limit_classes)) {
 		changes_require_full_sync(&d->entries);
 		(void)installer_set_error(d->installer, "delete", e->path, -ENOMEM);
 	}
@@ -64,7 +65,7 @@ static void deletions_add(struct deletions *d, const struct fs_entry *e)
 /* Judges by a sample whether most files below the deleted `root` also exist below `sibling`. */
 static bool dir_resembles_sibling(const struct deletions *d, const char *root, const char *sibling)
 {
-	const size_t stride = d->files_in_subtree / OLD_RELEASE_SAMPLE_FILES_MAX + 1;
+	const size_t stride = d->files_in_subtree / APP_RELEASE_SAMPLE_FILES_MAX + 1;
 	size_t files = 0, tried = 0, found = 0;
 
 	for (size_t i = d->subtree_first_entry; i < d->entries.count; i++) {
@@ -88,7 +89,7 @@ static void add_link_targets(const struct installer *in, const char *directory, 
 
 	for (int side = 0; side < 2; side++) {
 		walk_start(&walk, side ? in->top_fd : in->staging_fd, directory, in->ctx->filter);
-		for (size_t i = 0; i < RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&walk);
+		for (size_t i = 0; i < APP_RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&walk);
 		     i++) {
 			const ssize_t n = readlinkat(walk.entry.parent_fd, walk.entry.name, text,
 						     sizeof(text));
@@ -100,8 +101,8 @@ static void add_link_targets(const struct installer *in, const char *directory, 
 	}
 }
 
-/* Returns DELETION_DATA_LOSS unless the deleted directory is a release, as defined above. */
-static enum deletion_class classify_release(const struct deletions *d, const char *root)
+/* Returns DELETION_TOWARD_LIMIT unless the deleted directory is a release, as defined above. */
+static enum delete_limit_class classify_app_release_dir(const struct deletions *d, const char *root)
 {
 	const struct installer *in = d->installer;
 	const size_t size = d->entries.count - d->subtree_first_entry;
@@ -111,33 +112,34 @@ static enum deletion_class classify_release(const struct deletions *d, const cha
 	AUTO_BUF struct buf links = BUF_INIT, name = BUF_INIT;
 	AUTO_DIR_WALK struct dir_walk siblings = DIR_WALK_INIT;
 	const struct fs_entry *sibling = &siblings.entry;
-	enum deletion_class class = DELETION_DATA_LOSS;
+	enum delete_limit_class class = DELETION_TOWARD_LIMIT;
 
-	if (!limit || !in->ctx->config->max_delete_percent || size < DEPLOYED_RELEASE_MIN_PATHS ||
+	if (!limit || !in->ctx->config->max_delete_percent || size < APP_RELEASE_DIR_MIN_PATHS ||
 	    !grandparent)
 		return class;
 	add_link_targets(in, parent, &links);
 	add_link_targets(in, grandparent, &links);
 	walk_start(&siblings, in->top_fd, parent, in->ctx->filter);
-	for (size_t i = 0; i < RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&siblings); i++) {
+	for (size_t i = 0; i < APP_RELEASE_SCAN_ENTRIES_MAX && walk_next_replicated(&siblings);
+	     i++) {
 		siblings.descend = false;
 		if (!entry_is_directory(sibling) || changes_find(d->subtree_roots, sibling->path))
 			continue;
 		buf_clear(&name);
 		buf_addf(&name, "/%s/", sibling->name);
 		if (strstr(links.data, name.data) && dir_resembles_sibling(d, root, sibling->path))
-			return DELETION_HARMLESS;
-		if (class == DELETION_DATA_LOSS && size >= limit / 10 &&
+			return DELETION_LIMIT_EXEMPT;
+		if (class == DELETION_TOWARD_LIMIT && size >= limit / 10 &&
 		    (receipts_is_new_directory(in->receipts_fd, sibling->path) ||
 		     receipts_is_new_directory(in->receipts_fd, root)) &&
 		    dir_resembles_sibling(d, root, sibling->path))
-			class = DELETION_OLD_RELEASE;
+			class = DELETION_OLD_APP_RELEASE;
 	}
 	return class;
 }
 
 /* Returns whether the path is inside a directory that matches max_delete_exempt. */
-static bool deletions_is_exempt(struct deletions *d, const char *root)
+static bool is_max_delete_exempt(struct deletions *d, const char *root)
 {
 	const char *patterns = d->installer->ctx->config->max_delete_exempt;
 	AUTO_FREE char *parent = entry_parent_path(root);
@@ -148,20 +150,21 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 	       filter_excludes_path(&d->limit_exempt_filter, parent, true);
 }
 
-static void deletions_classify_subtree(struct deletions *d, const char *root)
+static void apply_subtree_limit_exemptions(struct deletions *d, const char *root)
 {
 	/* If all files of a directory were renamed, so were its subdirectories and links. */
 	const bool harmless =
 		(d->files_in_subtree && d->renamed_in_subtree == d->files_in_subtree) ||
-		deletions_is_exempt(d, root);
-	const enum deletion_class class = harmless ? DELETION_HARMLESS : classify_release(d, root);
+		is_max_delete_exempt(d, root);
+	const enum delete_limit_class class = harmless ? DELETION_LIMIT_EXEMPT :
+							 classify_app_release_dir(d, root);
 
 	d->walking = false;
 	for (size_t i = d->subtree_first_entry;
-	     !d->entries.needs_full_sync && class != DELETION_DATA_LOSS && i < d->entries.count;
+	     !d->entries.needs_full_sync && class != DELETION_TOWARD_LIMIT && i < d->entries.count;
 	     i++)
-		if (d->entry_classes.data[i] != DELETION_HARMLESS)
-			d->entry_classes.data[i] = (char)class;
+		if (d->limit_classes.data[i] != DELETION_LIMIT_EXEMPT)
+			d->limit_classes.data[i] = (char)class;
 }
 
 /* Lists one more entry to delete. Returns false after the last. Errors go to installer_set_error(). */
@@ -178,7 +181,7 @@ bool deletions_collect_next(struct deletions *d)
 		}
 		if (d->walk.error)
 			(void)installer_set_error(d->installer, "read", root->path, d->walk.error);
-		deletions_classify_subtree(d, root->path);
+		apply_subtree_limit_exemptions(d, root->path);
 		return true;
 	}
 	if (d->next_subtree_index == d->subtree_roots->count)
@@ -194,24 +197,25 @@ bool deletions_collect_next(struct deletions *d)
 	if (d->walking)
 		walk_start(&d->walk, d->installer->top_fd, root->path, d->installer->ctx->filter);
 	else
-		deletions_classify_subtree(d, root->path);
+		apply_subtree_limit_exemptions(d, root->path);
 	return true;
 }
 
-static size_t deletions_count_class(const struct deletions *d, enum deletion_class class)
+static size_t deletions_count_class(const struct deletions *d, enum delete_limit_class class)
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < d->entries.count; i++)
-		count += d->entry_classes.data[i] == (char)class;
+		count += d->limit_classes.data[i] == (char)class;
 	return count;
 }
 
-static void reclassify_all(struct deletions *d, enum deletion_class from, enum deletion_class to)
+static void reclassify_all(struct deletions *d, enum delete_limit_class from,
+			   enum delete_limit_class to)
 {
 	for (size_t i = 0; i < d->entries.count; i++)
-		if (d->entry_classes.data[i] == (char)from)
-			d->entry_classes.data[i] = (char)to;
+		if (d->limit_classes.data[i] == (char)from)
+			d->limit_classes.data[i] = (char)to;
 }
 
 /* The deletions of the last minute count too, against max_delete and max_delete_percent. */
@@ -219,26 +223,26 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->installer->ctx->config;
-	const size_t recent = d->options->recent_data_loss_deletions;
-	const size_t earlier = recent + d->options->recent_old_release_deletions;
+	const size_t recent = d->options->recent_deletions_toward_limit;
+	const size_t earlier = recent + d->options->recent_old_app_release_deletions;
 
 	if (losses && guard_check_deletion_limits(&limits, losses + recent,
 						  paths ? paths + recent : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
-	return d->old_release_deletions &&
-	       guard_check_deletion_limits(&limits, losses + d->old_release_deletions + earlier,
+	return d->old_app_release_deletions &&
+	       guard_check_deletion_limits(&limits, losses + d->old_app_release_deletions + earlier,
 					   paths + earlier, fault);
 }
 
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
-bool deletions_approve_incremental(struct deletions *d)
+bool deletions_ok_without_full_pass(struct deletions *d)
 {
-	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
-	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
+	d->deletions_toward_limit = deletions_count_class(d, DELETION_TOWARD_LIMIT);
+	d->old_app_release_deletions = deletions_count_class(d, DELETION_OLD_APP_RELEASE);
 	/* A full comparison must confirm more than a few unannounced deletions. */
-	for (size_t i = 0;
-	     d->data_loss_deletions > MASS_DELETION_THRESHOLD_PATHS && i < d->subtree_roots->count;
+	for (size_t i = 0; d->deletions_toward_limit > MASS_DELETION_THRESHOLD_PATHS &&
+			   i < d->subtree_roots->count;
 	     i++) {
 		const struct change *announced =
 			changes_find(d->options->announced_paths, d->subtree_roots->items[i].path);
@@ -250,8 +254,8 @@ bool deletions_approve_incremental(struct deletions *d)
 	 * Pruned releases are checked as a percentage of the directory's current size, which only a
 	 * full comparison provides.
 	 */
-	return !d->old_release_deletions && !deletions_count_class(d, DELETION_HELD) &&
-	       !deletions_exceed_limits(d, d->data_loss_deletions,
+	return !d->old_app_release_deletions && !deletions_count_class(d, DELETION_HELD) &&
+	       !deletions_exceed_limits(d, d->deletions_toward_limit,
 					(size_t)d->options->last_source_path_count, NULL);
 }
 
@@ -260,12 +264,13 @@ bool deletions_approve_incremental(struct deletions *d)
  * or the source has seen it emptied and refilled. Returns false if max_delete or max_delete_percent
  * is 0.
  */
-static bool is_deployment(const struct deletions *d, size_t local_paths, size_t source_paths)
+static bool track_and_detect_deployment(const struct deletions *d, size_t local_paths,
+					size_t source_paths)
 {
 	const struct rsync_config *config = d->installer->ctx->config;
 	struct pass_history *history = d->installer->ctx->pass_history;
-	const size_t before = local_paths + d->options->recent_data_loss_deletions +
-			      d->options->recent_old_release_deletions;
+	const size_t before = local_paths + d->options->recent_deletions_toward_limit +
+			      d->options->recent_old_app_release_deletions;
 	const size_t new_paths = history_count_recent_arrivals(history);
 	const size_t shrinkage = history_track_net_deletions(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
@@ -274,7 +279,7 @@ static bool is_deployment(const struct deletions *d, size_t local_paths, size_t 
 		return false;
 	return (shrinkage != SIZE_MAX &&
 		!guard_check_deletion_limits(config, shrinkage, before, NULL)) ||
-	       (history->source_refilled && source_paths >= DEPLOYED_RELEASE_MIN_PATHS);
+	       (history->deployment_done && source_paths >= APP_RELEASE_DIR_MIN_PATHS);
 }
 
 static void deletions_remember_held_paths(const struct deletions *d)
@@ -283,29 +288,30 @@ static void deletions_remember_held_paths(const struct deletions *d)
 
 	changes_clear(&history->held_deletion_paths);
 	for (size_t i = 0; i < d->entries.count; i++)
-		if (d->entry_classes.data[i] == DELETION_HELD)
+		if (d->limit_classes.data[i] == DELETION_HELD)
 			changes_add(&history->held_deletion_paths, CHANGE_DELETED,
 				    d->entries.items[i].path);
 }
 
 static void deletions_mark_held(struct deletions *d)
 {
-	reclassify_all(d, DELETION_DATA_LOSS, DELETION_HELD);
-	reclassify_all(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->data_loss_deletions = d->old_release_deletions = 0;
+	reclassify_all(d, DELETION_TOWARD_LIMIT, DELETION_HELD);
+	reclassify_all(d, DELETION_OLD_APP_RELEASE, DELETION_HELD);
+	d->deletions_toward_limit = d->old_app_release_deletions = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
 static void hold_if_over_limit(struct deletions *d, size_t remaining, const char *reason)
 {
-	const bool exceeded = deletions_exceed_limits(d, d->data_loss_deletions, remaining, NULL);
+	const bool exceeded =
+		deletions_exceed_limits(d, d->deletions_toward_limit, remaining, NULL);
 
 	/*
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.held_deletion_paths, so the next full pass evaluates them again.
 	 */
-	if (exceeded &&
-	    d->data_loss_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD_PATHS)
+	if (exceeded && d->deletions_toward_limit + d->old_app_release_deletions >
+				MASS_DELETION_THRESHOLD_PATHS)
 		deletions_mark_held(d);
 	deletions_remember_held_paths(d);
 	if (exceeded)
@@ -320,12 +326,12 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	const size_t held = deletions_count_class(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
-	d->data_loss_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
-	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
+	d->deletions_toward_limit = deletions_count_class(d, DELETION_TOWARD_LIMIT);
+	d->old_app_release_deletions = deletions_count_class(d, DELETION_OLD_APP_RELEASE);
 	if (!d->options->ignore_delete_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
-		(void)is_deployment(d, local_paths, source_paths);
-		reclassify_all(d, DELETION_HARMLESS, DELETION_HELD);
+		(void)track_and_detect_deployment(d, local_paths, source_paths);
+		reclassify_all(d, DELETION_LIMIT_EXEMPT, DELETION_HELD);
 		deletions_mark_held(d);
 		hold_if_over_limit(
 			d, 0,
@@ -333,27 +339,28 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 		return;
 	}
 	if (!d->options->ignore_delete_limits &&
-	    deletions_exceed_limits(d, d->data_loss_deletions + held, local_paths, &fault)) {
-		d->replaced_by_deployment = is_deployment(d, local_paths, source_paths);
+	    deletions_exceed_limits(d, d->deletions_toward_limit + held, local_paths, &fault)) {
+		d->replaced_by_deployment =
+			track_and_detect_deployment(d, local_paths, source_paths);
 		if (!d->replaced_by_deployment) {
 			hold_if_over_limit(d, local_paths > held ? local_paths - held : 1,
 					   fault.reason);
 			return;
 		}
 	}
-	d->data_loss_deletions += held;
+	d->deletions_toward_limit += held;
 	if (d->replaced_by_deployment)
-		d->data_loss_deletions = d->old_release_deletions = 0;
-	reclassify_all(d, DELETION_HELD, DELETION_DATA_LOSS);
+		d->deletions_toward_limit = d->old_app_release_deletions = 0;
+	reclassify_all(d, DELETION_HELD, DELETION_TOWARD_LIMIT);
 	deletions_remember_held_paths(d);
-	d->installer->ctx->pass_history->path_count_before_hold = 0;
+	d->installer->ctx->pass_history->paths_when_deletions_held = 0;
 }
 
 /* Returns whether the path or anything below it is withheld. */
 bool deletions_any_held_within(const struct deletions *d, const char *path)
 {
 	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)
-		if (d->entry_classes.data[i] == DELETION_HELD &&
+		if (d->limit_classes.data[i] == DELETION_HELD &&
 		    path_is_within(d->entries.items[i].path, path))
 			return true;
 	return false;

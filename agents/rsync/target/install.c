@@ -30,10 +30,10 @@
  * Overwriting gets more room than deleting, because a file that cannot be overwritten blocks its
  * replication.
  */
-enum conflict_limit_factor {
-	CONFLICT_LIMIT_NONE = 0,
-	CONFLICT_LIMIT_FOR_DELETION = 1, /* up to conflict_limit */
-	CONFLICT_LIMIT_FOR_OVERWRITE = 2,
+enum conflict_limit_multiplier {
+	CONFLICT_STORE_UNLIMITED = 0,
+	CONFLICT_STORE_DELETE_LIMIT = 1, /* up to conflict_limit */
+	CONFLICT_STORE_OVERWRITE_LIMIT = 2,
 };
 
 enum dir_replace_phase {
@@ -49,7 +49,7 @@ struct xattr_buffers {
 
 /* An empty directory that holds the space for STAGING_TEMP_DIR, so that a full disk can be cleaned. */
 #define STAGING_SPACE_RESERVE_DIR "../spare"
-#define STAGING_LEFTOVERS_DIR "leftovers"
+#define STAGING_UNDELETABLE_DIR "leftovers"
 
 /* The staging directory and its disk space ----------------------------------------------------- */
 
@@ -71,10 +71,10 @@ static int staging_dir_remove(int parent, const char *name)
 	struct stat st;
 	int r;
 
-	(void)untrusted_dir_remove_entry(parent, STAGING_LEFTOVERS_DIR);
+	(void)untrusted_dir_remove_entry(parent, STAGING_UNDELETABLE_DIR);
 	r = untrusted_dir_remove_entry(parent, name);
 	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    untrusted_dir_make_subdir(parent, STAGING_LEFTOVERS_DIR, &aside))
+	    untrusted_dir_make_subdir(parent, STAGING_UNDELETABLE_DIR, &aside))
 		return r;
 	return renameat(parent, name, aside, num_format(st.st_ino, number)) < 0 ? r : 0;
 }
@@ -128,7 +128,7 @@ struct staged_basis stage_basis_file(const struct installer *in, const struct fs
 	return (struct staged_basis){.inode = basis->st.stx_ino,
 				     .size = basis->st.stx_size,
 				     .mtime_ns = statx_time_ns(basis->st.stx_mtime),
-				     .had_receipt = receipts_has(in->receipts_fd, basis)};
+				     .was_replicated = receipts_has(in->receipts_fd, basis)};
 }
 
 bool staged_basis_is_intact(const struct staged_basis *basis, const struct fs_entry *staged)
@@ -256,7 +256,7 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 
 /* Returns 0, -ENOBUFS if the limit is reached, or another -errno. */
 static int install_save_conflict(struct installer *in, const struct fs_entry *e,
-				 enum conflict_limit_factor factor)
+				 enum conflict_limit_multiplier factor)
 {
 	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * factor;
 	int r = in->conflicts_fd >= 0 ? 0 :
@@ -268,13 +268,13 @@ static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 		return r;
 	}
 	if (in->conflict_store_bytes == UINT64_MAX)
-		in->conflict_store_bytes = conflicts_total_quota_bytes(in->conflicts_fd);
+		in->conflict_store_bytes = conflicts_total_used_bytes(in->conflicts_fd);
 	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
-	in->conflict_store_bytes += conflicts_entry_quota_bytes(e);
+	in->conflict_store_bytes += conflicts_entry_used_bytes(e);
 	if (in->conflicts_saved++ < LOGGED_CONFLICTS_MAX)
 		log_line(
 			in->ctx->log, LOG_WARNING,
@@ -293,7 +293,7 @@ static bool is_file_or_link(const struct fs_entry *e)
  * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
 static int save_if_conflict(struct installer *in, const struct fs_entry *e,
-			    const struct fs_entry *successor, enum conflict_limit_factor factor)
+			    const struct fs_entry *successor, enum conflict_limit_multiplier factor)
 {
 	bool differs;
 	int r;
@@ -307,32 +307,33 @@ static int save_if_conflict(struct installer *in, const struct fs_entry *e,
 	return r ? r : differs;
 }
 
-static int install_save_to_trash(struct installer *in, int top_fd, const struct fs_entry *e)
+static int back_up_to_trash(struct installer *in, int top_fd, const struct fs_entry *e)
 {
 	return is_file_or_link(e) || entry_is_directory(e) ?
-		       trash_put(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd, e) :
+		       trash_back_up(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd,
+				     e) :
 		       0;
 }
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
 static int back_up_entry(struct installer *in, const struct fs_entry *e,
-			 const struct fs_entry *successor, enum conflict_limit_factor factor)
+			 const struct fs_entry *successor, enum conflict_limit_multiplier factor)
 {
 	const int r = save_if_conflict(in, e, successor, factor);
 
-	return r < 0 ? r : r ? 0 : install_save_to_trash(in, in->top_fd, e);
+	return r < 0 ? r : r ? 0 : back_up_to_trash(in, in->top_fd, e);
 }
 
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *e)
 {
-	const int r = save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
+	const int r = save_if_conflict(in, e, NULL, CONFLICT_STORE_UNLIMITED);
 
 	return r < 0 ? installer_set_error(in, "save", e->path, r) : 0;
 }
 
-int install_prune_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *e)
+int install_delete_old_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *e)
 {
-	int r = e->st.stx_nlink == 1 ? install_save_to_trash(in, top_fd, e) : 0;
+	int r = e->st.stx_nlink == 1 ? back_up_to_trash(in, top_fd, e) : 0;
 
 	if (!r && unlinkat(e->parent_fd, e->name, 0) < 0)
 		r = -errno;
@@ -346,13 +347,14 @@ int install_prune_snapshot_file(struct installer *in, int top_fd, const struct f
 static int install_save_removed_entry(struct installer *in, struct fs_entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
-	int r = entry_is_open_for_writing(e) ? install_save_conflict(in, e, CONFLICT_LIMIT_NONE) :
-					       entry_stat(e);
+	int r = entry_is_open_for_writing(e) ?
+			install_save_conflict(in, e, CONFLICT_STORE_UNLIMITED) :
+			entry_stat(e);
 
 	if (!r)
-		r = save_if_conflict(in, e, NULL, CONFLICT_LIMIT_NONE);
+		r = save_if_conflict(in, e, NULL, CONFLICT_STORE_UNLIMITED);
 	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
-		r = install_save_to_trash(in, in->top_fd, e);
+		r = back_up_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
 	if (r >= 0 && (in->ctx->config->mode != CONFIG_MODE_SNAPSHOT || entry_is_directory(e)))
 		receipts_remove(in->receipts_fd, e);
@@ -380,9 +382,9 @@ static int back_up_children(struct installer *in, const char *path, enum dir_rep
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
 		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
-			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_LIMIT_FOR_OVERWRITE);
+			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_STORE_OVERWRITE_LIMIT);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
-			r = install_save_to_trash(in, in->top_fd, &walk.entry);
+			r = back_up_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_save_removed_entry(in, &walk.entry)))
 			in->deleted_count += (size_t)install_mark_hooks_due(in, walk.entry.path);
 	}
@@ -431,7 +433,7 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 {
 	int r = entry_is_directory(live) ?
 			back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
-			back_up_entry(in, live, staged, CONFLICT_LIMIT_FOR_OVERWRITE);
+			back_up_entry(in, live, staged, CONFLICT_STORE_OVERWRITE_LIMIT);
 
 	if (!r && entry_is_directory(live))
 		r = back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
@@ -635,8 +637,8 @@ int install_directory(struct installer *in, const char *path)
 	return *path && (r || created) ? install_mark_hooks_due(in, path) : r;
 }
 
-void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entry *staged,
-				      const struct fs_entry *live)
+void install_mark_conflict_if_ambiguous(struct installer *in, const struct fs_entry *staged,
+					const struct fs_entry *live)
 {
 	if (staged->st.stx_size == live->st.stx_size &&
 	    statx_time_ns(staged->st.stx_mtime) == statx_time_ns(live->st.stx_mtime))
@@ -654,7 +656,7 @@ void install_mark_basis_verified(struct installer *in, const struct staged_basis
 			     statx_time_ns(staged->st.stx_mtime) !=
 				     statx_time_ns(staged->st.stx_ctime);
 
-	if (basis->had_receipt ?
+	if (basis->was_replicated ?
 		    retimed || receipts_has(in->receipts_fd, staged) :
 		    staged_basis_is_intact(basis, staged) && !entry_is_open_for_writing(staged))
 		receipts_add(in->receipts_fd, staged);
@@ -669,8 +671,8 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
-			save_if_conflict(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION) :
-			back_up_entry(in, live, NULL, CONFLICT_LIMIT_FOR_DELETION);
+			save_if_conflict(in, live, NULL, CONFLICT_STORE_DELETE_LIMIT) :
+			back_up_entry(in, live, NULL, CONFLICT_STORE_DELETE_LIMIT);
 
 	if (r >= 0)
 		r = rename_entry_noreplace(live, &displaced);
@@ -695,7 +697,7 @@ static int remove_live_directory(struct installer *in, const struct fs_entry *li
 	if (walk_next(&walk))
 		return -ENOTEMPTY;
 	/* Only its name and mode are at stake, so a failure to keep them blocks nothing. */
-	(void)install_save_to_trash(in, in->top_fd, live);
+	(void)back_up_to_trash(in, in->top_fd, live);
 	return unlinkat(live->parent_fd, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
 }
 

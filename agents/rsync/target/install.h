@@ -42,7 +42,7 @@ struct staged_basis {
 	uint64_t inode; /* 0: not seeded */
 	uint64_t size;
 	int64_t mtime_ns;
-	bool had_receipt; /* the file had a receipt when it was linked */
+	bool was_replicated; /* the file had a receipt when it was linked */
 };
 
 struct installer {
@@ -92,14 +92,15 @@ void install_mark_basis_verified(struct installer *in, const struct staged_basis
  * staged version has the same size and time, nothing shows which side has changed, so the local
  * file loses its receipt and will be saved as a conflict.
  */
-void install_revoke_ambiguous_receipt(struct installer *in, const struct fs_entry *staged,
-				      const struct fs_entry *live);
+void install_mark_conflict_if_ambiguous(struct installer *in, const struct fs_entry *staged,
+					const struct fs_entry *live);
 
 /* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *entry);
 
 /* Removes a file from the old snapshot `top_fd`; its last name goes to the trash. 0 or -errno. */
-int install_prune_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *entry);
+int install_delete_old_snapshot_file(struct installer *in, int top_fd,
+				     const struct fs_entry *entry);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
 int install_copy_dir_attributes(const struct rsync_config *config, int from, int to);

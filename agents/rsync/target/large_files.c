@@ -26,13 +26,13 @@
 
 struct large_file {
 	char *path, *renamed_from;
-	enum large_files_cause queue_reason;
+	enum large_files_queue_cause queue_reason;
 	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
 	enum {
 		LARGE_FILE_SIZE_UNKNOWN,
 		LARGE_FILE_SIZE_REQUESTED,
 		LARGE_FILE_SIZE_KNOWN
-	} size_state;
+	} size_lookup;
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
 	bool added_in_latest_pass;
@@ -46,11 +46,11 @@ struct large_file {
 	char error[160];
 };
 
-struct large_files_slot {
+struct large_file_transfer {
 	struct large_files *queue;
 	const char *dir_name;
 	struct large_file *file; /* in transit, or NULL */
-	struct changes pass_paths;
+	struct changes paths_to_sync;
 	struct sync_pass *pass;
 };
 
@@ -63,9 +63,9 @@ struct large_files {
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
-	struct large_files_slot slots[LARGE_FILES_SLOT_COUNT];
-	struct pull *size_query; /* for the sizes of the `queried_paths` files */
-	struct changes queried_paths;
+	struct large_file_transfer transfers[LARGE_FILES_SLOT_COUNT];
+	struct pull *size_query; /* for the sizes of the `size_query_paths` files */
+	struct changes size_query_paths;
 	struct loop_timer run_queue_timer;
 	struct deadline next_progress_report; /* the earliest time for it */
 };
@@ -97,9 +97,9 @@ static void abort_and_free_item(struct large_files *queue, size_t index)
 	struct large_file *file = queue->items[index];
 
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		if (queue->slots[i].file && queue->slots[i].file == file) {
-			pass_kill(&queue->slots[i].pass);
-			queue->slots[i].file = NULL;
+		if (queue->transfers[i].file && queue->transfers[i].file == file) {
+			pass_kill(&queue->transfers[i].pass);
+			queue->transfers[i].file = NULL;
 		}
 	queue->items[index] = queue->items[--queue->count];
 	free(file->path);
@@ -111,7 +111,8 @@ static void large_files_remove(struct large_files *queue, size_t index)
 {
 	abort_and_free_item(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
-		disk_remove_partial_files(queue->ctx->config->directory, queue->slots[i].dir_name);
+		disk_remove_partial_files(queue->ctx->config->directory,
+					  queue->transfers[i].dir_name);
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
@@ -132,10 +133,10 @@ static void on_size_query_done(const struct pull_result *result, void *data)
 	struct large_files *queue = data;
 
 	queue->size_query = NULL;
-	changes_clear(&queue->queried_paths);
+	changes_clear(&queue->size_query_paths);
 	for (size_t i = 0; i < queue->count; i++)
-		if (queue->items[i]->size_state == LARGE_FILE_SIZE_REQUESTED)
-			queue->items[i]->size_state = LARGE_FILE_SIZE_KNOWN;
+		if (queue->items[i]->size_lookup == LARGE_FILE_SIZE_REQUESTED)
+			queue->items[i]->size_lookup = LARGE_FILE_SIZE_KNOWN;
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
@@ -145,29 +146,29 @@ static void large_files_query_sizes(struct large_files *queue)
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
 					     .pass_options = &queue->pass_options,
 					     .local_dir = queue->ctx->config->directory,
-					     .paths = &queue->queried_paths};
+					     .paths = &queue->size_query_paths};
 
 	if (queue->size_query)
 		return;
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->size_state != LARGE_FILE_SIZE_UNKNOWN ||
+		if (file->size_lookup != LARGE_FILE_SIZE_UNKNOWN ||
 		    !deadline_passed(&file->retry_at))
 			continue;
-		file->size_state = LARGE_FILE_SIZE_REQUESTED;
+		file->size_lookup = LARGE_FILE_SIZE_REQUESTED;
 		file->size = large_files_local_size(queue, file->path);
 		file->needs_transfer = false;
-		changes_add(&queue->queried_paths, CHANGE_FILE, file->path);
+		changes_add(&queue->size_query_paths, CHANGE_FILE, file->path);
 	}
-	if (changes_has_any(&queue->queried_paths) &&
+	if (changes_has_any(&queue->size_query_paths) &&
 	    pull_start(queue->ctx, &options, &ops, queue, &queue->size_query, NULL))
 		on_size_query_done(NULL, queue);
 }
 
 static void schedule_retry(struct large_file *file, const char *error, bool report)
 {
-	file->size_state = LARGE_FILE_SIZE_UNKNOWN;
+	file->size_lookup = LARGE_FILE_SIZE_UNKNOWN;
 	file->retry_at = deadline_in(retry_delay_ms(++file->failures));
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
@@ -175,7 +176,7 @@ static void schedule_retry(struct large_file *file, const char *error, bool repo
 
 static void on_file_done(const struct pass_result *result, void *data)
 {
-	struct large_files_slot *slot = data;
+	struct large_file_transfer *slot = data;
 	struct large_file *file = TAKE_PTR(slot->file);
 	struct large_files *queue = slot->queue;
 
@@ -196,7 +197,7 @@ static void on_file_done(const struct pass_result *result, void *data)
 	queue->on_status_change(false, queue->callback_data);
 }
 
-static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
+static uint64_t large_files_bytes_received(const struct large_file_transfer *slot)
 {
 	const uint64_t bytes =
 		disk_partial_file_size(slot->queue->ctx->config->directory, slot->dir_name);
@@ -205,11 +206,11 @@ static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
 }
 
 /* The old version stays until the new one is complete, so the whole file must fit. */
-static int ensure_space(const struct large_files_slot *slot, const struct large_file *file,
+static int ensure_space(const struct large_file_transfer *slot, const struct large_file *file,
 			struct fault *fault)
 {
 	const struct large_files *queue = slot->queue;
-	const struct large_files_slot *other = &queue->slots[slot == queue->slots];
+	const struct large_file_transfer *other = &queue->transfers[slot == queue->transfers];
 	const uint64_t reserved = other->file && other->file->needs_transfer ?
 					  other->file->size - large_files_bytes_received(other) :
 					  0;
@@ -231,7 +232,7 @@ static int ensure_space(const struct large_files_slot *slot, const struct large_
 			 disk_size_text(free_bytes > reserved ? free_bytes - reserved : 0, free));
 }
 
-static void large_files_start_transfer(struct large_files_slot *slot, struct large_file *file)
+static void large_files_start_transfer(struct large_file_transfer *slot, struct large_file *file)
 {
 	struct pass_options options = slot->queue->pass_options;
 	struct fault fault = FAULT_INIT;
@@ -239,15 +240,15 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	options.full_pass = options.ignore_delete_limits = options.break_hard_links = false;
 	options.prewarmed_pull = NULL;
 	options.large_files = NULL;
-	options.announced_paths = &slot->pass_paths;
+	options.announced_paths = &slot->paths_to_sync;
 	options.large_file_options = (struct pass_large_file_options){
-		.dir_name = slot->dir_name,
+		.staging_slot = slot->dir_name,
 		.renamed_from = file->renamed_from,
 		.file_size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
 		.change_unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
-	changes_clear(&slot->pass_paths);
-	changes_add(&slot->pass_paths, CHANGE_FILE, file->path);
+	changes_clear(&slot->paths_to_sync);
+	changes_add(&slot->paths_to_sync, CHANGE_FILE, file->path);
 	file->sequence_when_requeued = UINT64_MAX;
 	if (ensure_space(slot, file, &fault) ||
 	    pass_start(slot->queue->ctx, &options, on_file_done, slot, &slot->pass, &fault)) {
@@ -269,7 +270,7 @@ static struct large_file *large_files_choose_next(const struct large_files *queu
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->size_state == LARGE_FILE_SIZE_KNOWN &&
+		if (file->size_lookup == LARGE_FILE_SIZE_KNOWN &&
 		    (file->size > LARGE_FILES_HUGE_THRESHOLD) == huge &&
 		    (!best || file->size < best->size))
 			best = file;
@@ -291,13 +292,13 @@ static void large_files_run_queue(void *data)
 		return;
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		for (struct large_file *file;
-		     !queue->slots[i].file && (file = large_files_choose_next(queue, i));) {
-			large_files_start_transfer(&queue->slots[i], file);
+		     !queue->transfers[i].file && (file = large_files_choose_next(queue, i));) {
+			large_files_start_transfer(&queue->transfers[i], file);
 			queue->next_progress_report.at_ns = 0;
 		}
 	large_files_query_sizes(queue);
 	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
-		if (queue->items[i]->size_state == LARGE_FILE_SIZE_UNKNOWN)
+		if (queue->items[i]->size_lookup == LARGE_FILE_SIZE_UNKNOWN)
 			delay = MIN(delay, deadline_left_ms(&queue->items[i]->retry_at));
 	if (!queue->run_queue_timer.is_armed)
 		loop_timer_set(&queue->run_queue_timer, delay);
@@ -317,8 +318,8 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	*queue = (struct large_files){.ctx = ctx,
 				      .on_status_change = changed,
 				      .callback_data = data,
-				      .slots = {{.queue = queue, .dir_name = "big0"},
-						{.queue = queue, .dir_name = "big1"}}};
+				      .transfers = {{.queue = queue, .dir_name = "big0"},
+						    {.queue = queue, .dir_name = "big1"}}};
 	loop_timer_init(&queue->run_queue_timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;
@@ -330,11 +331,11 @@ void large_files_clear(struct large_files *queue)
 		return;
 	loop_timer_clear(&queue->run_queue_timer);
 	pull_kill(&queue->size_query);
-	changes_clear(&queue->queried_paths);
+	changes_clear(&queue->size_query_paths);
 	while (queue->count)
 		abort_and_free_item(queue, 0);
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		changes_clear(&queue->slots[i].pass_paths);
+		changes_clear(&queue->transfers[i].paths_to_sync);
 	queue->overflowed = false;
 }
 
@@ -358,8 +359,8 @@ uint64_t large_files_size_threshold(const struct large_files *queue)
 	return limit;
 }
 
-void large_files_add(struct large_files *queue, const char *path, enum large_files_cause cause,
-		     const char *origin)
+void large_files_add(struct large_files *queue, const char *path,
+		     enum large_files_queue_cause cause, const char *origin)
 {
 	const size_t i = large_files_find(queue, path);
 	struct large_file *file = i < queue->count ? queue->items[i] : NULL;
@@ -378,10 +379,10 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		queue->items[queue->count++] = file;
 	}
 	if (file->queue_reason != cause)
-		file->queue_reason = LARGE_FILES_CAUSE_ANNOUNCED;
-	if (file->size_state == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
-	    file != queue->slots[1].file)
-		file->size_state = LARGE_FILE_SIZE_UNKNOWN;
+		file->queue_reason = LARGE_FILES_CAUSE_MAY_DIFFER;
+	if (file->size_lookup == LARGE_FILE_SIZE_KNOWN && file != queue->transfers[0].file &&
+	    file != queue->transfers[1].file)
+		file->size_lookup = LARGE_FILE_SIZE_UNKNOWN;
 	file->sequence_when_requeued = queue->sequence_at_pass_start;
 	file->added_in_latest_pass = true;
 	file->retry_at.at_ns = 0;
@@ -401,8 +402,8 @@ static void large_files_pause(struct large_files *queue, bool pause)
 		return;
 	queue->paused = pause;
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		if (queue->slots[i].pass)
-			pass_pause(queue->slots[i].pass, pause);
+		if (queue->transfers[i].pass)
+			pass_pause(queue->transfers[i].pass, pause);
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
@@ -454,8 +455,8 @@ size_t large_files_pending_count(const struct large_files *queue)
 
 struct large_files_status large_files_get_status(const struct large_files *queue)
 {
-	const struct large_files_slot *slot = queue ? &queue->slots[queue->slots[1].file != NULL] :
-						      NULL;
+	const struct large_file_transfer *slot =
+		queue ? &queue->transfers[queue->transfers[1].file != NULL] : NULL;
 	const struct large_file *file = slot ? slot->file : NULL;
 	struct large_files_status status = {.pending_count = large_files_pending_count(queue),
 					    .applied_sequence = UINT64_MAX};

@@ -9,7 +9,7 @@
  * before its transfer starts, and retried when there is space. The copy is incomplete while any
  * file is outstanding.
  *
- * A pass that creates hard links skips nothing (transfer_max_file_size()).
+ * A pass that creates hard links skips nothing (transfer_file_size_limit()).
  * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
  * large_files_add() accept NULL, which has no files and no limit.
  */
@@ -60,14 +60,14 @@ void large_files_after_pass(struct large_files *queue, bool compared);
 /* Returns the largest size that a pass transfers itself. It is lower with bwlimit or a nearly full disk. */
 uint64_t large_files_size_threshold(const struct large_files *queue);
 
-enum large_files_cause {
-	LARGE_FILES_CAUSE_DIFFERS,   /* it differs from the source in size or time */
-	LARGE_FILES_CAUSE_ANNOUNCED, /* it was announced, and may differ only in content */
+enum large_files_queue_cause {
+	LARGE_FILES_CAUSE_DIFFERS,    /* it differs from the source in size or time */
+	LARGE_FILES_CAUSE_MAY_DIFFER, /* it was announced, and may differ only in content */
 	LARGE_FILES_CAUSE_VERIFY, /* a routine checksum comparison; the file does not count as outstanding */
 };
 /* `origin` is copied; see pass_large_file_options.renamed_from. */
-void large_files_add(struct large_files *queue, const char *path, enum large_files_cause cause,
-		     const char *origin);
+void large_files_add(struct large_files *queue, const char *path,
+		     enum large_files_queue_cause cause, const char *origin);
 
 /* Removes a path that no longer is a large file on the source. */
 void large_files_cancel_path(struct large_files *queue, const char *path);

@@ -24,8 +24,8 @@
 #include "rsync/target/pass_steps.h"
 
 /* While the source scans for replaced files, each poll waits this much longer, for about a minute in all. */
-#define REPLACED_LIST_POLL_STEP_MS 20
-#define REPLACED_LIST_POLLS_MAX 80
+#define SOURCE_SCAN_POLL_STEP_MS 20
+#define SOURCE_SCAN_POLLS_MAX 80
 
 /* Why a file that looks equal is compared by content. */
 enum checksum_reason {
@@ -72,15 +72,15 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 		.pass_options = &p->options,
 		.local_dir = p->directory.data,
 		.staging_fd = p->installer.staging_fd,
-		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
+		.list_replaced_on_source = p->step == PASS_LIST_REPLACED_ON_SOURCE,
 		.paths = paths,
 	};
 	struct fault fault = FAULT_INIT;
 
 	if (kind != PULL_FETCH_PATHS)
 		options.max_file_size = large_files_size_threshold(p->options.large_files);
-	else if (!options.fetch_replaced_list)
-		options.max_file_size = transfer_max_file_size(&p->transfer);
+	else if (!options.list_replaced_on_source)
+		options.max_file_size = transfer_file_size_limit(&p->transfer);
 	if (pull_start(p->ctx, &options, ops, p, &p->pull, &fault))
 		record_failure(p, OUTCOME_FAILED, fault.reason);
 }
@@ -106,7 +106,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 						  large_files_size_threshold(options->large_files)};
 
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT)
-		pull_prewarm(ctx, &pull);
+		pull_prewarm_rsync(ctx, &pull);
 }
 
 /* Receipt revalidation ------------------------------------------------------------------------- */
@@ -131,10 +131,10 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  * each full pass, which left no local file behind. On the source, they replicated open files only
  * in the targets' periodic full passes, so two intervals are subtracted.
  */
-static int64_t legacy_replicated_before_ns(const struct daemon_context *ctx,
+static int64_t pre_upgrade_synced_until_ns(const struct daemon_context *ctx,
 					   const struct fs_entry *token)
 {
-	const int64_t served = ctx->pass_history->legacy_demoted_at_ns -
+	const int64_t served = ctx->pass_history->pre_upgrade_demotion_ns -
 			       2 * ctx->config->full_sync_interval_ms * NS_PER_MS;
 
 	return MAX(served, statx_time_ns(token->st.stx_mtime));
@@ -145,7 +145,7 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 {
 	AUTO_FS_ENTRY struct fs_entry token = FS_ENTRY_INIT;
 	const bool has_token = !entry_open(p->installer.top_fd,
-					   CONFIG_PRIVATE_DIR "/" GENERATION_TOKEN_FILE, &token);
+					   CONFIG_PRIVATE_DIR "/" GENERATION_FILE_NAME, &token);
 	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
 	static const struct receipt_context none;
 
@@ -155,22 +155,22 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 		return false;
 	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_token &&
 	    !p->options.may_have_unique_files)
-		p->legacy_replicated_before_ns = legacy_replicated_before_ns(p->ctx, &token);
+		p->pre_upgrade_synced_until_ns = pre_upgrade_synced_until_ns(p->ctx, &token);
 	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }
 
 /* Files keep their ctime when a directory is moved here, so the ctime of that directory is checked too. */
-static bool file_predates_receipts(const struct sync_pass *p, const struct fs_entry *e)
+static bool file_synced_before_upgrade(const struct sync_pass *p, const struct fs_entry *e)
 {
 	AUTO_FS_ENTRY struct fs_entry root = FS_ENTRY_INIT;
 	const struct change *obsolete;
 
-	if (statx_time_ns(e->st.stx_ctime) > p->legacy_replicated_before_ns)
+	if (statx_time_ns(e->st.stx_ctime) > p->pre_upgrade_synced_until_ns)
 		return false;
 	obsolete = changes_find_removed_parent(&p->differing_paths, e->path);
 	return !obsolete || (!entry_open(p->installer.top_fd, obsolete->path, &root) &&
-			     statx_time_ns(root.st.stx_ctime) <= p->legacy_replicated_before_ns);
+			     statx_time_ns(root.st.stx_ctime) <= p->pre_upgrade_synced_until_ns);
 }
 
 /* Returns whether the source's history includes the version that a receipt was issued for. */
@@ -181,8 +181,8 @@ static bool source_history_has_version(const struct sync_pass *p, const struct s
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_unique_files;
 	if (stamp->generation != validity->source_lineage.position.generation &&
-	    validity->lost_source_trusted_up_to.generation &&
-	    position_is_after(stamp, &validity->lost_source_trusted_up_to))
+	    validity->files_may_be_unique_after.generation &&
+	    position_is_after(stamp, &validity->files_may_be_unique_after))
 		return false;
 	return lineage_contains(&validity->source_lineage, stamp);
 }
@@ -211,11 +211,11 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 	bool equal, suspect, proven;
 
 	if (!p->revalidates_receipts)
-		return PASS_FETCH_REPLACED_LIST;
+		return PASS_LIST_REPLACED_ON_SOURCE;
 	if (!walk_next_replicated(&p->walk)) {
 		if (!p->walk.error)
 			receipts_set_verified_generation(receipts, p->options.source_generation);
-		return PASS_FETCH_REPLACED_LIST;
+		return PASS_LIST_REPLACED_ON_SOURCE;
 	}
 	equal = path_matches_source(p, e->path);
 	if (receipts_get_entry_position(receipts, e, &stamp)) {
@@ -229,7 +229,7 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 		  (p->options.may_have_unique_files || p->receipt_context->unclean_shutdown);
 	proven = equal && statx_time_ns(e->st.stx_ctime) < p->comparison_started_ns &&
 		 !(suspect && entry_is_file(e));
-	if ((proven || file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
+	if ((proven || file_synced_before_upgrade(p, e)) && !entry_is_open_for_writing(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->pass_history->content_unverified_files, CHANGE_FILE, e->path);
@@ -282,7 +282,7 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
  * Stops the first synchronization of a directory with pre-existing content if it would delete more
  * than the limits allow. The administrator then runs "allow" or "accept".
  */
-static void pass_check_initial_sync(struct sync_pass *p, size_t extra)
+static void limit_initial_sync_deletions(struct sync_pass *p, size_t extra)
 {
 	char reason[192];
 
@@ -314,7 +314,7 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 				       p->result.source_path_count - result->locally_missing_count :
 				       0;
 	if (complete) {
-		pass_check_initial_sync(p, extra);
+		limit_initial_sync_deletions(p, extra);
 		p->revalidates_receipts = start_receipt_revalidation(p);
 	}
 	pass_on_pull_done(result, p);
@@ -330,10 +330,10 @@ static enum pass_step pass_scan_differences(struct sync_pass *p)
 	return PASS_REVALIDATE_RECEIPTS;
 }
 
-static void pass_on_replaced_list_fetched(const struct pull_result *result, void *data)
+static void on_source_replacements_listed(const struct pull_result *result, void *data)
 {
 	struct sync_pass *p = data;
-	struct replaced_files *replaced = &p->replaced_files;
+	struct replaced_files *replaced = &p->replaced_on_source;
 	long long delay;
 
 	p->pull = NULL;
@@ -341,24 +341,24 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 		record_failure(p, result->outcome, result->failure_reason);
 	if (result->outcome != OUTCOME_DONE ||
 	    replaced_list_load(replaced, p->installer.staging_fd) ||
-	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_LIST_POLLS_MAX)) {
-		replaced->all_replaced_at = LLONG_MAX;
+	    (replaced->scanning && ++p->source_scan_polls == SOURCE_SCAN_POLLS_MAX)) {
+		replaced->top_dir_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
 	(void)unlinkat(p->installer.staging_fd, REPLACED_LIST_PATH, 0);
 	if (replaced->scanning)
-		p->step = PASS_FETCH_REPLACED_LIST;
-	delay = (long long)p->replaced_list_polls * REPLACED_LIST_POLL_STEP_MS;
+		p->step = PASS_LIST_REPLACED_ON_SOURCE;
+	delay = (long long)p->source_scan_polls * SOURCE_SCAN_POLL_STEP_MS;
 	loop_timer_set(&p->step_timer, replaced->scanning ? delay : 0);
 }
 
-static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
+static enum pass_step pass_list_replaced_on_source(struct sync_pass *p)
 {
-	static const struct pull_ops ops = {.done = pass_on_replaced_list_fetched};
+	static const struct pull_ops ops = {.done = on_source_replacements_listed};
 
-	if (p->options.changes_missed_since_s || p->ctx->config->checksum_percent)
+	if (p->options.changes_missed_since_s || p->ctx->config->checksum_files_percent)
 		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
-	p->replaced_files.scanning = false;
+	p->replaced_on_source.scanning = false;
 	if (p->options.changes_missed_since_s)
 		pass_start_pull(p, PULL_FETCH_PATHS, &p->checksum_files, &ops);
 	return PASS_CHOOSE_CHECKSUM_FILES;
@@ -366,12 +366,12 @@ static enum pass_step pass_fetch_replaced_list(struct sync_pass *p)
 
 static enum checksum_reason checksum_reason(const struct sync_pass *p, const struct fs_entry *file)
 {
-	const uint64_t percent = (uint64_t)p->ctx->config->checksum_percent;
+	const uint64_t percent = (uint64_t)p->ctx->config->checksum_files_percent;
 	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
 	const long long since = p->options.changes_missed_since_s;
 
 	/* Pre-existing content never came from the source. */
-	if (since && replaced_list_latest_time(&p->replaced_files, file->path) >= since)
+	if (since && replaced_list_latest_time(&p->replaced_on_source, file->path) >= since)
 		return p->options.may_have_unique_files && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
@@ -409,7 +409,7 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 		large_files_add(p->options.large_files, item->path,
 				changes_find(&p->transfer.conflict_candidates, item->path) ?
 					LARGE_FILES_CAUSE_VERIFY :
-					LARGE_FILES_CAUSE_ANNOUNCED,
+					LARGE_FILES_CAUSE_MAY_DIFFER,
 				NULL);
 	/* Any other difference arose after the scan, so the source announces it. */
 	if (!item->only_checksum_differs ||
@@ -502,7 +502,7 @@ static int pass_open_installer(struct sync_pass *p, struct fault *fault)
 
 	if (!r)
 		r = installer_open(&p->installer, p->ctx, p->directory.data,
-				   p->options.large_file_options.dir_name,
+				   p->options.large_file_options.staging_slot,
 				   p->options.source_generation, fault);
 	p->installer.ignore_conflict_limit = p->options.ignore_delete_limits;
 	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
@@ -562,7 +562,7 @@ static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 	if (snapshot_switch(config->directory, p->options.source_generation, &fault))
 		record_failure(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
-		snapshot_save_local_start(&p->snapshot_walk, &p->installer, previous, false);
+		snapshot_conflict_scan_start(&p->snapshot_walk, &p->installer, previous, false);
 	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
 									config->snapshots_to_keep;
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
@@ -570,7 +570,7 @@ static enum pass_step pass_switch_snapshot(struct sync_pass *p)
 
 static enum pass_step pass_save_snapshot_conflicts(struct sync_pass *p)
 {
-	if (snapshot_save_local_step(&p->snapshot_walk))
+	if (snapshot_conflict_scan_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
 	if (p->snapshot_to_prune.length && !p->installer.error)
 		pass_remove_snapshot(p, strrchr(p->snapshot_to_prune.data, '/') + 1);
@@ -586,8 +586,8 @@ static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 		record_failure(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->snapshot_to_prune.length)
 		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_UNFINISHED_SNAPSHOT;
-	snapshot_save_local_start(&p->snapshot_walk, &p->installer, p->snapshot_to_prune.data,
-				  true);
+	snapshot_conflict_scan_start(&p->snapshot_walk, &p->installer, p->snapshot_to_prune.data,
+				     true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
@@ -618,20 +618,20 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
-	const bool in_slot = p->options.large_file_options.dir_name;
+	const bool in_slot = p->options.large_file_options.staging_slot;
 
 	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
 	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
-	    t->final_install_paths.needs_full_sync || t->to_delete.needs_full_sync ||
+	    t->symlink_or_type_changes.needs_full_sync || t->to_delete.needs_full_sync ||
 	    t->failed_paths.needs_full_sync)
 		record_failure(p, OUTCOME_FAILED, "out of memory");
-	if (in_slot && (t->retry_paths.count || t->final_install_paths.count))
+	if (in_slot && (t->retry_paths.count || t->symlink_or_type_changes.count))
 		(void)installer_set_error(&p->installer, "install",
 					  p->options.announced_paths->items[0].path, -EAGAIN);
 	if (in_slot || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
-	return transfer_confirm_deletions(p);
+	return transfer_confirm_gone_on_source(p);
 }
 
 /*
@@ -663,12 +663,12 @@ static enum pass_step pass_check_deletion_limits(struct sync_pass *p)
 	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
 					     (size_t)p->result.source_path_count);
-	else if (!deletions_approve_incremental(&p->transfer.deletions))
+	else if (!deletions_ok_without_full_pass(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
-	p->result.data_loss_deletions = p->transfer.deletions.data_loss_deletions;
-	p->result.old_release_deletions = p->transfer.deletions.old_release_deletions;
-	transfer_prepare_relink_delete(&p->transfer, p->directory.data);
-	return PASS_RELINK_AND_DELETE;
+	p->result.deletions_toward_limit = p->transfer.deletions.deletions_toward_limit;
+	p->result.old_app_release_deletions = p->transfer.deletions.old_app_release_deletions;
+	transfer_plan_symlinks_and_deletes(&p->transfer, p->directory.data);
+	return PASS_SYMLINKS_AND_DELETES;
 }
 
 static bool pass_can_continue(const struct sync_pass *p)
@@ -684,7 +684,7 @@ static void pass_run(void *data)
 	static enum pass_step (*const steps[PASS_END])(struct sync_pass *) = {
 		[PASS_SCAN_DIFFERENCES] = pass_scan_differences,
 		[PASS_REVALIDATE_RECEIPTS] = pass_revalidate_receipts,
-		[PASS_FETCH_REPLACED_LIST] = pass_fetch_replaced_list,
+		[PASS_LIST_REPLACED_ON_SOURCE] = pass_list_replaced_on_source,
 		[PASS_CHOOSE_CHECKSUM_FILES] = pass_choose_checksum_files,
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
 		[PASS_MERGE_ANNOUNCED_PATHS] = pass_merge_announced_paths,
@@ -696,7 +696,7 @@ static void pass_run(void *data)
 		[PASS_INSTALL] = transfer_install,
 		[PASS_CONFIRM_DELETIONS] = pass_confirm_deletions,
 		[PASS_CHECK_DELETION_LIMITS] = pass_check_deletion_limits,
-		[PASS_RELINK_AND_DELETE] = transfer_relink_and_delete,
+		[PASS_SYMLINKS_AND_DELETES] = transfer_symlinks_and_deletes,
 		[PASS_SWITCH_SNAPSHOT] = pass_switch_snapshot,
 		[PASS_SAVE_SNAPSHOT_CONFLICTS] = pass_save_snapshot_conflicts,
 		[PASS_PRUNE_SNAPSHOTS] = pass_prune_snapshots,
@@ -706,7 +706,8 @@ static void pass_run(void *data)
 
 	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
 		if (!pass_can_continue(p) || deadline_passed(&slice)) {
-			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->finish_timer, 0);
+			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->call_done_timer,
+				       0);
 			return;
 		}
 		p->step = steps[p->step](p);
@@ -722,14 +723,14 @@ void pass_kill(struct sync_pass **pass)
 	pull_kill(&p->pull);
 	child_kill(&p->rm_child);
 	loop_timer_clear(&p->step_timer);
-	loop_timer_clear(&p->finish_timer);
+	loop_timer_clear(&p->call_done_timer);
 	snapshot_walk_release(&p->snapshot_walk);
 	transfer_release(&p->transfer);
 	installer_close(&p->installer);
 	changes_clear(&p->differing_paths);
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
-	changes_clear(&p->replaced_files.paths);
+	changes_clear(&p->replaced_on_source.paths);
 	buf_release(&p->snapshot_to_prune);
 	buf_release(&p->directory);
 	free(p);
@@ -784,18 +785,19 @@ static void pass_finish(void *data)
 {
 	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
-	const char *slot_dir = p->options.large_file_options.dir_name;
+	const char *slot_dir = p->options.large_file_options.staging_slot;
 
 	if (p->stopping)
-		record_failure(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
+		record_failure(p, OUTCOME_CANCELLED, outcome_text(OUTCOME_CANCELLED));
 	pass_report_install_error(p);
 	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
-		if (p->transfer.paths_under_mounts && !p->ctx->pass_history->paths_under_mounts)
+		if (p->transfer.paths_hidden_by_mounts &&
+		    !p->ctx->pass_history->paths_hidden_by_mounts)
 			log_line(
 				p->ctx->log, LOG_WARNING,
 				"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
-				p->transfer.paths_under_mounts);
-		p->ctx->pass_history->paths_under_mounts = p->transfer.paths_under_mounts;
+				p->transfer.paths_hidden_by_mounts);
+		p->ctx->pass_history->paths_hidden_by_mounts = p->transfer.paths_hidden_by_mounts;
 	}
 	installer_close(&p->installer); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
@@ -835,7 +837,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 				.snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
 	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);
-	loop_timer_init(&p->finish_timer, ctx->loop, pass_finish, p);
+	loop_timer_init(&p->call_done_timer, ctx->loop, pass_finish, p);
 	r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_init_layout(config->directory, fault) :
 						   0;
 	if (!r)

@@ -22,11 +22,11 @@ struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
 struct pass_large_file_options {
-	const char *dir_name;	  /* as for installer_open(); NULL for any other pass */
+	const char *staging_slot; /* as for installer_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t file_size;
-	bool compare_checksum;	 /* compare by checksum if size and time are equal */
-	bool change_unannounced; /* no change was announced; see install_revoke_ambiguous_receipt() */
+	bool compare_checksum; /* compare by checksum if size and time are equal */
+	bool change_unannounced; /* no change was announced; see install_mark_conflict_if_ambiguous() */
 };
 
 struct pass_options {
@@ -39,12 +39,12 @@ struct pass_options {
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
 	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
-	size_t recent_data_loss_deletions, recent_old_release_deletions;
+	size_t recent_deletions_toward_limit, recent_old_app_release_deletions;
 	bool may_have_unique_files; /* this node may have the only copy of files that it once received */
 	uint64_t source_generation;	 /* names the conflicts and the snapshot */
 	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
 	uint64_t last_source_path_count; /* paths counted by the last full pass; 0: unknown */
-	struct inet source_address;
+	struct inet source_node_addr;
 	int port;
 	const struct changes *announced_paths;	/* borrowed until the pass ends */
 	const struct changes *mid_pass_changes; /* announced while the pass runs; may be NULL */
@@ -55,7 +55,7 @@ struct pass_options {
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long changes_missed_since_s;
 	struct pass_large_file_options large_file_options;
-	struct pull **prewarmed_pull;	 /* see pull_prewarm(); may be NULL */
+	struct pull **prewarmed_pull;	 /* see pull_prewarm_rsync(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */
 };
@@ -65,7 +65,8 @@ struct pass_result {
 	bool was_full_pass;	   /* it was a full pass, or became one */
 	bool trash_evicted;	   /* the disk was full, and the trash has given way */
 	size_t transferred_count, deleted_count;
-	size_t data_loss_deletions, old_release_deletions; /* these count against the limits */
+	size_t deletions_toward_limit,
+		old_app_release_deletions; /* these count against the limits */
 	size_t repaired_path_count; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*
@@ -74,7 +75,7 @@ struct pass_result {
 	 */
 	const struct changes *failed_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
-	bool deferred_for_grace_period; /* a deferred path only waits for its grace period to end */
+	bool symlink_or_delete_waiting; /* a deferred path only waits for its grace period to end */
 	size_t withheld_deletions; /* over a limit, also conflict_limit; wait for the administrator */
 	uint64_t source_path_count;	/* 0 if unknown */
 	bool found_differences;		/* a full pass found something to do */
@@ -95,7 +96,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options);
 
 void pass_pause(const struct sync_pass *pass, bool pause); /* suspends or resumes its rsync */
-void pass_stop(struct sync_pass *pass);	 /* stops it soon; done() is called with OUTCOME_STOPPED */
+void pass_stop(struct sync_pass *pass); /* stops it soon; done() is called with OUTCOME_CANCELLED */
 void pass_kill(struct sync_pass **pass); /* stops it immediately; done() is not called */
 
 /* Returns the progress: paths listed so far, and their total (0: unknown). */

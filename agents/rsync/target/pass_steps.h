@@ -22,7 +22,7 @@
 struct rename_origin {
 	char *path; /* owned */
 	/* borrowed: the deleted file, or the deleted directory that contained it */
-	const char *deleted_root;
+	const char *top_deleted_path;
 	const char *path_suffix_key;
 };
 
@@ -39,11 +39,11 @@ struct transfer_item {
 	const struct rename_origin *renamed_from;
 };
 
-enum deletion_class {
-	DELETION_HARMLESS,
-	DELETION_DATA_LOSS,
-	DELETION_OLD_RELEASE, /* part of a release of a deployed application */
-	DELETION_HELD,	      /* waits for the administrator */
+enum delete_limit_class {
+	DELETION_LIMIT_EXEMPT,
+	DELETION_TOWARD_LIMIT,
+	DELETION_OLD_APP_RELEASE, /* part of a release of a deployed application */
+	DELETION_HELD,		  /* waits for the administrator */
 };
 
 struct deletions {
@@ -56,11 +56,11 @@ struct deletions {
 	const struct changes *subtree_roots;
 	const struct changes *moved_files;
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
-	bool data_loss_without_receipt;
+	bool count_untracked_files;
 
-	struct changes entries;				   /* parents before their children */
-	struct buf entry_classes;			   /* one enum deletion_class per entry */
-	size_t data_loss_deletions, old_release_deletions; /* approved ones */
+	struct changes entries;	  /* parents before their children */
+	struct buf limit_classes; /* one enum delete_limit_class per entry */
+	size_t deletions_toward_limit, old_app_release_deletions; /* approved ones */
 	size_t withheld_deletions;
 	bool replaced_by_deployment; /* approved because a deployment has replaced the content */
 	char hold_reason[256];	     /* why entries are withheld */
@@ -75,7 +75,7 @@ struct deletions {
 
 struct transfer {
 	const struct daemon_context *ctx;
-	struct pass_history *history;
+	struct pass_history *past_passes;
 	struct installer *installer;
 	const struct pass_options *options;
 	struct pass_result *result;
@@ -91,31 +91,31 @@ struct transfer {
 	bool has_hard_links; /* the comparison has found names that must share an inode */
 	/* the comparison may have listed the contents of a renamed directory as deleted */
 	bool comparison_had_skips;
-	bool top_dir_listed;
+	bool top_dir_itemized;
 	bool pull_results_usable; /* the last pull has handled every path that is not in `failed_paths` */
 	bool pull_had_errors;
 
 	/* Results. */
-	struct changes final_install_paths; /* staged symbolic links and changes of type */
+	struct changes symlink_or_type_changes; /* staged symbolic links and changes of type */
 	struct changes to_delete;   /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
 	struct changes retry_paths;
 	struct changes failed_paths;
-	size_t paths_under_mounts; /* paths of the source that a local mount covers */
+	size_t paths_hidden_by_mounts; /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
 	struct deletions deletions;    /* of `to_delete` */
 	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
-	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
-	char *resolved_directory;	    /* owned */
-	struct changes pending_new_paths;   /* including their parents */
-	struct changes link_targets_in_use; /* by links that are still to be switched */
-	struct changes final_install_visited;
+	long long started_ns;		       /* from clock_ns(CLOCK_MONOTONIC) */
+	char *resolved_directory;	       /* owned */
+	struct changes pending_new_paths;      /* including their parents */
+	struct changes needed_by_old_symlinks; /* by links that are still to be switched */
+	struct changes symlink_or_type_handled;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
-	struct changes link_targets_to_delete;
+	struct changes symlink_targets_to_delete;
 	bool scanning_symlinks; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
@@ -124,8 +124,8 @@ struct transfer {
 	struct dir_walk walk;
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool has_new_files;
-	size_t changed_path_index, subtree_scan_index, rename_match_index, basis_seed_index,
-		confirm_deletion_index, final_install_index, remove_index;
+	size_t changed_path_index, subtree_scan_index, rename_match_index, next_path_to_seed,
+		confirm_deletion_index, symlink_or_type_index, remove_index;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
@@ -133,7 +133,7 @@ struct transfer {
 enum pass_step {
 	PASS_SCAN_DIFFERENCES, /* lists the differences by size and time */
 	PASS_REVALIDATE_RECEIPTS,
-	PASS_FETCH_REPLACED_LIST,
+	PASS_LIST_REPLACED_ON_SOURCE,
 	PASS_CHOOSE_CHECKSUM_FILES,
 	PASS_COMPARE_CHECKSUMS,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
@@ -145,7 +145,7 @@ enum pass_step {
 	PASS_INSTALL,
 	PASS_CONFIRM_DELETIONS,
 	PASS_CHECK_DELETION_LIMITS,
-	PASS_RELINK_AND_DELETE,
+	PASS_SYMLINKS_AND_DELETES,
 	PASS_SWITCH_SNAPSHOT,
 	PASS_SAVE_SNAPSHOT_CONFLICTS, /* saves local files from an old snapshot, and removes it if it is being pruned */
 	PASS_PRUNE_SNAPSHOTS, /* chooses the next snapshot to remove */
@@ -164,14 +164,15 @@ struct sync_pass {
 	bool revalidates_receipts;
 	const struct receipt_context *receipt_context; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
-	int64_t legacy_replicated_before_ns;
+	int64_t pre_upgrade_synced_until_ns;
 	struct buf directory; /* path of the directory that it works on */
 
 	struct changes differing_paths; /* found by a comparison */
 	struct changes checksum_files;
-	struct dir_walk walk;		      /* for revalidation, then to find the sample */
-	struct replaced_files replaced_files; /* only if options.changes_missed_since_s is set */
-	unsigned replaced_list_polls;
+	struct dir_walk walk; /* for revalidation, then to find the sample */
+	struct replaced_files
+		replaced_on_source; /* only if options.changes_missed_since_s is set */
+	unsigned source_scan_polls;
 	size_t announced_path_index;   /* position in options.announced_paths */
 	size_t local_path_count;       /* number of local paths, according to the comparison */
 	int64_t comparison_started_ns; /* FILE_TIME_CLOCK before the comparison */
@@ -185,7 +186,7 @@ struct sync_pass {
 
 	struct pull *pull;
 	struct child *rm_child;
-	struct loop_timer step_timer, finish_timer;
+	struct loop_timer step_timer, call_done_timer;
 	size_t paths_done;
 	struct pass_result result;
 };
@@ -193,19 +194,19 @@ struct sync_pass {
 /* The steps and pull callbacks in transfer.c, which pass.c calls. */
 void transfer_init(struct sync_pass *p);
 void transfer_release(struct transfer *t);
-uint64_t transfer_max_file_size(const struct transfer *t);
+uint64_t transfer_file_size_limit(const struct transfer *t);
 enum pass_step transfer_select_paths(struct sync_pass *p);
 enum pass_step transfer_seed_staging_dir(struct sync_pass *p);
 void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
 enum pass_step transfer_install(struct sync_pass *p);
-enum pass_step transfer_confirm_deletions(struct sync_pass *p);
-void transfer_prepare_relink_delete(struct transfer *t, const char *directory);
-enum pass_step transfer_relink_and_delete(struct sync_pass *p);
+enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p);
+void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory);
+enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);
 
 /* The deletion guard, in deletions.c. */
 bool deletions_collect_next(struct deletions *d);
-bool deletions_approve_incremental(struct deletions *d);
+bool deletions_ok_without_full_pass(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
 bool deletions_any_held_within(const struct deletions *d, const char *path);

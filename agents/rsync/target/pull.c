@@ -49,15 +49,15 @@ enum pull_run_kind {
 	PULL_RUN_SUM_SIZES,    /* a dry run that sums up the sizes, before a snapshot's transfer */
 	PULL_RUN_BY_MTIME,     /* handles files that differ in size or time */
 	PULL_RUN_BY_CHECKSUM,  /* handles files that differ in checksum; repeats for each chunk */
-	PULL_RUN_LIST_MISSING, /* after an error: lists the paths that the source lacks */
+	PULL_RUN_FIND_MISSING, /* after an error: lists the paths that the source lacks */
 };
 
 /* The command line and the environment are each a struct buf with NUL-terminated words, as in argz(3). */
 #define ARGV_ADD(argv, ...) argv_add_all(argv, (const char *const[]){__VA_ARGS__, NULL})
 #define ARGV_ADDF(argv, format, ...) buf_addf(argv, format "%c", __VA_ARGS__, '\0')
 
-enum pull_path_state {
-	PULL_PATH_UNREPORTED,
+enum pull_path_progress {
+	PULL_PATH_NOT_ITEMIZED,
 	PULL_PATH_NEEDS_CHECKSUM,
 	PULL_PATH_DONE,
 };
@@ -78,13 +78,13 @@ struct pull {
 	struct buf file_list;
 	struct rsync_output output;
 	size_t next_checksum_index;
-	bool checksums_pending;		/* a file waits for its checksum */
+	bool needs_checksum_run;	/* a file waits for its checksum */
 	uint64_t snapshot_bytes_needed; /* space that a snapshot will need */
 
-	bool prewarmed;		 /* the running rsync was started before its list was known */
+	bool started_early;	 /* the running rsync was started before its list was known */
 	bool response_timed_out; /* it is being ended because it has not responded to the list */
 	struct loop_timer idle_restart_timer, response_timer;
-	uint8_t path_states[]; /* one enum pull_path_state for each path of the list */
+	uint8_t path_progress[]; /* one enum pull_path_progress for each path of the list */
 };
 
 /* The command line ----------------------------------------------------------------------------- */
@@ -216,7 +216,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 	const struct rsync_config *config = pull->ctx->config;
 	const struct pull_options *options = &pull->options;
 
-	if (pull->current_run == PULL_RUN_LIST_MISSING) {
+	if (pull->current_run == PULL_RUN_FIND_MISSING) {
 		ARGV_ADD(argv, "--list-only", "--delete-missing-args", "--no-implied-dirs");
 		return;
 	}
@@ -226,7 +226,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass_options->large_file_options.dir_name ?
+		ARGV_ADD(argv, options->pass_options->large_file_options.staging_slot ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
 				       "--temp-dir=" STAGING_TEMP_DIR);
 		if (config->keep_partial_files)
@@ -272,9 +272,10 @@ static int build_argv(struct pull *pull, uint64_t bytes)
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
-		  pull->options.kind != PULL_FETCH_PATHS		  ? "." :
-		  pull->options.pass_options->large_file_options.dir_name ? LARGE_FILE_STAGING_DIR :
-									    PASS_STAGING_DIR);
+		  pull->options.kind != PULL_FETCH_PATHS ? "." :
+		  pull->options.pass_options->large_file_options.staging_slot ?
+							   LARGE_FILE_STAGING_DIR :
+							   PASS_STAGING_DIR);
 	return buf_error(argv);
 }
 
@@ -290,7 +291,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
 			      (pull->options.kind == PULL_FETCH_PATHS &&
-			       (!large->dir_name || large->compare_checksum));
+			       (!large->staging_slot || large->compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;
@@ -301,11 +302,11 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
 	if (requested &&
-	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_LIST_MISSING))
-		pull->path_states[requested - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
-									PULL_PATH_DONE;
-	pull->checksums_pending = pull->checksums_pending || compare;
-	if (pull->ops->on_item && pull->current_run != PULL_RUN_LIST_MISSING)
+	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_FIND_MISSING))
+		pull->path_progress[requested - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
+									  PULL_PATH_DONE;
+	pull->needs_checksum_run = pull->needs_checksum_run || compare;
+	if (pull->ops->on_item && pull->current_run != PULL_RUN_FIND_MISSING)
 		pull->ops->on_item(item, pull->callback_data);
 }
 
@@ -316,7 +317,7 @@ static void pull_on_output(bool errors, const char *bytes, size_t length, void *
 	loop_timer_clear(&pull->response_timer);
 	rsync_output_feed(&pull->output, errors, bytes, length);
 	if (pull->output.summary_seen && pull->ops->on_files_staged &&
-	    pull->current_run == PULL_RUN_BY_MTIME && !pull->checksums_pending &&
+	    pull->current_run == PULL_RUN_BY_MTIME && !pull->needs_checksum_run &&
 	    !*pull->output.error)
 		pull->ops->on_files_staged(pull->callback_data);
 }
@@ -358,7 +359,7 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 		.writable_dir_fd = &pull->rsync_cwd_fd,
 		.stdin_data = pull->file_list.length ? pull->file_list.data : NULL,
 		.stdin_length = pull->file_list.length,
-		.stdin_is_written_later = pull->prewarmed,
+		.stdin_is_written_later = pull->started_early,
 		.max_privileges = ssh ? &all : &privileges,
 		.ops = ops,
 		.data = pull,
@@ -382,29 +383,29 @@ static void pull_add_to_file_list(struct pull *pull, const char *path)
 	buf_add(&pull->file_list, path, strlen(path) + 1);
 }
 
-static void pull_add_unreported_paths(struct pull *pull)
+static void request_paths_not_itemized(struct pull *pull)
 {
 	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
-		if (pull->path_states[i] == PULL_PATH_UNREPORTED)
+		if (pull->path_progress[i] == PULL_PATH_NOT_ITEMIZED)
 			pull_add_to_file_list(pull, pull->options.paths->items[i].path);
 }
 
 /* Requests the next chunk of the files that look equal. Returns their total size. */
-static uint64_t pull_add_checksum_chunk(struct pull *pull)
+static uint64_t request_files_to_checksum(struct pull *pull)
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	const int top_fd = pull->options.kind == PULL_FETCH_PATHS ? pull->options.staging_fd :
 								    pull->rsync_cwd_fd;
 	uint64_t bytes = 0;
 
-	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
+	for (; pull->needs_checksum_run && pull->next_checksum_index < pull->options.paths->count;
 	     pull->next_checksum_index++) {
 		const char *path = pull->options.paths->items[pull->next_checksum_index].path;
 
-		if (pull->path_states[pull->next_checksum_index] != PULL_PATH_NEEDS_CHECKSUM)
+		if (pull->path_progress[pull->next_checksum_index] != PULL_PATH_NEEDS_CHECKSUM)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
-			pull->path_states[pull->next_checksum_index] = PULL_PATH_DONE;
+			pull->path_progress[pull->next_checksum_index] = PULL_PATH_DONE;
 		} else if (pull->options.max_file_size &&
 			   e.st.stx_size > pull->options.max_file_size) {
 			pull_on_item(&(struct rsync_output_item){.kind = CHANGE_FILE,
@@ -422,7 +423,7 @@ static uint64_t pull_add_checksum_chunk(struct pull *pull)
 }
 
 /* Refuses a snapshot that would not fit on the disk, before anything is transferred. */
-static bool pull_make_room(struct pull *pull)
+static bool ensure_snapshot_disk_space(struct pull *pull)
 {
 	uint64_t free_bytes;
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
@@ -445,21 +446,21 @@ static int pull_prepare_next_run(struct pull *pull)
 	uint64_t bytes = PULL_ASSUMED_FILE_BYTES;
 
 	if (!outcome_has_usable_results(pull->outcome) ||
-	    pull->current_run == PULL_RUN_LIST_MISSING)
+	    pull->current_run == PULL_RUN_FIND_MISSING)
 		return 0;
 	buf_clear(&pull->file_list);
 	if (pull->current_run == PULL_RUN_SUM_SIZES) {
 		pull->outcome = OUTCOME_DONE;
 		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
-		pull_add_unreported_paths(pull);
-		if (!pull_make_room(pull))
-			pull->current_run = PULL_RUN_LIST_MISSING;
-	} else if ((bytes = pull_add_checksum_chunk(pull))) {
+		request_paths_not_itemized(pull);
+		if (!ensure_snapshot_disk_space(pull))
+			pull->current_run = PULL_RUN_FIND_MISSING;
+	} else if ((bytes = request_files_to_checksum(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
-		pull->current_run = PULL_RUN_LIST_MISSING;
-		pull_add_unreported_paths(pull);
+		pull->current_run = PULL_RUN_FIND_MISSING;
+		request_paths_not_itemized(pull);
 	}
 	if (buf_error(&pull->file_list) || build_argv(pull, bytes))
 		return -ENOMEM;
@@ -472,7 +473,7 @@ static void pull_report_failed_paths(const struct pull *pull)
 
 	/* A full disk ends rsync before it has set the final attributes of directories. */
 	for (size_t i = 0; i < paths->count; i++)
-		if (pull->path_states[i] != PULL_PATH_DONE ||
+		if (pull->path_progress[i] != PULL_PATH_DONE ||
 		    (pull->outcome == OUTCOME_DISK_FULL &&
 		     paths->items[i].kind == CHANGE_DIRECTORY))
 			pull->ops->on_path_failed(&paths->items[i], pull->callback_data);
@@ -527,7 +528,8 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		timed_out = false;
 	}
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->prewarmed && outcome == OUTCOME_NETWORK_ERROR && !output->non_deletion_count) {
+	if (pull->started_early && outcome == OUTCOME_NETWORK_ERROR &&
+	    !output->non_deletion_count) {
 		pull_reset_output(pull);
 	} else {
 		/* The exit status for failed paths takes precedence over that for vanished ones. */
@@ -536,10 +538,10 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		if (outcome != OUTCOME_DONE)
 			pull->outcome = outcome;
 		if (timed_out)
-			pull->outcome = OUTCOME_STOPPED;
+			pull->outcome = OUTCOME_CANCELLED;
 		r = pull_prepare_next_run(pull);
 	}
-	pull->prewarmed = pull->response_timed_out = false;
+	pull->started_early = pull->response_timed_out = false;
 	if (r > 0 && !pull_spawn(pull, &pull_child_ops, &fault))
 		return;
 	if (r) {
@@ -554,11 +556,11 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 
 static void pull_on_prewarmed_exit(int status, bool timed_out, void *data);
 
-static void pull_spawn_idle_rsync(struct pull *idle)
+static void spawn_prewarmed_rsync(struct pull *idle)
 {
 	static const struct child_ops ops = {.on_exited = pull_on_prewarmed_exit};
 
-	idle->prewarmed = true;
+	idle->started_early = true;
 	if (!pull_spawn(idle, &ops, NULL))
 		loop_timer_set(&idle->idle_restart_timer, PULL_IDLE_RESTART_INTERVAL_MS);
 }
@@ -569,16 +571,16 @@ static void pull_on_prewarmed_exit(int status, bool timed_out, void *data)
 
 	idle->child = NULL;
 	loop_timer_clear(&idle->idle_restart_timer);
-	if (!idle->prewarmed)
-		pull_spawn_idle_rsync(idle);
+	if (!idle->started_early)
+		spawn_prewarmed_rsync(idle);
 }
 
 /* Ends the prewarmed rsync with an empty list, since killing it would log an error on the source. */
-static void pull_restart_prewarmed(void *data)
+static void restart_prewarmed_rsync(void *data)
 {
 	struct pull *idle = data;
 
-	idle->prewarmed = false;
+	idle->started_early = false;
 	if (child_write_and_close_stdin(idle->child, "", 0))
 		child_kill(&idle->child);
 }
@@ -599,7 +601,7 @@ static bool pull_can_reuse_prewarmed(const struct pull *idle, const struct pull 
 {
 	struct stat own, wanted;
 
-	return idle && idle->child && idle->prewarmed && argv_same(&idle->argv, &pull->argv) &&
+	return idle && idle->child && idle->started_early && argv_same(&idle->argv, &pull->argv) &&
 	       argv_same(&idle->environment, &pull->environment) &&
 	       !fstat(idle->rsync_cwd_fd, &own) && !fstat(pull->rsync_cwd_fd, &wanted) &&
 	       own.st_dev == wanted.st_dev && own.st_ino == wanted.st_ino;
@@ -612,11 +614,11 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		    struct pull **ret_pull, struct fault *fault)
 {
 	const bool stages = options->kind == PULL_FETCH_PATHS;
-	const bool snapshot = stages && !options->fetch_replaced_list &&
+	const bool snapshot = stages && !options->list_replaced_on_source &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
 	const uint64_t size = options->pass_options->large_file_options.file_size;
-	const struct inet *source = &options->pass_options->source_address;
+	const struct inet *source = &options->pass_options->source_node_addr;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
 	int r = 0;
@@ -633,7 +635,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	(void)snprintf(pull->source_host, sizeof(pull->source_host),
 		       source->family == AF_INET6 ? "[%s]" : "%s",
 		       inet_text_no_prefix(source, address));
-	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_prewarmed, pull);
+	loop_timer_init(&pull->idle_restart_timer, ctx->loop, restart_prewarmed_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
 	if (!stages)
@@ -645,9 +647,9 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		r = private_dir_set_fault(options->local_dir, "", -errno, fault);
 	if (r)
 		return r;
-	if (options->fetch_replaced_list)
+	if (options->list_replaced_on_source)
 		pull_add_to_file_list(pull, REPLACED_LIST_PATH);
-	pull_add_unreported_paths(pull);
+	request_paths_not_itemized(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->file_list) ||
 	    build_argv(pull,
@@ -669,8 +671,8 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 		return r;
 	pull->ops = ops;
 	pull->callback_data = data;
-	pull->prewarmed = pull_can_reuse_prewarmed(idle, pull);
-	if (pull->prewarmed) {
+	pull->started_early = pull_can_reuse_prewarmed(idle, pull);
+	if (pull->started_early) {
 		pull->child = TAKE_PTR(idle->child);
 		child_set_callbacks(pull->child, &pull_child_ops, pull);
 		loop_timer_set(&pull->response_timer, PULL_CONNECT_TIMEOUT_S * 1000LL);
@@ -684,7 +686,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 	return r;
 }
 
-void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options)
+void pull_prewarm_rsync(const struct daemon_context *ctx, const struct pull_options *options)
 {
 	struct pull **prewarmed = options->pass_options->prewarmed_pull;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
@@ -692,7 +694,7 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 	if (pull_new(ctx, options, &pull, NULL) || pull_can_reuse_prewarmed(*prewarmed, pull))
 		return;
 	pull_kill(prewarmed);
-	pull_spawn_idle_rsync(pull);
+	spawn_prewarmed_rsync(pull);
 	*prewarmed = TAKE_PTR(pull);
 }
 

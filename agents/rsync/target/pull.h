@@ -30,7 +30,7 @@ struct pull_options {
 	const struct pass_options *pass_options; /* source, slot and prewarmed rsync; borrowed */
 	const char *local_dir; /* absolute path of the directory, or of a new snapshot */
 	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
-	bool fetch_replaced_list; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
+	bool list_replaced_on_source; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
 	uint64_t max_file_size;	     /* larger files are skipped; 0: no limit */
 };
@@ -75,7 +75,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
  * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
  * It holds the directory open on both nodes. End it with pull_kill().
  */
-void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options);
+void pull_prewarm_rsync(const struct daemon_context *ctx, const struct pull_options *options);
 
 /* Sends SIGTERM, on which rsync keeps its partial files. done() is still called. */
 void pull_stop(struct pull *pull);

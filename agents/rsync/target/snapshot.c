@@ -28,22 +28,22 @@
 #define SNAPSHOT_NAME_MAX 64
 
 struct snapshots {
-	int parent_fd, store_fd; /* the directories that contain the link and the snapshots */
-	const char *link_name;	 /* borrowed */
-	struct dirent **entries; /* the snapshots, oldest first; owned */
+	int link_dir_fd, store_fd; /* the directories that contain the link and the snapshots */
+	const char *link_name;	   /* borrowed */
+	struct dirent **entries;   /* the snapshots, oldest first; owned */
 	int count;
 	int current_index; /* index of the snapshot that the link names, or -1 */
 };
 
 #define AUTO_SNAPSHOTS CLEANUP(snapshots_release)
-#define SNAPSHOTS_INIT ((struct snapshots){.parent_fd = -1, .store_fd = -1, .current_index = -1})
+#define SNAPSHOTS_INIT ((struct snapshots){.link_dir_fd = -1, .store_fd = -1, .current_index = -1})
 
 static void snapshots_release(struct snapshots *s)
 {
 	for (int i = 0; i < s->count; i++)
 		free(s->entries[i]);
 	free(s->entries);
-	cleanup_close(&s->parent_fd);
+	cleanup_close(&s->link_dir_fd);
 	cleanup_close(&s->store_fd);
 }
 
@@ -67,7 +67,7 @@ static int snapshots_load(const char *directory, struct snapshots *s, struct fau
 {
 	char text[PATH_MAX + 1] = "";
 	const char *slash;
-	int r = trusted_path_open_parent(directory, &s->parent_fd, fault);
+	int r = trusted_path_open_parent(directory, &s->link_dir_fd, fault);
 
 	if (!r)
 		r = snapshot_open_store(directory, &s->store_fd, fault);
@@ -77,8 +77,8 @@ static int snapshots_load(const char *directory, struct snapshots *s, struct fau
 	s->count = scandirat(s->store_fd, ".", &s->entries, snapshot_has_valid_name, alphasort);
 	if (s->count < 0)
 		return fault_set_errno(fault, -errno, "cannot list the snapshots of %s", directory);
-	slash = readlinkat(s->parent_fd, s->link_name, text, PATH_MAX) < 0 ? NULL :
-									     strrchr(text, '/');
+	slash = readlinkat(s->link_dir_fd, s->link_name, text, PATH_MAX) < 0 ? NULL :
+									       strrchr(text, '/');
 	for (int i = 0; slash && i < s->count; i++)
 		if (!strcmp(s->entries[i]->d_name, slash + 1))
 			s->current_index = i;
@@ -95,7 +95,7 @@ static int snapshot_set_link(const struct snapshots *s, const char *name)
 	(void)unlinkat(s->store_fd, "link", 0);
 	/* The link's target is relative to its final location, not its temporary one. */
 	if (symlinkat(text.data, s->store_fd, "link") < 0 ||
-	    renameat(s->store_fd, "link", s->parent_fd, s->link_name) < 0)
+	    renameat(s->store_fd, "link", s->link_dir_fd, s->link_name) < 0)
 		return -errno;
 	return 0;
 }
@@ -110,7 +110,7 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 
 	if (r)
 		return r;
-	if (fstatat(s.parent_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+	if (fstatat(s.link_dir_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		r = errno != ENOENT || (mkdirat(s.store_fd, first, 0755) < 0 && errno != EEXIST) ?
 			    -errno :
 			    0;
@@ -118,7 +118,7 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 		return 0;
 	else if (!S_ISDIR(st.st_mode))
 		r = -ENOTDIR;
-	else if (renameat(s.parent_fd, s.link_name, s.store_fd, first) < 0)
+	else if (renameat(s.link_dir_fd, s.link_name, s.store_fd, first) < 0)
 		r = -errno;
 	if (!r && !untrusted_dir_open_subdir(s.store_fd, first, &content))
 		selinux_copy_label(s.store_fd, content, NULL); /* the link inherits it */
@@ -232,7 +232,7 @@ static int snapshot_copy_entry(const struct snapshot_walk *s, const struct fs_en
 	return r;
 }
 
-static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, struct fault *fault)
+static int start_snapshot_copy(struct snapshot_walk *s, const char *directory, struct fault *fault)
 {
 	AUTO_CLOSE int store = -1;
 	int r = snapshot_open_store(directory, &store, fault);
@@ -253,7 +253,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 	int r = 0;
 
 	if (s->snapshot_fd < 0)
-		return snapshot_copy_open(s, directory, fault);
+		return start_snapshot_copy(s, directory, fault);
 	if (walk_next(&s->walk)) {
 		path = s->walk.entry.path;
 		r = snapshot_copy_entry(s, &s->walk.entry);
@@ -267,7 +267,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 		snapshot_walk_release(s);
 		return 0;
 	}
-	/* Programs may remove or replace entries meanwhile; snapshot_save_local_step() finds their writes. */
+	/* Programs may remove or replace entries meanwhile; snapshot_conflict_scan_step() finds their writes. */
 	if (!r || (path != directory && (r == -ENOENT || r == -ENOTDIR || r == -EEXIST)))
 		return 1;
 	return fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot: %.150s: %s", path,
@@ -284,7 +284,7 @@ static int64_t get_conflict_min_btime_ns(const struct snapshot_walk *s, const ch
 {
 	AUTO_FS_ENTRY struct fs_entry private_dir = FS_ENTRY_INIT;
 
-	if (!s->prune_while_walking) {
+	if (!s->deleting_snapshot) {
 		(void)utimensat(s->snapshot_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
 		return 0;
 	}
@@ -296,7 +296,7 @@ static int64_t get_conflict_min_btime_ns(const struct snapshot_walk *s, const ch
 	return statx_time_ns(private_dir.st.stx_mtime);
 }
 
-static void snapshot_open_successor(struct snapshot_walk *s, const char *snapshot)
+static void open_next_newer_snapshot(struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_SNAPSHOTS struct snapshots all = SNAPSHOTS_INIT;
 
@@ -308,17 +308,17 @@ static void snapshot_open_successor(struct snapshot_walk *s, const char *snapsho
 							&s->next_snapshot_fd);
 }
 
-void snapshot_save_local_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
-			       bool pruning)
+void snapshot_conflict_scan_start(struct snapshot_walk *s, struct installer *in,
+				  const char *snapshot, bool pruning)
 {
 	AUTO_FS_ENTRY struct fs_entry receipts = FS_ENTRY_INIT;
 	int r;
 
 	snapshot_walk_release(s);
 	s->installer = in;
-	s->prune_while_walking = pruning;
+	s->deleting_snapshot = pruning;
 	if (pruning)
-		snapshot_open_successor(s, snapshot);
+		open_next_newer_snapshot(s, snapshot);
 	r = trusted_path_open(snapshot, &s->snapshot_fd, NULL);
 	if (r)
 		(void)installer_set_error(in, "open snapshot", snapshot, r);
@@ -340,7 +340,7 @@ static void link_excluded_into_current(const struct snapshot_walk *s, const stru
 {
 	AUTO_FS_ENTRY struct fs_entry current = FS_ENTRY_INIT;
 
-	if (s->prune_while_walking || old->st.stx_nlink > 1)
+	if (s->deleting_snapshot || old->st.stx_nlink > 1)
 		return;
 	if (entry_open_creating_parents(s->installer->top_fd, old->path, s->snapshot_fd,
 					&current) != -ENOENT ||
@@ -356,7 +356,7 @@ static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)
 	       entry_same_inode(e, &counterpart);
 }
 
-static void save_and_prune_old_file(const struct snapshot_walk *s, struct fs_entry *old)
+static void save_conflict_trash_if_pruning(const struct snapshot_walk *s, struct fs_entry *old)
 {
 	struct installer *in = s->installer;
 
@@ -372,13 +372,13 @@ static void save_and_prune_old_file(const struct snapshot_walk *s, struct fs_ent
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
 	 * would find the file without a receipt and save it as a conflict.
 	 */
-	if (s->prune_while_walking && !in->error && !entry_stat(old) &&
+	if (s->deleting_snapshot && !in->error && !entry_stat(old) &&
 	    !snapshot_shares_inode(s->next_snapshot_fd, old) &&
-	    !install_prune_snapshot_file(in, s->snapshot_fd, old))
+	    !install_delete_old_snapshot_file(in, s->snapshot_fd, old))
 		receipts_remove(in->receipts_fd, old);
 }
 
-bool snapshot_save_local_step(struct snapshot_walk *s)
+bool snapshot_conflict_scan_step(struct snapshot_walk *s)
 {
 	struct fs_entry *old = &s->walk.entry;
 
@@ -395,6 +395,6 @@ bool snapshot_save_local_step(struct snapshot_walk *s)
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))
 		s->walk.descend = false;
 	else if (!entry_is_directory(old))
-		save_and_prune_old_file(s, old);
+		save_conflict_trash_if_pruning(s, old);
 	return true;
 }

@@ -46,7 +46,7 @@ struct snapshot_walk {
 	struct dir_walk walk;
 	bool all_entries_linked; /* the copy has all entries, and its directories now get their attributes */
 	struct installer *installer; /* of the current snapshot; receives the errors */
-	bool prune_while_walking;
+	bool deleting_snapshot;
 	int64_t conflict_min_btime_ns; /* files created before this time are skipped; 0 skips none */
 };
 
@@ -63,7 +63,8 @@ int snapshot_copy_step(struct snapshot_walk *walk, const char *directory, struct
  * its successor is being prepared, and later through directories that they hold open. Each snapshot
  * is searched when it stops being the current one, and again before it is pruned.
  */
-void snapshot_save_local_start(struct snapshot_walk *walk, struct installer *in,
-			       const char *snapshot, bool pruning);
-bool snapshot_save_local_step(struct snapshot_walk *walk); /* handles one entry; false at the end */
+void snapshot_conflict_scan_start(struct snapshot_walk *walk, struct installer *in,
+				  const char *snapshot, bool pruning);
+bool snapshot_conflict_scan_step(
+	struct snapshot_walk *walk); /* handles one entry; false at the end */
 void snapshot_walk_release(struct snapshot_walk *walk);

@@ -19,12 +19,12 @@
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
-#define FAILURES_BEFORE_FULL_PASS 3 /* consecutive failed batches before a full pass */
-#define TARGET_DEFERRALS_MAX 3	    /* consecutive passes that may defer links and deletions */
+#define FAILURES_BEFORE_FULL_PASS 3    /* consecutive failed batches before a full pass */
+#define SYMLINK_OR_DELETE_DEFERS_MAX 3 /* consecutive passes that may defer links and deletions */
 #define TARGET_DEFER_DELAY_MS 200
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_UNCONVERGED_PASSES_MAX 4
-#define DIR_REJECTED_RETRY_DELAY_MS 10000
+#define DIR_CHECK_RETRY_DELAY_MS 10000
 #define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
@@ -33,14 +33,14 @@ enum target_state {
 	TARGET_NO_SOURCE,
 	TARGET_IDLE, /* the next pass starts as soon as there is work */
 	TARGET_PASS_RUNNING,
-	TARGET_BACKOFF,	     /* the last pass failed as a whole */
-	TARGET_DIR_REJECTED, /* no pass can start in the directory (rsync/state/guard.h) */
+	TARGET_BACKOFF,		 /* the last pass failed as a whole */
+	TARGET_DIR_CHECK_FAILED, /* no pass can start in the directory (rsync/state/guard.h) */
 };
 
 /* How far the copy of the followed generation has come. */
 enum target_copy_state {
 	TARGET_COPY_UNCOMPARED,
-	TARGET_COPY_COMPARED, /* a full pass has ended, but some of its paths are outstanding */
+	TARGET_COPY_PATHS_LEFT, /* a full pass has ended, but some of its paths are outstanding */
 	TARGET_COPY_COMPLETE,
 };
 
@@ -74,7 +74,7 @@ struct sync_target {
 	struct followed_source source;
 	struct target_local_state local_state;
 	enum target_state state;
-	enum target_copy_state copy_state;
+	enum target_copy_state completeness;
 	unsigned due_work; /* bits of enum target_due_work */
 	struct manual_sync manual_sync;
 
@@ -99,7 +99,7 @@ struct sync_target {
 	unsigned failed_passes, path_failure_passes, passes_with_deferrals, unconverged_passes;
 	uint64_t source_path_count;
 	unsigned checksum_sample_round;
-	struct recent_deletions data_loss_deletions, old_release_deletions;
+	struct recent_deletions deletions_toward_limit, old_app_release_deletions;
 
 	struct pull *prewarmed_pull;	 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
@@ -117,11 +117,11 @@ static bool has_failed_or_deferred_paths(const struct sync_target *t)
 
 static bool target_in_sync(const struct sync_target *t)
 {
-	return t->copy_state != TARGET_COPY_UNCOMPARED &&
+	return t->completeness != TARGET_COPY_UNCOMPARED &&
 	       t->applied_sequence == t->latest_sequence && !changes_has_any(&t->pending_paths) &&
 	       !has_failed_or_deferred_paths(t) && !large_files_pending_count(t->large_files) &&
 	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->unconverged_passes &&
-	       !t->failed_passes && !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
+	       !t->failed_passes && !t->deletions_held && t->state != TARGET_DIR_CHECK_FAILED &&
 	       (!t->pass || t->pass_options.full_pass);
 }
 
@@ -188,9 +188,9 @@ static void target_report_status(struct sync_target *t)
 	target_update_lag(t);
 	status = target_get_status(t);
 	/* The daemon writes the generation token now. Only from then on may the guard require it. */
-	completed = t->copy_state == TARGET_COPY_COMPARED && status.copy_complete;
+	completed = t->completeness == TARGET_COPY_PATHS_LEFT && status.copy_complete;
 	if (completed) {
-		t->copy_state = TARGET_COPY_COMPLETE;
+		t->completeness = TARGET_COPY_COMPLETE;
 		t->local_state.local_generation = t->source.generation;
 	}
 	t->on_status(&status, completed, t->callback_data);
@@ -202,7 +202,7 @@ struct target_status target_get_status(const struct sync_target *t)
 	if (!t)
 		return (struct target_status){.pass_running = false};
 
-	const bool rejected = t->state == TARGET_DIR_REJECTED;
+	const bool rejected = t->state == TARGET_DIR_CHECK_FAILED;
 	const bool disk_full = t->path_failure_passes && t->disk_was_full;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
@@ -210,12 +210,13 @@ struct target_status target_get_status(const struct sync_target *t)
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
-		.copy_complete = !large.pending_count && (t->copy_state == TARGET_COPY_COMPLETE ||
-							  (t->copy_state == TARGET_COPY_COMPARED &&
-							   !has_failed_or_deferred_paths(t))),
+		.copy_complete = !large.pending_count &&
+				 (t->completeness == TARGET_COPY_COMPLETE ||
+				  (t->completeness == TARGET_COPY_PATHS_LEFT &&
+				   !has_failed_or_deferred_paths(t))),
 		.in_sync = target_in_sync(t),
 		.deletions_held = t->deletions_held,
-		.dir_rejected = rejected,
+		.dir_check_failed = rejected,
 		.failing = failing || large.failing,
 		.failing_completely = t->failed_passes > 1 || disk_full || large.start_failed,
 		.only_failed_paths_left = t->path_failure_passes > 1 && !t->failed_passes &&
@@ -226,7 +227,7 @@ struct target_status target_get_status(const struct sync_target *t)
 				 t->failed_paths.count + large.pending_count +
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete ||
-				  (t->pass && t->copy_state == TARGET_COPY_UNCOMPARED)),
+				  (t->pass && t->completeness == TARGET_COPY_UNCOMPARED)),
 		.lag_s = t->out_of_sync_since_s ?
 				 clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since_s :
 				 0,
@@ -322,7 +323,8 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
-	if (changes_has_any(&t->deferred_paths) && t->passes_with_deferrals < TARGET_DEFERRALS_MAX)
+	if (changes_has_any(&t->deferred_paths) &&
+	    t->passes_with_deferrals < SYMLINK_OR_DELETE_DEFERS_MAX)
 		t->passes_with_deferrals++;
 	else
 		t->passes_with_deferrals = 0;
@@ -339,7 +341,7 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 			       result->deletion_hold_reason);
 	if (!t->pass_options.full_pass)
 		return;
-	t->copy_state = TARGET_COPY_COMPARED;
+	t->completeness = TARGET_COPY_PATHS_LEFT;
 	t->local_state.may_have_unique_files = false;
 	t->checksum_sample_round++;
 	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval_ms);
@@ -384,10 +386,10 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	t->last_result.deferred_paths = t->last_result.failed_paths = NULL;
 	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
 	now = clock_sec(CLOCK_MONOTONIC);
-	recent_deletions_add(&t->data_loss_deletions, now, result->data_loss_deletions);
-	recent_deletions_add(&t->old_release_deletions, now, result->old_release_deletions);
+	recent_deletions_add(&t->deletions_toward_limit, now, result->deletions_toward_limit);
+	recent_deletions_add(&t->old_app_release_deletions, now, result->old_app_release_deletions);
 	if (t->pass_options.ignore_delete_limits)
-		t->data_loss_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
+		t->deletions_toward_limit = t->old_app_release_deletions = RECENT_DELETIONS_INIT;
 	if (t->manual_sync.stage == MANUAL_SYNC_RUNNING)
 		t->manual_sync.stage = MANUAL_SYNC_FINISHING;
 	if (t->state != TARGET_PASS_RUNNING) { /* another node is the source now, or none is */
@@ -414,20 +416,22 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.ignore_delete_limits = t->manual_sync.stage == MANUAL_SYNC_WAITING &&
 					t->manual_sync.ignore_delete_limits,
 		.may_defer_links_and_deletes = t->failed_passes < FAILURES_BEFORE_FULL_PASS &&
-					       t->passes_with_deferrals < TARGET_DEFERRALS_MAX,
+					       t->passes_with_deferrals <
+						       SYMLINK_OR_DELETE_DEFERS_MAX,
 		.break_hard_links = t->unconverged_passes != 0,
 		.allow_partial_snapshot =
 			t->path_failure_passes ||
 			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
 		.disk_was_full = t->disk_was_full,
-		.recent_data_loss_deletions = recent_deletions_sum(&t->data_loss_deletions, now),
-		.recent_old_release_deletions =
-			recent_deletions_sum(&t->old_release_deletions, now),
+		.recent_deletions_toward_limit =
+			recent_deletions_sum(&t->deletions_toward_limit, now),
+		.recent_old_app_release_deletions =
+			recent_deletions_sum(&t->old_app_release_deletions, now),
 		.may_have_unique_files = t->local_state.may_have_unique_files,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
 		.last_source_path_count = t->source_path_count,
-		.source_address = t->source.address,
+		.source_node_addr = t->source.address,
 		.port = t->source.port,
 		.announced_paths = &t->paths_in_pass,
 		.mid_pass_changes = &t->pending_paths,
@@ -469,10 +473,10 @@ static void target_start_pass(struct sync_target *t, bool full)
 		return;
 	large_files_after_pass(t->large_files, false);
 	target_requeue_paths(t);
-	t->state = TARGET_DIR_REJECTED;
+	t->state = TARGET_DIR_CHECK_FAILED;
 	t->due_work |= TARGET_DUE_FULL_PASS;
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%.250s", fault.reason);
-	loop_timer_set(&t->retry_timer, DIR_REJECTED_RETRY_DELAY_MS);
+	loop_timer_set(&t->retry_timer, DIR_CHECK_RETRY_DELAY_MS);
 	target_answer_manual_sync(t, -EIO, fault.reason);
 	target_report_status(t);
 }
@@ -481,7 +485,7 @@ static void target_start_pass(struct sync_target *t, bool full)
 static void target_start_next_pass(struct sync_target *t)
 {
 	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
-			  t->copy_state == TARGET_COPY_UNCOMPARED ||
+			  t->completeness == TARGET_COPY_UNCOMPARED ||
 			  t->manual_sync.stage == MANUAL_SYNC_WAITING;
 
 	if (t->state != TARGET_IDLE || t->pass) {
@@ -494,9 +498,9 @@ static void target_start_next_pass(struct sync_target *t)
 		target_start_pass(t, full);
 	} else {
 		t->due_work = 0;
-		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
+		/* After SYMLINK_OR_DELETE_DEFERS_MAX, paths that wait for a file are retried when that file is. */
 		if (t->deferred_paths.count && !t->deferred_pass_timer.is_armed &&
-		    (t->passes_with_deferrals || t->last_result.deferred_for_grace_period ||
+		    (t->passes_with_deferrals || t->last_result.symlink_or_delete_waiting ||
 		     !(t->failed_paths.count || large_files_pending_count(t->large_files))))
 			loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
 		target_set_pass_options(t, false);
@@ -509,7 +513,7 @@ static void target_start_next_pass(struct sync_target *t)
 
 static void target_end_backoff(struct sync_target *t)
 {
-	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_REJECTED)
+	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_CHECK_FAILED)
 		return;
 	t->state = TARGET_IDLE;
 	loop_timer_clear(&t->retry_timer);
@@ -534,7 +538,7 @@ static void target_on_verify_timer(void *data)
 	target_start_next_pass(t);
 }
 
-static void target_resume_deferred(void *data)
+static void target_retry_deferred_paths(void *data)
 {
 	struct sync_target *t = data;
 
@@ -542,14 +546,14 @@ static void target_resume_deferred(void *data)
 	target_start_next_pass(t);
 }
 
-static void target_on_large_files_changed(bool overflowed, void *data)
+static void on_large_file_queue_status(bool overflowed, void *data)
 {
 	struct sync_target *t = data;
 
 	if (overflowed)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
 	target_report_status(t);
-	target_resume_deferred(t);
+	target_retry_deferred_paths(t);
 }
 
 int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
@@ -567,9 +571,9 @@ int target_start(const struct daemon_context *ctx, target_status_callback *on_pa
 				  .paths_in_pass = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
-	loop_timer_init(&t->deferred_pass_timer, ctx->loop, target_resume_deferred, t);
+	loop_timer_init(&t->deferred_pass_timer, ctx->loop, target_retry_deferred_paths, t);
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT &&
-	    large_files_open(ctx, target_on_large_files_changed, t, &t->large_files))
+	    large_files_open(ctx, on_large_file_queue_status, t, &t->large_files))
 		return fault_no_memory(fault);
 	*ret_target = TAKE_PTR(t);
 	return 0;
@@ -582,7 +586,7 @@ static void target_unfollow(struct sync_target *t)
 	/* The queue of large files is dropped, so first record that this copy still lacks them. */
 	t->applied_sequence = status.applied_sequence;
 	if (!status.copy_complete)
-		t->copy_state = TARGET_COPY_UNCOMPARED;
+		t->completeness = TARGET_COPY_UNCOMPARED;
 	t->state = TARGET_NO_SOURCE;
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
@@ -633,8 +637,8 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 		changes_clear(&t->deferred_paths);
 		changes_clear(&t->failed_paths);
 		t->local_state = *local;
-		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
-						       TARGET_COPY_UNCOMPARED;
+		t->completeness = local->copy_complete ? TARGET_COPY_COMPLETE :
+							 TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
 		t->failed_passes = t->path_failure_passes = t->unconverged_passes = 0;
 		t->comparison_incomplete = false;

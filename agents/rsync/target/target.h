@@ -34,8 +34,8 @@ struct target_status {
 	bool pass_running;
 	bool copy_complete; /* a full pass of this generation has succeeded */
 	bool in_sync;
-	bool deletions_held; /* deletions wait for the administrator */
-	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
+	bool deletions_held;   /* deletions wait for the administrator */
+	bool dir_check_failed; /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
 	bool failing_completely; /* passes fail as a whole, or the disk is full; not just single paths */
 	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */

@@ -32,8 +32,8 @@
 
 #define TRANSFER_CHUNK_PATHS 2500
 /* replacing a file that was modified more recently on the source does not count as a repair */
-#define REPAIR_MIN_FILE_AGE_NS 60000000000LL
-#define RELINK_DELETE_GRACE_MS 2000
+#define COUNT_AS_REPAIR_MIN_AGE_NS 60000000000LL
+#define SYMLINK_OR_DELETE_GRACE_MS 2000
 #define RENAME_CANDIDATES_MAX 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAME_MATCH_ANY_NAME_MIN_BYTES (1U << 20)
@@ -43,7 +43,7 @@ void transfer_init(struct sync_pass *p)
 	struct transfer *t = &p->transfer;
 
 	*t = (struct transfer){.ctx = p->ctx,
-			       .history = p->ctx->pass_history,
+			       .past_passes = p->ctx->pass_history,
 			       .installer = &p->installer,
 			       .options = &p->options,
 			       .result = &p->result,
@@ -54,7 +54,7 @@ void transfer_init(struct sync_pass *p)
 					  .options = &p->options,
 					  .subtree_roots = &t->to_delete,
 					  .moved_files = &t->moved_files,
-					  .entry_classes = BUF_INIT};
+					  .limit_classes = BUF_INIT};
 }
 
 void transfer_release(struct transfer *t)
@@ -64,7 +64,7 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->attribute_only_paths);
 	changes_clear(&t->skipped_large_files);
-	changes_clear(&t->final_install_paths);
+	changes_clear(&t->symlink_or_type_changes);
 	changes_clear(&t->to_delete);
 	changes_clear(&t->moved_files);
 	changes_clear(&t->retry_paths);
@@ -72,12 +72,12 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->failed_paths);
 	changes_clear(&t->deferred_paths);
 	changes_clear(&t->pending_new_paths);
-	changes_clear(&t->link_targets_in_use);
-	changes_clear(&t->final_install_visited);
+	changes_clear(&t->needed_by_old_symlinks);
+	changes_clear(&t->symlink_or_type_handled);
 	changes_clear(&t->unannounced_deletions);
-	changes_clear(&t->link_targets_to_delete);
+	changes_clear(&t->symlink_targets_to_delete);
 	changes_clear(&t->deletions.entries);
-	buf_release(&t->deletions.entry_classes);
+	buf_release(&t->deletions.limit_classes);
 	filter_release(&t->deletions.limit_exempt_filter);
 	walk_release(&t->deletions.walk);
 	free(TAKE_PTR(t->resolved_directory));
@@ -94,7 +94,7 @@ void transfer_release(struct transfer *t)
  * rsync links only the names that one run transfers, so nothing is skipped when hard links differ,
  * unless that has just filled the disk.
  */
-uint64_t transfer_max_file_size(const struct transfer *t)
+uint64_t transfer_file_size_limit(const struct transfer *t)
 {
 	return t->has_hard_links && !t->options->disk_was_full ?
 		       0 :
@@ -155,7 +155,7 @@ static const struct rename_origin *take_origin_by_suffix(struct rename_origins *
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
-		if (in_place && !renames_have_same_parent(r->items[i].deleted_root, path, key))
+		if (in_place && !renames_have_same_parent(r->items[i].top_deleted_path, path, key))
 			continue;
 		hash_index_remove(&r->by_path_suffix, hash, i);
 		r->items[i].path_suffix_key = NULL;
@@ -205,7 +205,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 				 gone ? entry_is_directory(&live) : c->kind == CHANGE_DIRECTORY))
 		return;
 	if (r == -EXDEV && (live.parent_fd < 0 || c->kind != CHANGE_FILE)) {
-		t->paths_under_mounts += !gone && live.parent_fd < 0;
+		t->paths_hidden_by_mounts += !gone && live.parent_fd < 0;
 		return;
 	}
 	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
@@ -328,14 +328,14 @@ enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 	 * With hard_links=yes all paths form one chunk, because rsync recognizes hard links only
 	 * within one run.
 	 */
-	if (t->basis_seed_index >= t->requested_paths.count ||
+	if (t->next_path_to_seed >= t->requested_paths.count ||
 	    (t->chunk_paths.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
 		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
-	c = &t->requested_paths.items[t->basis_seed_index];
+	c = &t->requested_paths.items[t->next_path_to_seed];
 	/* A queued large file would otherwise be transferred twice. */
-	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
+	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_file_size_limit(t))
 		large_files_cancel_path(t->options->large_files, c->path);
-	seed_basis_file(t, c, &t->items[t->basis_seed_index++]);
+	seed_basis_file(t, c, &t->items[t->next_path_to_seed++]);
 	changes_add(&t->chunk_paths, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -350,9 +350,9 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 
 	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
 	if (item->kind == CHANGE_DELETED ||
-	    (t->options->large_file_options.dir_name && item->kind != CHANGE_FILE))
+	    (t->options->large_file_options.staging_slot && item->kind != CHANGE_FILE))
 		return;
-	t->top_dir_listed = t->top_dir_listed || !*item->path;
+	t->top_dir_itemized = t->top_dir_itemized || !*item->path;
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
 	p->paths_done = t->listed_by_rsync.count;
 	if (item->over_max_size)
@@ -400,7 +400,7 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->pull_results_usable && source_lacks(t, origin->deleted_root) ?
+	return origin && t->pull_results_usable && source_lacks(t, origin->top_deleted_path) ?
 		       origin->path :
 		       NULL;
 }
@@ -414,8 +414,8 @@ static void record_result(struct transfer *t, enum change_kind kind, const struc
 		return;
 	t->result->transferred_count++;
 	if (!live->st.stx_mode && !t->options->full_pass &&
-	    !t->options->large_file_options.dir_name)
-		history_record_path_arrival(t->history, live->path);
+	    !t->options->large_file_options.staging_slot)
+		history_record_path_arrival(t->past_passes, live->path);
 }
 
 static void transfer_install_directory(struct transfer *t, const struct fs_entry *live)
@@ -428,7 +428,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 		 * symbolic links on the source. Only a requested directory changes the type.
 		 */
 		if (changes_has(&t->requested_paths, CHANGE_DIRECTORY, live->path))
-			changes_add(&t->final_install_paths, CHANGE_DIRECTORY, live->path);
+			changes_add(&t->symlink_or_type_changes, CHANGE_DIRECTORY, live->path);
 		return;
 	}
 	r = install_directory(t->installer, live->path);
@@ -436,7 +436,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
-static void note_large_file_deletions(struct transfer *t, const struct fs_entry *live)
+static void note_paths_large_file_replaces(struct transfer *t, const struct fs_entry *live)
 {
 	const char *origin = transfer_rename_origin(t, live->path);
 
@@ -460,7 +460,7 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 	} else if (!item->renamed_from) {
 		const bool updated = changes_find(&t->attribute_only_paths, live->path);
 
-		if (t->pull_results_usable || item->basis.had_receipt)
+		if (t->pull_results_usable || item->basis.was_replicated)
 			install_mark_basis_verified(t->installer, &item->basis, staged, updated);
 		t->result->transferred_count += updated;
 		t->result->repaired_path_count += updated;
@@ -496,19 +496,19 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 	if (staged->st.stx_ino == transfer_find_item(t, live->path)->basis.inode) {
 		transfer_install_unchanged_basis(t, staged, live);
 	} else if (link_or_special_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->history->relink_delete_grace_starts, live->path);
+		path_times_drop(&t->past_passes->symlink_or_delete_grace_starts, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
-		changes_add(&t->final_install_paths, CHANGE_FILE, live->path);
+		changes_add(&t->symlink_or_type_changes, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
 			changes_add(&t->to_delete, CHANGE_FILE, live->path);
 	} else {
 		if (t->options->large_file_options.change_unannounced ||
 		    changes_find(&t->conflict_candidates, live->path))
-			install_revoke_ambiguous_receipt(t->installer, staged, live);
+			install_mark_conflict_if_ambiguous(t->installer, staged, live);
 		t->result->repaired_path_count +=
 			live->st.stx_mode &&
 			statx_time_ns(staged->st.stx_mtime) <
-				clock_ns(FILE_TIME_CLOCK) - REPAIR_MIN_FILE_AGE_NS;
+				clock_ns(FILE_TIME_CLOCK) - COUNT_AS_REPAIR_MIN_AGE_NS;
 		record_result(t, CHANGE_FILE, live, install_entry(t->installer, live->path));
 	}
 }
@@ -529,9 +529,9 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	r = entry_open(in->staging_fd, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large_files, c->path))
-		note_large_file_deletions(t, &live);
+		note_paths_large_file_replaces(t, &live);
 	else if ((r && t->pull_results_usable) ||
-		 (found == -ENOTDIR && t->options->large_file_options.dir_name))
+		 (found == -ENOTDIR && t->options->large_file_options.staging_slot))
 		changes_add(t->pull_had_errors ? &t->failed_paths : &t->retry_paths, c->kind,
 			    c->path);
 	else if (r)
@@ -554,7 +554,7 @@ enum pass_step transfer_install(struct sync_pass *p)
 	} else if (t->overwrite_index < t->listed_by_rsync.count) {
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
-		if (t->top_dir_listed && t->pull_results_usable)
+		if (t->top_dir_itemized && t->pull_results_usable)
 			t->result->transferred_count += install_directory(t->installer, "") > 0;
 		if (!p->pull) /* which borrows it */
 			changes_clear(&t->chunk_paths);
@@ -565,14 +565,14 @@ enum pass_step transfer_install(struct sync_pass *p)
 
 /* 5. Confirm ----------------------------------------------------------------------------------- */
 
-enum pass_step transfer_confirm_deletions(struct sync_pass *p)
+enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.data_loss_without_receipt = p->revalidates_receipts &&
-						 !p->options.may_have_unique_files;
+	t->deletions.count_untracked_files = p->revalidates_receipts &&
+					     !p->options.may_have_unique_files;
 	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
 	c = &t->requested_paths.items[t->confirm_deletion_index++];
@@ -611,7 +611,7 @@ enum pass_step transfer_confirm_deletions(struct sync_pass *p)
  *  - An unannounced deletion that may break a link waits for one more pass, because the source may
  *    have switched the link meanwhile. After a full pass, that pass reads the link again.
  *  - A working link whose change is found by a full pass, or past that bound, has a grace period. It
- *    is not switched for RELINK_DELETE_GRACE_MS, so that the announcements of its new destination can arrive.
+ *    is not switched for SYMLINK_OR_DELETE_GRACE_MS, so that the announcements of its new destination can arrive.
  *  - So has the deletion of a path that vanished before it could be pulled, since a parent may have been
  *    renamed. If paths vanished or failed during a comparison, this applies to all unannounced deletions:
  *    rsync takes a directory that vanishes before it is read for an empty one.
@@ -702,7 +702,7 @@ static char *resolve_symlink_target(const struct transfer *t, const struct fs_en
  * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
  * Returns NULL if the entry is not a working link into the replicated directory.
  */
-static char *symlink_target_to_keep(const struct transfer *t, const struct fs_entry *live)
+static char *path_needed_by_symlink(const struct transfer *t, const struct fs_entry *live)
 {
 	bool dangling = false;
 	AUTO_FREE char *destination = resolve_symlink_target(t, live, &dangling);
@@ -717,10 +717,10 @@ static char *symlink_target_to_keep(const struct transfer *t, const struct fs_en
 /* Defers the deletions that would break the installed entry, if it is a symbolic link. */
 static void protect_symlink_target(struct transfer *t, const struct fs_entry *live)
 {
-	AUTO_FREE char *needed = symlink_target_to_keep(t, live);
+	AUTO_FREE char *needed = path_needed_by_symlink(t, live);
 
 	if (needed)
-		changes_add(&t->link_targets_in_use, CHANGE_DIRECTORY, needed);
+		changes_add(&t->needed_by_old_symlinks, CHANGE_DIRECTORY, needed);
 }
 
 /*
@@ -741,7 +741,7 @@ static void find_unannounced_deletions(struct transfer *t)
 		if (roots->items[i].kind != CHANGE_DELETED ||
 		    changes_has(t->options->announced_paths, CHANGE_DELETED, path) ||
 		    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, path) ||
-		    changes_find(&t->history->deferred_deletions, path) ||
+		    changes_find(&t->past_passes->deferred_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
 			continue;
 		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
@@ -753,7 +753,7 @@ static void find_unannounced_deletions(struct transfer *t)
 }
 
 /* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
-void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
+void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
 	const struct changes *newer = options->mid_pass_changes;
@@ -762,9 +762,9 @@ void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
 	const char *path;
 
 	find_unannounced_deletions(t);
-	changes_clear(&t->history->deferred_deletions);
+	changes_clear(&t->past_passes->deferred_deletions);
 	changes_add_all(&t->deferred_paths, &t->retry_paths);
-	if (!t->final_install_paths.count && !t->deletions.entries.count)
+	if (!t->symlink_or_type_changes.count && !t->deletions.entries.count)
 		return;
 	t->resolved_directory = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
@@ -791,24 +791,25 @@ void transfer_prepare_relink_delete(struct transfer *t, const char *directory)
 }
 
 /* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
-static void start_grace_period(const struct transfer *t, const char *path)
+static void start_symlink_or_delete_grace(const struct transfer *t, const char *path)
 {
 	const struct changes *paths = t->options->announced_paths;
 
-	if (!path_times_get(&t->history->relink_delete_grace_starts, path) ||
+	if (!path_times_get(&t->past_passes->symlink_or_delete_grace_starts, path) ||
 	    !(paths->needs_full_sync || changes_find(paths, path)))
-		path_times_set(
-			&t->history->relink_delete_grace_starts, path, clock_ns(CLOCK_MONOTONIC),
-			clock_ns(CLOCK_MONOTONIC) - DEPLOYMENT_REFILL_TIMEOUT_S * NS_PER_SEC);
+		path_times_set(&t->past_passes->symlink_or_delete_grace_starts, path,
+			       clock_ns(CLOCK_MONOTONIC),
+			       clock_ns(CLOCK_MONOTONIC) - DEPLOYMENT_TIMEOUT_S * NS_PER_SEC);
 }
 
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
-static bool path_in_grace_period(const struct transfer *t, const char *path)
+static bool symlink_or_delete_in_grace(const struct transfer *t, const char *path)
 {
-	const long long start = path_times_get(&t->history->relink_delete_grace_starts, path);
-	const bool lasts = start && t->started_ns < start + RELINK_DELETE_GRACE_MS * NS_PER_MS;
+	const long long start =
+		path_times_get(&t->past_passes->symlink_or_delete_grace_starts, path);
+	const bool lasts = start && t->started_ns < start + SYMLINK_OR_DELETE_GRACE_MS * NS_PER_MS;
 
-	t->result->deferred_for_grace_period = t->result->deferred_for_grace_period || lasts;
+	t->result->symlink_or_delete_waiting = t->result->symlink_or_delete_waiting || lasts;
 	return lasts;
 }
 
@@ -816,8 +817,8 @@ static bool path_in_grace_period(const struct transfer *t, const char *path)
  * Returns whether a working link keeps its old destination for now. A batch with may_defer_links_and_deletes needs no grace
  * period for an announced link, because the source announces a release before the link to it.
  */
-static bool symlink_in_grace_period(const struct transfer *t, const struct fs_entry *live,
-				    const char *destination)
+static bool symlink_switch_must_wait(const struct transfer *t, const struct fs_entry *live,
+				     const char *destination)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
@@ -826,8 +827,8 @@ static bool symlink_in_grace_period(const struct transfer *t, const struct fs_en
 	if (!options->mid_pass_changes || !current || dangling || !strcmp(current, destination))
 		return false;
 	if (options->full_pass || !options->may_defer_links_and_deletes)
-		start_grace_period(t, live->path);
-	return path_in_grace_period(t, live->path);
+		start_symlink_or_delete_grace(t, live->path);
+	return symlink_or_delete_in_grace(t, live->path);
 }
 
 static bool install_must_wait(struct transfer *t, const struct fs_entry *staged,
@@ -841,7 +842,7 @@ static bool install_must_wait(struct transfer *t, const struct fs_entry *staged,
 		return true;
 	if (!destination)
 		return false;
-	if (symlink_in_grace_period(t, live, destination))
+	if (symlink_switch_must_wait(t, live, destination))
 		return true;
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
@@ -852,20 +853,20 @@ static bool install_must_wait(struct transfer *t, const struct fs_entry *staged,
 		(dangling || options->full_pass || t->expects_more_files));
 }
 
-static void final_install_or_defer(struct transfer *t, const struct change *change,
-				   enum final_install_phase phase)
+static void try_symlink_or_type_change(struct transfer *t, const struct change *change,
+				       enum final_install_phase phase)
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	bool exists;
 	int r;
 
-	if (changes_find(&t->final_install_visited, change->path) ||
+	if (changes_find(&t->symlink_or_type_handled, change->path) ||
 	    (phase == FINAL_INSTALL_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
 	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
 	if (phase == FINAL_INSTALL_NEW_SYMLINKS && exists)
 		return;
-	changes_add(&t->final_install_visited, change->kind, change->path);
+	changes_add(&t->symlink_or_type_handled, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_any_held_within(&t->deletions, change->path))
 		return;
 	if (!entry_open(t->installer->staging_fd, change->path, &staged) &&
@@ -881,7 +882,7 @@ static void final_install_or_defer(struct transfer *t, const struct change *chan
 		add_pending_new_path(t, change->path);
 		protect_symlink_target(t, &live);
 	} else if (r) {
-		path_times_drop(&t->history->relink_delete_grace_starts, change->path);
+		path_times_drop(&t->past_passes->symlink_or_delete_grace_starts, change->path);
 	}
 }
 
@@ -892,11 +893,11 @@ static void defer_link_if_target_deleted(struct transfer *t, const struct fs_ent
 
 	if (!entry_is_symlink(live) || changes_find_topmost_covering(&t->to_delete, live->path))
 		return;
-	needed = symlink_target_to_keep(t, live);
+	needed = path_needed_by_symlink(t, live);
 	if (!needed || !changes_find(&t->unannounced_deletions, needed))
 		return;
-	start_grace_period(t, live->path);
-	changes_add(&t->link_targets_to_delete, CHANGE_DIRECTORY, needed);
+	start_symlink_or_delete_grace(t, live->path);
+	changes_add(&t->symlink_targets_to_delete, CHANGE_DIRECTORY, needed);
 	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
 }
 
@@ -908,7 +909,7 @@ static bool deletion_may_break_symlink(const struct transfer *t, const char *roo
 {
 	return changes_has(&t->unannounced_deletions, CHANGE_DELETED, root) &&
 	       (!t->options->full_pass ||
-		changes_find_topmost_covering(&t->link_targets_to_delete, root));
+		changes_find_topmost_covering(&t->symlink_targets_to_delete, root));
 }
 
 static bool deletion_may_be_rename(const struct transfer *t, const char *root)
@@ -920,8 +921,8 @@ static bool deletion_may_be_rename(const struct transfer *t, const char *root)
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
 	    (t->comparison_had_skips &&
 	     changes_has(&t->unannounced_deletions, CHANGE_DELETED, root)))
-		start_grace_period(t, root);
-	return path_in_grace_period(t, root);
+		start_symlink_or_delete_grace(t, root);
+	return symlink_or_delete_in_grace(t, root);
 }
 
 static bool is_large_local_file(const struct transfer *t, const char *path)
@@ -942,7 +943,7 @@ static void remove_path_or_defer(struct transfer *t, const char *path)
 		return;
 	if (root->kind == CHANGE_DELETED) {
 		if (deletion_may_be_rename(t, root->path) || t->expects_more_files ||
-		    changes_find_topmost_covering(&t->link_targets_in_use, path) ||
+		    changes_find_topmost_covering(&t->needed_by_old_symlinks, path) ||
 		    deletion_may_break_symlink(t, root->path) ||
 		    (t->large_files_outstanding &&
 		     !changes_find(&t->skipped_large_files, root->path) &&
@@ -950,25 +951,25 @@ static void remove_path_or_defer(struct transfer *t, const char *path)
 			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
 		else if ((r = installer_remove_path(in, path,
 						    changes_find(&t->moved_files, path))) > 0)
-			path_times_drop(&t->history->path_arrival_times, path);
+			path_times_drop(&t->past_passes->path_arrival_times, path);
 		else if (r)
 			changes_add(&t->failed_paths, CHANGE_DELETED, root->path);
 	}
 	if (changes_find(&t->deferred_paths, root->path))
-		changes_add(&t->history->deferred_deletions, CHANGE_DELETED, path);
+		changes_add(&t->past_passes->deferred_deletions, CHANGE_DELETED, path);
 }
 
-enum pass_step transfer_relink_and_delete(struct sync_pass *p)
+enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
-	const size_t count = t->final_install_paths.count;
+	const size_t count = t->symlink_or_type_changes.count;
 	const struct deletions *d = &t->deletions;
 
-	if (count && t->final_install_index < FINAL_INSTALL_PHASE_COUNT * count) {
-		final_install_or_defer(
-			t, &t->final_install_paths.items[t->final_install_index % count],
-			(enum final_install_phase)(t->final_install_index / count));
-		t->final_install_index++;
+	if (count && t->symlink_or_type_index < FINAL_INSTALL_PHASE_COUNT * count) {
+		try_symlink_or_type_change(
+			t, &t->symlink_or_type_changes.items[t->symlink_or_type_index % count],
+			(enum final_install_phase)(t->symlink_or_type_index / count));
+		t->symlink_or_type_index++;
 	} else if (t->scanning_symlinks) {
 		t->scanning_symlinks = walk_next_replicated(&t->walk);
 		if (t->scanning_symlinks)
@@ -976,12 +977,12 @@ enum pass_step transfer_relink_and_delete(struct sync_pass *p)
 	} else if (t->remove_index < d->entries.count) {
 		const size_t i = d->entries.count - ++t->remove_index;
 
-		if (d->entry_classes.data[i] != DELETION_HELD)
+		if (d->limit_classes.data[i] != DELETION_HELD)
 			remove_path_or_defer(t, d->entries.items[i].path);
 	} else {
 		return PASS_SWITCH_SNAPSHOT;
 	}
-	return PASS_RELINK_AND_DELETE;
+	return PASS_SYMLINKS_AND_DELETES;
 }
 
 /* Queues the skipped large files. Called last, so that their parent directories exist. */
@@ -997,7 +998,7 @@ void transfer_queue_large_files(const struct sync_pass *p)
 			changes_find(&p->ctx->pass_history->content_unverified_files, path);
 
 		large_files_add(p->options.large_files, path,
-				by_content ? LARGE_FILES_CAUSE_ANNOUNCED :
+				by_content ? LARGE_FILES_CAUSE_MAY_DIFFER :
 					     LARGE_FILES_CAUSE_DIFFERS,
 				origin);
 	}
