@@ -320,7 +320,7 @@ static void rule_networkd_removes_rules(const struct check_input *input, struct 
  * unsafe.
  */
 
-/* Reports the replaced daemons whose names start with one of the prefixes. Returns whether any do. */
+/* Reports old-binary daemons whose names start with one of the prefixes. Returns whether any do. */
 static bool report_old_binary_daemons(const struct check_input *input, const char *prefix,
 				      const char *other_prefix, struct findings *findings)
 {

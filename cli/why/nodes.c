@@ -95,11 +95,10 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_r
 
 static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
 {
-	const struct xml_resource_index *fail_counts = &diagnosis->snapshot->resource_histories;
+	const struct xml_resource_index *histories = &diagnosis->snapshot->resource_histories;
 	const xmlNode *history;
 
-	for (size_t at = 0;
-	     (history = xml_resource_index_next(fail_counts, diagnosis->rsc_id, &at));)
+	for (size_t at = 0; (history = xml_resource_index_next(histories, diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(history->parent, "name", node))
 			break;
 	return history;
