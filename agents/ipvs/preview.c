@@ -253,14 +253,13 @@ static bool print_servers(const struct lb_service *service, const struct lb_serv
 	bool serves = false;
 
 	for (size_t i = 0; i < count; i++) {
-		const struct server_table_input available =
-			availability_without_checks(&servers[i]);
+		const struct server_table_input input = availability_without_checks(&servers[i]);
 		struct lb_server server = servers[i];
 		struct ipvs_server entry;
 
 		server.unresolved = false; /* list it anyway, under its host name */
-		serves |= available.alive;
-		if (!wanted_table_make_server(&server, &available, &entry))
+		serves |= input.alive;
+		if (!wanted_table_make_server(&server, &input, &entry))
 			continue;
 		ipvsadm_print_server(&service->ipvs.key, &entry,
 				     servers[i].unresolved ? server.host_name : NULL, text);

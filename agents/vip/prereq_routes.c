@@ -350,28 +350,26 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 	return r;
 }
 
-void prereq_routes_ignore_lost(struct call *call, bool optional)
+void prereq_routes_ignore_lost(struct call *call, bool ignore)
 {
-	char required_path[ROUTES_FILE_PATH_MAX], optional_path[ROUTES_FILE_PATH_MAX];
+	char required_path[ROUTES_FILE_PATH_MAX], ignored_path[ROUTES_FILE_PATH_MAX];
 
 	(void)STR_CONCAT(required_path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
-	(void)STR_CONCAT(optional_path, call->record_path, IGNORED_ROUTES_FILE_SUFFIX);
-	(void)(optional ? rename(required_path, optional_path) :
-			  rename(optional_path, required_path));
+	(void)STR_CONCAT(ignored_path, call->record_path, IGNORED_ROUTES_FILE_SUFFIX);
+	(void)(ignore ? rename(required_path, ignored_path) : rename(ignored_path, required_path));
 }
 
 bool prereq_routes_ignored_still_lost(struct call *call, const struct vip_config *config)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	AUTO_RECORD struct record optional = RECORD_INIT;
+	AUTO_RECORD struct record ignored = RECORD_INIT;
 	struct inet network;
 
 	if (config->check_link_status)
-		load_routes_file(call, IGNORED_ROUTES_FILE_SUFFIX, &optional);
-	if (!optional.count ||
-	    netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
+		load_routes_file(call, IGNORED_ROUTES_FILE_SUFFIX, &ignored);
+	if (!ignored.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
-	for (size_t next = 0; next_missing_route(&optional, &snapshot, &next, &network);)
+	for (size_t next = 0; next_missing_route(&ignored, &snapshot, &next, &network);)
 		if (!network_is_vip_subnet(config, &network))
 			return true;
 	return false;

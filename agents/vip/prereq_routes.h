@@ -44,7 +44,7 @@ int prereq_routes_verify_for_start(struct call *call, const struct vip_config *c
 				   struct net_snapshot *snapshot);
 
 /* Allows the resource to run without the lost routes, or requires them again. */
-void prereq_routes_ignore_lost(struct call *call, bool optional);
+void prereq_routes_ignore_lost(struct call *call, bool ignore);
 
-/* Returns whether an optional route is still missing, other than one that the addresses create. */
+/* Returns whether an ignored route is still missing, other than one that the addresses create. */
 bool prereq_routes_ignored_still_lost(struct call *call, const struct vip_config *config);

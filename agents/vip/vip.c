@@ -421,7 +421,7 @@ static bool links_and_routes_usable(struct call *call, const struct vip_config *
  * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the network is
  * usable; otherwise 1, because it may be usable again before the next monitor. An instance that has failed
  * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it. An instance
- * that lacks an optional route (vip/prereq_routes.h) gets at most 1, also while it is active.
+ * that lacks an ignored route (vip/prereq_routes.h) gets at most 1, also while it is active.
  */
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {

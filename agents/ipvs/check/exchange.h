@@ -53,7 +53,7 @@ struct exchange {
 	 */
 	bool wants_tls;
 	uint16_t data_conn_port; /* the check type asks for a second connection to this port */
-	void *private_state;	 /* private: check_type->state_size zeroed bytes, or NULL */
+	void *private_state;	 /* private: check_type->private_state_size zeroed bytes, or NULL */
 	struct probe_outcome outcome;
 };
 

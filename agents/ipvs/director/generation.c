@@ -203,7 +203,7 @@ void generation_replace(struct config_generation **current, struct config_genera
 	*current = next;
 }
 
-int generation_new(const struct director_hooks *context, struct lb_config *lb_config,
+int generation_new(const struct director_hooks *hooks, struct lb_config *lb_config,
 		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault)
 {
@@ -214,9 +214,9 @@ int generation_new(const struct director_hooks *context, struct lb_config *lb_co
 	if (!g)
 		return fault_no_memory(fault);
 	*g = (struct config_generation){
-		.director = *context, .lb_config = *lb_config, .prober = PROBER_INIT};
+		.director = *hooks, .lb_config = *lb_config, .prober = PROBER_INIT};
 	*lb_config = LB_CONFIG_INIT;
-	loop_timer_init(&g->prober_restart_timer, context->loop, generation_start_prober, g);
+	loop_timer_init(&g->prober_restart_timer, hooks->loop, generation_start_prober, g);
 	r = probe_plan_build(&g->lb_config, fault, &g->probe_plan);
 	if (!r && before)
 		r = refuse_broken_client_cert(&g->probe_plan, &before->probe_plan, fault);
@@ -233,8 +233,8 @@ int generation_new(const struct director_hooks *context, struct lb_config *lb_co
 			return r;
 		generation_watch_prober(g);
 	}
-	g->external_checks = (struct external_checks){context->loop, context->on_result_change,
-						      .callback_data = context->callback_data};
+	g->external_checks = (struct external_checks){hooks->loop, hooks->on_result_change,
+						      .callback_data = hooks->callback_data};
 	if (external_checks_start(&g->external_checks, &g->probe_plan, g->check_results))
 		return fault_no_memory(fault);
 	*ret_generation = TAKE_PTR(g);

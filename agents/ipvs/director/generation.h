@@ -51,7 +51,7 @@ struct config_generation {
  * checks. Check results and server states are copied from the previous generation `before`, which
  * may be NULL. Returns 0, or -errno with the fault set.
  */
-int generation_new(const struct director_hooks *context, struct lb_config *lb_config,
+int generation_new(const struct director_hooks *hooks, struct lb_config *lb_config,
 		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault);
 void generation_free(struct config_generation **generation);
