@@ -183,11 +183,10 @@ static long long latest_operation_time_s(const xmlNode *node)
 {
 	long long latest = 0;
 
-	XML_EACH_IN_TREE(operation, node) {
-		const long long at =
-			strtoll(xml_attr_or_empty(operation, "last-rc-change"), NULL, 10);
+	XML_EACH_IN_TREE(op, node) {
+		const long long at = strtoll(xml_attr_or_empty(op, "last-rc-change"), NULL, 10);
 
-		if (xml_has_tag(operation, "lrm_rsc_op") && at > latest)
+		if (xml_has_tag(op, "lrm_rsc_op") && at > latest)
 			latest = at;
 	}
 	return latest;

@@ -77,9 +77,8 @@ static void rule_resource_unmanaged(const struct check_input *input, struct find
 		findings_suggest_deletion(findings, by_default);
 	}
 	XML_EACH_IN_TREE(node, cib_section(&input->cib, "resources")) {
-		const bool resource = cib_element_is_resource(node) ||
-				      xml_has_tag(node, "template");
-		const xmlNode *pair = resource ? cib_unmanaged_nvpair(&input->cib, node) : NULL;
+		const bool is_rsc = cib_element_is_resource(node) || xml_has_tag(node, "template");
+		const xmlNode *pair = is_rsc ? cib_unmanaged_nvpair(&input->cib, node) : NULL;
 
 		if (!pair || pair->parent->parent != node)
 			continue;

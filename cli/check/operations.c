@@ -385,8 +385,7 @@ static void check_migration_threshold(const struct resource_rule_context *check)
 /* The members of a group are adjacent in the list of resources. */
 static bool precedes_vip_in_group(const struct resource_rule_context *check)
 {
-	const struct cib_primitive *const end =
-		check->cib->primitives + check->cib->primitive_count;
+	const struct cib_primitive *end = check->cib->primitives + check->cib->primitive_count;
 
 	for (const struct cib_primitive *later = check->resource + 1;
 	     later < end && later->group && later->group == check->resource->group; later++)

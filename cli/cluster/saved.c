@@ -115,18 +115,17 @@ static bool operation_has_failed(const xmlNode *operation)
 static void synth_crm_mon_failure(const xmlNode *root, const char *id, const char *node,
 				  const xmlNode *operation)
 {
-	const xmlNode *failure =
-		xml_add_child(xml_child(root, "failures"), "failure", "node", node);
+	const xmlNode *entry = xml_add_child(xml_child(root, "failures"), "failure", "node", node);
 	const char *task = xml_attr_or_empty(operation, "operation");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
 	buf_addf(&key, "%s_%s_0", id, task);
 	buf_addf(&result, "exit code %ld", xml_attr_number(operation, "rc-code"));
-	xml_set_attr(failure, "op_key", key.data);
-	xml_set_attr(failure, "task", task);
-	xml_set_attr(failure, "exitcode", xml_get_attr(operation, "rc-code"));
-	xml_set_attr(failure, "exitstatus", result.data);
-	xml_set_attr(failure, "exitreason", xml_get_attr(operation, "exit-reason"));
+	xml_set_attr(entry, "op_key", key.data);
+	xml_set_attr(entry, "task", task);
+	xml_set_attr(entry, "exitcode", xml_get_attr(operation, "rc-code"));
+	xml_set_attr(entry, "exitstatus", result.data);
+	xml_set_attr(entry, "exitreason", xml_get_attr(operation, "exit-reason"));
 }
 
 static void synth_crm_mon_history(const struct cib *cib, const xmlNode *root, const char *node,

@@ -44,11 +44,10 @@ static void metrics_record_query_result(struct metrics_collector *m, const char 
 static void metrics_collect_fencing(struct metrics_collector *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
-	const char *error =
-		xml_get_attr(state_section(&m->cluster_state, "fence_history"), "status");
+	const char *err = xml_get_attr(state_section(&m->cluster_state, "fence_history"), "status");
 	AUTO_JSON json_t *failures = fencing_read_failures(&m->cluster_state, &deadline);
 	struct fault fault = FAULT_INIT;
-	const int r = error ? fault_set(&fault, FAULT_GENERIC, -EIO, "%s", error) : 0;
+	const int r = err ? fault_set(&fault, FAULT_GENERIC, -EIO, "%s", err) : 0;
 
 	metrics_record_query_result(m, "fencing", "", r, &fault);
 	if (!r)

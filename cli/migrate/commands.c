@@ -7,7 +7,6 @@
 #include "base/shell.h"
 #include "cli/migrate/convert.h"
 
-/* Appends " name=value" for each parameter. */
 static void print_parameters(struct buf *text, const struct plan_resource *resource)
 {
 	for (size_t i = 0; i < resource->param_count; i++) {

@@ -26,7 +26,6 @@ struct input_file {
  */
 int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault);
 
-/* Completes the plan after the last file. */
 void plan_finish_after_last_file(struct plan *plan);
 
 /* heartbeat.c converts the text of a haresources or ha.cf file. `name` is the file name for messages. */

@@ -365,11 +365,10 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 /* The stock agents replicate from the address in the node attribute ID_mysql_master_IP, if it is set. */
 static const char *format_node_list_entry(const struct agent_conversion *change, const char *name)
 {
-	const char *attribute =
-		plan_sprintf(change->plan, "%s_mysql_master_IP", change->resource->id);
+	const char *attr = plan_sprintf(change->plan, "%s_mysql_master_IP", change->resource->id);
 
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node") {
-		const char *address = cib_own_instance_attr(change->cib, node, attribute);
+		const char *address = cib_own_instance_attr(change->cib, node, attr);
 
 		if (address && xml_attr_equals(node, "uname", name))
 			return plan_sprintf(change->plan, "%s=%s", name, address);

@@ -38,19 +38,17 @@ static const char *quorate_agent_path(struct plan *plan, const char *type)
 static int run_validate_all(struct plan *plan, json_t *values, const char *program,
 			    struct buf *output, int *ret_status)
 {
-	AUTO_FREE const char **environment =
-		xcalloc(json_object_size(values) + 2, sizeof(*environment));
+	AUTO_FREE const char **envp = xcalloc(json_object_size(values) + 2, sizeof(*envp));
 	const struct deadline deadline = deadline_in(VALIDATE_TIMEOUT_MS);
 	const char *const argv[] = {program, "validate-all", NULL};
 	const struct spawn_options spawn = {
-		.argv = argv, .stdin_fd = -1, .stdout_fd = -1, .envp = environment};
+		.argv = argv, .stdin_fd = -1, .stdout_fd = -1, .envp = envp};
 	size_t count = 0;
 
-	environment[count++] = "HA_LOGFACILITY=none";
+	envp[count++] = "HA_LOGFACILITY=none";
 	for (void *at = json_object_iter(values); at; at = json_object_iter_next(values, at))
-		environment[count++] = plan_sprintf(plan, "OCF_RESKEY_%s=%s",
-						    json_object_iter_key(at),
-						    json_string_value(json_object_iter_value(at)));
+		envp[count++] = plan_sprintf(plan, "OCF_RESKEY_%s=%s", json_object_iter_key(at),
+					     json_string_value(json_object_iter_value(at)));
 	return spawn_run_with_options(&spawn, &deadline, output, ret_status);
 }
 

@@ -42,11 +42,10 @@ static int await_rsync_in_sync(const struct move *move, const char *id, const ch
 			       const json_t *status, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
-	const double wanted =
-		json_get_number(primary_node_status(DAEMON_RSYNC, status), "sequence");
+	const double goal = json_get_number(primary_node_status(DAEMON_RSYNC, status), "sequence");
 	double reached = json_get_number(node_status_by_name(status, node), "sequence");
 
-	while (reached < wanted) {
+	while (reached < goal) {
 		AUTO_JSON json_t *later = NULL;
 
 		if (deadline_passed(&deadline))

@@ -110,7 +110,6 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 	return false;
 }
 
-/* Applies if any cluster node is waiting to be fenced. */
 static bool diagnose_any_unclean_node(const struct diagnosis *diagnosis)
 {
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {

@@ -37,11 +37,10 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 	xml_resource_index_build(cib->status, "lrm_resource", "id", &snapshot->op_histories);
 	/* crm_mon does not mark a bundle as promotable, and state_from_saved_cib() marks nothing. */
 	for (size_t i = 0; i < state->resource_count; i++) {
-		const struct cib_primitive *primitive =
-			cib_find_primitive(cib, state->resources[i].id);
+		const struct cib_primitive *rsc = cib_find_primitive(cib, state->resources[i].id);
 
-		if (primitive && (!tools || xml_has_tag(primitive->element->parent, "bundle")))
-			state->resources[i].promotable = primitive->promotable;
+		if (rsc && (!tools || xml_has_tag(rsc->element->parent, "bundle")))
+			state->resources[i].promotable = rsc->promotable;
 	}
 	return 0;
 }

@@ -116,7 +116,6 @@ void simulate_suggested_fix(const struct diagnosis *diagnosis);
 void append_fencing_advice(const struct cluster_snapshot *snapshot, const char *node,
 			   struct findings *findings);
 
-/* Applies if an instance has failed or is on an unclean node. */
 bool diagnose_failed_or_unclean(const struct diagnosis *diagnosis);
 
 /* Applies if the resource is active, or promoted, on more nodes than it may be. */

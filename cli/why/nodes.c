@@ -163,13 +163,12 @@ static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
 {
 	const struct xml_resource_index *histories = &diagnosis->snapshot->op_histories;
 	const char *id = diagnosis->rsc_id, *node = exclusion->excluded_node;
-	const xmlNode *probe = NULL, *history;
+	const xmlNode *probe = NULL, *entry;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t at = 0; !probe && (history = xml_resource_index_next(histories, id, &at));)
-		if (xml_attr_equals(xml_find_self_or_ancestor(history, "node_state"), "uname",
-				    node))
-			probe = find_hard_probe_failure(history);
+	for (size_t at = 0; !probe && (entry = xml_resource_index_next(histories, id, &at));)
+		if (xml_attr_equals(xml_find_self_or_ancestor(entry, "node_state"), "uname", node))
+			probe = find_hard_probe_failure(entry);
 	if (!probe || schedule_node_score(diagnosis->schedule, id, node) >= 0)
 		return false;
 	exclusion->finding_rule = "failed";

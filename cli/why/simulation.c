@@ -36,25 +36,24 @@ static bool is_top_level_cib_object(const xmlNode *element)
  */
 static size_t union_find_root(const struct simulation_scope *scope, const xmlNode *element)
 {
+	size_t *parents = scope->union_find_parents;
 	size_t set;
 
 	while (element && !is_top_level_cib_object(element))
 		element = element->parent;
 	set = cib_element_position(scope->cib, xml_get_attr(element, "id"));
-	while (scope->union_find_parents[set] != set) {
-		scope->union_find_parents[set] =
-			scope->union_find_parents[scope->union_find_parents[set]];
-		set = scope->union_find_parents[set];
+	while (parents[set] != set) {
+		parents[set] = parents[parents[set]];
+		set = parents[set];
 	}
 	return set;
 }
 
-static void union_elements(const struct simulation_scope *scope, const xmlNode *element,
-			   const xmlNode *other)
+static void union_elements(const struct simulation_scope *scope, const xmlNode *a, const xmlNode *b)
 {
-	const size_t set = union_find_root(scope, element);
+	const size_t set = union_find_root(scope, a);
 
-	scope->union_find_parents[set] = union_find_root(scope, other);
+	scope->union_find_parents[set] = union_find_root(scope, b);
 }
 
 static bool is_always_simulated(const xmlNode *element)
@@ -313,16 +312,15 @@ static bool activates_without_suspects(struct blocker_search *search, size_t omi
 static bool find_utilization_blocker(struct blocker_search *search)
 {
 	const xmlNode *strategy = cib_utilization_strategy_nvpair(search->diagnosis->cib);
-	struct scheduler_result *last_schedule =
-		search->diagnosis->snapshot->schedule_without_utilization;
+	struct scheduler_result *last = search->diagnosis->snapshot->schedule_without_utilization;
 
 	if (!strategy)
 		return false;
 	search->blockers = (struct blocking_settings){{strategy}, 1};
-	if (schedule_activates_resource(search, last_schedule))
+	if (schedule_activates_resource(search, last))
 		return true;
-	schedule_release(last_schedule);
-	if (simulate_without_suspects(search, 0, last_schedule))
+	schedule_release(last);
+	if (simulate_without_suspects(search, 0, last))
 		return true;
 	search->blockers.count = 0;
 	return false;
