@@ -151,8 +151,7 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
 		(void)sscanf(line, "dead %ld %ld", &health->down_server_count,
 			     &health->server_count);
 		if (!strncmp(line, "below ", 6))
-			health->down_service = health->down_service ? health->down_service :
-								      line + 6;
+			health->down_service = health->down_service ?: line + 6;
 		else if (!strncmp(line, "few ", 4))
 			health->service_below_quorum = line + 4;
 		else if (!strncmp(line, "fallback ", 9))

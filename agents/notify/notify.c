@@ -48,8 +48,7 @@ static enum notify_state notify_recorded_state(const struct call *call)
 static bool notify_query_health(struct call *call, const struct notify_config *config,
 				struct notify_health *ret_health)
 {
-	const struct deadline deadline =
-		deadline_capped(&call->deadline, ATTRIBUTE_QUERY_TIMEOUT_MS);
+	const struct deadline limit = deadline_capped(&call->deadline, ATTRIBUTE_QUERY_TIMEOUT_MS);
 	struct track_script_entry tracker;
 	const char *rest = config->track;
 	bool complete = true;
@@ -60,7 +59,7 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 		AUTO_BUF struct buf value = BUF_INIT;
 		struct fault fault = FAULT_INIT;
 
-		if (!node_attribute_get(tracker.attribute, &deadline, &fault, &value)) {
+		if (!node_attribute_get(tracker.attribute, &limit, &fault, &value)) {
 			notify_health_add_result(ret_health, &tracker, !strcmp(value.data, "1"));
 			continue;
 		}

@@ -43,14 +43,13 @@ static const struct keyword ipproto_keywords[] = {
 	{"tcp", IPPROTO_TCP},	{"udp", IPPROTO_UDP},	       {"sctp", IPPROTO_SCTP},
 	{"icmp", IPPROTO_ICMP}, {"ipv6-icmp", IPPROTO_ICMPV6}, {NULL, 0}};
 
-static bool keyword_lookup(const struct keyword *keywords, const char *word,
-			   unsigned char *ret_value)
+static bool keyword_lookup(const struct keyword *table, const char *word, unsigned char *ret_value)
 {
-	while (keywords->name && strcmp(keywords->name, word))
-		keywords++;
-	if (keywords->name)
-		*ret_value = keywords->value;
-	return keywords->name;
+	while (table->name && strcmp(table->name, word))
+		table++;
+	if (table->name)
+		*ret_value = table->value;
+	return table->name;
 }
 
 /* Splits off the next word, in place. Returns it, or NULL at the end. */

@@ -34,9 +34,8 @@ struct start_context {
 	const struct vip_config *config;
 	struct net_snapshot snapshot;
 	struct wanted_addr_list wanted_addrs;
-	struct conflict_probe
-		conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
-	size_t src_param_index; /* the current destination in `src` */
+	struct conflict_probe conflict_probe; /* closed after announcing: closing takes 16 ms */
+	size_t src_param_index;		      /* the current destination in `src` */
 };
 
 static void start_context_release(struct start_context *start)
@@ -65,21 +64,20 @@ static void start_context_release(struct start_context *start)
  */
 static long long join_node_network_wait_left_ms(const char *path, long long limit)
 {
-	AUTO_RECORD struct record shared = RECORD_INIT;
+	AUTO_RECORD struct record file = RECORD_INIT;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	long long since, expires, left;
 
-	if (record_load(&shared, path) ||
-	    !record_has_file_format(&shared, NETWORK_WAIT_FILE_VERSION) ||
-	    record_get_number(&shared, "expires", now, LLONG_MAX, &expires) ||
-	    record_get_number(&shared, "since", 0, now, &since))
+	if (record_load(&file, path) || !record_has_file_format(&file, NETWORK_WAIT_FILE_VERSION) ||
+	    record_get_number(&file, "expires", now, LLONG_MAX, &expires) ||
+	    record_get_number(&file, "since", 0, now, &since))
 		since = now;
 	left = since + limit > now ? since + limit - now : 0;
 	expires = now + left + NETWORK_WAIT_FILE_EXPIRY_MS;
-	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
-	(void)record_set_number(&shared, "since", since);
-	(void)record_set_number(&shared, "expires", expires);
-	(void)record_save(&shared, path);
+	(void)record_set(&file, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
+	(void)record_set_number(&file, "since", since);
+	(void)record_set_number(&file, "expires", expires);
+	(void)record_save(&file, path);
 	return left;
 }
 

@@ -55,10 +55,9 @@ enum vipd_health {
 	VIPD_DOWN,     /* not running or not responding */
 };
 
-static int vipd_client_init(const struct call *call, struct daemon_ctl *daemon_ctl,
-			    struct fault *fault)
+static int vipd_client_init(const struct call *call, struct daemon_ctl *ctl, struct fault *fault)
 {
-	const int r = daemon_ctl_init(daemon_ctl, call->record_path);
+	const int r = daemon_ctl_init(ctl, call->record_path);
 
 	return r ? fault_set(fault, FAULT_GENERIC, r, "the path of the run directory is too long") :
 		   0;

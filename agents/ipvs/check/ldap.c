@@ -101,7 +101,7 @@ static void ldap_search(struct exchange *exchange)
 }
 
 /* Returns an enum parse_progress, or -EBADMSG. */
-static int ldap_parse_element(const char *bytes, size_t length, struct ldap_element *ret_element)
+static int ldap_parse_element(const char *bytes, size_t length, struct ldap_element *ret_elem)
 {
 	size_t header = 2, size;
 
@@ -124,8 +124,7 @@ static int ldap_parse_element(const char *bytes, size_t length, struct ldap_elem
 		return -EBADMSG;
 	if (size > length - header)
 		return PARSE_PARTIAL;
-	*ret_element =
-		(struct ldap_element){(uint8_t)bytes[0], bytes + header, size, header + size};
+	*ret_elem = (struct ldap_element){(uint8_t)bytes[0], bytes + header, size, header + size};
 	return PARSE_COMPLETE;
 }
 

@@ -81,19 +81,18 @@ static bool read_lenenc_int(struct mysql_reader *reader, uint64_t *ret_value)
 }
 
 /* Reads a length-encoded string. *ret_text is NULL for SQL's NULL. */
-static bool read_lenenc_string(struct mysql_reader *reader, const char **ret_text,
-			       size_t *ret_length)
+static bool read_lenenc_string(struct mysql_reader *reader, const char **ret_text, size_t *ret_len)
 {
 	uint64_t length;
 
 	*ret_text = NULL;
-	*ret_length = 0;
+	*ret_len = 0;
 	if (reader->bytes_left && *reader->bytes == 0xfb)
 		return mysql_read_bytes(reader, 1) != NULL;
 	if (!read_lenenc_int(reader, &length))
 		return false;
 	*ret_text = (const char *)mysql_read_bytes(reader, length);
-	*ret_length = (size_t)length;
+	*ret_len = (size_t)length;
 	return *ret_text != NULL;
 }
 

@@ -111,24 +111,23 @@ static void generation_inherit_server_states(struct config_generation *g,
 	}
 }
 
-static void generation_inherit_state(struct config_generation *g, struct config_generation *before)
+static void generation_inherit_state(struct config_generation *g, struct config_generation *prev)
 {
 	for (size_t i = 0; i < g->probe_plan.check_count; i++) {
 		const struct planned_check *old =
-			plan_find_check(&before->probe_plan, &g->probe_plan.checks[i]);
+			plan_find_check(&prev->probe_plan, &g->probe_plan.checks[i]);
 
 		if (old)
-			g->check_results[i] =
-				before->check_results[old - before->probe_plan.checks];
+			g->check_results[i] = prev->check_results[old - prev->probe_plan.checks];
 	}
-	generation_inherit_server_states(g, before);
+	generation_inherit_server_states(g, prev);
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *old =
-			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
+			lb_config_find_service(&prev->lb_config, prev->lb_config.service_count,
 					       &g->lb_config.services[i].ipvs.key);
 
-		g->service_has_quorum[i] =
-			old && before->service_has_quorum[old - before->lb_config.services];
+		g->service_has_quorum[i] = old &&
+					   prev->service_has_quorum[old - prev->lb_config.services];
 	}
 }
 

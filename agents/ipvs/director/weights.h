@@ -16,9 +16,8 @@ struct planned_server;
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
 	bool state_known, alive;
-	long long
-		alive_changed_at; /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
-	long long recovered_at; /* time of the last recovery; 0 if it was never down */
+	long long alive_changed_at; /* last up/down change, in CLOCK_MONOTONIC nanoseconds */
+	long long recovered_at;	    /* time of the last recovery; 0 if it was never down */
 	/* outcome of the first failed check; if none failed, of the last check */
 	enum outcome_code check_outcome;
 	char check_reason[OUTCOME_REASON_MAX];

@@ -200,8 +200,7 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 		c->running_probes = calloc(c->max_parallel_probes, sizeof(struct probe *));
 		if (!c->running_probes)
 			return;
-		c->state = (struct check_state){.check = check,
-						.result = c->shared_memory_result->result};
+		c->state = (struct check_state){.check = check, .result = results->items[i].result};
 		if (c->state.result.state_known)
 			prober_stagger_next_probe(c, loop.now);
 	}
@@ -307,8 +306,7 @@ void prober_stop(struct prober *prober)
 
 long long prober_heartbeat_age_ms(const struct prober *prober)
 {
-	const long long heartbeat =
-		__atomic_load_n(&prober->results->heartbeat_at, __ATOMIC_SEQ_CST);
+	const long long beat_at = __atomic_load_n(&prober->results->heartbeat_at, __ATOMIC_SEQ_CST);
 
-	return (clock_ns(CLOCK_MONOTONIC) - heartbeat) / NS_PER_MS;
+	return (clock_ns(CLOCK_MONOTONIC) - beat_at) / NS_PER_MS;
 }
