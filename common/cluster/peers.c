@@ -155,11 +155,11 @@ static void send_self_ping(struct peers *peers)
 		peers->sent_ping_seq = number;
 }
 
-static void peers_set_ping_echo_late(struct peers *peers, bool overdue)
+static void peers_set_ping_echo_late(struct peers *peers, bool late)
 {
-	if (peers->ping_echo_late == overdue)
+	if (peers->ping_echo_late == late)
 		return;
-	peers->ping_echo_late = overdue;
+	peers->ping_echo_late = late;
 	peers_notify_quorum_listener(peers);
 }
 

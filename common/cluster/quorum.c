@@ -97,8 +97,8 @@ const char *quorum_events_text(unsigned quorum_events, char text[128])
 }
 
 /*
- * Runs the timer for QUORUM_GRACE_EXPIRED while quorum is unconfirmed. An overdue ping starts the timer
- * even before QUORUM_PING_TIMEOUT is reported.
+ * Runs the timer for QUORUM_GRACE_EXPIRED while quorum is unconfirmed. A late ping echo starts the
+ * timer even before QUORUM_PING_TIMEOUT is reported.
  */
 static void quorum_update_grace_timer(struct quorum *quorum)
 {
