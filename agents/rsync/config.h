@@ -59,7 +59,7 @@ struct rsync_config {
 
 /*
  * The agent's private directory (mode 0700) inside the replicated directory. It is never
- * replicated, and contains the generation token (rsync/state/guard.h), rsync's temporary and
+ * replicated, and contains the generation file (rsync/state/guard.h), rsync's temporary and
  * partial files, the conflict store and the trash.
  */
 #define CONFIG_PRIVATE_DIR ".quorate"

@@ -36,7 +36,7 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 		 has_error ? text : "in sync again");
 }
 
-/* Writes the generation token first, then the state file. */
+/* Writes the generation file first, then the state file. */
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->local_copy;

@@ -188,7 +188,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
 }
 
-/* Returns the generation in the state file, or in the token if that file is corrupt. */
+/* Returns the generation in the state file, or in the generation file if the state file is corrupt. */
 static uint64_t local_copy_generation(const struct local_copy *copy)
 {
 	const uint64_t generation = copy->state.lineage.position.generation;
@@ -235,7 +235,7 @@ int local_copy_accept_as_valid(struct local_copy *copy, bool raise, struct fault
 
 /*
  * The receipts are stamped inside the directory before a position is reached. If they are behind the
- * state file, the directory was restored without it, and only the generation in its token is certain.
+ * state file, the directory was restored without it, and only its generation file is reliable.
  */
 static bool local_copy_rewind_if_restored(struct local_copy *copy)
 {

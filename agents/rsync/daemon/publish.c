@@ -57,7 +57,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 	const struct local_copy *copy = &d->local_copy;
 	const bool serves = d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
-	const bool refilling = d->follows_source && entry &&
+	const bool deploying = d->follows_source && entry &&
 			       entry->state.flags & NODE_FLAG_IN_DEPLOYMENT;
 	const struct target_status target = target_get_status(d->local_target);
 	const struct source_status source = source_get_status(d->local_source);
@@ -66,9 +66,9 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
 		.serving = source.serving,
 		.dir_check_failed = target.dir_check_failed || copy->rejected_as_source,
-		.deletions_held = target.deletions_held && !refilling,
+		.deletions_held = target.deletions_held && !deploying,
 		.failing = serves ? d->local_source_failing :
-				    (target.failing && !refilling) || *d->instance.hooks.error ||
+				    (target.failing && !deploying) || *d->instance.hooks.error ||
 					    *copy->pass_history.newest_conflict_dir ||
 					    daemon_awaits_newer_copy(d, NULL),
 		.has_conflicts = *copy->pass_history.newest_conflict_dir,

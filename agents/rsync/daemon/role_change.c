@@ -2,7 +2,7 @@
 /*
  * Promotion and demotion: the node becomes the source, or stops being it.
  *
- * A new source starts a generation (rsync/state/lineage.h) and writes it to the directory's token,
+ * A new source starts a generation (rsync/state/lineage.h) and writes it to the generation file,
  * then to the state file. It publishes its role only when it watches and serves the directory, so
  * that a node can pull as soon as it gets the message.
  */

@@ -37,7 +37,7 @@
 #define DELETION_DELAY_MS 500
 #define DELETION_DELAY_MAX_S 5
 #define DIR_LISTING_WAIT_MAX_S 2 /* longest wait for the listing of a renamed directory */
-/* how long ongoing deletions may delay rewriting a missing generation token */
+/* how long ongoing deletions may delay rewriting a missing generation file */
 #define GENERATION_FILE_RESTORE_DELAY_MAX_S 600
 
 #define STALE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
@@ -81,7 +81,7 @@ struct file_tracker {
 	bool scan_must_find_replaced; /* the scan completes `replaced_files` */
 	bool scan_found_changes;
 	size_t scanned_entry_count; /* counted by the last scan */
-	size_t receipts_since_expiry;
+	size_t receipts_since_renewal;
 };
 
 struct source {
@@ -94,7 +94,7 @@ struct source {
 	struct changes changes;
 	struct file_tracker tracker;
 	struct directory_state served_dir;
-	uint64_t generation;		      /* in the first directory's token */
+	uint64_t generation;		      /* in the first directory's generation file */
 	struct loop_timer watcher_step_timer; /* set while the directory watcher has more work */
 	struct loop_timer announce_timer;     /* the end of the debounce */
 	/*
@@ -109,8 +109,8 @@ struct source {
 	struct loop_timer open_files_scan_timer;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
-	long long generation_file_lost_at; /* the generation token */
-	long long dir_empty_since;	   /* since when the directory has been empty */
+	long long generation_file_lost_at;
+	long long dir_empty_since; /* since when the directory has been empty */
 	long long content_reappeared_at;
 	long long deletions_delayed_since;
 	long long awaiting_dir_listing_since; /* the wait delays an announcement */
@@ -178,7 +178,7 @@ static void tracker_detect_replaced_files(struct file_tracker *t, const struct c
 
 static bool should_prune_receipts(const struct file_tracker *t)
 {
-	return t->receipts_since_expiry > t->scanned_entry_count + STALE_RECEIPTS_TOLERATED;
+	return t->receipts_since_renewal > t->scanned_entry_count + STALE_RECEIPTS_TOLERATED;
 }
 
 static void tracker_end_scan(struct file_tracker *t)
@@ -197,7 +197,7 @@ static void tracker_start_scan(struct file_tracker *t)
 	const struct rsync_config *config = t->ctx->config;
 
 	tracker_end_scan(t);
-	/* A deployment may have deleted the receipts; the source restores them with the token. */
+	/* A deployment may have deleted the receipts; the source restores them with the generation file. */
 	t->receipts_fd = receipts_open(config->directory, false);
 	if (t->receipts_fd < 0) {
 		loop_timer_set(&t->scan_step_timer, SCAN_RETRY_DELAY_MS);
@@ -208,7 +208,7 @@ static void tracker_start_scan(struct file_tracker *t)
 	t->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || should_prune_receipts(t);
 	if (t->scan_expires_receipts) {
 		receipts_begin_renewal(t->receipts_fd);
-		t->receipts_since_expiry = 0;
+		t->receipts_since_renewal = 0;
 	}
 	t->scanned_entry_count = 0;
 	t->scan_must_find_replaced = t->replaced_files.scanning;
@@ -282,7 +282,7 @@ static void tracker_record_announced(struct file_tracker *t, const struct change
 			receipts_remove(receipts, &e);
 		else
 			receipts_add(receipts, &e);
-		t->receipts_since_expiry++;
+		t->receipts_since_renewal++;
 	}
 	if (t->scan_step_timer.is_armed)
 		t->rescan_due = t->rescan_due || scan;
@@ -366,7 +366,7 @@ static void source_on_deployment_start(struct source *s)
 	s->ops->on_deployment_change(s->callback_data);
 }
 
-/* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
+/* Waits while deletions continue, because a file written during `rm -r` would make rm fail. */
 static void schedule_generation_file_restore(struct source *s)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);

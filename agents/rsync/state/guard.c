@@ -62,7 +62,7 @@ static int read_generation_file(const char *directory, int fd, struct directory_
 	more = strchrnul(text.data, ' ');
 	if (*more)
 		*more++ = '\0';
-	/* A corrupt generation token counts as missing. */
+	/* A corrupt generation file counts as missing. */
 	if (strncmp(text.data, "generation=", 11) || !line_is_key_value_list(more) ||
 	    num_parse(text.data + 11, 0, INT64_MAX, &generation))
 		return 0;
@@ -149,7 +149,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	if (!dir->exists && dir->was_replaced && !dir->remounted)
 		return SERVED_DIR_EMPTIED;
 	/*
-	 * A missing generation token is not an error on the same mount: a new directory has none
+	 * A missing generation file is not an error on the same mount: a new directory has none
 	 * yet, and the administrator may have deleted it.
 	 */
 	if (!dir->remounted) {
@@ -241,7 +241,7 @@ int guard_init_dir_for_generation(const char *directory, uint64_t generation, st
 	const int r = guard_create_private_dirs(directory, fault);
 	AUTO_CLOSE int receipts = r ? -1 : receipts_open(directory, true);
 
-	/* With a token but unused receipts, its files would count as copies made by an earlier release. */
+	/* With a generation file but unused receipts, its files would count as copies made by an earlier release. */
 	receipts_set_verified_generation(receipts, 0);
 	return r ? r : guard_write_generation_file(directory, generation, fault);
 }

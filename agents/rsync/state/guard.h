@@ -3,11 +3,11 @@
  * The guard decides whether a directory may be the source, whether it may be written to, and how much may be
  * deleted from it.
  *
- * The generation token, the file .quorate/generation, names the generation of which the directory
+ * The generation file, .quorate/generation, names the generation of which the directory
  * is a complete copy. The first promotion creates it, each later one increments it, and a target
  * writes it after a full pass. It is never replicated. The state file (rsync/state/state_file.h), which
  * is outside the directory, contains the expected generation. A directory without the matching
- * token is therefore a different one. The checks do no I/O.
+ * generation file is therefore a different one. The checks do no I/O.
  */
 #pragma once
 
@@ -31,7 +31,7 @@ struct directory_state {
 	bool is_mountpoint;
 	bool empty; /* it contains no replicated entry */
 	bool has_generation_file;
-	uint64_t generation; /* read from the generation token */
+	uint64_t generation; /* read from the generation file */
 };
 
 /*
@@ -61,9 +61,9 @@ int guard_check_target_dir(const struct rsync_config *config, const struct direc
  */
 enum served_dir_status {
 	SERVED_DIR_INTACT,
-	SERVED_DIR_NO_GENERATION, /* its generation token is missing, perhaps because `rm -r` is running */
-	SERVED_DIR_EMPTIED,  /* it is empty; a deployment may be running */
-	SERVED_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */
+	SERVED_DIR_NO_GENERATION, /* its generation file is missing, perhaps because `rm -r` is running */
+	SERVED_DIR_EMPTIED,	  /* it is empty; a deployment may be running */
+	SERVED_DIR_REPLACED, /* a new directory with content, but no generation file yet, has replaced it */
 };
 int guard_check_served_dir(const struct rsync_config *config, const struct directory_state *dir,
 			   uint64_t generation, struct fault *fault);
@@ -91,10 +91,10 @@ uint64_t guard_measure_content_size(const char *directory, const struct filter *
 int guard_create_private_dirs(const char *directory, struct fault *fault);
 
 /*
- * Writes the generation token atomically and durably, after guard_create_private_dirs(). Returns 0, or -errno
+ * Writes the generation file atomically and durably, after guard_create_private_dirs(). Returns 0, or -errno
  * with the fault set.
  */
 int guard_write_generation_file(const char *directory, uint64_t generation, struct fault *fault);
 
-/* Calls guard_create_private_dirs(), creates the receipts if necessary, and writes the token. */
+/* Calls guard_create_private_dirs(), creates the receipts if necessary, and writes the generation file. */
 int guard_init_dir_for_generation(const char *directory, uint64_t generation, struct fault *fault);

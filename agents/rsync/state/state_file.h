@@ -55,7 +55,7 @@ const char *state_file_directory(void);
 /*
  * Builds STATE_FILE_DIRECTORY/NAME-HASH. The hash of the directory's path gives the resource a new
  * state file when its `directory` parameter changes. With the old file, the new directory would be
- * rejected for lacking the generation token. The file's name is also that of the node attribute with
+ * rejected for lacking the generation file. The state file's name is also that of the node attribute with
  * the last change of a stopped node's copy. Returns 0 or -ENAMETOOLONG.
  */
 int state_file_path(const char *name, const char *directory, char path[STATE_FILE_PATH_MAX]);

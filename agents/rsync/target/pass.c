@@ -127,25 +127,25 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 
 /*
  * Returns the time before which all files were replicated, for a directory last managed by a
- * Quorate release without receipts. On a target, those releases rewrote the generation token after
+ * Quorate release without receipts. On a target, those releases rewrote the generation file after
  * each full pass, which left no local file behind. On the source, they replicated open files only
  * in the targets' periodic full passes, so two intervals are subtracted.
  */
 static int64_t pre_upgrade_synced_until_ns(const struct daemon_context *ctx,
-					   const struct fs_entry *token)
+					   const struct fs_entry *file)
 {
 	const int64_t served = ctx->pass_history->pre_upgrade_demotion_ns -
 			       2 * ctx->config->full_sync_interval_ms * NS_PER_MS;
 
-	return MAX(served, statx_time_ns(token->st.stx_mtime));
+	return MAX(served, statx_time_ns(file->st.stx_mtime));
 }
 
 /* Returns false if there is nothing to do. */
 static bool start_receipt_revalidation(struct sync_pass *p)
 {
-	AUTO_FS_ENTRY struct fs_entry token = FS_ENTRY_INIT;
-	const bool has_token = !entry_open(p->installer.top_fd,
-					   CONFIG_PRIVATE_DIR "/" GENERATION_FILE_NAME, &token);
+	AUTO_FS_ENTRY struct fs_entry file = FS_ENTRY_INIT;
+	const bool has_file = !entry_open(p->installer.top_fd,
+					  CONFIG_PRIVATE_DIR "/" GENERATION_FILE_NAME, &file);
 	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
 	static const struct receipt_context none;
 
@@ -153,9 +153,9 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 	if (generation == p->options.source_generation && !p->options.may_have_unique_files &&
 	    !p->receipt_context->unclean_shutdown)
 		return false;
-	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_token &&
+	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_file &&
 	    !p->options.may_have_unique_files)
-		p->pre_upgrade_synced_until_ns = pre_upgrade_synced_until_ns(p->ctx, &token);
+		p->pre_upgrade_synced_until_ns = pre_upgrade_synced_until_ns(p->ctx, &file);
 	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }

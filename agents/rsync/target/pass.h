@@ -38,7 +38,7 @@ struct pass_options {
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool disk_was_full; /* the previous pass ran out of disk space */
-	/* totals of pass_result.data_loss_deletions and .old_release_deletions over the last minute */
+	/* totals of pass_result.deletions_toward_limit and .old_app_release_deletions over the last minute */
 	size_t recent_deletions_toward_limit, recent_old_app_release_deletions;
 	bool may_have_unique_files; /* this node may have the only copy of files that it once received */
 	uint64_t source_generation;	 /* names the conflicts and the snapshot */

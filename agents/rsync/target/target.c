@@ -187,7 +187,7 @@ static void target_report_status(struct sync_target *t)
 
 	target_update_lag(t);
 	status = target_get_status(t);
-	/* The daemon writes the generation token now. Only from then on may the guard require it. */
+	/* The daemon writes the generation file now. Only from then on may the guard require it. */
 	completed = t->completeness == TARGET_COPY_PATHS_LEFT && status.copy_complete;
 	if (completed) {
 		t->completeness = TARGET_COPY_COMPLETE;

@@ -49,7 +49,7 @@ struct target_status {
 
 /*
  * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
- * set, a full pass has succeeded and nothing is outstanding, so the generation token is written too.
+ * set, a full pass has succeeded and nothing is outstanding, so the generation file is written too.
  */
 typedef void target_status_callback(const struct target_status *status, bool completed, void *data);
 

@@ -9,7 +9,7 @@
  *  4. Install the directories and files. The displaced version goes to the trash or becomes a conflict.
  *  5. Confirm the deletion of each path that a pull has neither listed nor reported as failed.
  *  6. Guard: approve or hold these deletions (rsync/target/deletions.c).
- *  7. Relink and delete: switch the symbolic links, and then delete.
+ *  7. Symlinks and deletes: switch the symbolic links, and then delete.
  *
  * Steps 2 to 4 repeat for each chunk of the paths, which bounds both the extra disk space and the
  * work that is lost when a pass is interrupted. A large file is skipped in step 3, and takes steps 1
@@ -593,7 +593,7 @@ enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p)
 	return PASS_CONFIRM_DELETIONS;
 }
 
-/* 7. Relink and delete ------------------------------------------------------------------------- */
+/* 7. Symlinks and deletes ---------------------------------------------------------------------- */
 
 /*
  * The last part of a pass, after all additions: first symbolic links and changes of type, then
