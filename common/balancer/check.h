@@ -24,7 +24,6 @@ struct check_url {
 	bool negate_body_regex;	  /* the body must not match `body_regex` */
 };
 
-/* How external programs are called. */
 enum external_check_style {
 	/* the virtual and real addresses and ports are appended as arguments */
 	EXTERNAL_STYLE_LDIRECTORD,

@@ -125,12 +125,11 @@ static int build_check(const struct check_block *from, const struct real_server 
 
 static bool needs_block_level_check(const struct check_block *from)
 {
-	const struct lb_check *connection = &from->config;
+	const struct lb_check *config = &from->config;
 
-	return !from->smtp_host_count || connection->address.family || connection->port ||
-	       connection->bind_address.family || connection->bind_port ||
-	       connection->bind_interface || connection->fwmark ||
-	       connection->timeout_ms != VALUE_UNSET;
+	return !from->smtp_host_count || config->address.family || config->port ||
+	       config->bind_address.family || config->bind_port || config->bind_interface ||
+	       config->fwmark || config->timeout_ms != VALUE_UNSET;
 }
 
 /* Adds the check to the configuration's server, once for each address to be checked. */

@@ -433,7 +433,7 @@ static bool is_glob_in_readable_dir(const struct lexer *lexer, const char *path)
 static int include_matching_files(struct lexer *lexer, const char *pattern, bool strict)
 {
 	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file_path, '/');
-	const int directory_length = slash ? (int)(slash + 1 - lexer->reader->file_path) : 0;
+	const int dir_length = slash ? (int)(slash + 1 - lexer->reader->file_path) : 0;
 	char path[512];
 	glob_t found;
 	int r;
@@ -442,8 +442,7 @@ static int include_matching_files(struct lexer *lexer, const char *pattern, bool
 		return make_error_fatal(reader_error(lexer->reader,
 						     "includes are nested more than %d levels deep",
 						     INCLUDE_DEPTH_MAX));
-	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->reader->file_path,
-		     pattern);
+	r = snprintf(path, sizeof(path), "%.*s%s", dir_length, lexer->reader->file_path, pattern);
 	if (r >= (int)sizeof(path))
 		return reader_error(lexer->reader, "the name of an included file is too long");
 	r = watch_glob_directory(lexer, path);

@@ -15,7 +15,7 @@
 static void parse_tunnel_options(struct keepalived_parser *p, const struct keepalived_line *line,
 				 struct ipvs_server *to)
 {
-	static const struct keyword_def port_key = {.name = "port"};
+	static const struct keyword_def key = {.name = "port"};
 
 	for (size_t i = 2; line->words[i]; i++) {
 		const char *word = line->words[i], *value = line->words[i + 1];
@@ -25,8 +25,7 @@ static void parse_tunnel_options(struct keepalived_parser *p, const struct keepa
 		if (!strcmp(type, "ipip") || !strcmp(type, "gue") || !strcmp(type, "gre")) {
 			(void)reader_parse_forwarding(p->reader, line->words[++i], to);
 		} else if (!strcmp(word, "port") && value) {
-			if (parse_lenient_number(p, &port_key, line->words[++i], 1, UINT16_MAX,
-						 &port))
+			if (parse_lenient_number(p, &key, line->words[++i], 1, UINT16_MAX, &port))
 				to->tunnel_port = (uint16_t)port;
 		} else if (!strcmp(word, "csum")) {
 			to->tunnel_flags = IP_VS_TUNNEL_ENCAP_FLAG_CSUM;

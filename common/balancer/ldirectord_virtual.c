@@ -518,12 +518,11 @@ static int add_server(struct real_server_line *real)
 	return real->check.kind == CHECK_ON ? 0 : reader_add_check(at, entry, &real->check);
 }
 
-static bool parse_ipv4_or_hosts_name(const char *host, struct inet *ret_address)
+static bool parse_ipv4_or_hosts_name(const char *host, struct inet *ret_inet)
 {
 	if (host_name_is_valid(host))
-		return !hosts_file_find(host, AF_INET, ret_address);
-	return ipvs_parse_address(host, strlen(host), ret_address) &&
-	       ret_address->family == AF_INET;
+		return !hosts_file_find(host, AF_INET, ret_inet);
+	return ipvs_parse_address(host, strlen(host), ret_inet) && ret_inet->family == AF_INET;
 }
 
 static uint32_t ipv4_to_uint32(const struct inet *address)

@@ -17,14 +17,13 @@
 
 int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret)
 {
-	size_t capacity = length + 1;
-	void *text =
-		mmap(NULL, capacity, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	size_t size = length + 1;
+	void *text = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 	if (text == MAP_FAILED)
 		return fault_no_memory(fault);
-	(void)madvise(text, capacity, MADV_DONTDUMP);
-	*ret_secret = (struct secret){text, capacity};
+	(void)madvise(text, size, MADV_DONTDUMP);
+	*ret_secret = (struct secret){text, size};
 	return 0;
 }
 

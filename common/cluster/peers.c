@@ -202,12 +202,11 @@ static struct peers *peers_from_handle(cpg_handle_t handle)
 	return cpg_context_get(handle, &context) == CS_OK ? context : NULL;
 }
 
-static void receive_self_ping(struct peers *peers, struct peer from, const char *bytes,
-			      size_t length)
+static void receive_self_ping(struct peers *peers, struct peer from, const char *bytes, size_t size)
 {
 	uint64_t number;
 
-	if (length != sizeof(number) || from.nodeid != peers->local_peer.nodeid ||
+	if (size != sizeof(number) || from.nodeid != peers->local_peer.nodeid ||
 	    from.pid != peers->local_peer.pid)
 		return;
 	memcpy(&number, bytes, sizeof(number));
@@ -220,20 +219,19 @@ static void receive_self_ping(struct peers *peers, struct peer from, const char 
 }
 
 static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node,
-				 uint32_t pid, void *message, size_t length)
+				 uint32_t pid, void *message, size_t size)
 {
 	struct peers *peers = peers_from_handle(handle);
 	const struct peer from = {node, pid};
 	const char *bytes = message;
 
-	if (!peers || length < PEERS_HEADER_SIZE)
+	if (!peers || size < PEERS_HEADER_SIZE)
 		return;
 	if (!memcmp(bytes, peers_ping_header, PEERS_HEADER_SIZE))
-		receive_self_ping(peers, from, bytes + PEERS_HEADER_SIZE,
-				  length - PEERS_HEADER_SIZE);
+		receive_self_ping(peers, from, bytes + PEERS_HEADER_SIZE, size - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
 		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
-		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
+		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, size - PEERS_HEADER_SIZE,
 				       peers->ops_data);
 }
 

@@ -71,22 +71,20 @@ struct daemon_scan {
 static int daemon_scan_visit_file(const char *rest, void *data)
 {
 	struct daemon_scan *scan = data;
-	struct local_daemons *daemons = scan->daemons;
+	struct local_daemons *list = scan->daemons;
 	struct local_daemon daemon;
 	size_t at = 0;
 
 	if (!daemon_from_file_name(scan->kind, rest, &daemon))
 		return 0;
-	while (at < daemons->count &&
-	       strcmp(daemons->items[at].resource_name, daemon.resource_name) < 0)
+	while (at < list->count && strcmp(list->items[at].resource_name, daemon.resource_name) < 0)
 		at++;
-	if (at < daemons->count && !strcmp(daemons->items[at].resource_name, daemon.resource_name))
+	if (at < list->count && !strcmp(list->items[at].resource_name, daemon.resource_name))
 		return 0;
-	if (!ARRAY_APPEND(daemons->items, daemons->count))
+	if (!ARRAY_APPEND(list->items, list->count))
 		return -ENOMEM;
-	memmove(daemons->items + at + 1, daemons->items + at,
-		(daemons->count - 1 - at) * sizeof(daemon));
-	daemons->items[at] = daemon;
+	memmove(list->items + at + 1, list->items + at, (list->count - 1 - at) * sizeof(daemon));
+	list->items[at] = daemon;
 	return 0;
 }
 
@@ -103,13 +101,12 @@ static bool name_equals_resource(const char *name, const char *resource)
 }
 
 /* For example, "db:0" is an instance of "db". */
-static bool is_clone_instance_of(const char *numbered, const char *plain)
+static bool is_clone_instance_of(const char *name, const char *base)
 {
-	const char *colon = strrchr(numbered, ':');
+	const char *colon = strrchr(name, ':');
 
 	return colon && colon[1] && !colon[1 + strspn(colon + 1, "0123456789")] &&
-	       strlen(plain) == (size_t)(colon - numbered) &&
-	       !strncmp(numbered, plain, strlen(plain));
+	       strlen(base) == (size_t)(colon - name) && !strncmp(name, base, strlen(base));
 }
 
 static bool name_matches_clone_instance(const char *name, const char *resource)

@@ -78,13 +78,12 @@ static void child_on_stdin_writable(int fd, short events, void *data)
 /* Reads one chunk of output. Returns false if none is available. */
 static bool child_read_output(struct child *child, enum child_stream stream)
 {
-	char bytes[16384];
-	ssize_t n = read(child->stream_fds[stream], bytes, sizeof(bytes));
+	char buf[16384];
+	ssize_t n = read(child->stream_fds[stream], buf, sizeof(buf));
 
 	if (n > 0) {
 		if (child->ops->on_output)
-			child->ops->on_output(stream == CHILD_STDERR, bytes, (size_t)n,
-					      child->data);
+			child->ops->on_output(stream == CHILD_STDERR, buf, (size_t)n, child->data);
 		return true;
 	}
 	if (n == 0 || (errno != EAGAIN && errno != EINTR))

@@ -84,32 +84,30 @@ uint16_t packet_icmp6_checksum(const unsigned char *packet, size_t length)
 					 length - sizeof(struct ip6_hdr));
 }
 
-void packet_build_ndp(const struct link *link, const struct ndp_message *neighbor,
+void packet_build_ndp(const struct link *link, const struct ndp_message *ndp,
 		      struct packet *ret_packet)
 {
 	/* Options are multiples of 8 bytes. RFC 4391 pads before the address, RFC 4861 after it. */
 	size_t units = (2 + link->mac_length + 7) / 8;
 	size_t pad = 8 * units - 2 - link->mac_length;
-	const size_t length =
-		sizeof(struct nd_neighbor_advert) + (neighbor->source ? 8 * units : 0);
+	const size_t length = sizeof(struct nd_neighbor_advert) + (ndp->source ? 8 * units : 0);
 	const struct ip6_hdrctl ip = {.ip6_un1_flow = htonl(6U << 28), /* the version */
 				      .ip6_un1_plen = htons((uint16_t)length),
 				      .ip6_un1_nxt = IPPROTO_ICMPV6,
 				      .ip6_un1_hlim = 255};
-	struct icmp6_hdr icmp = {.icmp6_type = neighbor->type, .icmp6_data32 = {neighbor->flags}};
-	const bool advert = neighbor->type == ND_NEIGHBOR_ADVERT;
+	struct icmp6_hdr icmp = {.icmp6_type = ndp->type, .icmp6_data32 = {ndp->flags}};
+	const bool advert = ndp->type == ND_NEIGHBOR_ADVERT;
 	const struct nd_opt_hdr option = {advert ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR,
 					  (uint8_t)units};
-	struct packet packet = {
-		.link = link, .target_ip = neighbor->target, .ethertype = ETH_P_IPV6};
+	struct packet packet = {.link = link, .target_ip = ndp->target, .ethertype = ETH_P_IPV6};
 
-	packet_multicast_mac(link, neighbor->destination, packet.destination_mac);
+	packet_multicast_mac(link, ndp->destination, packet.destination_mac);
 	packet_append(&packet, &ip, sizeof(ip));
-	packet_append(&packet, neighbor->source ? neighbor->source->bytes : NULL, 16);
-	packet_append(&packet, neighbor->destination->bytes, 16);
+	packet_append(&packet, ndp->source ? ndp->source->bytes : NULL, 16);
+	packet_append(&packet, ndp->destination->bytes, 16);
 	packet_append(&packet, &icmp, sizeof(icmp));
-	packet_append(&packet, neighbor->target->bytes, 16);
-	if (neighbor->source) {
+	packet_append(&packet, ndp->target->bytes, 16);
+	if (ndp->source) {
 		packet_append(&packet, &option, sizeof(option));
 		packet_append(&packet, NULL, link->arphrd_type == ARPHRD_INFINIBAND ? pad : 0);
 		packet_append(&packet, link->mac, link->mac_length);

@@ -47,7 +47,7 @@ struct ndp_message {
 };
 
 /* Builds an ICMPv6 neighbor discovery packet with hop limit 255. */
-void packet_build_ndp(const struct link *link, const struct ndp_message *neighbor,
+void packet_build_ndp(const struct link *link, const struct ndp_message *ndp,
 		      struct packet *ret_packet);
 
 /* The multicast groups ff02::1, ff02::2 and ff02::1:ffXX:XXXX (RFC 4291, section 2.7.1). */

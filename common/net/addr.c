@@ -24,29 +24,28 @@ static const unsigned short addr_attr_min_sizes[IFA_RT_PRIORITY + 1] = {
 int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 {
 	const struct nlattr *table[IFA_RT_PRIORITY + 1];
-	const struct ifaddrmsg *header = NLMSG_DATA(message);
+	const struct ifaddrmsg *ifa = NLMSG_DATA(message);
 	struct addr addr = ADDR_INIT;
 	struct inet peer = {.family = 0};
 
 	if ((message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR) ||
-	    netlink_parse_attrs(message, sizeof(*header), addr_attr_min_sizes, IFA_RT_PRIORITY,
-				table))
+	    netlink_parse_attrs(message, sizeof(*ifa), addr_attr_min_sizes, IFA_RT_PRIORITY, table))
 		return -EBADMSG;
-	if (header->ifa_family != AF_INET && header->ifa_family != AF_INET6)
+	if (ifa->ifa_family != AF_INET && ifa->ifa_family != AF_INET6)
 		return -EBADMSG;
 	/* IFA_ADDRESS is the peer if it differs from IFA_LOCAL, and otherwise the local address. */
-	if (header->ifa_prefixlen > inet_address_bits(header->ifa_family) ||
-	    nlattr_inet(table[IFA_LOCAL] ?: table[IFA_ADDRESS], header->ifa_family, &addr.inet) ||
-	    nlattr_inet(table[IFA_ADDRESS], header->ifa_family, &peer) ||
-	    nlattr_inet(table[IFA_BROADCAST], header->ifa_family, &addr.broadcast) ||
+	if (ifa->ifa_prefixlen > inet_address_bits(ifa->ifa_family) ||
+	    nlattr_inet(table[IFA_LOCAL] ?: table[IFA_ADDRESS], ifa->ifa_family, &addr.inet) ||
+	    nlattr_inet(table[IFA_ADDRESS], ifa->ifa_family, &peer) ||
+	    nlattr_inet(table[IFA_BROADCAST], ifa->ifa_family, &addr.broadcast) ||
 	    !addr.inet.family)
 		return -EBADMSG;
-	addr.inet.prefix = peer.prefix = header->ifa_prefixlen;
+	addr.inet.prefix = peer.prefix = ifa->ifa_prefixlen;
 	if (peer.family && !inet_same_address(&addr.inet, &peer))
 		addr.peer = peer;
-	addr.ifindex = (int)header->ifa_index;
-	addr.scope = header->ifa_scope;
-	addr.flags = nlattr_u32(table[IFA_FLAGS], header->ifa_flags);
+	addr.ifindex = (int)ifa->ifa_index;
+	addr.scope = ifa->ifa_scope;
+	addr.flags = nlattr_u32(table[IFA_FLAGS], ifa->ifa_flags);
 	addr.metric = nlattr_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
 	nlattr_string(table[IFA_LABEL], sizeof(addr.label), addr.label);
 	if (table[IFA_CACHEINFO]) {

@@ -331,9 +331,8 @@ static void dump_collector_clear(void *data)
 
 int netlink_dump_array(struct netlink *netlink, struct dump_collector *array, struct fault *fault)
 {
-	const struct netlink_reply_handler handler = {dump_collector_add, dump_collector_clear,
-						      array};
-	const int error = netlink_dump(netlink, &handler, fault);
+	const struct netlink_reply_handler ops = {dump_collector_add, dump_collector_clear, array};
+	const int error = netlink_dump(netlink, &ops, fault);
 
 	if (error)
 		dump_collector_clear(array);

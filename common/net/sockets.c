@@ -20,18 +20,17 @@
 
 int socket_info_decode(const struct nlmsghdr *message, struct socket_info *ret_found)
 {
-	const struct inet_diag_msg *answer = NLMSG_DATA(message);
+	const struct inet_diag_msg *diag = NLMSG_DATA(message);
 
-	if (message->nlmsg_type != SOCK_DIAG_BY_FAMILY ||
-	    NLMSG_PAYLOAD(message, 0) < sizeof(*answer))
+	if (message->nlmsg_type != SOCK_DIAG_BY_FAMILY || NLMSG_PAYLOAD(message, 0) < sizeof(*diag))
 		return -EBADMSG;
-	if (answer->idiag_family != AF_INET && answer->idiag_family != AF_INET6)
+	if (diag->idiag_family != AF_INET && diag->idiag_family != AF_INET6)
 		return -EBADMSG;
 	*ret_found = (struct socket_info){
-		.family = answer->idiag_family,
-		.state = answer->idiag_state,
-		.diag_sockid = answer->id,
-		.local = inet_from_bytes(answer->idiag_family, answer->id.idiag_src),
+		.family = diag->idiag_family,
+		.state = diag->idiag_state,
+		.diag_sockid = diag->id,
+		.local = inet_from_bytes(diag->idiag_family, diag->id.idiag_src),
 	};
 	return 0;
 }
