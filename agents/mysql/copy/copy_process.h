@@ -45,7 +45,7 @@ struct copy_subcommand {
 	int (*handler)(struct copy_process *process);
 };
 
-/* Runs a copy_command with the parameters and the password, and reports its failure. */
+/* Runs a copy_subcommand with the parameters and the password, and reports its failure. */
 int copy_process_run(const struct command_line *line);
 
 /* Returns a connected or a non-blocking listening TCP socket, or -errno. A NULL host is any address. */

@@ -384,24 +384,24 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone_from_donor(struct joiner *j)
 {
-	AUTO_STAGING_DIRS struct staging sibling = STAGING_OUTSIDE_DATADIR_INIT;
+	AUTO_STAGING_DIRS struct staging outside = STAGING_OUTSIDE_DATADIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(j->staged_datadir)];
-	int r = staging_open(&sibling, j->staging.call, j->staging.config);
+	int r = staging_open(&outside, j->staging.call, j->staging.config);
 
 	if (!r && j->staging.datadir_is_mount_point)
-		r = staging_create_dirs(&sibling);
+		r = staging_create_dirs(&outside);
 	if (r)
 		return r;
-	(void)snprintf(path, sizeof(path), "%s/data", sibling.copy_dir);
-	if (!staging_open_copy_dirs(&sibling, &root, &data))
+	(void)snprintf(path, sizeof(path), "%s/data", outside.copy_dir);
+	if (!staging_open_copy_dirs(&outside, &root, &data))
 		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
 	r = clone_into_directory(j->process, j->donor, path);
 	if (!j->staging.datadir_is_mount_point)
 		return r;
 	if (!r)
-		r = staging_move_from_outside_datadir(&j->staging, &sibling);
-	staging_discard_incomplete(&sibling);
+		r = staging_move_from_outside_datadir(&j->staging, &outside);
+	staging_discard_incomplete(&outside);
 	return r;
 }
 
@@ -430,7 +430,7 @@ int joiner_receive_copy(struct copy_process *process)
 int joiner_request_reinit(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
-	AUTO_STAGING_DIRS struct staging sibling = STAGING_OUTSIDE_DATADIR_INIT;
+	AUTO_STAGING_DIRS struct staging outside = STAGING_OUTSIDE_DATADIR_INIT;
 	struct call *call = &process->ocf_call;
 	long long size = 0;
 	int r = joiner_check_preconditions(&j, true);
@@ -443,8 +443,8 @@ int joiner_request_reinit(struct copy_process *process)
 	if (!r)
 		r = staging_check_space(&j.staging, size);
 	if (!r && process->ctx.config->resync == RESYNC_CLONE_PLUGIN &&
-	    !staging_open(&sibling, call, process->ctx.config))
-		r = staging_check_space(&sibling, size);
+	    !staging_open(&outside, call, process->ctx.config))
+		r = staging_check_space(&outside, size);
 	if (!r)
 		r = role_lock_and_load_record(call);
 	return r ? r : call_store_in_record(call, RECORD_REINIT_REQUESTED, "yes");

@@ -494,13 +494,13 @@ static int staging_move_entry(int from, const char *name, void *data)
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
-int staging_move_from_outside_datadir(const struct staging *s, const struct staging *sibling)
+int staging_move_from_outside_datadir(const struct staging *s, const struct staging *outside)
 {
 	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
 	int r = staging_open_copy_dirs(s, &root, &data);
 
 	if (!r)
-		r = staging_open_copy_dirs(sibling, &other_root, &other_data);
+		r = staging_open_copy_dirs(outside, &other_root, &other_data);
 	if (!r)
 		r = for_each_entry(other_data, staging_move_entry, &data);
 	return staging_set_fault(s, s->copy_dir, r);

@@ -56,7 +56,7 @@ int staging_open(struct staging *staging, struct call *call, const struct mysql_
 void staging_close(struct staging *staging);
 
 /* Moves the copy from a STAGING_OUTSIDE_DATADIR_INIT into the staging directory. */
-int staging_move_from_outside_datadir(const struct staging *staging, const struct staging *sibling);
+int staging_move_from_outside_datadir(const struct staging *staging, const struct staging *outside);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);

@@ -70,14 +70,14 @@ bool eligibility_may_vote(const struct context *ctx)
 
 int eligibility_require_complete_data(struct context *ctx)
 {
-	const enum data_consistency verdict = eligibility_data_consistency(ctx);
+	const enum data_consistency consistency = eligibility_data_consistency(ctx);
 
-	if (verdict == DATA_COMPLETE)
+	if (consistency == DATA_COMPLETE)
 		return 0;
 	return context_fail(
 		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
-		ctx->local_node, data_consistency_message(verdict));
+		ctx->local_node, data_consistency_message(consistency));
 }
 
 /* If `durable` is NULL, the previous durable position is kept. */

@@ -450,10 +450,10 @@ long long replica_unapplied_count(const struct context *ctx)
 	return (long long)(gtid_count_transactions(&rest) & GTID_NUMBER_MAX);
 }
 
-bool replica_has_data_error(const struct server_status *status, enum data_consistency verdict)
+bool replica_has_data_error(const struct server_status *status, enum data_consistency consistency)
 {
 	return status->has_source && !status->applying && status_has_data_error(status) &&
-	       !status->errant_count && verdict != DATA_ERRANT && verdict != DATA_TAINTED;
+	       !status->errant_count && consistency != DATA_ERRANT && consistency != DATA_TAINTED;
 }
 
 int replica_stop_replication(struct context *ctx)

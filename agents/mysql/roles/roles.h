@@ -145,7 +145,7 @@ long long replica_unapplied_count(const struct context *ctx);
  * Returns whether the applier has stopped at a transaction that conflicts with the local data, which
  * a restart does not fix. Excludes errant transactions and tainted data, which a start deals with.
  */
-bool replica_has_data_error(const struct server_status *status, enum data_consistency verdict);
+bool replica_has_data_error(const struct server_status *status, enum data_consistency consistency);
 
 /*
  * Makes the node the replication source and purges the relay logs. Replication must be stopped, and

@@ -98,18 +98,18 @@ int standby_adopt_running_server(struct context *ctx)
 
 int standby_start(struct context *ctx)
 {
-	const bool clustered = context_uses_elections(ctx);
-	int r = clustered ? staging_install(ctx->call, ctx->config) : 0;
+	const bool uses_elections = context_uses_elections(ctx);
+	int r = uses_elections ? staging_install(ctx->call, ctx->config) : 0;
 
 	if (r > 0) /* a full copy comes with its own quorate.state */
 		context_load_state(ctx);
-	if (r >= 0 && clustered)
+	if (r >= 0 && uses_elections)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
 		run_record_set_flag(ctx, RECORD_PRIMARY_CRASHED,
 				    ctx->datadir_required_gtids.position &&
 					    *ctx->datadir_required_gtids.datadir_id);
-	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
+	if (!r && uses_elections && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
 		r = recovery_start_server(ctx);
@@ -120,16 +120,16 @@ int standby_start(struct context *ctx)
 
 int standby_finish_start(struct context *ctx)
 {
-	const bool clustered = context_uses_elections(ctx);
+	const bool uses_elections = context_uses_elections(ctx);
 	int r = context_connect(ctx, process_find(ctx->config));
 
-	if (!r && clustered)
+	if (!r && uses_elections)
 		r = set_gtids_from_full_copy(ctx);
 	if (!r)
 		r = context_read_server_status(ctx);
-	if (!r && clustered)
+	if (!r && uses_elections)
 		r = replica_flag_unlogged_change(ctx);
-	return r || !clustered ? r : check_settings_and_init_gtids(ctx);
+	return r || !uses_elections ? r : check_settings_and_init_gtids(ctx);
 }
 
 bool standby_awaits_full_copy(const struct context *ctx)
@@ -423,11 +423,11 @@ static int follow_start_replication(struct context *ctx, const char *statement)
  */
 static bool replication_can_resume(const struct context *ctx, const struct server_status *theirs)
 {
-	const enum data_consistency verdict = eligibility_data_consistency(ctx);
+	const enum data_consistency consistency = eligibility_data_consistency(ctx);
 
 	return !status_has_errant(&ctx->status, theirs) &&
-	       (verdict == DATA_COMPLETE ||
-		(verdict == DATA_LACKS_TRANSACTIONS &&
+	       (consistency == DATA_COMPLETE ||
+		(consistency == DATA_LACKS_TRANSACTIONS &&
 		 status_has_received_position_str(theirs, ctx->datadir_required_gtids.position)));
 }
 

@@ -218,7 +218,7 @@ static int sql_init(struct sql_connection *sql, const struct sql_target *target,
 {
 	const struct library_symbol symbols[] = {LIBMARIADB_FUNCTIONS(SQL_DLSYM_ENTRY)};
 	const int r = library_load(LIBMARIADB_SONAME, symbols, ARRAY_SIZE(symbols), fault);
-	char verify_host = target->verify_cert_hostname, yes = 1;
+	char verify_hostname = target->verify_cert_hostname, yes = 1;
 	unsigned off = 0;
 
 	if (r)
@@ -233,7 +233,7 @@ static int sql_init(struct sql_connection *sql, const struct sql_target *target,
 	}
 	sql_set_option(sql, MYSQL_OPT_LOCAL_INFILE, &off);
 	/* Connector/C 3.4 verifies by default, and then refuses a server without TLS. */
-	sql_set_option(sql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify_host);
+	sql_set_option(sql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify_hostname);
 	if (target->allowed_auth_plugins)
 		sql_set_option(sql, MARIADB_OPT_RESTRICTED_AUTH, target->allowed_auth_plugins);
 	if (!target->tls)

@@ -114,18 +114,18 @@ enum data_consistency data_consistency_from_facts(const struct datadir_facts *f)
 bool data_may_vote(const struct datadir_facts *f)
 {
 	struct datadir_facts voter = *f;
-	enum data_consistency verdict;
+	enum data_consistency consistency;
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
 	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
-	verdict = data_consistency_from_facts(&voter);
-	if (verdict == DATA_COMPLETE || verdict == DATA_ERRANT)
+	consistency = data_consistency_from_facts(&voter);
+	if (consistency == DATA_COMPLETE || consistency == DATA_ERRANT)
 		return true;
 	/*
 	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
 	 * election that ended that epoch collected every commit that the node held.
 	 */
-	return verdict == DATA_LACKS_TRANSACTIONS &&
+	return consistency == DATA_LACKS_TRANSACTIONS &&
 	       f->datadir_repl_state->epoch == f->watermark_epoch &&
 	       strcmp(f->cluster_repl_state->primary, f->node) != 0 &&
 	       !repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state);
@@ -138,7 +138,7 @@ bool data_must_catch_up(const struct datadir_facts *f, bool rolls_back)
 		repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state));
 }
 
-const char *data_consistency_message(enum data_consistency verdict)
+const char *data_consistency_message(enum data_consistency consistency)
 {
 	static const char *const messages[] = {
 		[DATA_COMPLETE] = "the data directory is complete",
@@ -152,5 +152,5 @@ const char *data_consistency_message(enum data_consistency verdict)
 			"the tables may differ from the primary's after filtered, skipped or unlogged transactions or an interrupted rollback; rebuild this replica",
 	};
 
-	return messages[verdict];
+	return messages[consistency];
 }

@@ -58,7 +58,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 /*
  * The replication state names nodes, but commits are in data directories, which administrators
- * replace, restore and write to. The verdict says whether one still holds what the cluster expects of
+ * replace, restore and write to. This enum says whether one still holds what the cluster expects of
  * its node. The evidence is the node's watermark (state/node_state.h).
  */
 enum data_consistency {
@@ -95,4 +95,4 @@ bool data_may_vote(const struct datadir_facts *facts);
  */
 bool data_must_catch_up(const struct datadir_facts *facts, bool rolls_back);
 
-const char *data_consistency_message(enum data_consistency verdict);
+const char *data_consistency_message(enum data_consistency consistency);

@@ -112,7 +112,7 @@ static long long parse_node_and_number(struct field_parser *f, const char *key, 
 	return number;
 }
 
-/* The promotion stats are only displayed, and limited to characters that need no quoting. */
+/* The promotion timings are only displayed, and limited to characters that need no quoting. */
 static bool promotion_timings_are_valid(const char *text)
 {
 	for (const char *c = text; *c; c++)
