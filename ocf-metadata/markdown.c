@@ -98,18 +98,18 @@ static void print_actions(const struct agent *agent, struct buf *page)
 }
 
 /* Appends the section of one cloud provider's agent, with only what differs from the common table. */
-static void print_symlink_agent(const struct agent *common, const struct agent *variant,
+static void print_symlink_agent(const struct agent *common, const struct agent *symlink,
 				struct buf *page)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *shared = strstr(common->help, "\n\n");
-	const char *found = shared ? strstr(variant->help, shared) : NULL;
+	const char *found = shared ? strstr(symlink->help, shared) : NULL;
 	const char *separator = "\n\nParameters that it lacks: ";
 
 	/* Its description is an introduction, the shared paragraphs, and then its own. */
-	buf_addf(&text, "For %s. %s", variant->brief,
-		 found ? found + strlen(shared) : variant->help);
-	for (const struct param *p = variant->params; p->name; p++) {
+	buf_addf(&text, "For %s. %s", symlink->brief,
+		 found ? found + strlen(shared) : symlink->help);
+	for (const struct param *p = symlink->params; p->name; p++) {
 		const struct param *general = params_find(common, p->name);
 
 		if (p->required)
@@ -118,18 +118,18 @@ static void print_symlink_agent(const struct agent *common, const struct agent *
 			buf_addf(&text, "\n\n%s: %s", p->name, p->help);
 	}
 	for (const struct param *p = common->params; p->name; p++) {
-		if (params_find(variant, p->name))
+		if (params_find(symlink, p->name))
 			continue;
 		buf_addf(&text, "%s%s", separator, p->name);
 		separator = ", ";
 	}
-	buf_addf(page, "\n## %s\n", variant->name);
+	buf_addf(page, "\n## %s\n", symlink->name);
 	markdown_paragraphs(page, text.data);
 }
 
 int markdown_render(const struct agent *agent, struct buf *page)
 {
-	struct symlink_agent variant;
+	struct symlink_agent symlink;
 
 	buf_addf(page, "<!-- " GENERATED_NOTICE " -->\n\n# %s%s\n",
 		 agent->fence_ops ? "" : "ocf:" QUORATE_PROVIDER ":", agent->name);
@@ -144,7 +144,7 @@ int markdown_render(const struct agent *agent, struct buf *page)
 			print_parameter(agent, p, page);
 	print_deprecated_parameters(agent, page);
 	print_actions(agent, page);
-	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &variant); n++)
-		print_symlink_agent(agent, &variant.agent, page);
+	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &symlink); n++)
+		print_symlink_agent(agent, &symlink.agent, page);
 	return buf_error(page);
 }

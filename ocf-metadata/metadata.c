@@ -220,16 +220,16 @@ static int compare_agent_names(const char *one, const char *two)
 	return difference ? difference : strcmp(one, two);
 }
 
-/* Finds the variant that sorts next after name. Returns false if there is none. */
+/* Finds the symlink agent that sorts next after name. Returns false if there is none. */
 static bool next_symlink_by_name(const struct agent *agent, const char *name,
 				 struct symlink_agent *ret_next)
 {
-	struct symlink_agent variant;
+	struct symlink_agent symlink;
 	bool found = false;
 
-	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &variant); n++) {
-		if (compare_agent_names(variant.agent.name, name) <= 0 ||
-		    (found && compare_agent_names(variant.agent.name, ret_next->agent.name) >= 0))
+	for (size_t n = 0; agent->get_symlink && agent->get_symlink(n, &symlink); n++) {
+		if (compare_agent_names(symlink.agent.name, name) <= 0 ||
+		    (found && compare_agent_names(symlink.agent.name, ret_next->agent.name) >= 0))
 			continue;
 		found = agent->get_symlink(n, ret_next);
 	}

@@ -15,9 +15,9 @@ int main(int argc, char **argv)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	struct symlink_agent variant;
+	struct symlink_agent symlink;
 	const struct agent *table = argc > 2 && strcmp(argv[2], agent.name) ?
-					    agent_find_symlink(argv[2], &variant) :
+					    agent_find_symlink(argv[2], &symlink) :
 					    &agent;
 	int r;
 

@@ -467,7 +467,7 @@ static const struct cloud_request *choose_assign_request(const struct cloud *clo
 }
 
 /*
- * Reads the owner and the traffic state during a move. Fails if no assignment could make the
+ * Reads the owner and the delivery state during a move. Fails if no assignment could make the
  * address's traffic reach this server.
  */
 static int poll_during_move(struct cloud *cloud, bool first, const struct address_change *assign,

@@ -359,14 +359,13 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 			const json_t *response, struct fault *fault)
 {
 	AUTO_JSON json_t *latest = NULL;
-	enum api_async_state progress;
+	enum api_async_state state;
 
 	if (!poll_request->method || !api_save_operation_id(cloud, response))
 		return API_OUTCOME_UNKNOWN;
-	progress = cloud->provider->operation_url_header ?
-			   API_ASYNC_RUNNING :
-			   api_operation_state(cloud, response, fault);
-	for (unsigned int polls = 0; progress == API_ASYNC_RUNNING; polls++) {
+	state = cloud->provider->operation_url_header ? API_ASYNC_RUNNING :
+							api_operation_state(cloud, response, fault);
+	for (unsigned int polls = 0; state == API_ASYNC_RUNNING; polls++) {
 		int r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), fault);
 
 		if (r)
@@ -375,9 +374,9 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 		r = api_request(cloud, poll_request, fault, &latest);
 		if (r) /* an operation that cannot be found or read may have succeeded or failed */
 			return r == -ETIMEDOUT ? r : API_OUTCOME_UNKNOWN;
-		progress = api_operation_state(cloud, latest, fault);
+		state = api_operation_state(cloud, latest, fault);
 	}
-	return progress == API_ASYNC_DONE   ? 0 :
-	       progress == API_ASYNC_FAILED ? API_OPERATION_FAILED :
-					      API_OUTCOME_UNKNOWN;
+	return state == API_ASYNC_DONE	 ? 0 :
+	       state == API_ASYNC_FAILED ? API_OPERATION_FAILED :
+					   API_OUTCOME_UNKNOWN;
 }

@@ -63,6 +63,6 @@ enum api_async_state {
 	API_ASYNC_UNKNOWN,
 };
 
-/* Returns the progress of the operation in a response. No I/O. */
+/* Returns the state of the operation in a response. No I/O. */
 enum api_async_state api_operation_state(const struct cloud *cloud, const json_t *response,
 					 struct fault *fault);

@@ -343,7 +343,7 @@ enum api_async_state power_poll_operation(struct cloud *cloud,
 	const struct deadline limit = deadline_capped(
 		outer, OPERATION_POLL_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct template_vars *v = &cloud->variables;
-	enum api_async_state progress = API_ASYNC_UNKNOWN;
+	enum api_async_state state = API_ASYNC_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
@@ -353,9 +353,9 @@ enum api_async_state power_poll_operation(struct cloud *cloud,
 	memcpy(v->operation_url, operation->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
 	if (!api_request(cloud, &cloud->provider->power_api->poll_operation, &ignored, &response))
-		progress = api_operation_state(cloud, response, fault);
+		state = api_operation_state(cloud, response, fault);
 	cloud->deadline = outer;
-	return progress;
+	return state;
 }
 
 int power_request_state(struct cloud *cloud, enum power_state wanted,

@@ -112,13 +112,13 @@ struct cloud_address_api {
 	int (*read_address_override)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
-	 * change {owner}, {operation_id} and cloud->traffic_state.
+	 * change {owner}, {operation_id} and cloud->ip_delivery_state.
 	 */
 	int (*postprocess_read_response)(struct cloud *cloud, const json_t *response,
 					 struct fault *fault);
 	/*
 	 * Optional. Before a start succeeds, sends another request to check that the assignment has
-	 * taken effect, and updates cloud->traffic_state.
+	 * taken effect, and updates cloud->ip_delivery_state.
 	 */
 	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 

@@ -50,12 +50,12 @@
 #define LIBCURL_POINTER_MEMBER(name) __typeof__(curl_##name) *(name);
 #define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->libcurl.name},
 
-/* One copy of a request. */
+/* One attempt at a request. */
 struct transfer {
 	CURL *curl_handle;     /* NULL: this slot is free */
-	uint64_t request_hash; /* the same for all copies of a request */
+	uint64_t request_hash; /* the same for all attempts at a request */
 	bool is_write;
-	bool other_attempt_answered; /* so this copy is only left to finish */
+	bool other_attempt_answered; /* so this one is only left to finish */
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
 	bool has_socket;
 	bool is_finished;
@@ -347,7 +347,7 @@ static bool http_add_header(struct http_session *http, struct transfer *t, const
 	return list;
 }
 
-/* Each copy is signed separately, so that the time of the signature is not part of request_hash. */
+/* Each attempt is signed separately, so that the time of the signature is not part of request_hash. */
 static bool http_add_headers(struct http_session *http, const struct http_request *request,
 			     struct transfer *t)
 {
@@ -409,7 +409,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTPS | CURLPROTO_HTTP));
 #endif
 	(void)setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
-	/* HTTP/2 would send the next copy of a request over the same dead connection. */
+	/* HTTP/2 would send the next attempt over the same dead connection. */
 	(void)setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	make_dns_cleanup_nonblocking(http, t);
 	(void)setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
@@ -492,7 +492,7 @@ static bool is_unanswered_attempt(const struct transfer *t, uint64_t hash)
 
 /*
  * Drops the transfers that must not complete any more: reads whose caller has given up, since their
- * response would be stale, and changes that this request supersedes. Returns whether a copy of the
+ * response would be stale, and changes that this request supersedes. Returns whether an attempt at the
  * request remains.
  */
 static bool prune_transfers_and_detect_resend(struct http_session *http,
@@ -510,7 +510,7 @@ static bool prune_transfers_and_detect_resend(struct http_session *http,
 	return repeated;
 }
 
-/* Starts a copy of the request. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
+/* Starts an attempt. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
 static struct transfer *http_start_transfer(struct http_session *http,
 					    const struct http_request *request,
 					    const struct deadline *deadline, bool repeated)
@@ -544,7 +544,7 @@ static struct transfer *http_start_transfer(struct http_session *http,
 }
 
 /*
- * Advances all transfers without blocking. Returns a copy of the request that has a response, or else
+ * Advances all transfers without blocking. Returns an attempt that has a response, or else
  * `current` if that has failed, or else NULL. Other transfers that have ended are dropped.
  */
 static struct transfer *http_poll_transfers(struct http_session *http, uint64_t hash,
@@ -601,7 +601,7 @@ static struct transfer *http_wait_for_response(struct http_session *http, struct
 }
 
 /*
- * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
+ * Takes the response. The other attempts at a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
 static void take_response_drop_other_attempts(struct http_session *http, struct transfer *ended,

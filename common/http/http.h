@@ -10,7 +10,7 @@
  * request without a response is an error.
  *
  * A slow server cannot be told from a dead connection, so a request that times out is not cancelled.
- * It stays open, and when the caller repeats it, the first response to any of the copies counts. A
+ * It stays open, and when the caller repeats it, the first response to any of the attempts counts. A
  * slow server thus costs only its own response time, and a dead connection only one timeout. The
  * timeouts also grow with the server's last response time, so that it is not sent needless copies.
  */
@@ -70,8 +70,8 @@ int http_open(const struct http_options *options, struct fault *fault,
 void http_close(struct http_session **session);
 
 /*
- * Sends the request once. Returns 0 with the response to it, or to an earlier copy that timed out; a
- * read accepts only copies that were sent under the same deadline. Otherwise returns -errno with a
+ * Sends the request once. Returns 0 with the response to it, or to an earlier attempt that timed out; a
+ * read accepts only attempts that were sent under the same deadline. Otherwise returns -errno with a
  * fault that contains no secret:
  * -ETIMEDOUT, -ECONNREFUSED (connection or TLS handshake failed), -EHOSTUNREACH (name not
  * resolved), -EPROTO (bad certificate), -EMSGSIZE, -ECONNRESET (connection lost) or -EIO.

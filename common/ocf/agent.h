@@ -91,7 +91,7 @@ struct agent {
 	 * For an executable installed under several names: fills in the table of the n-th name,
 	 * counted from 0. Returns false after the last name. NULL if there is only one name.
 	 */
-	bool (*get_symlink)(size_t n, struct symlink_agent *ret_variant);
+	bool (*get_symlink)(size_t n, struct symlink_agent *ret_symlink);
 
 	/*
 	 * Like `check_config`, but also receives the agent table for the name under which the program was
@@ -126,12 +126,12 @@ static inline const struct action *agent_find_action(const struct agent *table, 
 	return NULL;
 }
 
-/* Returns the table for another name of the executable, stored in `variant`; or NULL. */
+/* Returns the table for another name of the executable, stored in `symlink`; or NULL. */
 static inline const struct agent *agent_find_symlink(const char *name,
-						     struct symlink_agent *variant)
+						     struct symlink_agent *symlink)
 {
-	for (size_t n = 0; agent.get_symlink && agent.get_symlink(n, variant); n++)
-		if (!strcmp(variant->agent.name, name))
-			return &variant->agent;
+	for (size_t n = 0; agent.get_symlink && agent.get_symlink(n, symlink); n++)
+		if (!strcmp(symlink->agent.name, name))
+			return &symlink->agent;
 	return NULL;
 }

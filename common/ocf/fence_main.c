@@ -239,8 +239,8 @@ int main(int argc, char **argv)
 {
 	static const struct rlimit no_core = {0, 0};
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
-	struct symlink_agent variant;
-	struct fence fence = {.agent = agent_find_symlink(basename(argv[0] ?: ""), &variant) ?:
+	struct symlink_agent symlink;
+	struct fence fence = {.agent = agent_find_symlink(basename(argv[0] ?: ""), &symlink) ?:
 					       &agent};
 	int code = FENCE_EXIT_FAILED;
 	char action[32];

@@ -3,9 +3,9 @@
  * Makes a node eligible again after a transient failure.
  *
  * Pacemaker bans a resource from a node after a failed start or at the migration-threshold, and then runs
- * nothing there that could notice the end of the fault. A failed action of an agent with role_ops.check_ready
- * therefore leaves a process, the failure cleaner, that polls that callback and clears the resource's
- * failures on this node:
+ * nothing there that could notice the end of the fault. A failed action of an agent with
+ * role_ops.check_ready_to_serve therefore leaves a process, the failure cleaner, that polls that
+ * callback and clears the resource's failures on this node:
  *
  *	- as soon as the node is ready, if it was not ready before;
  *	- otherwise only while the resource runs on no node, so that a working service is never moved to a

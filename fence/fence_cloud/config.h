@@ -36,7 +36,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 	"pcmk_host_list cannot be found. A server that also stands for another node is refused."
 
 /* Implements agent.get_symlink. */
-bool fence_cloud_get_symlink(size_t n, struct symlink_agent *ret_variant);
+bool fence_cloud_get_symlink(size_t n, struct symlink_agent *ret_symlink);
 
 /* Returns the provider that the agent is named after, or for fence_cloud the configured one. */
 const struct cloud_provider *fence_cloud_provider(const struct agent *table,

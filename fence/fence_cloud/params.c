@@ -171,10 +171,10 @@ static void symlink_fill_params(const struct cloud_provider *provider, struct pa
 	*rows = (struct param){.name = NULL};
 }
 
-bool fence_cloud_get_symlink(size_t n, struct symlink_agent *ret_variant)
+bool fence_cloud_get_symlink(size_t n, struct symlink_agent *ret_symlink)
 {
 	const struct cloud_provider *provider = cloud_providers[0];
-	struct symlink_agent *v = ret_variant;
+	struct symlink_agent *v = ret_symlink;
 
 	for (size_t i = 1; provider && i <= n; i++)
 		provider = cloud_providers[i];
