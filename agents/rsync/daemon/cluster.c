@@ -14,13 +14,12 @@
 static bool cluster_has_all_states(const struct cluster *c)
 {
 	size_t count;
-	const struct peer *members = peers_members(c->peers, &count);
+	const struct peer *peers = peers_members(c->peers, &count);
 
 	for (size_t i = 0; i < count; i++) {
-		const struct node_table_entry *entry =
-			node_table_find(&c->node_table, members[i].nodeid);
+		const struct node_table_entry *e = node_table_find(&c->node_table, peers[i].nodeid);
 
-		if (!entry || entry->pid != members[i].pid)
+		if (!e || e->pid != peers[i].pid)
 			return false;
 	}
 	return count;

@@ -25,15 +25,14 @@
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_error(struct daemon *d, const struct target_status *status)
 {
-	const bool has_error = status->failing || status->deletions_held ||
-			       status->dir_check_failed;
-	const char *text = has_error ? status->error : "";
+	const bool in_error = status->failing || status->deletions_held || status->dir_check_failed;
+	const char *text = in_error ? status->error : "";
 
-	if ((!has_error && !status->in_sync) || !strcmp(text, d->logged_error))
+	if ((!in_error && !status->in_sync) || !strcmp(text, d->logged_error))
 		return;
 	(void)snprintf(d->logged_error, sizeof(d->logged_error), "%s", text);
-	log_line(&d->instance.log, has_error ? LOG_WARNING : LOG_INFO, "%s",
-		 has_error ? text : "in sync again");
+	log_line(&d->instance.log, in_error ? LOG_WARNING : LOG_INFO, "%s",
+		 in_error ? text : "in sync again");
 }
 
 /* Writes the generation file first, then the state file. */

@@ -374,30 +374,28 @@ static struct target_catch_up_counts role_change_count_targets(const struct daem
 static void role_change_try_to_demote(struct daemon *d)
 {
 	const struct source_status status = source_get_status(d->local_source);
-	struct target_catch_up_counts targets;
+	struct target_catch_up_counts counts;
 	bool waits, shared;
 
 	if (status.pre_demote_writes_announced && !d->pre_demote_sequence)
 		d->pre_demote_sequence = d->local_copy.state.lineage.position.sequence;
-	targets = role_change_count_targets(d);
+	counts = role_change_count_targets(d);
 	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline)
-		waits = targets.total &&
-			(status.pending_paths || targets.caught_up < targets.total);
+		waits = counts.total && (status.pending_paths || counts.caught_up < counts.total);
 	else
-		waits = targets.catching_up &&
+		waits = counts.catching_up &&
 			(status.scanning_open_files || status.pre_demote_writes_announced) &&
 			clock_sec(CLOCK_MONOTONIC) < d->catch_up_deadline;
-	shared = d->local_source && targets.total &&
-		 targets.with_pre_demote_writes == targets.total;
+	shared = d->local_source && counts.total && counts.with_pre_demote_writes == counts.total;
 	if (waits && d->local_source && quorum_is_confirmed(d->cluster.quorum)) {
 		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	role_change_become_target(d, !shared);
 	d->local_source_failing = false;
-	log_line(&d->instance.log, shared || !targets.total ? LOG_INFO : LOG_WARNING,
+	log_line(&d->instance.log, shared || !counts.total ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
-		 targets.with_pre_demote_writes, targets.total,
+		 counts.with_pre_demote_writes, counts.total,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	start_following_source(d);
 	answer_request(&d->demote_request, 0, NULL);

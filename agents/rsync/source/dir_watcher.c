@@ -208,8 +208,7 @@ static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int p
  * Watches a directory and queues it for listing. If it has already vanished, an event follows. Any other
  * failure leaves it unwatched and sets status.watch_error.
  */
-static void inotify_watch(struct dir_watcher *watcher, int parent, const char *path,
-			  bool report_entries)
+static void inotify_watch(struct dir_watcher *watcher, int parent, const char *path, bool report)
 {
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
@@ -244,8 +243,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		watcher->status.watch_error = ENOMEM;
 		return;
 	}
-	w->add_entries_to_changes = report_entries ||
-				    (w->needs_listing && w->add_entries_to_changes);
+	w->add_entries_to_changes = report || (w->needs_listing && w->add_entries_to_changes);
 	w->needs_listing = true;
 	if (w < watcher->dirs + watcher->next_dir_to_list)
 		watcher->next_dir_to_list = (size_t)(w - watcher->dirs);

@@ -110,7 +110,7 @@ struct source {
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
 	long long generation_file_lost_at;
-	long long dir_empty_since; /* since when the directory has been empty */
+	long long dir_empty_since;
 	long long content_reappeared_at;
 	long long deletions_delayed_since;
 	long long awaiting_dir_listing_since; /* the wait delays an announcement */
@@ -445,13 +445,12 @@ void source_verify_directory(struct source *s)
 /* Consecutive deletions may belong to a deployment, so they are announced only when they stop. */
 static bool source_awaits_more_deletions(struct source *s)
 {
-	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
-	const bool more = deletions > IMMEDIATE_DELETIONS_MAX &&
-			  deletions != s->deletions_at_last_check;
+	const size_t count = changes_count_kind(&s->changes, CHANGE_DELETED);
+	const bool more = count > IMMEDIATE_DELETIONS_MAX && count != s->deletions_at_last_check;
 
 	if (!s->deletions_delayed_since)
 		s->deletions_delayed_since = clock_sec(CLOCK_MONOTONIC);
-	s->deletions_at_last_check = deletions;
+	s->deletions_at_last_check = count;
 	if (more && clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < DELETION_DELAY_MAX_S)
 		return true;
 	s->deletions_at_last_check = 0;

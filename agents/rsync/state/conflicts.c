@@ -20,13 +20,12 @@
 #define CONFLICTS_DATE_FORMAT "%Y%m%d-%H%M%S"
 #define CONFLICTS_SET_NAME_GLOB "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
-int conflicts_open(const struct rsync_config *config, bool create, int *ret_store,
-		   struct fault *fault)
+int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd, struct fault *fault)
 {
 	if (!config->conflict_dir)
-		return private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_store, fault);
-	return create ? trusted_path_mkdirs(config->conflict_dir, ret_store, fault) :
-			trusted_path_open(config->conflict_dir, ret_store, fault);
+		return private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_fd, fault);
+	return create ? trusted_path_mkdirs(config->conflict_dir, ret_fd, fault) :
+			trusted_path_open(config->conflict_dir, ret_fd, fault);
 }
 
 static int save_in_dated_dir(int store, const char *set, int top_fd, const struct fs_entry *e,

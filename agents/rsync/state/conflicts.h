@@ -36,7 +36,7 @@ struct conflict_set_list {
 };
 
 /* Opens the store; `create` applies to conflict_dir. Returns 0, or -errno with the fault set. */
-int conflicts_open(const struct rsync_config *config, bool create, int *ret_store,
+int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd,
 		   struct fault *fault);
 
 /*

@@ -71,9 +71,8 @@ static int read_generation_file(const char *directory, int fd, struct directory_
 	return 0;
 }
 
-int guard_inspect_directory(const struct rsync_config *config,
-			    const struct directory_state *previous, struct directory_state *ret_dir,
-			    struct fault *fault)
+int guard_inspect_directory(const struct rsync_config *config, const struct directory_state *prev,
+			    struct directory_state *ret_dir, struct fault *fault)
 {
 	struct fault open_fault = FAULT_INIT;
 	AUTO_CLOSE int fd = -1;
@@ -95,10 +94,9 @@ int guard_inspect_directory(const struct rsync_config *config,
 					    .mount_id = st.stx_mnt_id,
 					    .exists = !r};
 	ret_dir->is_mountpoint = !r && ret_dir->device != parent.st_dev;
-	ret_dir->remounted = previous && (ret_dir->device != previous->device ||
-					  ret_dir->mount_id != previous->mount_id);
-	ret_dir->was_replaced = previous &&
-				(r || ret_dir->remounted || ret_dir->inode != previous->inode);
+	ret_dir->remounted =
+		prev && (ret_dir->device != prev->device || ret_dir->mount_id != prev->mount_id);
+	ret_dir->was_replaced = prev && (r || ret_dir->remounted || ret_dir->inode != prev->inode);
 	return r ? 0 : read_generation_file(config->directory, fd, ret_dir, fault);
 }
 

@@ -38,9 +38,8 @@ struct directory_state {
  * Inspects the directory, and compares it with its previous state (may be NULL). Returns 0, even
  * if it is missing, or -errno with the fault set if it cannot be read.
  */
-int guard_inspect_directory(const struct rsync_config *config,
-			    const struct directory_state *previous, struct directory_state *ret_dir,
-			    struct fault *fault);
+int guard_inspect_directory(const struct rsync_config *config, const struct directory_state *prev,
+			    struct directory_state *ret_dir, struct fault *fault);
 
 /* Returns whether the directory is missing or contains only excluded entries. */
 bool replicated_dir_is_empty(const char *directory, const struct filter *filter);

@@ -43,10 +43,9 @@ void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pi
 							  .update_number = ++table->update_count};
 }
 
-bool node_table_entry_reply_pending(const struct node_table_entry *entry, uint64_t updates)
+bool node_table_entry_reply_pending(const struct node_table_entry *e, uint64_t updates)
 {
-	return entry->state.flags & NODE_FLAG_SUPPORTS_STATE_QUERY &&
-	       entry->update_number <= updates;
+	return e->state.flags & NODE_FLAG_SUPPORTS_STATE_QUERY && e->update_number <= updates;
 }
 
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid)

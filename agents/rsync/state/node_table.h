@@ -40,7 +40,7 @@ const struct node_table_entry *node_table_find(const struct node_table *table, u
  * `updates` is node_table.update_count when the NODE_FLAG_STATE_QUERY was sent.
  * A hung daemon stays in the node table, so its last state proves nothing.
  */
-bool node_table_entry_reply_pending(const struct node_table_entry *entry, uint64_t updates);
+bool node_table_entry_reply_pending(const struct node_table_entry *e, uint64_t updates);
 
 /*
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that

@@ -202,14 +202,13 @@ static void receipts_convert_v1(int from, int to)
 
 int receipts_open(const char *directory, bool create)
 {
-	AUTO_CLOSE int private_dir = -1, fd = -1, created = -1;
+	AUTO_CLOSE int dir = -1, fd = -1, created = -1;
 	struct receipts_header old, header = {.magic = RECEIPTS_MAGIC};
 	struct stat st;
 
-	if (private_dir_open(directory, "", &private_dir, NULL))
+	if (private_dir_open(directory, "", &dir, NULL))
 		return -1;
-	fd = openat(private_dir, RECEIPTS_FILE,
-		    O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	fd = openat(dir, RECEIPTS_FILE, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	if (fd < 0 && !create)
 		return -1;
 	old = receipts_read_header(fd);
@@ -218,12 +217,11 @@ int receipts_open(const char *directory, bool create)
 		old.magic = 0;
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
 		return TAKE_FD(fd);
-	if (unlinkat(private_dir, RECEIPTS_FILE, 0) < 0 ||
+	if (unlinkat(dir, RECEIPTS_FILE, 0) < 0 ||
 	    (old.magic == RECEIPTS_MAGIC_V1 &&
 	     old.verified_generation == RECEIPTS_GENERATION_JUST_CREATED))
 		header.verified_generation = RECEIPTS_GENERATION_JUST_CREATED;
-	if (untrusted_dir_create_file(private_dir, RECEIPTS_FILE, &created) ||
-	    fstat(created, &st) < 0)
+	if (untrusted_dir_create_file(dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
 		return -1;
 	header.this_file_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||

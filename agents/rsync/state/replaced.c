@@ -108,7 +108,7 @@ int replaced_list_load(struct replaced_files *r, int top_fd)
 /* The file is not flushed, since the scan after a restart finds recent entries again. */
 bool replaced_list_save(const struct replaced_files *r, int top_fd)
 {
-	AUTO_FS_ENTRY struct fs_entry file = FS_ENTRY_INIT;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	AUTO_CLOSE int fd = -1;
 
@@ -117,16 +117,14 @@ bool replaced_list_save(const struct replaced_files *r, int top_fd)
 		 r->paths.needs_full_sync ? (long long)time(NULL) : r->top_dir_replaced_at, 0);
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
-	(void)entry_open(top_fd, REPLACED_LIST_PATH FILE_TEMP_SUFFIX, &file);
-	(void)unlinkat(file.parent_fd, file.name, 0);
-	if (!buf_error(&bytes) && !untrusted_dir_create_file(file.parent_fd, file.name, &fd) &&
+	(void)entry_open(top_fd, REPLACED_LIST_PATH FILE_TEMP_SUFFIX, &e);
+	(void)unlinkat(e.parent_fd, e.name, 0);
+	if (!buf_error(&bytes) && !untrusted_dir_create_file(e.parent_fd, e.name, &fd) &&
 	    !file_write_fd(fd, bytes.data, bytes.length) &&
-	    !renameat(file.parent_fd, file.name, file.parent_fd,
-		      strchr(REPLACED_LIST_PATH, '/') + 1))
+	    !renameat(e.parent_fd, e.name, e.parent_fd, strchr(REPLACED_LIST_PATH, '/') + 1))
 		return true;
 	/* An empty record needs no space, and makes targets compare everything. */
-	if (!entry_open(top_fd, REPLACED_LIST_PATH, &file) &&
-	    !unlinkat(file.parent_fd, file.name, 0))
-		(void)mknodat(file.parent_fd, file.name, S_IFREG | 0600, 0);
+	if (!entry_open(top_fd, REPLACED_LIST_PATH, &e) && !unlinkat(e.parent_fd, e.name, 0))
+		(void)mknodat(e.parent_fd, e.name, S_IFREG | 0600, 0);
 	return false;
 }

@@ -88,23 +88,22 @@ static int trusted_path_follow_link(struct path_resolution *at, const char *name
 /* The component is inspected through its descriptor, so that it cannot change after the check. */
 static int trusted_path_open_component(struct path_resolution *at, const char *name)
 {
-	AUTO_CLOSE int next =
-		openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
+	AUTO_CLOSE int fd = openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
 	struct stat parent;
 	struct statx st;
 
 	/* The first attempt needs O_DIRECTORY to trigger an automount. */
-	if (next < 0 && errno == ENOTDIR)
-		next = openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
-	if (next < 0 || fstat(at->dir_fd, &parent) < 0 ||
-	    statx(next, "", AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME, &st) < 0)
+	if (fd < 0 && errno == ENOTDIR)
+		fd = openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	if (fd < 0 || fstat(at->dir_fd, &parent) < 0 ||
+	    statx(fd, "", AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME, &st) < 0)
 		return -errno;
 	at->replaceable_by_others = at->replaceable_by_others ||
 				    is_replaceable_by_others(&parent, &st);
 	if (S_ISLNK(st.stx_mode))
-		return trusted_path_follow_link(at, name, next, &st, &parent);
+		return trusted_path_follow_link(at, name, fd, &st, &parent);
 	cleanup_close(&at->dir_fd);
-	at->dir_fd = TAKE_FD(next);
+	at->dir_fd = TAKE_FD(fd);
 	return S_ISDIR(st.stx_mode) ? 0 : -ENOTDIR;
 }
 

@@ -99,8 +99,7 @@ void install_mark_conflict_if_ambiguous(struct installer *in, const struct fs_en
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *entry);
 
 /* Removes a file from the old snapshot `top_fd`; its last name goes to the trash. 0 or -errno. */
-int install_delete_old_snapshot_file(struct installer *in, int top_fd,
-				     const struct fs_entry *entry);
+int install_delete_old_snapshot_file(struct installer *in, int top_fd, const struct fs_entry *e);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
 int install_copy_dir_attributes(const struct rsync_config *config, int from, int to);

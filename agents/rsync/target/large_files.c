@@ -197,12 +197,11 @@ static void on_file_done(const struct pass_result *result, void *data)
 	queue->on_status_change(false, queue->callback_data);
 }
 
-static uint64_t large_files_bytes_received(const struct large_file_transfer *slot)
+static uint64_t large_files_bytes_received(const struct large_file_transfer *t)
 {
-	const uint64_t bytes =
-		disk_partial_file_size(slot->queue->ctx->config->directory, slot->dir_name);
+	const uint64_t size = disk_partial_file_size(t->queue->ctx->config->directory, t->dir_name);
 
-	return MIN(bytes, slot->file->size);
+	return MIN(size, t->file->size);
 }
 
 /* The old version stays until the new one is complete, so the whole file must fit. */

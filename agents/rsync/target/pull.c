@@ -285,7 +285,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 {
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
-	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
+	const struct change *wanted = paths ? changes_find(paths, item->path) : NULL;
 	const struct pass_large_file_options *large =
 		&pull->options.pass_options->large_file_options;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
@@ -301,10 +301,9 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 		return;
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
-	if (requested &&
-	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_FIND_MISSING))
-		pull->path_progress[requested - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
-									  PULL_PATH_DONE;
+	if (wanted && (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_FIND_MISSING))
+		pull->path_progress[wanted - paths->items] = compare ? PULL_PATH_NEEDS_CHECKSUM :
+								       PULL_PATH_DONE;
 	pull->needs_checksum_run = pull->needs_checksum_run || compare;
 	if (pull->ops->on_item && pull->current_run != PULL_RUN_FIND_MISSING)
 		pull->ops->on_item(item, pull->callback_data);
@@ -510,26 +509,25 @@ static void pull_finish(struct pull *pull)
 static void pull_on_exit(int status, bool timed_out, void *data)
 {
 	struct pull *pull = data;
-	struct rsync_output *output = &pull->output;
+	struct rsync_output *out = &pull->output;
 	struct fault fault = FAULT_INIT;
 	enum sync_outcome outcome;
 	int r = 1;
 
 	pull->child = NULL;
 	loop_timer_clear(&pull->response_timer);
-	rsync_output_end(output);
+	rsync_output_end(out);
 	outcome = outcome_from_wait_status(status, timed_out, pull->outcome == OUTCOME_PARTIAL,
-					   output->disk_full);
-	if (WIFSIGNALED(status) && !timed_out && !*output->error)
-		(void)snprintf(output->error, sizeof(output->error), "killed by signal %d",
+					   out->disk_full);
+	if (WIFSIGNALED(status) && !timed_out && !*out->error)
+		(void)snprintf(out->error, sizeof(out->error), "killed by signal %d",
 			       WTERMSIG(status));
 	if (pull->response_timed_out) {
 		outcome = OUTCOME_NETWORK_ERROR;
 		timed_out = false;
 	}
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->started_early && outcome == OUTCOME_NETWORK_ERROR &&
-	    !output->non_deletion_count) {
+	if (pull->started_early && outcome == OUTCOME_NETWORK_ERROR && !out->non_deletion_count) {
 		pull_reset_output(pull);
 	} else {
 		/* The exit status for failed paths takes precedence over that for vanished ones. */
@@ -546,7 +544,7 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		return;
 	if (r) {
 		pull->outcome = OUTCOME_FAILED;
-		(void)snprintf(output->error, sizeof(output->error), "%.150s",
+		(void)snprintf(out->error, sizeof(out->error), "%.150s",
 			       r < 0 ? strerror(-r) : fault.reason);
 	}
 	pull_finish(pull);
