@@ -430,14 +430,13 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    next->promotion_min_transactions != ctx->repl.promotion_min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
 	    !node_names_has_all(&ctx->same_repl_state_nodes, &ctx->partition_members)) {
-		struct repl_state announced = *next;
+		struct repl_state written = *next;
 
-		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members,
-					   &announced);
+		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members, &written);
 		if (r)
 			return r;
-		ctx->cib_repl_state_stale |= !repl_state_same_topology(&announced, &ctx->repl);
-		ctx->repl = announced;
+		ctx->cib_repl_state_stale |= !repl_state_same_topology(&written, &ctx->repl);
+		ctx->repl = written;
 		ctx->same_repl_state_nodes = ctx->partition_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)

@@ -626,17 +626,16 @@ int repair_instance(struct call *call, const void *config, void *observation)
 
 /* 3. Publishing -------------------------------------------------------------------------------- */
 
-static void publish_reader_attribute(struct call *call, const struct mysql_config *config,
-				     bool readable)
+static void publish_reader_attribute(struct call *call, const struct mysql_config *c, bool readable)
 {
 	const char *last = record_get(&call->run_record, RECORD_READER_ATTRIBUTE);
 	const char *value = readable ? "1" : "0";
 
-	if (!call->promotable || !config->reader_attribute)
+	if (!call->promotable || !c->reader_attribute)
 		return;
 	if (!last || strcmp(last, value))
 		call_store_in_record(call, RECORD_READER_ATTRIBUTE, value);
-	(void)cached_attribute_set(call, config->reader_attribute, value);
+	(void)cached_attribute_set(call, c->reader_attribute, value);
 }
 
 void reset_reader_attribute(struct call *call, const struct mysql_config *config)

@@ -224,21 +224,20 @@ int subprocess_start(struct subprocess *child, const char *const argv[],
 		     struct fault *fault)
 {
 	struct launch_options launch = LAUNCH_INIT;
-	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
+	int ends[2] = {-1, -1}, pidfd = -1, r = 0;
 
 	child->program = argv[0];
 	child->stderr_memfd = memfd_create("errors", MFD_CLOEXEC);
-	if (child->stderr_memfd < 0 ||
-	    (stream != SUBPROCESS_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
+	if (child->stderr_memfd < 0 || (stream != SUBPROCESS_NO_PIPE && pipe2(ends, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
-	launch.stdin_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[0] : -1;
-	launch.stdout_fd = stream == SUBPROCESS_PIPE_STDOUT ? pipe_fds[1] : -1;
+	launch.stdin_fd = stream == SUBPROCESS_PIPE_STDIN ? ends[0] : -1;
+	launch.stdout_fd = stream == SUBPROCESS_PIPE_STDOUT ? ends[1] : -1;
 	launch.stderr_fd = child->stderr_memfd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
-	child->parent_pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
+	child->parent_pipe_fd = stream == SUBPROCESS_PIPE_STDIN ? ends[1] : ends[0];
 	if (!r)
 		r = launch_process(&launch, &child->pid, &pidfd);
 	cleanup_close(&pidfd);

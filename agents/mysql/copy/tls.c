@@ -60,28 +60,27 @@ static unsigned tls_psk_server_callback(SSL *ssl, const char *identity, unsigned
 }
 
 /* `result` is that of a failed OpenSSL call. Returns -errno. */
-static int tls_fault(struct tls_psk_conn *t, int result, const char *operation, struct fault *fault)
+static int tls_fault(struct tls_psk_conn *t, int result, const char *what, struct fault *fault)
 {
 	const int saved = errno;
 
 	switch (t->libssl.SSL_get_error(t->ssl, result)) {
 	case SSL_ERROR_WANT_READ:
 	case SSL_ERROR_WANT_WRITE:
-		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s timed out", operation);
+		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s timed out", what);
 	case SSL_ERROR_ZERO_RETURN:
 		break;
 	case SSL_ERROR_SYSCALL:
 		if (saved)
-			return fault_set_errno(fault, -saved, "%s", operation);
+			return fault_set_errno(fault, -saved, "%s", what);
 		break;
 	default:
 		return fault_set(
 			fault, FAULT_ARGS, -EACCES,
 			"%s: TLS error; check that the peer is quorate-mysql and uses the same replication password",
-			operation);
+			what);
 	}
-	return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s: connection closed by peer",
-			 operation);
+	return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s: connection closed by peer", what);
 }
 
 void tls_psk_close(struct tls_psk_conn **tls)

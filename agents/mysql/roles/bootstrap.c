@@ -149,14 +149,13 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	return r ? r : context_read_server_status(ctx);
 }
 
-static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
+static bool bootstrap_history_contains(const struct binlog_state *state,
 				       const struct gtid_set *position)
 {
 	for (size_t i = 0; i < position->range_count; i++) {
 		const struct gtid_range *range = &position->ranges[i];
 
-		if (binlog_state_last_sequence(binlog_state, range->domain, range->server_id) <
-		    range->to)
+		if (binlog_state_last_sequence(state, range->domain, range->server_id) < range->to)
 			return false;
 	}
 	return true;

@@ -153,12 +153,11 @@ static int replace_required_gtids(struct context *ctx, struct gtid_watermark mar
 
 int watermark_mark_relay_log_lost(struct context *ctx)
 {
-	const struct gtid_watermark *current = &ctx->datadir_required_gtids;
+	const struct gtid_watermark *saved = &ctx->datadir_required_gtids;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 
-	if (current->position &&
-	    (!*current->datadir_id || !strcmp(current->datadir_id, mark.datadir_id)))
+	if (saved->position && (!*saved->datadir_id || !strcmp(saved->datadir_id, mark.datadir_id)))
 		return 0;
 	return replace_required_gtids(ctx, mark, &ctx->status.executed_gtids);
 }

@@ -311,16 +311,15 @@ static int is_crash_binlog_copy(const struct dirent *entry)
  */
 static int copy_last_binlog_prune_older(struct errant_binlogs *e, const char *why)
 {
-	struct dirent **entries = NULL;
-	const int count =
-		scandirat(e->datadir_fd, ".", &entries, is_crash_binlog_copy, versionsort);
+	struct dirent **copies = NULL;
+	const int count = scandirat(e->datadir_fd, ".", &copies, is_crash_binlog_copy, versionsort);
 
 	for (int i = 0; i < count; i++) {
 		if (i <= count - CRASH_BINLOG_COPIES_MAX)
-			(void)untrusted_dir_remove_entry(e->datadir_fd, entries[i]->d_name);
-		free(entries[i]);
+			(void)untrusted_dir_remove_entry(e->datadir_fd, copies[i]->d_name);
+		free(copies[i]);
 	}
-	free(entries);
+	free(copies);
 	return copy_binlogs(e, e->binlog_files.count - 1, CRASH_BINLOG_SUFFIX, why);
 }
 

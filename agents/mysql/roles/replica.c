@@ -96,15 +96,14 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 }
 
-int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, const char *position)
+int replica_reset_gtid_history(struct context *ctx, const char *history, const char *position)
 {
 	int r = replica_require_space(ctx);
 
 	if (!r)
 		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
-		r = context_execute_with_literal(ctx,
-						 "SET GLOBAL gtid_binlog_state=", binlog_state);
+		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_binlog_state=", history);
 	if (!r && position)
 		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", position);
 	return r;

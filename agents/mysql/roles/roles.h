@@ -95,10 +95,10 @@ int primary_publish_disabled_events(struct context *ctx);
 int replica_stop_other_channels(struct context *ctx);
 
 /*
- * Deletes MariaDB's binary logs, and continues them from `binlog_state`. Replication resumes at
+ * Deletes MariaDB's binary logs, and continues them from `history`. Replication resumes at
  * `position`, unless that is NULL.
  */
-int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, const char *position);
+int replica_reset_gtid_history(struct context *ctx, const char *history, const char *position);
 
 /* Sets whether this replica acknowledges commits, from its next connection. */
 int replica_set_semisync(struct context *ctx, bool acknowledges);

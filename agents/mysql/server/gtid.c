@@ -487,11 +487,10 @@ int binlog_state_common_position(const struct binlog_state *mine, const struct b
 	gtid_release(ret_common);
 	for (size_t i = 0; i < mine->count; i++) {
 		struct binlog_state_entry end = mine->entries[i];
-		const uint64_t known =
-			binlog_state_last_sequence(theirs, end.domain, end.server_id);
+		const uint64_t last = binlog_state_last_sequence(theirs, end.domain, end.server_id);
 
-		end.sequence = MIN(end.sequence, known);
-		if (!known)
+		end.sequence = MIN(end.sequence, last);
+		if (!last)
 			return -ENODATA;
 		if (end.sequence > gtid_last_in_domain(ret_common, end.domain).to &&
 		    gtid_append_mariadb_id(ret_common, &end))
@@ -517,11 +516,10 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 
 	for (size_t i = 0; i < mine->count; i++) {
 		struct binlog_state_entry end = mine->entries[i];
-		const uint64_t known =
-			binlog_state_last_sequence(theirs, end.domain, end.server_id);
+		const uint64_t last = binlog_state_last_sequence(theirs, end.domain, end.server_id);
 
-		end.sequence = MIN(end.sequence, known);
-		if (known && binlog_state_add_entry(&common, &end))
+		end.sequence = MIN(end.sequence, last);
+		if (last && binlog_state_add_entry(&common, &end))
 			text->error = -ENOMEM;
 	}
 	if (common.count)

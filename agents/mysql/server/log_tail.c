@@ -241,7 +241,7 @@ static bool errant_tail_begin_transaction(struct mysql_errant_tail *tail,
 
 /* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
 static int errant_tail_add_event(struct mysql_errant_tail *tail,
-				 struct errant_tail_transaction *current,
+				 struct errant_tail_transaction *trx,
 				 const struct binlog_event *event, const struct gtid_set *known)
 {
 	switch (event->type) {
@@ -251,18 +251,17 @@ static int errant_tail_add_event(struct mysql_errant_tail *tail,
 	case BINLOG_MYSQL_GTID:
 		if (event->body_size < MYSQL_GTID_BODY_SIZE)
 			return -EINVAL;
-		tail->irreversible |= current->errant && !current->committed;
-		current->errant = errant_tail_begin_transaction(tail, event, known);
-		current->committed = current->has_statement_event = false;
+		tail->irreversible |= trx->errant && !trx->committed;
+		trx->errant = errant_tail_begin_transaction(tail, event, known);
+		trx->committed = trx->has_statement_event = false;
 		break;
 	case BINLOG_XID:
 	case BINLOG_MYSQL_PAYLOAD:
-		current->committed = true;
+		trx->committed = true;
 		break;
 	case BINLOG_QUERY:
-		tail->maintenance_trx_count += current->errant &&
-					       binlog_query_is_maintenance(event);
-		current->has_statement_event |= !binlog_query_starts_with(event, "BEGIN");
+		tail->maintenance_trx_count += trx->errant && binlog_query_is_maintenance(event);
+		trx->has_statement_event |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}
 	return 0;
@@ -271,17 +270,16 @@ static int errant_tail_add_event(struct mysql_errant_tail *tail,
 int mysql_errant_tail_find(int fd, const struct gtid_set *known, bool include_known,
 			   struct mysql_errant_tail *ret_tail)
 {
-	struct errant_tail_transaction current = {.errant = false};
+	struct errant_tail_transaction trx = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r = 0;
 
 	*ret_tail = (struct mysql_errant_tail){.starts_at_first_errant = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
-		r = errant_tail_add_event(ret_tail, &current, &event, known);
+		r = errant_tail_add_event(ret_tail, &trx, &event, known);
 	ret_tail->file_size = reader.file_size;
 	/* The last transaction may be incomplete, in which case crash recovery truncates it. */
-	ret_tail->irreversible |= current.errant && !current.committed &&
-				  current.has_statement_event;
+	ret_tail->irreversible |= trx.errant && !trx.committed && trx.has_statement_event;
 	return r;
 }

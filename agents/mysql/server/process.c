@@ -636,10 +636,9 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 	char *argv[PROCESS_ARGUMENTS_MAX + 1];
 	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
 		RESOURCE_ENV_VARIABLE "=";
-	const char *const environment[] = {SERVER_ENV_PATH, notify_variable, resource_variable,
-					   NULL};
+	const char *const envp[] = {SERVER_ENV_PATH, notify_variable, resource_variable, NULL};
 	const struct launch_options plan = {.argv = (const char *const *)argv,
-					    .envp = environment,
+					    .envp = envp,
 					    .stdin_fd = -1,
 					    .stdout_fd = launch->log_fd,
 					    .stderr_fd = launch->log_fd,

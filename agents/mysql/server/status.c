@@ -149,12 +149,11 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		r = binlog_state_add_text(&status->binlog_state,
 					  rows_get_or_empty(positions, 0, histories[i]));
 	for (size_t i = 0; !r && i < rows_count(channels); i++) {
-		const char *received =
-			rows_get_or_empty(channels, i, dialect->received_gtids_column);
+		const char *gtids = rows_get_or_empty(channels, i, dialect->received_gtids_column);
 
-		r = status_merge_gtids(status, &status->received_gtids, received);
+		r = status_merge_gtids(status, &status->received_gtids, gtids);
 		if (!r)
-			r = status_merge_gtids(status, &status->replicated_gtids, received);
+			r = status_merge_gtids(status, &status->replicated_gtids, gtids);
 	}
 	status->own_gtid_count = status_count_gtids_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;

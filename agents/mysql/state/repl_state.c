@@ -139,14 +139,13 @@ void repl_state_set_promotion_min(struct repl_state *repl, const struct gtid_set
 						   (long long)gtid_count_transactions(position);
 }
 
-bool repl_state_promotion_min_reached(const struct repl_state *repl,
-				      const struct gtid_set *position)
+bool repl_state_promotion_min_reached(const struct repl_state *repl, const struct gtid_set *gtids)
 {
-	AUTO_GTID struct gtid_set min_position = GTID_SET_INIT(position->flavour);
+	AUTO_GTID struct gtid_set min_position = GTID_SET_INIT(gtids->flavour);
 
 	return !gtid_parse(&min_position, repl->promotion_min_position) &&
-	       gtid_contains(position, &min_position) &&
-	       gtid_count_transactions(position) >= (uint64_t)repl->promotion_min_transactions;
+	       gtid_contains(gtids, &min_position) &&
+	       gtid_count_transactions(gtids) >= (uint64_t)repl->promotion_min_transactions;
 }
 
 bool repl_state_same_topology(const struct repl_state *a, const struct repl_state *b)

@@ -101,8 +101,7 @@ bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
  */
 void repl_state_set_promotion_min(struct repl_state *repl, const struct gtid_set *position);
 
-bool repl_state_promotion_min_reached(const struct repl_state *repl,
-				      const struct gtid_set *position);
+bool repl_state_promotion_min_reached(const struct repl_state *repl, const struct gtid_set *gtids);
 
 /*
  * Returns the replication state after the promotion of `node`: the next epoch, with `node` as the

@@ -579,8 +579,7 @@ void poll_tick(struct watcher *w)
 	q->request_count = q->request_count_at_poll_start = 0;
 }
 
-void poll_enqueue_request(struct watcher *w, struct control_request *request,
-			  long long milliseconds)
+void poll_enqueue_request(struct watcher *w, struct control_request *request, long long timeout_ms)
 {
 	struct poll_scheduler *q = &w->poll_scheduler;
 
@@ -589,7 +588,7 @@ void poll_enqueue_request(struct watcher *w, struct control_request *request,
 		return;
 	}
 	q->requests[q->request_count].request = request;
-	q->requests[q->request_count++].deadline = deadline_in(milliseconds);
+	q->requests[q->request_count++].deadline = deadline_in(timeout_ms);
 	if (!q->job)
-		poll_start(w, milliseconds);
+		poll_start(w, timeout_ms);
 }

@@ -329,7 +329,6 @@ void write_fence_on_poll_done(struct watcher *w);
 
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events);
 
-/* Restarts the server after the fence has killed it. */
 void write_fence_restart_after_kill(struct watcher *w);
 
 /* health.c: whether the primary commits and can be reached ------------------------------------- */
@@ -375,8 +374,7 @@ void poll_start(struct watcher *w, long long milliseconds);
 void poll_tick(struct watcher *w);
 
 /* Answers the agent's monitor with a status of the server that is read after the request. */
-void poll_enqueue_request(struct watcher *w, struct control_request *request,
-			  long long milliseconds);
+void poll_enqueue_request(struct watcher *w, struct control_request *request, long long timeout_ms);
 
 /* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
 int build_local_report(struct watcher *w, struct peer_report *ret_report);
