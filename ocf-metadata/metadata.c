@@ -138,23 +138,22 @@ static void add_content_element(struct xml_builder *builder, xmlNodePtr parent,
 		add_xml_element(builder, node, "option", NULL, XML_ATTRS("value", *choice));
 }
 
-static void add_ocf_parameter(struct xml_builder *builder, xmlNodePtr parent,
-			      const struct param *param)
+static void add_ocf_parameter(struct xml_builder *builder, xmlNodePtr parent, const struct param *p)
 {
-	const struct param *target = resolve_alias(builder->agent, param);
+	const struct param *target = resolve_alias(builder->agent, p);
 	AUTO_BUF struct buf text = BUF_INIT;
 	xmlNodePtr node = add_xml_element(
 		builder, parent, "parameter", NULL,
-		XML_ATTRS("name", param->name, "unique-group", param->unique_group, "unique",
-			  param->unique_group ? "1" : "0", "required", param->required ? "1" : "0",
+		XML_ATTRS("name", p->name, "unique-group", p->unique_group, "unique",
+			  p->unique_group ? "1" : "0", "required", p->required ? "1" : "0",
 			  "reloadable", target->reloadable ? "1" : "0"));
 
-	add_deprecated_element(builder, node, param);
-	describe_as_longdesc(builder->agent, param, &text);
+	add_deprecated_element(builder, node, p);
+	describe_as_longdesc(builder->agent, p, &text);
 	builder->error = builder->error ?: buf_error(&text);
 	add_description_element(builder, node, "longdesc", text.data);
-	add_description_element(builder, node, "shortdesc", describe_as_shortdesc(param));
-	add_content_element(builder, node, target, param->default_value);
+	add_description_element(builder, node, "shortdesc", describe_as_shortdesc(p));
+	add_content_element(builder, node, target, p->default_value);
 }
 
 static void add_resource_agent(struct xml_builder *builder, xmlNodePtr root)
@@ -214,10 +213,9 @@ static void add_fence_parameter(struct xml_builder *builder, xmlNodePtr parent,
 /* Sorts alphabetically, with the names fence_quorate_* last. */
 static int compare_agent_names(const char *one, const char *two)
 {
-	const int difference =
-		(strstr(one, "_quorate_") != NULL) - (strstr(two, "_quorate_") != NULL);
+	const int order = (strstr(one, "_quorate_") != NULL) - (strstr(two, "_quorate_") != NULL);
 
-	return difference ? difference : strcmp(one, two);
+	return order ? order : strcmp(one, two);
 }
 
 /* Finds the symlink agent that sorts next after name. Returns false if there is none. */

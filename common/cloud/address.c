@@ -85,16 +85,15 @@ void address_set_template_vars(struct cloud *cloud, const struct inet *ip)
 }
 
 /* Sets {ip_id} to the next route table of the list. Returns false at the end. */
-static bool address_next_route_table(struct cloud *cloud, const char **route_tables)
+static bool address_next_route_table(struct cloud *cloud, const char **tables)
 {
-	const size_t blanks = strspn(*route_tables, ", "),
-		     length = strcspn(*route_tables + blanks, ", ");
+	const size_t blanks = strspn(*tables, ", "), length = strcspn(*tables + blanks, ", ");
 
 	if (!length)
 		return false;
 	(void)snprintf(cloud->variables.ip_id, TEMPLATE_VAR_SIZE, "%.*s", (int)length,
-		       *route_tables + blanks);
-	*route_tables += blanks + length;
+		       *tables + blanks);
+	*tables += blanks + length;
 	return true;
 }
 

@@ -44,8 +44,7 @@ static void credentials_fingerprint(const struct cloud *cloud, char fingerprint[
 /* Loads login_or_sts_token and service_catalog from the cache. Returns false if it has no usable login. */
 static bool login_cache_load(struct cloud *cloud)
 {
-	AUTO_SECRET struct secret cached = SECRET_INIT, until = SECRET_INIT,
-				  cached_hash = SECRET_INIT;
+	AUTO_SECRET struct secret cached = SECRET_INIT, until = SECRET_INIT, hash = SECRET_INIT;
 	const char *services;
 	char fingerprint[17];
 	long long end;
@@ -55,10 +54,10 @@ static bool login_cache_load(struct cloud *cloud)
 		return false;
 	services = strstr(cached.text, "\n" LOGIN_CACHE_CATALOG_MARKER);
 	if (!services || secret_find_value(&cached, "until", &until) ||
-	    secret_find_value(&cached, "with", &cached_hash))
+	    secret_find_value(&cached, "with", &hash))
 		return false;
 	credentials_fingerprint(cloud, fingerprint);
-	if (strcmp(cached_hash.text, fingerprint) != 0 ||
+	if (strcmp(hash.text, fingerprint) != 0 ||
 	    num_parse(until.text, time(NULL) + LOGIN_MIN_REMAINING_S, INT64_MAX, &end) ||
 	    secret_find_value(&cached, "token", &cloud->login_or_sts_token))
 		return false;

@@ -346,13 +346,12 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 /* Returns the properties of a configuration of the interface, or NULL. */
 static json_t *azure_ip_config_properties(const json_t *interface, const char *configuration)
 {
-	const char *name = strcasestr(configuration, IP_CONFIGS_URL_SEGMENT);
+	const char *segment = strcasestr(configuration, IP_CONFIGS_URL_SEGMENT);
 
 	JSON_EACH(item, json_at(interface, "properties.ipConfigurations")) {
-		const char *item_name = json_string_at(item, "name");
+		const char *name = json_string_at(item, "name");
 
-		if (name && item_name &&
-		    !strcasecmp(item_name, name + strlen(IP_CONFIGS_URL_SEGMENT)))
+		if (segment && name && !strcasecmp(name, segment + strlen(IP_CONFIGS_URL_SEGMENT)))
 			return json_object_get(item, "properties");
 	}
 	return NULL;

@@ -527,14 +527,13 @@ static long long gcp_route_priority(const json_t *route)
 static bool gcp_next_hop_is_self(const struct cloud *cloud, const json_t *route)
 {
 	const struct template_vars *v = &cloud->variables;
-	const bool is_number = !v->project[strspn(v->project, "0123456789")];
+	const bool numeric = !v->project[strspn(v->project, "0123456789")];
 	const char *hop = gcp_json_string(route, "nextHopInstance");
 	AUTO_BUF struct buf self = BUF_INIT;
 
-	buf_addf(&self, "%s/zones/%s/instances/%s", is_number ? "" : v->project, v->zone,
-		 v->server);
+	buf_addf(&self, "%s/zones/%s/instances/%s", numeric ? "" : v->project, v->zone, v->server);
 	hop = url_part_after(hop, "projects/");
-	return !strcmp(is_number ? hop + strcspn(hop, "/") : hop, self.data);
+	return !strcmp(numeric ? hop + strcspn(hop, "/") : hop, self.data);
 }
 
 /*

@@ -41,12 +41,11 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 	char texts[3][TEMPLATE_VAR_SIZE];
 	const char *status = cloud_json_text_at(cloud, server, api->state_field, texts[0]);
 	const char *task = cloud_json_text_at(cloud, server, api->busy_field, texts[1]);
-	const char *stop_reason =
-		cloud_json_text_at(cloud, server, api->stop_reason_field, texts[2]);
+	const char *reason = cloud_json_text_at(cloud, server, api->stop_reason_field, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
 	if (is_one_of(api->paused_states, status) ||
-	    (is_one_of(api->off_states, status) && is_one_of(api->paused_states, stop_reason)))
+	    (is_one_of(api->off_states, status) && is_one_of(api->paused_states, reason)))
 		return busy ? POWER_IN_TRANSITION : POWER_PAUSED;
 	if (is_one_of(api->off_states, status))
 		return busy ? POWER_OFF_BUT_BUSY : POWER_OFF;
@@ -335,8 +334,7 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 	return power_find_server(cloud, is_id, fault, ret_state);
 }
 
-enum api_async_state power_poll_operation(struct cloud *cloud,
-					  const struct power_operation *operation,
+enum api_async_state power_poll_operation(struct cloud *cloud, const struct power_operation *op,
 					  struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
@@ -347,10 +345,10 @@ enum api_async_state power_poll_operation(struct cloud *cloud,
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
-	if (!operation->can_be_polled)
+	if (!op->can_be_polled)
 		return API_ASYNC_UNKNOWN;
-	memcpy(v->operation_id, operation->id, sizeof(v->operation_id));
-	memcpy(v->operation_url, operation->status_url, sizeof(v->operation_url));
+	memcpy(v->operation_id, op->id, sizeof(v->operation_id));
+	memcpy(v->operation_url, op->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
 	if (!api_request(cloud, &cloud->provider->power_api->poll_operation, &ignored, &response))
 		state = api_operation_state(cloud, response, fault);

@@ -51,8 +51,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault);
 
 /* Polls the operation briefly. The fault is set only for API_ASYNC_FAILED. */
-enum api_async_state power_poll_operation(struct cloud *cloud,
-					  const struct power_operation *operation,
+enum api_async_state power_poll_operation(struct cloud *cloud, const struct power_operation *op,
 					  struct fault *fault);
 
 /*

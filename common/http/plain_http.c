@@ -22,10 +22,10 @@ struct request_connections {
 	size_t count;
 };
 
-static void plain_http_close(struct request_connections *connections)
+static void plain_http_close(struct request_connections *conns)
 {
-	for (size_t i = 0; i < connections->count; i++)
-		cleanup_close(&connections->fds[i].fd);
+	for (size_t i = 0; i < conns->count; i++)
+		cleanup_close(&conns->fds[i].fd);
 }
 
 /* Parses "192.0.2.1", "192.0.2.1:8080" or "[2001:db8::1]:8080". */
@@ -50,7 +50,7 @@ static int plain_http_parse_host(const char *host, struct sockaddr_storage *ret_
 }
 
 /* Starts another connection, without waiting for it. */
-static int plain_http_connect(const char *host, struct request_connections *connections)
+static int plain_http_connect(const char *host, struct request_connections *conns)
 {
 	struct sockaddr_storage name;
 	AUTO_CLOSE int fd = -1;
@@ -62,8 +62,7 @@ static int plain_http_connect(const char *host, struct request_connections *conn
 	if (fd < 0 ||
 	    (connect(fd, (struct sockaddr *)&name, sizeof(name)) < 0 && errno != EINPROGRESS))
 		return -errno;
-	connections->fds[connections->count++] =
-		(struct pollfd){.fd = TAKE_FD(fd), .events = POLLOUT};
+	conns->fds[conns->count++] = (struct pollfd){.fd = TAKE_FD(fd), .events = POLLOUT};
 	return 0;
 }
 
@@ -123,23 +122,22 @@ static int plain_http_receive(int fd, const struct deadline *deadline, struct bu
 static int plain_http_exchange(const struct plain_http_request *request,
 			       const struct deadline *deadline, struct buf *response)
 {
-	CLEANUP(plain_http_close) struct request_connections connections = {.count = 0};
+	CLEANUP(plain_http_close) struct request_connections conns = {.count = 0};
 	struct deadline next = {.at_ns = 0};
 	int r = 0;
 
 	while (!r && !deadline_passed(deadline)) {
 		if (deadline_passed(&next)) {
-			next = connections.count + 1 < PLAIN_HTTP_CONNECTIONS_MAX ?
+			next = conns.count + 1 < PLAIN_HTTP_CONNECTIONS_MAX ?
 				       deadline_capped(deadline,
-						       PLAIN_HTTP_TIMEOUT_MS << connections.count) :
+						       PLAIN_HTTP_TIMEOUT_MS << conns.count) :
 				       *deadline;
-			r = plain_http_connect(request->host, &connections);
+			r = plain_http_connect(request->host, &conns);
 		}
-		if (!r && poll(connections.fds, connections.count, deadline_left_ms(&next)) < 0 &&
+		if (!r && poll(conns.fds, conns.count, deadline_left_ms(&next)) < 0 &&
 		    errno != EINTR)
 			r = -errno;
-		for (struct pollfd *p = connections.fds;
-		     !r && p < connections.fds + connections.count; p++) {
+		for (struct pollfd *p = conns.fds; !r && p < conns.fds + conns.count; p++) {
 			if (!p->revents)
 				continue;
 			if (p->events == POLLIN)

@@ -260,12 +260,12 @@ static bool node_matches_pattern(const char *pattern, const char *node)
  * A node with fencing levels is fenced only by their devices. A level that selects nodes by an
  * attribute is assumed to assign its devices correctly, unless they list their nodes themselves.
  */
-static bool levels_let_device_fence_node(const struct cib_fencing_settings *cluster,
+static bool levels_let_device_fence_node(const struct cib_fencing_settings *cib,
 					 const struct plug_mapping *mapping)
 {
 	bool restricted = false;
 
-	FOR_EACH_PACKED_STRING(target, cluster->levels.data, cluster->levels.length, 3) {
+	FOR_EACH_PACKED_STRING(target, cib->levels.data, cib->levels.length, 3) {
 		const char *pattern = skip_packed_strings(target, 1);
 		const bool used = word_list_contains(skip_packed_strings(target, 2), ", ",
 						     mapping->device->id.data);
@@ -282,17 +282,17 @@ static bool levels_let_device_fence_node(const struct cib_fencing_settings *clus
 	return !restricted;
 }
 
-static bool has_unevaluated_location(const struct cib_fencing_settings *cluster, const char *device)
+static bool has_unevaluated_location(const struct cib_fencing_settings *cib, const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_locations.data,
-			       cluster->unevaluated_locations.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cib->unevaluated_locations.data,
+			       cib->unevaluated_locations.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
 			       !strcmp(id, device))
 			return true;
 	}
-	return cluster->is_opt_in_cluster;
+	return cib->is_opt_in_cluster;
 }
 
 /*
@@ -301,7 +301,7 @@ static bool has_unevaluated_location(const struct cib_fencing_settings *cluster,
  * evaluated here. With more nodes, no constraint leaves it a single target.
  */
 static bool bans_let_device_fence_node(const struct fence_map *map,
-				       const struct cib_fencing_settings *cluster,
+				       const struct cib_fencing_settings *cib,
 				       const struct plug_mapping *mapping)
 {
 	size_t others = 0, users = 0;
@@ -311,14 +311,14 @@ static bool bans_let_device_fence_node(const struct fence_map *map,
 
 		if (!strcasecmp(node, mapping->node))
 			continue;
-		FOR_EACH_PACKED_STRING(ban, cluster->bans.data, cluster->bans.length, 2)
+		FOR_EACH_PACKED_STRING(ban, cib->bans.data, cib->bans.length, 2)
 			banned = banned || (!strcmp(ban, mapping->device->id.data) &&
 					    !strcasecmp(skip_packed_strings(ban, 1), node));
 		users += !banned;
 		others++;
 	}
 	if (others == 1 && !mapping->is_statically_listed &&
-	    has_unevaluated_location(cluster, mapping->device->id.data))
+	    has_unevaluated_location(cib, mapping->device->id.data))
 		return false;
 	return users || !others;
 }
@@ -440,7 +440,7 @@ static void add_cluster_node(struct fence_map *map, const char *tag, const char 
 		buf_add(&map->nodes, name.data, name.length);
 }
 
-static void map_read_element(struct fence_map *map, struct cib_fencing_settings *cluster,
+static void map_read_element(struct fence_map *map, struct cib_fencing_settings *cib,
 			     const char *tag)
 {
 	const bool primitive = xml_is_element(tag, "primitive");
@@ -458,24 +458,24 @@ static void map_read_element(struct fence_map *map, struct cib_fencing_settings 
 		/* A remote node counts by its resource. A guest node needs no device. */
 		add_cluster_node(map, tag, "uname");
 	} else if (xml_is_element(tag, "fencing-level")) {
-		read_xml_attribute(tag, "target", &cluster->levels);
-		read_xml_attribute(tag, "target-pattern", &cluster->levels);
-		read_xml_attribute(tag, "devices", &cluster->levels);
+		read_xml_attribute(tag, "target", &cib->levels);
+		read_xml_attribute(tag, "target-pattern", &cib->levels);
+		read_xml_attribute(tag, "devices", &cib->levels);
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_locations);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_locations);
+		read_xml_attribute(tag, location ? "rsc" : "id", &cib->unevaluated_locations);
+		read_xml_attribute(tag, "rsc-pattern", &cib->unevaluated_locations);
 	} else if (location && location_has_negative_score(tag)) {
-		read_xml_attribute(tag, "rsc", &cluster->bans);
-		read_xml_attribute(tag, "node", &cluster->bans);
+		read_xml_attribute(tag, "rsc", &cib->bans);
+		read_xml_attribute(tag, "node", &cib->bans);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
-		cluster->is_opt_in_cluster = nvpair_is_false(tag);
+		cib->is_opt_in_cluster = nvpair_is_false(tag);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 
 		read_xml_attribute(tag, "value", &version);
-		cluster->host_map_escapes_unsupported =
+		cib->host_map_escapes_unsupported =
 			strverscmp(version.data, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;
 	}
 }
@@ -490,28 +490,27 @@ static int fence_map_allocate(struct fence_map *map)
 
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
-	struct cib_fencing_settings cluster = {
+	struct cib_fencing_settings cib = {
 		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
 	int r = fence_map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
-		map_read_element(map, &cluster, xml);
-	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.unevaluated_locations))
+		map_read_element(map, &cib, xml);
+	if (buf_error(&map->nodes) || buf_error(&cib.levels) || buf_error(&cib.bans) ||
+	    buf_error(&cib.unevaluated_locations))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
-		r = add_device_mappings(map, &map->devices[i],
-					cluster.host_map_escapes_unsupported);
+		r = add_device_mappings(map, &map->devices[i], cib.host_map_escapes_unsupported);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
 		mapping->can_fence_node = is_known_node(map, mapping->node) &&
-					  levels_let_device_fence_node(&cluster, mapping) &&
-					  bans_let_device_fence_node(map, &cluster, mapping);
+					  levels_let_device_fence_node(&cib, mapping) &&
+					  bans_let_device_fence_node(map, &cib, mapping);
 	}
-	buf_release(&cluster.levels);
-	buf_release(&cluster.bans);
-	buf_release(&cluster.unevaluated_locations);
+	buf_release(&cib.levels);
+	buf_release(&cib.bans);
+	buf_release(&cib.unevaluated_locations);
 	if (r)
 		fence_map_release(map);
 	return r;

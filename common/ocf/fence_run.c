@@ -157,12 +157,11 @@ static bool plug_selects_machine(const struct fence *fence)
 	return ops->selects_machine_by_plug ? ops->selects_machine_by_plug(fence) : ops->needs_plug;
 }
 
-static bool shares_our_plug_namespace(const struct fence_map *map,
-				      const struct fence_device *device)
+static bool shares_our_plug_namespace(const struct fence_map *map, const struct fence_device *other)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].is_current_device &&
-		    map->devices[i].plug_namespace_hash == device->plug_namespace_hash)
+		    map->devices[i].plug_namespace_hash == other->plug_namespace_hash)
 			return true;
 	return false;
 }
@@ -428,16 +427,15 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
 		plug_schedule_resend(run, plug, FENCE_ACCEPTED);
 	if (plug->request_result == FENCE_ACCEPTED && run->ops->query_progress &&
 	    deadline_passed(&plug->next_progress_query)) {
-		const enum fence_progress progress =
-			run->ops->query_progress(run->fence, plug->name);
+		const enum fence_progress status = run->ops->query_progress(run->fence, plug->name);
 
 		save_last_error(run);
 		plug->next_progress_query = deadline_in(backoff_ms(PROGRESS_POLL_INTERVAL_FIRST_MS,
 								   ++plug->progress_queries,
 								   PROGRESS_POLL_INTERVAL_MAX_MS));
-		if (progress == FENCE_IN_PROGRESS)
+		if (status == FENCE_IN_PROGRESS)
 			plug->request_sent_at_ns = clock_ns(CLOCK_MONOTONIC);
-		if (progress == FENCE_REQUEST_FAILED) {
+		if (status == FENCE_REQUEST_FAILED) {
 			plug->state_at_request = FENCE_IN_TRANSITION;
 			plug->accepted_requests--;
 			plug_schedule_resend(run, plug, FENCE_UNCONFIRMED);

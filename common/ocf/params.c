@@ -57,15 +57,14 @@ static int invalid_value_error(const struct param *p, const char *text, struct f
 			 wanted, QUOTED_VALUE_LENGTH_MAX, text);
 }
 
-static bool parse_boolean(int (*compare)(const char *, const char *), const char *text,
-			  bool *ret_value)
+static bool parse_boolean(int (*cmp)(const char *, const char *), const char *text, bool *ret_value)
 {
 	static const char *const yes[] = {"yes", "true", "1", "on", "ja", "y", "t"};
 	static const char *const no[] = {"no", "false", "0", "off", "nein", "n", "f"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(yes); i++) {
-		*ret_value = !compare(text, yes[i]);
-		if (*ret_value || !compare(text, no[i]))
+		*ret_value = !cmp(text, yes[i]);
+		if (*ret_value || !cmp(text, no[i]))
 			return true;
 	}
 	return false;

@@ -52,15 +52,14 @@ static int add_if_same_extension(const char *rest, void *data)
 	return 0;
 }
 
-int siblings_list_by_agent(const char *own, struct sibling_resources *ret_siblings,
-			   struct fault *fault)
+int siblings_list_by_agent(const char *own, struct sibling_resources *ret_list, struct fault *fault)
 {
 	const char *slash = strrchr(own, '/'), *file = slash ? slash + 1 : own;
 	const char *dash = strchr(file, '-');
-	struct same_agent_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
-	char directory[sizeof(ret_siblings->items->run_file_path)], prefix[sizeof(directory)];
+	struct same_agent_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_list};
+	char directory[sizeof(ret_list->items->run_file_path)], prefix[sizeof(directory)];
 
-	*ret_siblings = SIBLING_RESOURCES_INIT;
+	*ret_list = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
 	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name_and_extension - file),
 		       file);

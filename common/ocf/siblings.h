@@ -32,7 +32,7 @@ struct sibling_resources {
  * Lists the files that have the same directory, agent and suffix as the path `own`, except for that
  * file itself. Returns 0, also if the directory does not exist, or -errno. fault may be NULL.
  */
-int siblings_list_by_agent(const char *own, struct sibling_resources *ret_siblings,
+int siblings_list_by_agent(const char *own, struct sibling_resources *ret_list,
 			   struct fault *fault);
 
 void siblings_release(struct sibling_resources *siblings);

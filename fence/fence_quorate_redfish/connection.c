@@ -39,10 +39,9 @@ void connection_defer_signals(bool defer)
 
 	(void)sigemptyset(&set);
 	for (size_t i = 0; i < ARRAY_SIZE(termination_signals); i++) {
-		struct sigaction action;
+		struct sigaction old;
 
-		if (!sigaction(termination_signals[i], NULL, &action) &&
-		    action.sa_handler != SIG_IGN)
+		if (!sigaction(termination_signals[i], NULL, &old) && old.sa_handler != SIG_IGN)
 			(void)sigaddset(&set, termination_signals[i]);
 	}
 	(void)sigprocmask(defer ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
@@ -60,12 +59,11 @@ static int connection_check_signals(const struct connection *connection, struct 
 	return 0;
 }
 
-int connection_sleep(const struct connection *connection, long long milliseconds,
-		     struct fault *fault)
+int connection_sleep(const struct connection *connection, long long delay_ms, struct fault *fault)
 {
-	const struct deadline until = deadline_in(milliseconds);
+	const struct deadline until = deadline_in(delay_ms);
 
-	if (deadline_left_ms(connection->deadline) <= milliseconds) {
+	if (deadline_left_ms(connection->deadline) <= delay_ms) {
 		if (fault)
 			fault->kind = FAULT_TIMEOUT;
 		return -ETIMEDOUT;
@@ -367,14 +365,13 @@ void redfish_logout(struct redfish_session *session, struct connection *connecti
 static void logout_saved_session(const struct connection *connection, const char *path,
 				 const struct deadline *deadline)
 {
-	AUTO_SECRET struct secret contents = SECRET_INIT, uri = SECRET_INIT, token = SECRET_INIT;
+	AUTO_SECRET struct secret saved = SECRET_INIT, uri = SECRET_INIT, token = SECRET_INIT;
 	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	struct connection old = *connection;
 	char checked[CONNECTION_URI_MAX];
 
-	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) || secret_read(path, NULL, &contents) ||
-	    secret_find_value(&contents, "uri", &uri) ||
-	    secret_find_value(&contents, "token", &token))
+	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) || secret_read(path, NULL, &saved) ||
+	    secret_find_value(&saved, "uri", &uri) || secret_find_value(&saved, "token", &token))
 		return;
 	old.session_token = token;
 	if (connection_parse_uri(connection, uri.text, checked) ||

@@ -62,8 +62,7 @@ bool response_says_not_ready(const struct http_response *response);
 void fault_from_response(const struct http_response *response, struct fault *fault);
 
 /* Sleeps. Returns 0, or -ETIMEDOUT immediately if the deadline would pass first. */
-int connection_sleep(const struct connection *connection, long long milliseconds,
-		     struct fault *fault);
+int connection_sleep(const struct connection *connection, long long delay_ms, struct fault *fault);
 
 /*
  * Closing Redfish sessions. A BMC allows only a few, so leaked sessions eventually block fencing.
