@@ -139,7 +139,7 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 
 /*
  * Searches all readable resource groups of the subscription for the virtual machine {server_name}, and
- * sets {found_value} to its location.
+ * sets {found_value} to its resource group.
  */
 static int azure_find_vm_resource_group(struct cloud *cloud, struct fault *fault)
 {
