@@ -57,8 +57,8 @@ static int secret_report_read_error(const char *path, int error, struct fault *f
 
 static int secret_too_long_error(const char *path, struct fault *fault)
 {
-	return fault_set(fault, FAULT_ARGS, -EFBIG, "secret file %s is longer than %d bytes", path,
-			 SECRET_FILE_SIZE_MAX);
+	return fault_set(fault, FAULT_ARGS, -EFBIG, "secret file is longer than %d bytes: %s",
+			 SECRET_FILE_SIZE_MAX, path);
 }
 
 static int secret_check_mode_and_size(const char *path, const struct stat *st, struct fault *fault)
