@@ -21,7 +21,7 @@
 #include "ocf/role.h"
 
 #define DONOR_CATCH_UP_TIMEOUT_MS 60000 /* time for a donor to catch up with the primary */
-#define RESOURCE_LOCK_TIMEOUT_MS 60000
+#define INSTANCE_LOCK_TIMEOUT_MS 60000
 #define BACKUP_INFO_BYTES_MAX 65536
 #define CLONE_TIMEOUT_MS (7LL * 24 * 3600 * 1000)
 #define CLONE_PROGRESS_QUERY_TIMEOUT_MS 5000
@@ -439,7 +439,7 @@ int joiner_request_reinit(struct copy_process *process)
 		r = connect_to_best_donor(&j);
 	if (!r)
 		r = donor_estimate_size(process->ctx.config, &call->fault, &size);
-	call->deadline = deadline_in(RESOURCE_LOCK_TIMEOUT_MS);
+	call->deadline = deadline_in(INSTANCE_LOCK_TIMEOUT_MS);
 	if (!r)
 		r = staging_check_space(&j.staging, size);
 	if (!r && process->ctx.config->resync == RESYNC_CLONE_PLUGIN &&
