@@ -40,7 +40,7 @@ static bool lag_exceeds_limit(const struct context *ctx)
 static bool receives_from_primary(const struct context *ctx)
 {
 	return replication_source_is_current(ctx) && ctx->status.receiving &&
-	       !ctx->status.primary_reported_unwritable;
+	       !ctx->status.primary_reports_not_writable;
 }
 
 static bool is_unexpectedly_writable(const struct observation *o)
@@ -269,7 +269,7 @@ static bool detect_fixable_replica_problem(const struct observation *o, struct f
 		return REPORT_FAULT(fault, "%s", problem);
 	if (o->data_consistency != DATA_COMPLETE)
 		return REPORT_FAULT(fault, "%s", data_consistency_message(o->data_consistency));
-	if (!context_remote_primary(ctx) || status->primary_reported_unwritable)
+	if (!context_remote_primary(ctx) || status->primary_reports_not_writable)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
 		return REPORT_FAULT(fault, "not replicating from primary %s, port %d%s%s",
@@ -442,7 +442,7 @@ static struct decision decide_promotability(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool applied = action_was_run(o, ACTION_APPLY_RELAY_LOG);
-	const bool replicates = !o->primary_reported_unwritable &&
+	const bool replicates = !o->primary_reports_not_writable &&
 				replication_source_is_current(ctx) && ctx->status.receiving;
 
 	if (replica_catch_up_pending(ctx) && !ctx->status.receiving && !applied &&
@@ -523,7 +523,7 @@ static struct decision decide_replica_action(const struct observation *o)
 	if (run_record_value(ctx, RECORD_REINIT_REQUESTED))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
 	if (o->full_copy_awaits_install && !*ctx->status.copy_error &&
-	    o->trigger == TRIGGER_MONITOR && !o->primary_reported_unwritable &&
+	    o->trigger == TRIGGER_MONITOR && !o->primary_reports_not_writable &&
 	    !ctx->repl.election_forced)
 		return decide_repair_or_fail(o, "a full copy is ready to be installed");
 	if (standby_awaits_full_copy(ctx))

@@ -61,8 +61,8 @@ struct observation {
 	enum data_consistency data_consistency;
 	bool may_vote;
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
-	bool primary_reported_unwritable; /* according to the watchers, the recorded primary accepts no writes */
-	bool primary_reported_writable; /* according to them it does, whether or not this node can connect to it */
+	bool primary_reports_not_writable; /* according to the watchers, the recorded primary accepts no writes */
+	bool primary_reports_writable; /* according to them it does, whether or not this node can connect to it */
 	struct sync_set_facts notified_node_changes; /* instances that start or have stopped */
 	struct node_names nodes_to_promote;	     /* from a notification */
 

@@ -208,8 +208,8 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->watcher_config_stale = o->watcher_answered && call->config &&
 				  ctx->status.watcher_config_hash !=
 					  config_replication_hash(config);
-	o->primary_reported_unwritable = ctx->status.primary_reported_unwritable;
-	o->primary_reported_writable = ctx->status.primary_reported_writable;
+	o->primary_reports_not_writable = ctx->status.primary_reports_not_writable;
+	o->primary_reports_writable = ctx->status.primary_reports_writable;
 	o->full_copy_awaits_install = standby_awaits_full_copy(ctx) &&
 				      staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
@@ -475,7 +475,7 @@ static int do_keep_or_cancel_copy(struct observation *o)
 
 	if (ctx->repl.election_forced ||
 	    (!decide_may_discard_data(o) &&
-	     (o->primary_reported_unwritable || !context_remote_primary_writable(ctx)))) {
+	     (o->primary_reports_not_writable || !context_remote_primary_writable(ctx)))) {
 		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
@@ -576,7 +576,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_KEEP_OR_CANCEL_COPY:
 		return do_keep_or_cancel_copy(o);
 	case ACTION_CHECK_PROMOTABLE:
-		return do_check_promotable(ctx, o->primary_reported_writable);
+		return do_check_promotable(ctx, o->primary_reports_writable);
 	case ACTION_MARK_PROMOTABLE:
 	case ACTION_MARK_UNPROMOTABLE:
 		run_record_set_flag(ctx, RECORD_UNPROMOTABLE,

@@ -380,7 +380,7 @@ static const struct status_field {
 	STATUS_FIELD(FIELD_TYPE_BINLOG_STATE, binlog_state),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, commits_are_durable, "durable"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, max_connections_reached, "saturated"),
-	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reported_unwritable, "no_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reports_not_writable, "no_primary"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, applier_stalled, "blocked"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, acked_commits, "semi_acked"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
@@ -393,7 +393,7 @@ static const struct status_field {
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, must_step_down, "step_down"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, may_reorder_domains, "unordered"),
-	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reported_writable, "live_primary"),
+	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reports_writable, "live_primary"),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

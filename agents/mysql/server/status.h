@@ -64,9 +64,9 @@ struct server_status {
 	/* Known only to the watcher. */
 	long long watcher_config_hash; /* config_replication_hash() of the watcher's parameters */
 	bool repl_state_stale;	       /* another node reports a different replication state */
-	bool primary_reported_unwritable; /* the primary in the replication state accepts no writes */
-	bool primary_reported_writable; /* it reports that it does; both are false without its report */
-	bool applier_stalled;		/* the applier has a backlog and makes no progress */
+	bool primary_reports_not_writable; /* the primary in the replication state accepts no writes */
+	bool primary_reports_writable; /* it reports that it does; both are false without its report */
+	bool applier_stalled;	       /* the applier has a backlog and makes no progress */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */

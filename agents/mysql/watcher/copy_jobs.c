@@ -253,7 +253,7 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 		refusal = "the local server does not answer";
 	else if (server_is_writable(w))
 		refusal = "this node is the primary";
-	else if (!s->repl.epoch || s->status.primary_reported_unwritable)
+	else if (!s->repl.epoch || s->status.primary_reports_not_writable)
 		refusal = "there is no primary to copy from";
 	else if (w->copy_jobs.replica_repair.child)
 		refusal = "the replica is being repaired";

@@ -465,8 +465,8 @@ static void add_cluster_state_to_status(struct watcher *w)
 	struct local_server *s = &w->server;
 	const struct peer_entry *primary = peer_reports_find(&w->reports, s->repl.primary);
 
-	s->status.primary_reported_unwritable = primary && primary->report.state != STATE_PRIMARY;
-	s->status.primary_reported_writable = primary && !s->status.primary_reported_unwritable;
+	s->status.primary_reports_not_writable = primary && primary->report.state != STATE_PRIMARY;
+	s->status.primary_reports_writable = primary && !s->status.primary_reports_not_writable;
 	s->status.repl_state_stale =
 		peer_reports_max_epoch(&w->reports) > s->datadir_state.repl.epoch ||
 		(primary && !node_names_equal(&primary->report.sync_set, &s->repl.sync_set));

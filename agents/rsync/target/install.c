@@ -31,9 +31,9 @@
  * replication.
  */
 enum conflict_limit_multiplier {
-	CONFLICT_STORE_UNLIMITED = 0,
-	CONFLICT_STORE_DELETE_LIMIT = 1, /* up to conflict_limit */
-	CONFLICT_STORE_OVERWRITE_LIMIT = 2,
+	CONFLICT_FACTOR_UNLIMITED = 0,
+	CONFLICT_FACTOR_ON_DELETE = 1, /* up to conflict_limit */
+	CONFLICT_FACTOR_ON_OVERWRITE = 2,
 };
 
 enum dir_replace_phase {
@@ -326,7 +326,7 @@ static int back_up_entry(struct installer *in, const struct fs_entry *e,
 
 int install_save_snapshot_conflict(struct installer *in, const struct fs_entry *e)
 {
-	const int r = save_if_conflict(in, e, NULL, CONFLICT_STORE_UNLIMITED);
+	const int r = save_if_conflict(in, e, NULL, CONFLICT_FACTOR_UNLIMITED);
 
 	return r < 0 ? installer_set_error(in, "save", e->path, r) : 0;
 }
@@ -348,11 +348,11 @@ static int install_save_removed_entry(struct installer *in, struct fs_entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
 	int r = entry_is_open_for_writing(e) ?
-			install_save_conflict(in, e, CONFLICT_STORE_UNLIMITED) :
+			install_save_conflict(in, e, CONFLICT_FACTOR_UNLIMITED) :
 			entry_stat(e);
 
 	if (!r)
-		r = save_if_conflict(in, e, NULL, CONFLICT_STORE_UNLIMITED);
+		r = save_if_conflict(in, e, NULL, CONFLICT_FACTOR_UNLIMITED);
 	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
 		r = back_up_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
@@ -382,7 +382,7 @@ static int back_up_children(struct installer *in, const char *path, enum dir_rep
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
 		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
-			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_STORE_OVERWRITE_LIMIT);
+			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_FACTOR_ON_OVERWRITE);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
 			r = back_up_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_save_removed_entry(in, &walk.entry)))
@@ -433,7 +433,7 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 {
 	int r = entry_is_directory(live) ?
 			back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
-			back_up_entry(in, live, staged, CONFLICT_STORE_OVERWRITE_LIMIT);
+			back_up_entry(in, live, staged, CONFLICT_FACTOR_ON_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
 		r = back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
@@ -671,8 +671,8 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
-			save_if_conflict(in, live, NULL, CONFLICT_STORE_DELETE_LIMIT) :
-			back_up_entry(in, live, NULL, CONFLICT_STORE_DELETE_LIMIT);
+			save_if_conflict(in, live, NULL, CONFLICT_FACTOR_ON_DELETE) :
+			back_up_entry(in, live, NULL, CONFLICT_FACTOR_ON_DELETE);
 
 	if (r >= 0)
 		r = rename_entry_noreplace(live, &displaced);
