@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 #
 # Cost at ten times the size, from the samples of tests/kernel/test-vip-ipvs-action-scaling and test-ipvs-size. They
-# count instructions in the virtual machine, independently of the host, so one round is enough.
+# count instructions in the virtual machine, independently of the host.
 
 name_size() {
 	echo 'ten times'
@@ -27,9 +27,12 @@ inside_size() {
 }
 
 outside_size() {
+	local round
 	WORK=$(mktemp -d)
 	trap 'rm -rf "$WORK"' EXIT
-	measure 'in the virtual machine: sizes' measure_size_all
+	for ((round = 1; round <= rounds; round++)); do
+		measure "in the virtual machine: sizes, round $round" measure_size_all
+	done
 	rm -rf "$WORK"
 	trap - EXIT
 }
