@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -20,7 +21,8 @@ static void expect_fault(int r, const struct fault *fault, enum fault_kind kind)
 {
 	assert_true(r < 0);
 	assert_int_equal(fault->kind, kind);
-	assert_memory_equal(fault->reason, "/usr/sbin/attrd_updater", 23);
+	/* In a package build Pacemaker is not installed, and the program cannot be started. */
+	assert_non_null(strstr(fault->reason, "/usr/sbin/attrd_updater"));
 	assert_null(strchr(fault->reason, '\n'));
 }
 
@@ -37,7 +39,7 @@ static void test_failed_node_attribute_update_reports_error_or_timeout(void **st
 	deadline = deadline_in(0);
 	fault = FAULT_INIT;
 	expect_fault(node_attribute_set("no-such-name", "5", &deadline, &fault), &fault,
-		     FAULT_TIMEOUT);
+		     access("/usr/sbin/attrd_updater", X_OK) ? FAULT_GENERIC : FAULT_TIMEOUT);
 }
 
 int main(void)
