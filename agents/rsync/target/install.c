@@ -155,9 +155,11 @@ uint64_t disk_partial_file_size(const char *directory, const char *name)
 
 	if (private_dir_open(directory, name, &fd, NULL))
 		return 0;
-	for (walk_start(&walk, fd, "", NULL); walk_next(&walk); walk.descend = false)
+	for (walk_start(&walk, fd, "", NULL); walk_next(&walk);) {
+		walk.descend &= !strcmp(walk.entry.path, STAGING_PARTIAL_DIR);
 		if (entry_is_file(&walk.entry) && walk.entry.st.stx_size > largest)
 			largest = walk.entry.st.stx_size;
+	}
 	return largest;
 }
 

@@ -124,6 +124,7 @@ bool staged_basis_is_intact(const struct staged_basis *basis, const struct fs_en
 
 void disk_remove_partial_files(const char *directory, const char *name);
 
+/* Returns the size of a slot's temporary file, or of the partial file in which rsync resumes. */
 uint64_t disk_partial_file_size(const char *directory, const char *name);
 
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */
