@@ -108,6 +108,11 @@ const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *st
 	return find_node_status(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
 }
 
+bool primary_is_stale(enum agent_with_daemon agent, const json_t *status)
+{
+	return json_get_bool(primary_node_status(agent, status), "stale");
+}
+
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
 bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node)
@@ -250,7 +255,7 @@ static void add_replication_problems(const struct resource_state *resource, cons
 				    json_string_or_empty(report, "problem"));
 		if (json_get_bool(report, "stale"))
 			add_problem(problems, "not responding on %s", node);
-		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
+		else if (primary && report != primary && !primary_is_stale(agent, status) &&
 			 !node_status_is_replicating(agent, status, report))
 			add_problem(problems, "not replicating on %s", node);
 	}

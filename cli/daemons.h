@@ -40,6 +40,9 @@ const json_t *node_status_by_name(const json_t *status, const char *node);
 /* Returns the status of the mysql primary or the rsync source, or NULL if there is none. */
 const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *status);
 
+/* Returns whether the primary or source has stopped reporting, so that no replica can know what it lacks. */
+bool primary_is_stale(enum agent_with_daemon agent, const json_t *status);
+
 /*
  * Returns why an element of "nodes" (NULL: the node does not report) is not a working, in-sync replica of the
  * current primary or source, or NULL if it is. Lag is not considered. Only for mysql and rsync.

@@ -161,15 +161,9 @@ static void add_json_sample(const struct daemon_sample_context *s, const char *n
 				  help);
 }
 
-/* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
-static bool primary_status_is_stale(const struct daemon_sample_context *s)
-{
-	return json_get_bool(primary_node_status(s->agent, s->status), "stale");
-}
-
 static bool node_is_in_sync(const struct daemon_sample_context *s, const json_t *node)
 {
-	return !primary_status_is_stale(s) &&
+	return !primary_is_stale(s->agent, s->status) &&
 	       !daemon_status_replica_problem(s->agent, s->status, node);
 }
 
@@ -194,7 +188,7 @@ static void add_replication_samples(const struct daemon_sample_context *s, const
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
-		if (!primary_status_is_stale(s))
+		if (!primary_is_stale(s->agent, s->status))
 			add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
 					"Replication lag of this replica.");
 	}
@@ -253,7 +247,7 @@ static void add_rsync_samples(const struct daemon_sample_context *s, const json_
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
 			  "Whether this target follows the source and has a complete copy.");
-	if (primary_node_status(DAEMON_RSYNC, s->status) && !primary_status_is_stale(s))
+	if (primary_node_status(DAEMON_RSYNC, s->status) && !primary_is_stale(s->agent, s->status))
 		add_json_sample(s, "rsync_replication_lag_seconds", local, "lag",
 				"Time since this target last matched the source.");
 	add_json_sample(s, "rsync_pass_done_paths", pass, "done",

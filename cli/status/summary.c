@@ -165,21 +165,19 @@ static json_t *summarize_rsync_target(const struct resource_row *row, const char
 {
 	const json_t *report = node_status_by_id_or_name(row->daemon_status,
 							 state_find_node(row->input->state, node));
-	const json_t *source = primary_node_status(DAEMON_RSYNC, row->daemon_status);
-	/* A hung source announces no changes, so a target cannot know what it lacks. */
-	const json_t *current =
-		json_get_bool(report, "stale") || json_get_bool(source, "stale") ? NULL : report;
 
+	if (json_get_bool(report, "stale") || primary_is_stale(DAEMON_RSYNC, row->daemon_status))
+		report = NULL;
 	if (!row->daemon_status)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
 				 row_node_attr_number(row, node, "-lag"), "pending",
 				 row_node_attr_number(row, node, "-pending"), "in_sync");
 	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
-			 json_object_get(current, "lag"), "pending",
-			 json_object_get(current, "pending"), "in_sync",
-			 current ? json_boolean(!daemon_status_replica_problem(
-					   DAEMON_RSYNC, row->daemon_status, current)) :
-				   json_null());
+			 json_object_get(report, "lag"), "pending",
+			 json_object_get(report, "pending"), "in_sync",
+			 report ? json_boolean(!daemon_status_replica_problem(
+					  DAEMON_RSYNC, row->daemon_status, report)) :
+				  json_null());
 }
 
 /* Returns the nodes' reports of paths that are not replicated, or NULL if there are none. */

@@ -74,7 +74,7 @@ static int check_replica_in_sync(const struct move *move, enum agent_with_daemon
 			fault,
 			"cannot verify that %s is in sync: %s; run this command as root on %s", id,
 			query.reason, node);
-	if (json_get_bool(primary_node_status(agent, status), "stale"))
+	if (primary_is_stale(agent, status))
 		return candidate_reject(
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
