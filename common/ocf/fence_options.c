@@ -96,11 +96,10 @@ int fence_input_parse_args(struct fence_input *input, const struct agent *agent,
 	while ((value = getopt_long(argc, argv, options.short_options, options.long_options,
 				    NULL)) >= 0) {
 		const struct param *param = getopt_find_param(&options, value);
-		const char *text;
+		const char *text = optarg ?: "1"; /* a Boolean option takes no argument */
 
 		if (!param)
 			return getopt_error(argv, value, fault);
-		text = param->type == PARAM_BOOLEAN ? "1" : optarg;
 		r = fence_input_add(input, param->name, text, strlen(text));
 		if (param->secret && optarg)
 			explicit_bzero(optarg, strlen(optarg));
