@@ -315,7 +315,7 @@ static int auth_prepare_api_token(struct cloud *cloud, struct fault *fault)
 	if (!is_visible_ascii(cloud->credentials.text))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
-			"token_file: the token contains a character that is not printable ASCII: copy it again");
+			"the API token contains a character that is not printable ASCII: copy it again");
 	return 0;
 }
 
