@@ -129,7 +129,7 @@ void cib_make_id_unique(const struct cib *cib, struct buf *id);
 const xmlNode *cib_element(const struct cib *cib, const char *id);
 const struct cib_primitive *cib_find_primitive(const struct cib *cib, const char *id);
 
-/* Returns the position of that id in elements, or id_element_count if it is unknown or NULL. */
+/* Returns the position of that id in id_elements, or id_element_count if it is unknown or NULL. */
 size_t cib_element_position(const struct cib *cib, const char *id);
 
 /* Returns the id of the top-level resource that contains this one, or the id itself. */

@@ -223,12 +223,12 @@ static const char *convert_track_script(struct track_conversion *track, const ch
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
-static void track_set_builtin_command(struct track_conversion *track, const char *format,
+static void track_set_builtin_command(struct track_conversion *track, const char *prefix,
 				      const char *argument)
 {
 	AUTO_BUF struct buf command = BUF_INIT;
 
-	buf_adds(&command, format);
+	buf_adds(&command, prefix);
 	shell_quote(&command, argument);
 	track_set_command(track, buf_text_or_exit(&command), TRACK_INTERVAL_MS,
 			  10 * TRACK_INTERVAL_MS);

@@ -322,7 +322,7 @@ int watermark_mark_relay_log_lost(struct context *ctx);
 
 /*
  * Replaces the watermark: the current data files count as complete once they contain every
- * transaction in required->executed. `primary` is a snapshot of the primary's status.
+ * transaction in required->executed_gtids. `primary` is a snapshot of the primary's status.
  */
 int watermark_set_required_gtids(struct context *ctx, const struct server_status *required,
 				 const struct server_status *primary);

@@ -26,7 +26,7 @@ struct settings_check_scope {
 	bool fatal_rules_only;	    /* check only required settings and plugins */
 	bool uses_replication;	    /* the resource has more than one node */
 	bool uses_clone_plugin;		/* resync=clone */
-	int mysql_version_for_defaults; /* MySQL's major version, which determines option defaults */
+	int mysql_version_for_defaults; /* MySQL's major version; 0 before MySQL 9 */
 	bool node_addr_not_loopback; /* this node's address in node_list is not a loopback address */
 };
 

@@ -117,7 +117,7 @@ struct source {
 	bool in_deployment;
 	bool deployment_done;
 	size_t deletions_at_last_check; /* number of unannounced deletions at the last check */
-	int reported_watch_error; /* the last reported value of dir_watcher_status.reported_watch_error */
+	int reported_watch_error; /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The file tracker ----------------------------------------------------------------------------- */
