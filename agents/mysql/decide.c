@@ -335,7 +335,7 @@ static struct decision decide_primary_action(const struct observation *o, enum r
 {
 	if (o->trigger == TRIGGER_POST_PROMOTE || o->notified_node_changes.starting_nodes.count ||
 	    o->notified_node_changes.nodes_unable_to_ack.count ||
-	    o->notified_node_changes.unfit_replicas.count)
+	    o->notified_node_changes.errant_or_broken.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
 	if (!trigger_is_any_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||

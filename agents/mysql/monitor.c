@@ -658,7 +658,7 @@ static bool should_serve_reads(struct call *call, enum read_eligibility readable
 }
 
 /* The warning is a node attribute, and every change of it aborts Pacemaker's transition. */
-static void freeze_warning_during_failover(struct call *call)
+static void suppress_warning_text_changes(struct call *call)
 {
 	const char *first = record_get(&call->run_record, RECORD_FROZEN_WARNING_TEXT);
 	const long long grace = timer_elapsed_ms(call, RECORD_SERVE_READS_GRACE_SINCE);
@@ -711,7 +711,7 @@ int publish_node_attributes(struct call *call, const void *config, const void *o
 	publish_reader_attribute(call, config,
 				 should_serve_reads(call, decide_read_eligibility(o, state)));
 	if (o->ctx.repl.epoch)
-		freeze_warning_during_failover(call);
+		suppress_warning_text_changes(call);
 	(void)record_set_number(&call->run_record, RECORD_PENDING_SCORE, decide_score(o, state));
 	return 0;
 }

@@ -301,7 +301,7 @@ static void notify_read_node_lists(struct observation *o)
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->notified_node_changes.unfit_replicas, node);
+			(void)node_names_add(&o->notified_node_changes.errant_or_broken, node);
 	}
 }
 

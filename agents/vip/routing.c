@@ -241,17 +241,17 @@ static int save_original_route(struct call *call, size_t n, const struct route_s
 		   call_save_state_file(call);
 }
 
-enum original_route_state {
-	ORIGINAL_ROUTE_UNSAVED,
-	ORIGINAL_ROUTE_VALID,
-	ORIGINAL_ROUTE_EXPIRED, /* the router no longer advertises it */
+enum saved_route_validity {
+	SAVED_ROUTE_NONE,
+	SAVED_ROUTE_VALID,
+	SAVED_ROUTE_EXPIRED, /* the router no longer advertises it */
 };
 
 /*
  * Reads the original route for the n-th destination in `src` from the run record, with its
  * remaining lifetime. Returns whether it is recorded and still valid.
  */
-static enum original_route_state load_original_route(const struct call *call, size_t n,
+static enum saved_route_validity load_original_route(const struct call *call, size_t n,
 						     struct route_snapshot *ret_image)
 {
 	char key[32];
@@ -259,14 +259,14 @@ static enum original_route_state load_original_route(const struct call *call, si
 	long long end;
 
 	if (!text || route_snapshot_from_hex(text, ret_image))
-		return ORIGINAL_ROUTE_UNSAVED;
+		return SAVED_ROUTE_NONE;
 	if (record_get_number(&call->run_record,
 			      original_route_key(n, ROUTE_EXPIRY_KEY_SUFFIX, key), 0, LLONG_MAX,
 			      &end))
-		return ORIGINAL_ROUTE_VALID;
+		return SAVED_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
 	ret_image->route.lifetime_s = end > 0 ? (uint32_t)end : 1;
-	return end > 0 ? ORIGINAL_ROUTE_VALID : ORIGINAL_ROUTE_EXPIRED;
+	return end > 0 ? SAVED_ROUTE_VALID : SAVED_ROUTE_EXPIRED;
 }
 
 static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, size_t n,
@@ -287,7 +287,7 @@ static int set_route_prefsrc(struct call *call, struct net_snapshot *snapshot, s
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
 		if (!r)
 			r = save_original_route(call, n, &image);
-	} else if (load_original_route(call, n, &image) != ORIGINAL_ROUTE_VALID) {
+	} else if (load_original_route(call, n, &image) != SAVED_ROUTE_VALID) {
 		return fault_set(&call->fault, FAULT_GENERIC, -ENETUNREACH,
 				 "src: there is no route to %s in the main table",
 				 routing_destination_text(&any, text));
@@ -382,7 +382,7 @@ static int restore_original_route(struct call *call, struct net_snapshot *snapsh
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
 	const struct inet none = {.family = 0};
-	const enum original_route_state original = load_original_route(call, n, &image);
+	const enum saved_route_validity original = load_original_route(call, n, &image);
 	const struct route *existing;
 	int r = route_list(&snapshot->netlink, wanted->route.to.family, RT_TABLE_MAIN, &call->fault,
 			   &list);
@@ -390,7 +390,7 @@ static int restore_original_route(struct call *call, struct net_snapshot *snapsh
 	if (r)
 		return r;
 	existing = find_route(&list, &wanted->route);
-	if (!existing && original != ORIGINAL_ROUTE_VALID)
+	if (!existing && original != SAVED_ROUTE_VALID)
 		return 0;
 	if (!original) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);

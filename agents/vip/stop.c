@@ -34,8 +34,8 @@ static int stop_delete_addrs(struct call *call, struct net_snapshot *snapshot, s
 }
 
 /* Returns the device that distinguishes the sockets of an address from those of another owner's copy. */
-static int own_sockets_bound_ifindex(const struct call *call, struct net_snapshot *snapshot,
-				     const struct inet *address)
+static int ifindex_filter_for_socket_kill(const struct call *call, struct net_snapshot *snapshot,
+					  const struct inet *address)
 {
 	struct link expected = {.index = 0};
 
@@ -59,8 +59,8 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 		const struct inet *address = &config->ip.items[i];
 
 		r = sockets_destroy(&netlink, address,
-				    own_sockets_bound_ifindex(call, &snapshot, address), &fault,
-				    &count);
+				    ifindex_filter_for_socket_kill(call, &snapshot, address),
+				    &fault, &count);
 	}
 	if (r == SOCKETS_DESTROY_UNSUPPORTED)
 		log_line(

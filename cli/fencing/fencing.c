@@ -61,13 +61,13 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 }
 
 /* What the log says about the last attempt to fence one node. */
-struct fence_attempt_log {
+struct last_fence_errors {
 	const char *last_failure_reason; /* or NULL */
 	struct event errors[FENCING_ERRORS_MAX];
 	size_t error_count;
 };
 
-static void fence_attempt_log_add_error(struct fence_attempt_log *log, const struct event *error)
+static void last_fence_errors_add(struct last_fence_errors *log, const struct event *error)
 {
 	struct event merged = *error;
 	size_t i = 0;
@@ -105,7 +105,7 @@ static long long previous_fence_failure_at_ms(const struct events *events, const
 	return since;
 }
 
-static void fence_attempt_log_read(struct fence_attempt_log *log, const struct events *events,
+static void last_fence_errors_read(struct last_fence_errors *log, const struct events *events,
 				   const char *node, long long since)
 {
 	for (size_t i = 0; i < events->count; i++) {
@@ -114,11 +114,11 @@ static void fence_attempt_log_read(struct fence_attempt_log *log, const struct e
 		if (event->time_ms < since || strcmp(event->subject, node) != 0)
 			continue;
 		if (event->kind == EVENT_FENCED)
-			*log = (struct fence_attempt_log){.last_failure_reason = NULL};
+			*log = (struct last_fence_errors){.last_failure_reason = NULL};
 		else if (event->kind == EVENT_FENCE_FAILED)
 			log->last_failure_reason = event->node_or_reason;
 		else if (event->kind == EVENT_FENCE_DEVICE_ERROR)
-			fence_attempt_log_add_error(log, event);
+			last_fence_errors_add(log, event);
 	}
 }
 
@@ -128,12 +128,12 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 	const char *node = xml_attr_or_empty(last, "target");
 	const bool unfencing = attempt_is_unfencing(last);
 	const long long oldest = attempt_completed_at_ms(last) - FENCING_ERROR_AGE_MAX_MS;
-	struct fence_attempt_log log = {.last_failure_reason = NULL};
+	struct last_fence_errors log = {.last_failure_reason = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
 	if (!unfencing)
-		fence_attempt_log_read(&log, events, node,
+		last_fence_errors_read(&log, events, node,
 				       previous_fence_failure_at_ms(events, node, oldest));
 	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
 		json_append(errors,

@@ -25,9 +25,9 @@ static void print_track_rule_expr(struct buf *text, const struct plan_constraint
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
 		     !constraint->invert_track_attr);
-	if (constraint->rule_for_node) {
+	if (constraint->only_on_node) {
 		buf_addf(text, " and %s eq ", uname);
-		shell_quote(text, constraint->rule_for_node);
+		shell_quote(text, constraint->only_on_node);
 	}
 	buf_adds(text, "\n");
 }

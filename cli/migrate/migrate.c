@@ -110,7 +110,7 @@ static int migrate_from_files(struct migrate_context *m)
 		return fault_set(&m->fault, FAULT_ARGS, -E2BIG,
 				 "too large to convert: more than %d files", MIGRATE_FILES_MAX);
 	for (size_t i = 0; !r && i < m->command_line->argument_count; i++) {
-		const struct command_argument *argument = &m->command_line->arguments[i];
+		const struct parsed_cli_argument *argument = &m->command_line->arguments[i];
 
 		if (!argument->option)
 			r = migrate_from_file(m, argument->value, TAKE_PTR(node));

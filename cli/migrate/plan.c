@@ -17,7 +17,7 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .used_tracker_keys = json_object(),
+			      .trackers_used_on_nodes = json_object(),
 			      .nat_real_servers = json_object(),
 			      .deduplication_keys = json_object(),
 			      .used_ids = json_object(),
@@ -30,7 +30,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->used_tracker_keys);
+	json_decref(plan->trackers_used_on_nodes);
 	json_decref(plan->nat_real_servers);
 	json_decref(plan->deduplication_keys);
 	json_decref(plan->used_ids);
@@ -211,7 +211,7 @@ bool plan_add_constraint(struct plan *plan, const struct plan_constraint *constr
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->invert_track_attr,
 				       constraint->rsc, constraint->target,
-				       constraint->rule_for_node ?: "");
+				       constraint->only_on_node ?: "");
 
 	if (!plan_mark_if_unseen(plan, "link", key))
 		return false;

@@ -63,7 +63,7 @@ struct plan_constraint {
 	int score;
 	bool invert_track_attr; /* LOCATION_IF_TRACK_ATTR: the attribute must be 0 */
 	const char
-		*rule_for_node; /* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
+		*only_on_node; /* LOCATION_IF_TRACK_ATTR: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
@@ -74,7 +74,7 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *used_tracker_keys; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *trackers_used_on_nodes; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers;   /* by balancer: its real servers that use NAT, as keys */
 	json_t *deduplication_keys; /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */

@@ -453,8 +453,8 @@ static const struct stock_agent *stock_agent_of(const struct cib_primitive *reso
 
 /* Every converted resource adds commands to several steps of the script. */
 struct conversion_script {
-	struct buf prepare_step, validate_step, rsc_stop_step, verify_stopped_step, modify_cib_step,
-		rsc_start_step;
+	struct buf prepare_commands, validate_commands, rsc_stop_commands, verify_stopped_commands,
+		modify_cib_commands, rsc_start_commands;
 	json_t *id_ref_target_owners; /* see find_id_ref_target_owners() */
 	bool any_node_in_maintenance;
 	bool use_crmsh;
@@ -462,12 +462,12 @@ struct conversion_script {
 
 static void conversion_script_release(struct conversion_script *script)
 {
-	buf_release(&script->prepare_step);
-	buf_release(&script->validate_step);
-	buf_release(&script->rsc_stop_step);
-	buf_release(&script->verify_stopped_step);
-	buf_release(&script->modify_cib_step);
-	buf_release(&script->rsc_start_step);
+	buf_release(&script->prepare_commands);
+	buf_release(&script->validate_commands);
+	buf_release(&script->rsc_stop_commands);
+	buf_release(&script->verify_stopped_commands);
+	buf_release(&script->modify_cib_commands);
+	buf_release(&script->rsc_start_commands);
 	json_release(&script->id_ref_target_owners);
 }
 
@@ -611,13 +611,13 @@ static void add_restart_commands(const struct agent_conversion *change,
 	const char *id = resource->clone ? xml_attr_or_empty(resource->clone, "id") : resource->id;
 	const char *role = cib_meta_attr(change->cib, resource, "target-role");
 
-	shell_format(&script->verify_stopped_step, "stopped %s\n", id);
+	shell_format(&script->verify_stopped_commands, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
-	shell_format(&script->rsc_stop_step,
+	shell_format(&script->rsc_stop_commands,
 		     script->use_crmsh ? "crm resource stop %s\n" : "pcs resource disable %s\n",
 		     id);
-	shell_format(&script->rsc_start_step,
+	shell_format(&script->rsc_start_commands,
 		     script->use_crmsh ? "crm resource start %s\n" : "pcs resource enable %s\n",
 		     id);
 }
@@ -654,10 +654,10 @@ static void convert_stock_resource(struct agent_conversion *change, const struct
 				 change->resulting_params, false))
 		return;
 	raise_timeouts_and_add_ops(change);
-	if (agent->manual_steps && !strstr(script->prepare_step.data, agent->manual_steps))
-		buf_adds(&script->prepare_step, agent->manual_steps);
-	print_validate_cmd(change, agent, &script->validate_step);
-	print_cibadmin_changes(change, &script->modify_cib_step);
+	if (agent->manual_steps && !strstr(script->prepare_commands.data, agent->manual_steps))
+		buf_adds(&script->prepare_commands, agent->manual_steps);
+	print_validate_cmd(change, agent, &script->validate_commands);
+	print_cibadmin_changes(change, &script->modify_cib_commands);
 	if (agent->must_stop_first)
 		add_restart_commands(change, script);
 }
@@ -676,30 +676,30 @@ static void print_conversion_script(const struct conversion_script *script, stru
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
 	print_step(text, &number, "Prepare manually:", "#    - Install Quorate on every node.\n");
-	buf_adds(text, script->prepare_step.data);
+	buf_adds(text, script->prepare_commands.data);
 	print_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-		   script->validate_step.data);
+		   script->validate_commands.data);
 	print_step(
 		text, &number, "Save the configuration, which may contain passwords.",
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
-	if (script->verify_stopped_step.length) {
+	if (script->verify_stopped_commands.length) {
 		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
-			script->rsc_stop_step.data);
+			script->rsc_stop_commands.data);
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
-			script->verify_stopped_step.data);
+			script->verify_stopped_commands.data);
 	}
 	print_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
-		script->modify_cib_step.data);
+		script->modify_cib_commands.data);
 	buf_adds(text, "crm_resource --wait\n");
-	if (script->rsc_start_step.length)
+	if (script->rsc_start_commands.length)
 		print_step(text, &number, "Start with the new agents.",
-			   script->rsc_start_step.data);
+			   script->rsc_start_commands.data);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -708,12 +708,12 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 			 struct agent_catalog *catalog, bool crm, struct buf *text)
 {
 	CLEANUP(conversion_script_release)
-	struct conversion_script script = {.prepare_step = BUF_INIT,
-					   .validate_step = BUF_INIT,
-					   .rsc_stop_step = BUF_INIT,
-					   .verify_stopped_step = BUF_INIT,
-					   .modify_cib_step = BUF_INIT,
-					   .rsc_start_step = BUF_INIT,
+	struct conversion_script script = {.prepare_commands = BUF_INIT,
+					   .validate_commands = BUF_INIT,
+					   .rsc_stop_commands = BUF_INIT,
+					   .verify_stopped_commands = BUF_INIT,
+					   .modify_cib_commands = BUF_INIT,
+					   .rsc_start_commands = BUF_INIT,
 					   .id_ref_target_owners = find_id_ref_target_owners(cib),
 					   .use_crmsh = crm};
 	size_t count = 0;
@@ -750,11 +750,11 @@ int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct 
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_agent_type));
 		convert_stock_resource(&change, agent, &script);
 	}
-	if (buf_error(&script.prepare_step) || buf_error(&script.validate_step) ||
-	    buf_error(&script.rsc_stop_step) || buf_error(&script.verify_stopped_step) ||
-	    buf_error(&script.modify_cib_step) || buf_error(&script.rsc_start_step))
+	if (buf_error(&script.prepare_commands) || buf_error(&script.validate_commands) ||
+	    buf_error(&script.rsc_stop_commands) || buf_error(&script.verify_stopped_commands) ||
+	    buf_error(&script.modify_cib_commands) || buf_error(&script.rsc_start_commands))
 		return -ENOMEM;
-	if (script.modify_cib_step.length)
+	if (script.modify_cib_commands.length)
 		print_conversion_script(&script, text);
 	return buf_error(text);
 }

@@ -72,7 +72,7 @@ static void index_instances_and_groups(struct plan *plan, json_t *file)
 static const json_t *vrrp_sync_group_of(struct plan *plan, const struct vrrp_peer *peer,
 					const json_t *instance)
 {
-	return json_array_get(vrrp_index_get(plan, peer->instance_group_index, "group",
+	return json_array_get(vrrp_index_get(plan, peer->instance_and_group_maps, "group",
 					     line_word(instance, 1)),
 			      0);
 }
@@ -86,13 +86,13 @@ static bool is_unconverted_vrrp_instance(const json_t *line)
 static const json_t *find_peer_vrrp_instance(struct plan *plan, const json_t *instance,
 					     const struct vrrp_peer *peer)
 {
-	const json_t *named = json_array_get(vrrp_index_get(plan, peer->instance_group_index,
+	const json_t *named = json_array_get(vrrp_index_get(plan, peer->instance_and_group_maps,
 							    "name", line_word(instance, 1)),
 					     0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
-		JSON_EACH(line, vrrp_index_get(plan, peer->instance_group_index, "address",
+		JSON_EACH(line, vrrp_index_get(plan, peer->instance_and_group_maps, "address",
 					       json_string_value(address)))
 			if (is_unconverted_vrrp_instance(line))
 				return line;
@@ -108,7 +108,7 @@ static struct vrrp_peer vrrp_peer_of_file(struct plan *plan, const json_t *file)
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
 				  .file_lines = vrrp_index_get(plan, index, "all", ""),
-				  .instance_group_index = index};
+				  .instance_and_group_maps = index};
 }
 
 static void add_first_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *file,

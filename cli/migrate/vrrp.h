@@ -28,8 +28,8 @@ struct vrrp_tracker {
 struct vrrp_peer {
 	const char *node;	  /* NULL if the file was given without --node */
 	const json_t *file_lines; /* top-level lines of the file, except the load balancer's */
-	const json_t *instance_group_index; /* of the file; private to vrrp.c */
-	const json_t *sync_group;	    /* NULL without a sync group */
+	const json_t *instance_and_group_maps; /* of the file; private to vrrp.c */
+	const json_t *sync_group;	       /* NULL without a sync group */
 	/* the vrrp_instance blocks, in the first node's order; NULL if this file lacks one */
 	const json_t *instances[VRRP_INSTANCES_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];

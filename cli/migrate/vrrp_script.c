@@ -352,8 +352,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_to_set(track->plan->used_tracker_keys, tracker->id);
-		json_add_to_set(track->plan->used_tracker_keys,
+		json_add_to_set(track->plan->trackers_used_on_nodes, tracker->id);
+		json_add_to_set(track->plan->trackers_used_on_nodes,
 				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -491,7 +491,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 						.target = tracker->id,
 						.score = abs(tracker->weight),
 						.invert_track_attr = tracker->reverse,
-						.rule_for_node = everywhere ? NULL : peer->node});
+						.only_on_node = everywhere ? NULL : peer->node});
 	plan_add_basic_constraint(unit->plan, unit->rsc_id, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
@@ -515,12 +515,12 @@ void vrrp_ban_trackers_where_unused(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->used_tracker_keys, id))
+		if (!json_object_get(plan->trackers_used_on_nodes, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node && !json_object_get(plan->used_tracker_keys,
+			if (node && !json_object_get(plan->trackers_used_on_nodes,
 						     plan_append_word(plan, id, node)))
 				plan_add_basic_constraint(plan, plan_sprintf(plan, "%s-clone", id),
 							  LOCATION_AVOIDS, node, 0);

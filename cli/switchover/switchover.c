@@ -22,8 +22,8 @@
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define MOVE_VERIFY_TIMEOUT_MS 30000
 /* how long the command waits for the remover after a signal, and after a timeout or an error */
-#define MOVE_WAIT_AFTER_SIGNAL_MS 30000
-#define MOVE_WAIT_AFTER_ERROR_MS 10000
+#define CLEANUP_WAIT_AFTER_SIGNAL_MS 30000
+#define CLEANUP_WAIT_AFTER_ERROR_MS 10000
 
 #define DEFAULT_MOVE_TIMEOUT_MS 300000
 #define DEFAULT_MAX_LAG_MS 10000
@@ -265,8 +265,8 @@ static void block_signals(struct switchover *s)
 static void await_background_move(const struct switchover *s, struct constraint_remover *remover,
 				  int error)
 {
-	const struct deadline deadline =
-		deadline_in(error == -EINTR ? MOVE_WAIT_AFTER_SIGNAL_MS : MOVE_WAIT_AFTER_ERROR_MS);
+	const struct deadline deadline = deadline_in(
+		error == -EINTR ? CLEANUP_WAIT_AFTER_SIGNAL_MS : CLEANUP_WAIT_AFTER_ERROR_MS);
 	const char *to = s->move.to;
 
 	(void)fprintf(

@@ -143,7 +143,7 @@ enum blocker_rank {
 	BLOCKER_RANK_INSTANCE_LIMIT,
 	BLOCKER_RANK_INDIRECT_CONSTRAINT,
 	BLOCKER_RANK_LOCATION,
-	BLOCKER_RANK_EXCLUDED,
+	BLOCKER_RANK_NOT_A_SUSPECT,
 };
 
 struct blocker_search {
@@ -181,7 +181,7 @@ static int rank_nvpair_as_blocker(const xmlNode *pair)
 		return FIX_OTHER;
 	return kind == FIX_RETURN_TO_SERVICE	? FIX_RETURN_TO_SERVICE :
 	       kind == FIX_RELAX_INSTANCE_LIMIT ? BLOCKER_RANK_INSTANCE_LIMIT :
-						  BLOCKER_RANK_EXCLUDED;
+						  BLOCKER_RANK_NOT_A_SUSPECT;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
@@ -211,7 +211,7 @@ static int rank_suspected_blocker(const struct blocker_search *search, const xml
 	if (xml_has_tag(element, "lrm_resource") && has_unrecovered_failure(search, element))
 		return FIX_CLEAR_FAILURE;
 	return xml_has_tag(element, "nvpair") ? rank_nvpair_as_blocker(element) :
-						BLOCKER_RANK_EXCLUDED;
+						BLOCKER_RANK_NOT_A_SUSPECT;
 }
 
 static uint64_t hash_element(const xmlNode *element)
@@ -236,10 +236,10 @@ static void collect_suspected_blockers(struct blocker_search *search)
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(element, search->diagnosis->cib->root)
-		if (rank_suspected_blocker(search, element) != BLOCKER_RANK_EXCLUDED &&
+		if (rank_suspected_blocker(search, element) != BLOCKER_RANK_NOT_A_SUSPECT &&
 		    is_in_simulation_scope(search, element))
 			ARRAY_PUSH(unsorted, count, element);
-	for (int rank = 0; rank < BLOCKER_RANK_EXCLUDED; rank++)
+	for (int rank = 0; rank < BLOCKER_RANK_NOT_A_SUSPECT; rank++)
 		for (size_t i = 0; i < count; i++)
 			if (rank_suspected_blocker(search, unsorted[i]) == rank)
 				ARRAY_PUSH(search->suspects, search->suspect_count, unsorted[i]);

@@ -21,7 +21,7 @@
 #define WHY_COMMAND_TIMEOUT_MS 60000
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
-static const xmlNode *find_scheduled_outage(const struct diagnosis *diagnosis)
+static const xmlNode *find_pending_stop_or_demote(const struct diagnosis *diagnosis)
 {
 	const struct scheduler_result *schedule = diagnosis->schedule;
 	const bool promotable = diagnosis->resource->promotable;
@@ -48,7 +48,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 {
 	struct findings *stopping = &explanation->pending_stop_findings;
 	const bool promotable = diagnosis->resource->promotable;
-	const xmlNode *stop = find_scheduled_outage(diagnosis);
+	const xmlNode *stop = find_pending_stop_or_demote(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
 	size_t count = 0;
 

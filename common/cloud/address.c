@@ -482,9 +482,9 @@ static int poll_during_move(struct cloud *cloud, bool first, const struct addres
 	     api->precondition.check_even_if_assigned))
 		r = address_check_assignable(cloud, fault);
 	if (!r && cloud->ip_delivery_state != IP_DELIVERY_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
-	    api->find_owner_elsewhere) {
+	    api->find_ip_on_other_servers) {
 		/* The search may still find this server, if an assignment has just completed. */
-		r = api->find_owner_elsewhere(cloud, fault);
+		r = api->find_ip_on_other_servers(cloud, fault);
 		if (!r)
 			r = address_classify_owner(cloud, fault, owner);
 	}

@@ -302,7 +302,7 @@ static int auth_ensure_token(struct cloud *cloud, struct fault *fault)
 	return auth_fetch_instance_token(cloud, &cloud->provider->metadata_api.access_token, fault);
 }
 
-static int auth_prepare_api_token(struct cloud *cloud, struct fault *fault)
+static int auth_validate_api_token(struct cloud *cloud, struct fault *fault)
 {
 	if (!secret_keep_first_word(&cloud->credentials) && cloud->config->token_file)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file: %s is empty",
@@ -334,7 +334,7 @@ int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 	else if (cloud->provider->login)
 		r = auth_ensure_token(cloud, fault);
 	else
-		r = auth_prepare_api_token(cloud, fault);
+		r = auth_validate_api_token(cloud, fault);
 	cloud->metadata_retry_limit_ms = saved_retry_ms;
 	return r;
 }

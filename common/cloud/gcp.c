@@ -463,7 +463,7 @@ static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault
 static const struct cloud_address_api gcp_alias_ip_api = {
 	.read_address = {"GET", .path = INSTANCE_PATH},
 	.postprocess_read_response = gcp_read_nic_subnet,
-	.find_owner_elsewhere = gcp_find_alias_owner,
+	.find_ip_on_other_servers = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias_range,
 	.poll_operation = {"GET", .path = ZONE_OPERATION_PATH},
 	.address_field = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",

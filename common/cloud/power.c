@@ -15,7 +15,7 @@
 
 #define SERVER_LIST_PAGES_MAX 1000
 /* limit for the optional poll of an operation, beyond the API's response time */
-#define OPERATION_POLL_TIMEOUT_MS 2000
+#define SINGLE_POLL_TIMEOUT_MS 2000
 
 struct server_scan {
 	const struct cloud_request *request;
@@ -338,8 +338,8 @@ enum api_async_state power_poll_operation(struct cloud *cloud, const struct powe
 					  struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
-	const struct deadline limit = deadline_capped(
-		outer, OPERATION_POLL_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
+	const struct deadline limit =
+		deadline_capped(outer, SINGLE_POLL_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct template_vars *v = &cloud->variables;
 	enum api_async_state state = API_ASYNC_UNKNOWN;
 	struct fault ignored = FAULT_INIT;

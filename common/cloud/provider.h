@@ -107,7 +107,7 @@ struct cloud_address_api {
 	 * Optional, for APIs whose `read_address` request covers only this server. Searches the other
 	 * servers and sets {owner}, which is "" if none has the address.
 	 */
-	int (*find_owner_elsewhere)(struct cloud *cloud, struct fault *fault);
+	int (*find_ip_on_other_servers)(struct cloud *cloud, struct fault *fault);
 	/* Optional. Replaces the `read_address` request. */
 	int (*read_address_override)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*

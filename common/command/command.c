@@ -12,8 +12,8 @@
 #include "base/line.h"
 #include "base/num.h"
 
-static const struct command_argument *find_last_option(const struct command_line *line,
-						       const char *name)
+static const struct parsed_cli_argument *find_last_option(const struct command_line *line,
+							  const char *name)
 {
 	for (size_t i = line->argument_count; i-- > 0;)
 		if (line->arguments[i].option && !strcmp(line->arguments[i].option->name, name))
@@ -28,7 +28,7 @@ bool command_has_option(const struct command_line *line, const char *name)
 
 const char *command_option_value(const struct command_line *line, const char *name)
 {
-	const struct command_argument *argument = find_last_option(line, name);
+	const struct parsed_cli_argument *argument = find_last_option(line, name);
 
 	return argument ? argument->value : NULL;
 }

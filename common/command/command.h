@@ -79,7 +79,7 @@ struct command_program {
 };
 
 /* An option with its value (NULL if it has none), or an operand (option is NULL). */
-struct command_argument {
+struct parsed_cli_argument {
 	const struct command_option *option;
 	const char *value;
 };
@@ -87,8 +87,8 @@ struct command_argument {
 /* All strings point into argv. */
 struct command_line {
 	const struct command_program *program;
-	const struct command *command;	    /* NULL until one is recognized */
-	struct command_argument *arguments; /* in the order given */
+	const struct command *command;	       /* NULL until one is recognized */
+	struct parsed_cli_argument *arguments; /* in the order given */
 	size_t argument_count;
 	const char **operands; /* ends with NULL */
 	size_t operand_count;

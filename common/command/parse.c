@@ -90,14 +90,14 @@ const struct command_option *find_option_by_word(const struct command_line *line
 static void add_operand_or_option_value(struct command_line *line, const char *word)
 {
 	for (size_t i = 0; isdigit((unsigned char)*word) && i < line->argument_count; i++) {
-		struct command_argument *earlier = &line->arguments[i];
+		struct parsed_cli_argument *earlier = &line->arguments[i];
 
 		if (earlier->option && has_optional_value(earlier->option) && !earlier->value) {
 			earlier->value = word;
 			return;
 		}
 	}
-	line->arguments[line->argument_count++] = (struct command_argument){NULL, word};
+	line->arguments[line->argument_count++] = (struct parsed_cli_argument){NULL, word};
 	line->operands[line->operand_count++] = word;
 }
 
@@ -145,7 +145,8 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 			return fault_set(fault, FAULT_ARGS, -EINVAL,
 					 "invalid value '%s' for --%s: expected %s", optarg,
 					 option->name, option->value_placeholder);
-		line->arguments[line->argument_count++] = (struct command_argument){option, optarg};
+		line->arguments[line->argument_count++] =
+			(struct parsed_cli_argument){option, optarg};
 	}
 }
 

@@ -60,7 +60,7 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 				      &deadline, fault);
 }
 
-static int run_renew_command(const struct command_line *line)
+static int run_daemon_renewal(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 	int status = lookup_matching_daemons(line, line->operands[0], &daemons);
@@ -85,5 +85,5 @@ const struct command renew_daemon_command = {
 	.help_details =
 		"Run this after an upgrade. Without RESOURCE, all daemons on this node are renewed.",
 	.complete_operand = complete_daemon_names,
-	.run = run_renew_command,
+	.run = run_daemon_renewal,
 };

@@ -57,7 +57,7 @@ struct failure_cleaner {
 	unsigned long long peer_failure_timestamp_sum, peer_ready_again_generation;
 	bool allowed_as_last_resort;
 	bool recovery_sent_to_peers; /* the other nodes know that this node has recovered */
-	bool node_was_unhealthy; /* the node has not been ready at some time since the last cleanup */
+	bool readiness_check_failed; /* the node has not been ready at some time since the last cleanup */
 	bool ran_nowhere_at_last_query;
 };
 
@@ -70,8 +70,8 @@ static void create_recovery_file(const char *path)
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
-static const char *running_or_retry_path(const struct call *call, const char *action,
-					 const char *suffix, char path[RECOVERY_FILE_PATH_MAX])
+static const char *action_marker_file_path(const struct call *call, const char *action,
+					   const char *suffix, char path[RECOVERY_FILE_PATH_MAX])
 {
 	(void)str_concat(path, RECOVERY_FILE_PATH_MAX,
 			 (const char *const[]){call->failure_marker_path, ".", action, suffix,
@@ -96,7 +96,7 @@ static int run_crm_resource(const struct failure_cleaner *cleaner, bool cleanup,
 }
 
 /* Returns whether Pacemaker has a fail count for the failed action, or cannot be queried. */
-static bool action_has_fail_count(const struct call *call)
+static bool fail_count_attr_may_exist(const struct call *call)
 {
 	AUTO_BUF struct buf count = BUF_INIT;
 	char name[sizeof(call->instance) + 64];
@@ -190,7 +190,7 @@ static void cleaner_clear_failures(struct failure_cleaner *cleaner, const char *
 			 output.length ? output.data : "no output");
 		return;
 	}
-	cleaner->node_was_unhealthy = false;
+	cleaner->readiness_check_failed = false;
 	cleaner->ran_nowhere_at_last_query = false;
 	cleaner->fail_count_wait_deadline = deadline_in(0);
 }
@@ -218,15 +218,15 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
 		return false;
 	if (cleaner->allowed_as_last_resort &&
-	    (readiness ? peer_announced_recovery(cleaner) : cleaner->node_was_unhealthy))
+	    (readiness ? peer_announced_recovery(cleaner) : cleaner->readiness_check_failed))
 		allow_node_as_last_resort(cleaner, false);
-	if (!readiness && !action_has_fail_count(call)) {
-		if (cleaner->node_was_unhealthy)
+	if (!readiness && !fail_count_attr_may_exist(call)) {
+		if (cleaner->readiness_check_failed)
 			announce_node_recovered(cleaner);
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return !deadline_passed(&cleaner->fail_count_wait_deadline);
 	}
-	if (!readiness && cleaner->node_was_unhealthy) {
+	if (!readiness && cleaner->readiness_check_failed) {
 		cleaner_clear_failures(cleaner, "the fault has ended");
 		announce_node_recovered(cleaner);
 		return true;
@@ -236,7 +236,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 	r = run_crm_resource(cleaner, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&cleaner->hard_error_retry_at) ||
 	    resource_has_serving_instance(call, located.data) ||
-	    (readiness && !action_has_fail_count(call)))
+	    (readiness && !fail_count_attr_may_exist(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!ran_nowhere) {
@@ -249,7 +249,7 @@ static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int r
 		allow_node_as_last_resort(cleaner, true);
 	}
 	if (cleaner->is_hard_error)
-		create_recovery_file(running_or_retry_path(call, call->action, "-retried", path));
+		create_recovery_file(action_marker_file_path(call, call->action, "-retried", path));
 	cleaner_clear_failures(cleaner, "no other node provides the service");
 	return true;
 }
@@ -290,9 +290,9 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 				deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
 							READINESS_POLL_INTERVAL_MS);
 		previous = readiness;
-		cleaner->node_was_unhealthy = cleaner->node_was_unhealthy || readiness;
+		cleaner->readiness_check_failed = cleaner->readiness_check_failed || readiness;
 		cleaner->recovery_sent_to_peers = cleaner->recovery_sent_to_peers && !readiness;
-		if ((started && !cleaner->node_was_unhealthy) ||
+		if ((started && !cleaner->readiness_check_failed) ||
 		    (deadline_passed(&cleaner->next_pacemaker_query) &&
 		     !cleaner_clear_failures_if_due(cleaner, readiness)))
 			break;
@@ -306,7 +306,8 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 {
 	char path[RECOVERY_FILE_PATH_MAX];
 	const bool retried =
-		hard && !access(running_or_retry_path(call, call->action, "-retried", path), F_OK);
+		hard &&
+		!access(action_marker_file_path(call, call->action, "-retried", path), F_OK);
 	struct failure_cleaner cleaner = {
 		.call = call,
 		.node = call_local_node_name(),
@@ -354,7 +355,7 @@ void failure_cleaner_on_action_start(const struct call *call)
 
 	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
-		create_recovery_file(running_or_retry_path(call, "start", "", path));
+		create_recovery_file(action_marker_file_path(call, "start", "", path));
 }
 
 void failure_cleaner_on_action_exit(struct call *call, int code)
@@ -368,17 +369,18 @@ void failure_cleaner_on_action_exit(struct call *call, int code)
 	    !failure_cleanup_applies(call))
 		return;
 	if (stop) {
-		if (code == OCF_SUCCESS && !unlink(running_or_retry_path(call, "start", "", path)))
+		if (code == OCF_SUCCESS &&
+		    !unlink(action_marker_file_path(call, "start", "", path)))
 			fork_failure_cleaner(call, "start", false);
 		return;
 	}
 	if (start)
-		(void)unlink(running_or_retry_path(call, "start", "", path));
+		(void)unlink(action_marker_file_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
 		(void)file_write_existing(call->failure_marker_path,
 					  RECOVERY_FILE_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
-		(void)unlink(running_or_retry_path(call, call->action, "-retried", path));
+		(void)unlink(action_marker_file_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))

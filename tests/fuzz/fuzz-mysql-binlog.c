@@ -101,7 +101,7 @@ static void compare_with_itself(int fd)
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "/proc/self/fd/%d", index);
-	demand(!row_conflict_find_sequence(&search, &logs, &logs, &deadline));
+	demand(!row_conflict_find_transaction(&search, &logs, &logs, &deadline));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -378,7 +378,7 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 		return;
 	(void)node_names_add(&facts->running_nodes, o->name);
 	if (agent_has_errant(w, o, primary))
-		(void)node_names_add(&facts->unfit_replicas, o->name);
+		(void)node_names_add(&facts->errant_or_broken, o->name);
 	if (!node_receives(w, o) || &w->nodes[o->data.source] != primary || !o->acknowledges)
 		return;
 	(void)node_names_add(&facts->acking_replicas, o->name);

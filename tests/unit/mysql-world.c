@@ -89,7 +89,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%d", self);
 	history_parse(&d->received, d->applied, &status->slave_pos);
 	history_parse(&d->received, n->relay_hidden ? d->applied : d->received.length,
-		      &status->replicated_gtids);
+		      &status->gtids_from_source);
 	history_position(&d->received, d->applied, last);
 	if (d->local)
 		(void)snprintf(last, sizeof(last), "0-%d-%d", self, d->applied + d->local);
@@ -102,7 +102,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 						     (uint64_t)i + 1});
 	assert_int_equal(gtid_merge(&status->received_gtids, &status->executed_gtids), 0);
 	status->gtids_inconsistent =
-		gtid_merge(&status->received_gtids, &status->replicated_gtids) != 0;
+		gtid_merge(&status->received_gtids, &status->gtids_from_source) != 0;
 	assert_int_equal(status_exclude_errant_mariadb(status), 0);
 }
 

@@ -307,7 +307,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 			servers[i] =
 				(struct bytraffic_server){.state = &balances[i],
 							  .configured_weight = configured[i],
-							  .up_without_override = true,
+							  .up_and_not_drained = true,
 							  .byte_counter = (uint64_t)counters[i]};
 		}
 		if (step == 20)
@@ -337,7 +337,7 @@ static void test_bytraffic_weights_stay_constant_if_only_one_server_gets_traffic
 		for (int i = 0; i < 3; i++)
 			servers[i] = (struct bytraffic_server){.state = &balances[i],
 							       .configured_weight = i == 2 ? 0 : 10,
-							       .up_without_override = i != 1,
+							       .up_and_not_drained = i != 1,
 							       .byte_counter = i ? 0 : counter};
 		bytraffic_update_weights(servers, 3);
 		assert_int_equal(servers[0].adjusted_weight, 20);

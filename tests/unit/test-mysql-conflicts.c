@@ -91,8 +91,8 @@ static uint64_t find(struct pair *pair)
 {
 	const struct deadline deadline = deadline_in(600000);
 
-	return row_conflict_find_sequence(&pair->search, &pair->relay.set, &pair->binary.set,
-					  &deadline);
+	return row_conflict_find_transaction(&pair->search, &pair->relay.set, &pair->binary.set,
+					     &deadline);
 }
 
 static void test_reports_row_overwritten_by_other_primary_once(void **state)

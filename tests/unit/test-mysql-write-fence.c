@@ -286,7 +286,7 @@ static void test_write_fence_restarts_killed_server(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
-	write_fence_restart_after_kill(w);
+	write_fence_restart_killed_server(w);
 	assert_non_null(simulated_job());
 }
 
@@ -295,7 +295,7 @@ static void test_write_fence_does_not_restart_stopped_resource(void **state)
 	lose_quorum();
 	end_job(-EIO);
 	assert_int_equal(unlink(w->ocf_call.record_path), 0);
-	write_fence_restart_after_kill(w);
+	write_fence_restart_killed_server(w);
 	assert_null(simulated_job());
 }
 

@@ -333,7 +333,7 @@ static const struct link *vip_interface_by_address(const struct host_network *ne
  * Replaces `entries` with the active director's entries for health_report_build(). Keeps the previous ones
  * while this node holds no virtual address, as during a move, and on an error.
  */
-static void update_advertised_interfaces(const struct lb_config *lb_config, struct buf *entries)
+static void refresh_reported_vip_interfaces(const struct lb_config *lb_config, struct buf *entries)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
@@ -465,7 +465,7 @@ static void answer_is_preferred_director(struct director *d, struct control_requ
 	bool preferred;
 
 	if (count && !d->local_host.is_standby)
-		update_advertised_interfaces(lb_config, &d->vip_to_interface_entries);
+		refresh_reported_vip_interfaces(lb_config, &d->vip_to_interface_entries);
 	director_broadcast_health_report(d, &own);
 	preferred =
 		ranking_prefers_local_node(&own, others, count) &&

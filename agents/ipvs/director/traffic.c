@@ -38,7 +38,7 @@ static double update_recent_byte_totals(struct bytraffic_server *server)
 
 static bool server_gets_new_connections(const struct bytraffic_server *server)
 {
-	return server->up_without_override && server->configured_weight > 0;
+	return server->up_and_not_drained && server->configured_weight > 0;
 }
 
 /*
@@ -177,8 +177,8 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 		servers[i] = (struct bytraffic_server){
 			.state = &g->server_states[id].bytraffic_weight_state,
 			.configured_weight = service->servers[i].ipvs.weight,
-			.up_without_override = g->server_states[id].alive &&
-					       !g->server_states[id].override,
+			.up_and_not_drained = g->server_states[id].alive &&
+					      !g->server_states[id].override,
 			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
 	}
 	bytraffic_update_weights(servers, service->server_count);

@@ -27,9 +27,9 @@ struct bytraffic_state {
 struct bytraffic_server {
 	struct bytraffic_state *state;
 	int configured_weight;
-	bool up_without_override; /* up, and not being drained */
-	uint64_t byte_counter;	  /* current byte counter; a decrease means that it was reset */
-	int adjusted_weight;	  /* output: the weight to set in the kernel */
+	bool up_and_not_drained; /* up, and not being drained */
+	uint64_t byte_counter;	 /* current byte counter; a decrease means that it was reset */
+	int adjusted_weight;	 /* output: the weight to set in the kernel */
 };
 
 /*

@@ -309,7 +309,7 @@ static int is_crash_binlog_copy(const struct dirent *entry)
  * Saves the last binary log file, in case crash recovery cuts something off. That can only be
  * unacknowledged commits, so the copies from earlier crashes expire.
  */
-static int copy_last_binlog_prune_older(struct errant_binlogs *e, const char *why)
+static int back_up_last_binlog_after_crash(struct errant_binlogs *e, const char *why)
 {
 	struct dirent **copies = NULL;
 	const int count = scandirat(e->datadir_fd, ".", &copies, is_crash_binlog_copy, versionsort);
@@ -331,14 +331,14 @@ int errant_save_from_stopped_server(struct context *ctx, const struct binlog_sta
 	if (r || !e.binlog_files.count)
 		return r;
 	if (!theirs->count)
-		return copy_last_binlog_prune_older(
+		return back_up_last_binlog_after_crash(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
 	r = log_scan_for_extra_gtids(&e.tail_scan, &e.binlog_access, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
 		return r || !e.tail_scan.extra_trx_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
-	return copy_last_binlog_prune_older(&e, ENCRYPTED_BINLOG_MESSAGE);
+	return back_up_last_binlog_after_crash(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
 
 /*

@@ -30,8 +30,9 @@
 #define RECORD_REJOIN_DELAY_SINCE "hold_since"
 
 #define SYNC_REJOIN_DELAY_MS 20000
-#define ACK_TIMEOUT_RESERVED_MS 6000 /* of ack_timeout: to detect a stall and store the state */
-#define SECOND_PRIMARY_EXTRA_ACK_WAIT_MS 2000 /* so that both primaries do not react concurrently */
+#define ACK_STALL_HANDLING_TIME_MS 6000 /* of ack_timeout: to detect a stall and store the state */
+#define DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS                                                        \
+	2000 /* so that both primaries do not react concurrently */
 #define LOCAL_SERVER_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
@@ -154,7 +155,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	if (theirs.receiving && !theirs.semisync_replica)
 		node_names_remove(&seen->possible_semisync_nodes, node->name);
 	if (is_unfit_for_sync_set(ctx, node->name, &theirs))
-		(void)node_names_add(&facts->unfit_replicas, node->name);
+		(void)node_names_add(&facts->errant_or_broken, node->name);
 	if (!peer_is_semisync_client(ctx, &theirs))
 		return 0;
 	(void)node_names_add(&facts->acking_replicas, node->name);
@@ -216,7 +217,8 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	} else if (MIN(clients, ctx->status.semisync_clients) > known) {
 		(void)node_names_add(&facts->running_nodes, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
-			(void)node_names_add(&facts->unfit_replicas, dual_primary_peer(ctx)->name);
+			(void)node_names_add(&facts->errant_or_broken,
+					     dual_primary_peer(ctx)->name);
 	}
 	return r;
 }
@@ -334,7 +336,7 @@ static int second_primary_take_sync_set(struct context *ctx, struct sync_set_fac
 
 	if (!facts->commit_acks_stalled && !node_names_has(&facts->nodes_unable_to_ack, first) &&
 	    !node_names_has(&facts->starting_nodes, first) &&
-	    !node_names_has(&facts->unfit_replicas, first))
+	    !node_names_has(&facts->errant_or_broken, first))
 		return 0;
 	r = primary_observe_membership(ctx, facts);
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
@@ -378,10 +380,10 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	 * After a cleanup, Pacemaker announces the start of an instance that it has not probed yet.
 	 * Removing a running primary from the in-sync set would cost it a restart.
 	 */
-	if (!facts.unfit_replicas.count && dual_primary_peer_is_writable(ctx))
+	if (!facts.errant_or_broken.count && dual_primary_peer_is_writable(ctx))
 		facts.starting_nodes.count = facts.nodes_unable_to_ack.count = 0;
 	if (!facts.starting_nodes.count && !facts.nodes_unable_to_ack.count &&
-	    !facts.unfit_replicas.count)
+	    !facts.errant_or_broken.count)
 		r = dual_primary_follow(ctx);
 	if (facts.nodes_unable_to_ack.count)
 		timeout_ms = NOTIFY_CATCH_UP_TIMEOUT_MS;
@@ -391,9 +393,10 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 static bool replica_ack_is_overdue(const struct context *ctx, long long elapsed)
 {
 	const long long limit = ctx->config->ack_timeout;
-	const long long extra = context_remote_primary(ctx) ? SECOND_PRIMARY_EXTRA_ACK_WAIT_MS : 0;
+	const long long extra = context_remote_primary(ctx) ? DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS :
+							      0;
 
-	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_RESERVED_MS, limit / 4) + extra;
+	return limit && elapsed >= MAX(limit - ACK_STALL_HANDLING_TIME_MS, limit / 4) + extra;
 }
 
 static const char *format_ack_progress_marker(const struct context *ctx, char text[48])

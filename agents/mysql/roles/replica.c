@@ -278,7 +278,7 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	const char *text;
 	int r;
 
-	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.replicated_gtids))
+	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.gtids_from_source))
 		return 0;
 	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");

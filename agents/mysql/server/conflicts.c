@@ -151,10 +151,10 @@ static bool read_transaction(struct row_conflict_reader *log, const struct deadl
 	return true;
 }
 
-uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
-				    const struct logfile_access *relay,
-				    const struct logfile_access *binary,
-				    const struct deadline *deadline)
+uint64_t row_conflict_find_transaction(struct row_conflict_scan *scan,
+				       const struct logfile_access *relay,
+				       const struct logfile_access *binary,
+				       const struct deadline *deadline)
 {
 	CLEANUP(row_conflict_reader_close)
 	struct row_conflict_reader received = {.logfile_access = relay,

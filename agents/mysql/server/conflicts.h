@@ -43,7 +43,7 @@ struct row_conflict_scan {
  * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
-uint64_t row_conflict_find_sequence(struct row_conflict_scan *scan,
-				    const struct logfile_access *relay,
-				    const struct logfile_access *binary,
-				    const struct deadline *deadline);
+uint64_t row_conflict_find_transaction(struct row_conflict_scan *scan,
+				       const struct logfile_access *relay,
+				       const struct logfile_access *binary,
+				       const struct deadline *deadline);

@@ -54,7 +54,7 @@
 #define SD_NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define MYSQLD_WRAPPER_DENIED_ERROR (-EBADE) /* no system call in a start returns it */
+#define START_PERMISSION_DENIED_ERROR (-EBADE) /* no system call in a start returns it */
 #define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
@@ -322,7 +322,7 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 
 /*
  * Sets the fault to the exit reason that was logged after `begin`. Returns -ECHILD, or
- * MYSQLD_WRAPPER_DENIED_ERROR if a wrapper script lacked a permission.
+ * START_PERMISSION_DENIED_ERROR if a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 {
@@ -335,7 +335,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	read_file_tail(fd, begin, text, sizeof(text));
 	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
-	return fault_set(fault, FAULT_GENERIC, denied ? MYSQLD_WRAPPER_DENIED_ERROR : -ECHILD,
+	return fault_set(fault, FAULT_GENERIC, denied ? START_PERMISSION_DENIED_ERROR : -ECHILD,
 			 "the server exited during startup: %s",
 			 *reason ? reason : "no error was logged");
 }
@@ -820,7 +820,7 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 				    NULL;
 	if (!root_reason)
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-	if (r == MYSQLD_WRAPPER_DENIED_ERROR && account.uid)
+	if (r == START_PERMISSION_DENIED_ERROR && account.uid)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
 		log_line(plan->agent_log, LOG_WARNING,
@@ -829,10 +829,10 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 		*fault = FAULT_INIT;
 		account.uid = 0;
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-		if (r == -ECHILD || r == MYSQLD_WRAPPER_DENIED_ERROR)
+		if (r == -ECHILD || r == START_PERMISSION_DENIED_ERROR)
 			fault_prepend(fault, "started as root: ");
 	}
-	return r == MYSQLD_WRAPPER_DENIED_ERROR ? -ECHILD : r;
+	return r == START_PERMISSION_DENIED_ERROR ? -ECHILD : r;
 }
 
 /* RHEL's socket is in the data directory, where unlink(2) would block a stop while the storage hangs. */

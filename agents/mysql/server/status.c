@@ -32,7 +32,7 @@ void status_release(struct server_status *status)
 	gtid_release(&status->executed_gtids);
 	gtid_release(&status->received_gtids);
 	gtid_release(&status->slave_pos);
-	gtid_release(&status->replicated_gtids);
+	gtid_release(&status->gtids_from_source);
 	binlog_state_release(&status->binlog_state);
 }
 
@@ -117,7 +117,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 
 	*status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
 	status->executed_gtids = status->received_gtids = status->slave_pos =
-		status->replicated_gtids = GTID_SET_INIT(dialect->flavour);
+		status->gtids_from_source = GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
 	(void)STR_CONCAT(status->server_id_or_uuid, rows_get_or_empty(positions, 0, "identity"));
@@ -144,7 +144,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	if (!r)
 		r = gtid_merge(&status->received_gtids, &status->executed_gtids);
 	if (!r)
-		r = gtid_merge(&status->replicated_gtids, &status->slave_pos);
+		r = gtid_merge(&status->gtids_from_source, &status->slave_pos);
 	for (size_t i = 0; !r && dialect->flavour == GTID_MARIADB && i < ARRAY_SIZE(histories); i++)
 		r = binlog_state_add_text(&status->binlog_state,
 					  rows_get_or_empty(positions, 0, histories[i]));
@@ -153,7 +153,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 
 		r = status_merge_gtids(status, &status->received_gtids, gtids);
 		if (!r)
-			r = status_merge_gtids(status, &status->replicated_gtids, gtids);
+			r = status_merge_gtids(status, &status->gtids_from_source, gtids);
 	}
 	status->own_gtid_count = status_count_gtids_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;
@@ -199,7 +199,7 @@ int status_exclude_errant_mariadb(struct server_status *status)
 	if (!status->errant_count)
 		return 0;
 	status->gtids_inconsistent = false;
-	return gtid_copy(&status->received_gtids, &status->replicated_gtids);
+	return gtid_copy(&status->received_gtids, &status->gtids_from_source);
 }
 
 /* Keeps only the MySQL transactions that originated on that server, or only the others. */

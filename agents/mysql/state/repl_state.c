@@ -255,7 +255,7 @@ static struct repl_state repl_state_with_freshness(const struct repl_state *repl
 	return copy;
 }
 
-static struct repl_state latest_state_without_revision(const struct repl_state_copies *copies)
+static struct repl_state select_latest_by_epoch_only(const struct repl_state_copies *copies)
 {
 	const struct repl_state *datadir = &copies->datadir_copy, *disk = &copies->statedir_copy;
 	const struct repl_state *known = datadir->epoch > disk->epoch ? datadir : disk;
@@ -276,7 +276,7 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->statedir_copy;
 
 	if (!latest->revision)
-		return latest_state_without_revision(copies);
+		return select_latest_by_epoch_only(copies);
 	if (option->epoch > latest->epoch) {
 		/*
 		 * An earlier release recorded its epoch only in the data directory. On a node with a

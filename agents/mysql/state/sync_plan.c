@@ -43,7 +43,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 	for (size_t i = 0; i < next->ack_nodes.count; i++) {
 		const char *node = next->ack_nodes.names[i];
 		const bool usable = !facts->commit_acks_stalled &&
-				    !node_names_has(&facts->unfit_replicas, node) &&
+				    !node_names_has(&facts->errant_or_broken, node) &&
 				    !node_names_has(&facts->starting_nodes, node);
 		const bool caught_up = node_names_has(&facts->caught_up_nodes, node);
 

@@ -189,7 +189,7 @@ static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan
 		r = context_locate_logs(ctx, LOGFILE_BINARY, &binary);
 	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
-	sequence = row_conflict_find_sequence(scan, &relay, &binary, &limit);
+	sequence = row_conflict_find_transaction(scan, &relay, &binary, &limit);
 	if (!sequence)
 		return 0;
 	context_log(ctx, LOG_WARNING,
@@ -389,7 +389,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	forget_server_process(w);
 	broadcast_local_report(w, NULL);
 	if (w->write_fence.server_killed)
-		write_fence_restart_after_kill(w);
+		write_fence_restart_killed_server(w);
 	else
 		health_on_server_exit(w);
 	poll_start(w, SQL_POLL_TIMEOUT_MS);

@@ -329,7 +329,7 @@ void write_fence_on_poll_done(struct watcher *w);
 
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events);
 
-void write_fence_restart_after_kill(struct watcher *w);
+void write_fence_restart_killed_server(struct watcher *w);
 
 /* health.c: whether the primary commits and can be reached ------------------------------------- */
 

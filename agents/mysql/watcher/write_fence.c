@@ -64,7 +64,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 {
 	w->exclusive_server_job = NULL;
 	if (w->write_fence.server_killed)
-		return; /* write_fence_restart_after_kill() follows */
+		return; /* write_fence_restart_killed_server() follows */
 	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
 		write_fence_mark_writes_stopped(w);
 		return;
@@ -215,7 +215,7 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 }
 
 /* The run record holds a role only while the resource is started on this node. */
-void write_fence_restart_after_kill(struct watcher *w)
+void write_fence_restart_killed_server(struct watcher *w)
 {
 	call_load_state_file(&w->ocf_call);
 	blocking_job_abandon(&w->exclusive_server_job);

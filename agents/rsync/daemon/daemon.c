@@ -25,7 +25,7 @@
 #include "text/json.h"
 
 #define DAEMON_READY_TIMEOUT_MS 5000 /* reports ready even without a cluster */
-#define RESUME_SERVING_DELAY_MS 100  /* wait for the other nodes' states after quorum returns */
+#define QUORUM_REGAINED_WAIT_MS 100  /* wait for the other nodes' states after quorum returns */
 #define DAEMON_TICK_INTERVAL_MS 5000 /* for attributes and the directory check */
 /* time for the other nodes to learn that the source is about to re-execute itself */
 #define DAEMON_REEXEC_DELAY_MS 100
@@ -285,7 +285,7 @@ static bool admin_accept_would_promote(const struct daemon *d)
 	       source->node != d->instance.nodes.local_id;
 }
 
-static void on_admin_accept_request(struct control_request *request, struct daemon *d)
+static void on_accept_local_copy_request(struct control_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
 	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.rejected_as_source;
@@ -357,7 +357,7 @@ static void requests_dispatch(struct control_request *request, const char *line,
 	else if (!strcmp(line, "progress"))
 		on_progress_request(request, d);
 	else if (!strcmp(line, "accept"))
-		on_admin_accept_request(request, d);
+		on_accept_local_copy_request(request, d);
 	else if (!strcmp(line, "rollback"))
 		role_change_roll_back_snapshot(d, request);
 	else if (!strncmp(line, "renew ", 6))
@@ -462,7 +462,7 @@ static void daemon_on_quorum(unsigned events, const struct quorum_status *view, 
 		publish_startup_done_if_scored(d);
 		publish_to_peers(d);
 		/* Messages are totally ordered, so a new source's state arrives before this node's own. */
-		loop_timer_set(&d->resume_serving_timer, RESUME_SERVING_DELAY_MS);
+		loop_timer_set(&d->resume_serving_timer, QUORUM_REGAINED_WAIT_MS);
 	}
 	follower_update_source(d);
 }

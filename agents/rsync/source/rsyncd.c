@@ -287,7 +287,7 @@ static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 	}
 }
 
-static void reload_secrets_kill_abandoned(void *data)
+static void rsyncd_on_housekeeping_timer(void *data)
 {
 	struct rsyncd *server = data;
 
@@ -454,7 +454,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		.ctx = ctx, .ops = *ops, .callback_data = data, .address = *address};
 	loop_timer_init(&server->ready_or_restart_timer, ctx->loop, rsyncd_on_startup_timer,
 			server);
-	loop_timer_init(&server->housekeeping_timer, ctx->loop, reload_secrets_kill_abandoned,
+	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_on_housekeeping_timer,
 			server);
 	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, prefix);
 	(void)snprintf(server->stunnel_conf_path, PATH_MAX, "%s" RSYNCD_STUNNEL_CONF_SUFFIX,

@@ -52,7 +52,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	const struct daemon_context *ctx; /* not for the thread */
 	int trash_fd;
 	time_t expire_before;
-	uint64_t size_limit, free_bytes_needed;
+	uint64_t size_limit, free_bytes_target;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
@@ -280,7 +280,7 @@ static void trash_sweep_run(void *data)
 	struct trash_sweep *s = data;
 
 	s->evicted_entries =
-		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_needed, NULL);
+		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_target, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -334,7 +334,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.bytes_over_reserve < (int64_t)t->free_bytes_needed ||
+	      disk.bytes_over_reserve < (int64_t)t->free_bytes_target ||
 	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
@@ -343,9 +343,9 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->free_bytes_needed = t->free_bytes_needed;
+	s->free_bytes_target = t->free_bytes_target;
 	s->usage_before = t->usage;
-	t->free_bytes_needed = 0;
+	t->free_bytes_target = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
@@ -367,7 +367,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_warn_if_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
-		t->free_bytes_needed = bytes;
+		t->free_bytes_target = bytes;
 	t->measured_at = 0;
 	trash_enforce_limits(ctx);
 	return evicted;

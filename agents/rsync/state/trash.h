@@ -36,7 +36,7 @@ struct trash_usage {
 struct trash {
 	struct trash_usage usage;	/* the last measurement, plus the files added since */
 	time_t measured_at, warned_at;	/* 0: never */
-	uint64_t free_bytes_needed;	/* free bytes that a transfer waits for */
+	uint64_t free_bytes_target;	/* free bytes that a transfer waits for */
 	struct blocking_job *sweep_job; /* the owner abandons it at the end */
 };
 

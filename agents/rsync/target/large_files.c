@@ -48,7 +48,7 @@ struct large_file {
 
 struct large_file_transfer {
 	struct large_files *queue;
-	const char *dir_name;
+	const char *work_dir_name;
 	struct large_file *file; /* in transit, or NULL */
 	struct changes paths_to_sync;
 	struct sync_pass *pass;
@@ -112,7 +112,7 @@ static void large_files_remove(struct large_files *queue, size_t index)
 	abort_and_free_item(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
 		disk_remove_partial_files(queue->ctx->config->directory,
-					  queue->transfers[i].dir_name);
+					  queue->transfers[i].work_dir_name);
 	loop_timer_set(&queue->run_queue_timer, 0);
 }
 
@@ -199,7 +199,8 @@ static void on_file_done(const struct pass_result *result, void *data)
 
 static uint64_t large_files_bytes_received(const struct large_file_transfer *t)
 {
-	const uint64_t size = disk_partial_file_size(t->queue->ctx->config->directory, t->dir_name);
+	const uint64_t size =
+		disk_partial_file_size(t->queue->ctx->config->directory, t->work_dir_name);
 
 	return MIN(size, t->file->size);
 }
@@ -221,7 +222,7 @@ static int ensure_space(const struct large_file_transfer *slot, const struct lar
 	    (file->renamed_from && large_files_local_size(queue, file->renamed_from) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
-	disk_remove_partial_files(directory, slot->dir_name);
+	disk_remove_partial_files(directory, slot->work_dir_name);
 	trash_make_room(queue->ctx, file->size + reserved);
 	free_bytes = disk_free_bytes(directory);
 	if (free_bytes >= file->size + reserved)
@@ -241,7 +242,7 @@ static void large_files_start_transfer(struct large_file_transfer *slot, struct 
 	options.large_files = NULL;
 	options.announced_paths = &slot->paths_to_sync;
 	options.large_file_options = (struct pass_large_file_options){
-		.staging_slot = slot->dir_name,
+		.work_dir_name = slot->work_dir_name,
 		.renamed_from = file->renamed_from,
 		.file_size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
@@ -317,8 +318,8 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	*queue = (struct large_files){.ctx = ctx,
 				      .on_status_change = changed,
 				      .callback_data = data,
-				      .transfers = {{.queue = queue, .dir_name = "big0"},
-						    {.queue = queue, .dir_name = "big1"}}};
+				      .transfers = {{.queue = queue, .work_dir_name = "big0"},
+						    {.queue = queue, .work_dir_name = "big1"}}};
 	loop_timer_init(&queue->run_queue_timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;

@@ -502,7 +502,7 @@ static int pass_open_installer(struct sync_pass *p, struct fault *fault)
 
 	if (!r)
 		r = installer_open(&p->installer, p->ctx, p->directory.data,
-				   p->options.large_file_options.staging_slot,
+				   p->options.large_file_options.work_dir_name,
 				   p->options.source_generation, fault);
 	p->installer.ignore_conflict_limit = p->options.ignore_delete_limits;
 	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
@@ -618,7 +618,7 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
-	const bool in_slot = p->options.large_file_options.staging_slot;
+	const bool in_slot = p->options.large_file_options.work_dir_name;
 
 	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
@@ -785,7 +785,7 @@ static void pass_finish(void *data)
 {
 	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
-	const char *slot_dir = p->options.large_file_options.staging_slot;
+	const char *slot_dir = p->options.large_file_options.work_dir_name;
 
 	if (p->stopping)
 		record_failure(p, OUTCOME_CANCELLED, outcome_text(OUTCOME_CANCELLED));

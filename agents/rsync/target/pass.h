@@ -22,8 +22,8 @@ struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
 struct pass_large_file_options {
-	const char *staging_slot; /* as for installer_open(); NULL for any other pass */
-	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
+	const char *work_dir_name; /* as for installer_open(); NULL for any other pass */
+	const char *renamed_from;  /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t file_size;
 	bool compare_checksum; /* compare by checksum if size and time are equal */
 	bool change_unannounced; /* no change was announced; see install_mark_conflict_if_ambiguous() */

@@ -226,7 +226,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass_options->large_file_options.staging_slot ?
+		ARGV_ADD(argv, options->pass_options->large_file_options.work_dir_name ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
 				       "--temp-dir=" STAGING_TEMP_DIR);
 		if (config->keep_partial_files)
@@ -273,7 +273,7 @@ static int build_argv(struct pull *pull, uint64_t bytes)
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
 		  pull->options.kind != PULL_FETCH_PATHS ? "." :
-		  pull->options.pass_options->large_file_options.staging_slot ?
+		  pull->options.pass_options->large_file_options.work_dir_name ?
 							   LARGE_FILE_STAGING_DIR :
 							   PASS_STAGING_DIR);
 	return buf_error(argv);
@@ -291,7 +291,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
 			      (pull->options.kind == PULL_FETCH_PATHS &&
-			       (!large->staging_slot || large->compare_checksum));
+			       (!large->work_dir_name || large->compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;
@@ -390,7 +390,7 @@ static void request_paths_not_itemized(struct pull *pull)
 }
 
 /* Requests the next chunk of the files that look equal. Returns their total size. */
-static uint64_t request_files_to_checksum(struct pull *pull)
+static uint64_t add_checksum_batch_to_list(struct pull *pull)
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 	const int top_fd = pull->options.kind == PULL_FETCH_PATHS ? pull->options.staging_fd :
@@ -455,7 +455,7 @@ static int pull_prepare_next_run(struct pull *pull)
 		request_paths_not_itemized(pull);
 		if (!ensure_snapshot_disk_space(pull))
 			pull->current_run = PULL_RUN_FIND_MISSING;
-	} else if ((bytes = request_files_to_checksum(pull))) {
+	} else if ((bytes = add_checksum_batch_to_list(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
 		pull->current_run = PULL_RUN_FIND_MISSING;

@@ -350,7 +350,7 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 
 	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
 	if (item->kind == CHANGE_DELETED ||
-	    (t->options->large_file_options.staging_slot && item->kind != CHANGE_FILE))
+	    (t->options->large_file_options.work_dir_name && item->kind != CHANGE_FILE))
 		return;
 	t->top_dir_itemized = t->top_dir_itemized || !*item->path;
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
@@ -414,7 +414,7 @@ static void record_result(struct transfer *t, enum change_kind kind, const struc
 		return;
 	t->result->transferred_count++;
 	if (!live->st.stx_mode && !t->options->full_pass &&
-	    !t->options->large_file_options.staging_slot)
+	    !t->options->large_file_options.work_dir_name)
 		history_record_path_arrival(t->past_passes, live->path);
 }
 
@@ -531,7 +531,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	if (changes_find(&t->skipped_large_files, c->path))
 		note_paths_large_file_replaces(t, &live);
 	else if ((r && t->pull_results_usable) ||
-		 (found == -ENOTDIR && t->options->large_file_options.staging_slot))
+		 (found == -ENOTDIR && t->options->large_file_options.work_dir_name))
 		changes_add(t->pull_had_errors ? &t->failed_paths : &t->retry_paths, c->kind,
 			    c->path);
 	else if (r)
