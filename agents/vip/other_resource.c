@@ -66,7 +66,6 @@ int node_lock_take(struct call *call, int *ret_fd)
 	if (r == -ETIMEDOUT)
 		return fault_set(
 			&call->fault, FAULT_TIMEOUT, r,
-			"cannot lock %s: an operation of another vip resource holds the lock",
-			path);
+			"cannot lock vip.lock: an operation of another vip resource holds the lock");
 	return fault_set_errno(&call->fault, r, "cannot lock %s", path);
 }
