@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "base/hash.h"
+#include "base/line.h"
 #include "base/num.h"
 #include "mysql/config.h"
 #include "ocf/call.h"
@@ -464,14 +465,7 @@ void config_local_node_name(char name[NODE_NAME_MAX])
 
 bool name_list_contains(const char *list, const char *name)
 {
-	const size_t length = strlen(name);
-
-	for (; list && *list; list += strcspn(list, " ")) {
-		list += strspn(list, " ");
-		if (strcspn(list, " ") == length && !strncmp(list, name, length))
-			return length > 0;
-	}
-	return false;
+	return list && word_list_contains(list, " ", name);
 }
 
 int config_dual_primary_id(const struct config_nodes *nodes, const char *node)

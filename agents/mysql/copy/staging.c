@@ -16,6 +16,7 @@
 
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/line.h"
 #include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "mysql/config.h"
@@ -63,7 +64,7 @@ struct server_file_layout {
 		int dir_fd; /* -1 if the files of this option are in the data directory */
 		char file_prefix[NAME_MAX + 1];
 	} relocated_file_dirs[ARRAY_SIZE(server_path_options)];
-	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
+	struct buf kept_entries; /* more entries that stay in place, as "NAME/NAME/" */
 	long long install_started_at;
 	char backup_suffix[32]; /* ".before-TIME" */
 };
@@ -318,13 +319,10 @@ static void staging_keep_path_in_place(struct server_file_layout *layout, const 
 
 static bool entry_stays_in_place(const struct server_file_layout *layout, const char *name)
 {
-	char entry[STAGING_NAME_MAX];
-
 	for (size_t i = 0; i < ARRAY_SIZE(kept_datadir_patterns); i++)
 		if (!fnmatch(kept_datadir_patterns[i], name, 0))
 			return true;
-	(void)snprintf(entry, sizeof(entry), "/%s/", name);
-	return strstr(layout->kept_entries.data, entry);
+	return word_list_contains(layout->kept_entries.data, "/", name);
 }
 
 /* Returns whether the file is one of those that option number `i` places outside the data directory. */
@@ -427,7 +425,6 @@ static int read_layout_from_options(struct server_file_layout *layout, const str
 	const char *files = settings_get(&options, "innodb_data_file_path");
 
 	*layout = (struct server_file_layout){.staging = s, .kept_entries = BUF_INIT};
-	buf_adds(&layout->kept_entries, "/");
 	staging_keep_configured_paths(layout, &options);
 	for (size_t i = 0; i < ARRAY_SIZE(server_path_options); i++) {
 		const char *value = settings_get(&options, server_path_options[i].name);
