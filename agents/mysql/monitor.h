@@ -17,7 +17,7 @@ void observation_release(void *observation);
 int decide_and_act(struct observation *observation);
 
 /*
- * The role_ops.reconcile callback. The reason for a failed repair is saved in the run record. An
+ * The role_ops.repair callback. The reason for a failed repair is saved in the run record. An
  * error is returned only if restarting the instance would help.
  */
 int repair_instance(struct call *call, const void *config, void *observation);
