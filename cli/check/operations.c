@@ -14,11 +14,6 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-static bool op_has_promoted_role(const xmlNode *op)
-{
-	return role_is_promoted(xml_get_attr(op, "role"));
-}
-
 /* Pacemaker accepts more notations than duration_parse_ms(), so an unknown one does not prove a missing monitor. */
 static bool is_recurring_monitor(const xmlNode *op)
 {
@@ -175,12 +170,6 @@ static void rule_monitor_missing_or_clashing(const struct resource_rule_context 
 		append_unused_interval(intervals, interval, &unused);
 		suggest_op_change(check, op, "interval", unused.data);
 	}
-}
-
-static bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
-{
-	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
-	       op_has_promoted_role(a) == op_has_promoted_role(b);
 }
 
 static long agent_action_depth(const xmlNode *recommended)

@@ -272,12 +272,21 @@ static const xmlNode *cib_operations(const struct cib *cib, const xmlNode *resou
 	return cib_resolve_id_ref(cib, xml_child(resource, "operations"));
 }
 
+bool op_has_promoted_role(const xmlNode *op)
+{
+	return role_is_promoted(xml_get_attr(op, "role"));
+}
+
+bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
+{
+	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
+	       op_has_promoted_role(a) == op_has_promoted_role(b);
+}
+
 static bool template_op_is_overridden(const xmlNode *own, const xmlNode *inherited)
 {
 	XML_EACH(op, own, "op")
-		if (xml_attr_equals(op, "name", xml_attr_or_empty(inherited, "name")) &&
-		    role_is_promoted(xml_get_attr(op, "role")) ==
-			    role_is_promoted(xml_get_attr(inherited, "role")))
+		if (ops_have_same_name_and_role(op, inherited))
 			return true;
 	return false;
 }

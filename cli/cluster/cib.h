@@ -116,6 +116,10 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_primitive *resource,
 				  const xmlNode *after);
 
+/* These take an <op>, or an <action> of an agent's metadata. Roles other than Promoted count as equal. */
+bool op_has_promoted_role(const xmlNode *op);
+bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b);
+
 /* Returns the target of the element's id-ref, or the element itself if it is not a reference. */
 const xmlNode *cib_resolve_id_ref(const struct cib *cib, const xmlNode *node);
 

@@ -199,8 +199,7 @@ static void raise_timeout_or_add_op(struct agent_conversion *change, const char 
 	XML_EACH(op, xml_child(change->resource->element, "operations"), "op") {
 		const char *timeout = cib_own_meta_attr(change->cib, op, "timeout") ?: fallback;
 
-		if (!xml_attr_equals(op, "name", name) ||
-		    role_is_promoted(xml_get_attr(op, "role")) != !!role)
+		if (!xml_attr_equals(op, "name", name) || op_has_promoted_role(op) != !!role)
 			continue;
 		found = true;
 		if (!timeout_too_short(change, name, xml_attr_or(op, "timeout", timeout), advised))
