@@ -623,8 +623,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	for (size_t i = first; i < unit->peer_count; i++) {
 		const char *node = unit->peers[i].node;
 
-		if (wanted[i].param_count != resource.param_count ||
-		    !plan_resources_equivalent(&wanted[i], &resource))
+		if (!plan_resources_equivalent(&wanted[i], &resource))
 			continue;
 		wanted[i].param_count = 0;
 		count++;
