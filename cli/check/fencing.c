@@ -88,7 +88,7 @@ static const xmlNode *find_fence_device_ban(const struct check_input *input,
 		if (xml_attr_equals(ban, "node", node) &&
 		    resource_or_ancestor_has_id(device->element,
 						xml_attr_or_empty(ban, "resource")) &&
-		    xml_attr_as_score(ban, "weight") == -CIB_INFINITY)
+		    cib_parse_score(xml_get_attr(ban, "weight")) == -CIB_INFINITY)
 			return ban;
 	return NULL;
 }

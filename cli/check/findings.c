@@ -105,9 +105,9 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 static bool has_negative_score(const xmlNode *constraint)
 {
 	XML_EACH(set, constraint, "resource_set")
-		if (xml_attr_as_score(set, "score") < 0)
+		if (cib_parse_score(xml_get_attr(set, "score")) < 0)
 			return true;
-	return xml_attr_as_score(constraint, "score") < 0;
+	return cib_parse_score(xml_get_attr(constraint, "score")) < 0;
 }
 
 enum fix_kind fix_kind_of_deletion(const xmlNode *element)

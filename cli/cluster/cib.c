@@ -76,11 +76,6 @@ long cib_parse_score(const char *text)
 	return score > CIB_INFINITY ? CIB_INFINITY : score < -CIB_INFINITY ? -CIB_INFINITY : score;
 }
 
-long xml_attr_as_score(const xmlNode *element, const char *name)
-{
-	return cib_parse_score(xml_get_attr(element, name));
-}
-
 static const xmlNode *cib_nvpair_in_set(const struct cib *cib, const xmlNode *set, const char *name)
 {
 	XML_EACH(pair, set, "nvpair") {
@@ -104,7 +99,7 @@ const xmlNode *cib_find_own_nvpair(const struct cib *cib, const xmlNode *node, c
 		const xmlNode *pair = cib_nvpair_in_set(cib, one, name);
 		const long score = xml_attr_equals(one, "id", "cib-bootstrap-options") ?
 					   CIB_INFINITY + 1 :
-					   xml_attr_as_score(one, "score");
+					   cib_parse_score(xml_get_attr(one, "score"));
 
 		if (pair && (!best || score > best_score)) {
 			best = pair;

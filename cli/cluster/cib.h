@@ -149,9 +149,6 @@ bool cib_parse_bool(const char *text, bool fallback);
 long cib_parse_score(const char *text);
 bool role_is_promoted(const char *role);
 
-/* Returns an XML attribute's value as cib_parse_score() reads it; 0 if it is missing. */
-long xml_attr_as_score(const xmlNode *element, const char *name);
-
 /* Returns the first fence device, or NULL. */
 const struct cib_primitive *cib_any_fence_device(const struct cib *cib);
 

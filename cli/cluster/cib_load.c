@@ -69,12 +69,12 @@ static long long bundle_replicas(const xmlNode *bundle)
 static long long largest_clone_max(const struct cib_size *size, const xmlNode *clone)
 {
 	const xmlNode *pair = cib_meta_nvpair(size->cib, clone, "clone-max");
-	long long copies = pair ? xml_attr_as_score(pair, "value") : size->node_count;
+	long long copies = pair ? cib_parse_score(xml_get_attr(pair, "value")) : size->node_count;
 
 	XML_EACH(set, clone, "meta_attributes")
 		XML_EACH(other, cib_resolve_id_ref(size->cib, set), "nvpair")
 			if (xml_attr_equals(other, "name", "clone-max"))
-				copies = MAX(copies, xml_attr_as_score(other, "value"));
+				copies = MAX(copies, cib_parse_score(xml_get_attr(other, "value")));
 	return MAX(copies, 1);
 }
 

@@ -230,7 +230,7 @@ static void synth_crm_mon_configuration(const struct cib *cib, const xmlNode *ro
 		(void)synth_crm_mon_instance(cib, root, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const xmlNode *ban =
-			xml_attr_as_score(location, "score") == -CIB_INFINITY ?
+			cib_parse_score(xml_get_attr(location, "score")) == -CIB_INFINITY ?
 				xml_add_child(bans, "ban", "id", xml_get_attr(location, "id")) :
 				NULL;
 

@@ -193,8 +193,8 @@ long schedule_node_score(const struct scheduler_result *schedule, const char *re
 		/* Groups and clones also print their members' scores before colocations apply. */
 		if (xml_attr_equals(weight, "node", node) &&
 		    (strstr(stage, "primitive") || strstr(stage, "native")) &&
-		    xml_attr_as_score(weight, "score") > best)
-			best = xml_attr_as_score(weight, "score");
+		    cib_parse_score(xml_get_attr(weight, "score")) > best)
+			best = cib_parse_score(xml_get_attr(weight, "score"));
 	}
 	return best;
 }

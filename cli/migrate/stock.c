@@ -346,7 +346,7 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 	bool allowed = cib_parse_bool(cib_option(change->cib, "symmetric-cluster"), true);
 
 	XML_EACH(location, cib_section(change->cib, "constraints"), "rsc_location") {
-		const long score = xml_attr_as_score(location, "score");
+		const long score = cib_parse_score(xml_get_attr(location, "score"));
 
 		if (!xml_attr_equals(location, "node", node) ||
 		    role_is_promoted(xml_get_attr(location, "role")) ||

@@ -286,7 +286,7 @@ static void add_instance_notes(struct resource_row *row, const struct instance_s
 									"unmanaged");
 	if (instance->orphaned && instance->node)
 		row_add_note(row, false, "orphaned on %s", node);
-	if (xml_attr_as_score(element, "nodes_running_on") > 1)
+	if (cib_parse_score(xml_get_attr(element, "nodes_running_on")) > 1)
 		row_add_note(row, false, "active on more than one node");
 	if (xml_get_attr(element, "locked_to"))
 		row_add_note(row, false, "locked to %s", xml_get_attr(element, "locked_to"));
@@ -428,7 +428,7 @@ static void add_failcount_and_ping_notices(const struct cluster_state *state,
 {
 	XML_EACH(node, state_section(state, "node_history"), "node")
 		XML_EACH(history, node, "resource_history")
-			if (xml_attr_as_score(history, "fail-count") > 0)
+			if (cib_parse_score(xml_get_attr(history, "fail-count")) > 0)
 				add_notice(summary, xml_attr_or_empty(history, "id"), true,
 					   "fail count on %s is %s",
 					   xml_attr_or_empty(node, "name"),
@@ -437,8 +437,8 @@ static void add_failcount_and_ping_notices(const struct cluster_state *state,
 	XML_EACH(node, state_section(state, "node_attributes"), "node")
 		XML_EACH(attribute, node, "attribute")
 			if (xml_get_attr(attribute, "expected") &&
-			    xml_attr_as_score(attribute, "value") <
-				    xml_attr_as_score(attribute, "expected"))
+			    cib_parse_score(xml_get_attr(attribute, "value")) <
+				    cib_parse_score(xml_get_attr(attribute, "expected")))
 				add_notice(summary, xml_attr_or_empty(node, "name"), false,
 					   "connectivity is degraded: %s is %s, expected %s",
 					   xml_attr_or_empty(attribute, "name"),

@@ -72,7 +72,7 @@ static bool excluded_by_ban_of_resource(const struct diagnosis *diagnosis, const
 		    (xml_attr_is_true(ban, "promoted-only") && !diagnosis->is_about_promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
-		if (xml_attr_as_score(ban, "weight") > -CIB_INFINITY &&
+		if (cib_parse_score(xml_get_attr(ban, "weight")) > -CIB_INFINITY &&
 		    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id,
 					exclusion->excluded_node) >= 0)
 			continue;
@@ -111,9 +111,9 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 	const xmlNode *failure =
 		state_last_failure(diagnosis->state, diagnosis->rsc_id, exclusion->excluded_node);
 	const xmlNode *history = find_resource_history(diagnosis, exclusion->excluded_node);
-	const long code = xml_attr_as_score(failure, "exitcode");
-	const long count = xml_attr_as_score(history, "fail-count");
-	const long threshold = xml_attr_as_score(history, "migration-threshold");
+	const long code = cib_parse_score(xml_get_attr(failure, "exitcode"));
+	const long count = cib_parse_score(xml_get_attr(history, "fail-count"));
+	const long threshold = cib_parse_score(xml_get_attr(history, "migration-threshold"));
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_INSTALLED;
 
 	if (!hard && (threshold <= 0 || count < threshold))
@@ -139,7 +139,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 const xmlNode *find_hard_probe_failure(const xmlNode *history)
 {
 	XML_EACH(operation, history, "lrm_rsc_op") {
-		const long code = xml_attr_as_score(operation, "rc-code");
+		const long code = cib_parse_score(xml_get_attr(operation, "rc-code"));
 
 		if (xml_attr_equals(operation, "operation", "monitor") &&
 		    xml_attr_equals(operation, "interval", "0") &&
@@ -153,8 +153,9 @@ const char *probe_failure_reason(const xmlNode *probe, struct buf *reason)
 {
 	if (*xml_attr_or_empty(probe, "exit-reason"))
 		return unescape_xml_entities(xml_get_attr(probe, "exit-reason"), reason);
-	return xml_attr_as_score(probe, "rc-code") == OCF_ERR_INSTALLED ? "not installed" :
-									  "invalid parameter";
+	return cib_parse_score(xml_get_attr(probe, "rc-code")) == OCF_ERR_INSTALLED ?
+		       "not installed" :
+		       "invalid parameter";
 }
 
 static bool excluded_by_failed_probe(const struct diagnosis *diagnosis,
@@ -326,7 +327,7 @@ bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 		const xmlNode *failure =
 			state_last_failure(diagnosis->state, diagnosis->rsc_id, name);
 
-		if (xml_attr_as_score(failure, "exitcode") != OCF_ERR_CONFIGURED)
+		if (cib_parse_score(xml_get_attr(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		findings_add(
 			findings,
@@ -381,7 +382,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 			hosts |= instance->running && xml_attr_equals(node, "name", instance->node);
 		XML_EACH(attribute, hosts ? node : NULL, "attribute")
 			if (is_promotion_score(diagnosis, attribute) &&
-			    xml_attr_as_score(attribute, "value") >= 0)
+			    cib_parse_score(xml_get_attr(attribute, "value")) >= 0)
 				return false;
 	}
 	append_degraded_reasons(diagnosis, &reasons);

@@ -507,7 +507,7 @@ static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *e
 		to->finding_rule = "no-node";
 		buf_addf(
 			&to->text,
-			xml_attr_as_score(element, "score") > 0 ?
+			cib_parse_score(xml_get_attr(element, "score")) > 0 ?
 				"location constraint %s keeps another resource on a required node" :
 				"location constraint %s excludes a required node",
 			xml_attr_or_empty(element, "id"));
