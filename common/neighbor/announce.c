@@ -39,7 +39,8 @@ int announce_build_packet(const struct link *link, const struct inet *address,
 	if ((address->family == AF_INET) !=
 	    (type == ANNOUNCE_ARP_REQUEST || type == ANNOUNCE_ARP_REPLY))
 		return -EAFNOSUPPORT;
-	if (type == ANNOUNCE_NA_AS_ROUTER || (to_routers && link->ipv6_forwarding))
+	/* Without the Router flag, hosts would stop using this node as a router (RFC 4861, 7.2.5). */
+	if (link->ipv6_forwarding)
 		advert.flags |= ND_NA_FLAG_ROUTER;
 	if (address->family == AF_INET)
 		packet_build_arp(link, type == ANNOUNCE_ARP_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
@@ -76,15 +77,14 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
 		  const struct deadline *deadline, struct fault *fault)
 {
 	struct packet_batch batch = {.fd = fd, .deadline = deadline};
-	/* Without the Router flag, hosts would stop using this node as a router (RFC 4861, 7.2.5). */
-	enum announce_type advert = link->ipv6_forwarding ? ANNOUNCE_NA_AS_ROUTER : ANNOUNCE_NA;
 
 	if (!link_uses_arp_or_ndp(link))
 		return ANNOUNCE_SKIPPED;
 	/* Send all requests before any reply, which halves the delay for the last address. */
 	for (size_t i = 0; i < count; i++)
 		announce_enqueue(link, &addresses[i],
-				 addresses[i].family == AF_INET ? ANNOUNCE_ARP_REQUEST : advert,
+				 addresses[i].family == AF_INET ? ANNOUNCE_ARP_REQUEST :
+								  ANNOUNCE_NA,
 				 &batch);
 	for (size_t i = 0; i < count; i++)
 		announce_enqueue(link, &addresses[i], ANNOUNCE_ARP_REPLY, &batch);

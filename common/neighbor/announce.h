@@ -22,10 +22,9 @@ struct link;
 struct packet;
 
 enum announce_type {
-	ANNOUNCE_ARP_REQUEST,  /* ARP request with the address as sender and target */
-	ANNOUNCE_ARP_REPLY,    /* ARP reply with the address as sender and target */
-	ANNOUNCE_NA,	       /* neighbor advertisement to all nodes */
-	ANNOUNCE_NA_AS_ROUTER, /* ANNOUNCE_NA with the Router flag, for an interface that forwards */
+	ANNOUNCE_ARP_REQUEST,	/* ARP request with the address as sender and target */
+	ANNOUNCE_ARP_REPLY,	/* ARP reply with the address as sender and target */
+	ANNOUNCE_NA,		/* neighbor advertisement to all nodes */
 	ANNOUNCE_NA_TO_ROUTERS, /* neighbor advertisement to all routers, without Override */
 };
 

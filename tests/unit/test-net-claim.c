@@ -139,9 +139,11 @@ static void test_accepts_padded_ethernet_frames(void **state)
 static void test_detects_address_claim_in_neighbor_advertisement(void **state)
 {
 	struct packet packet = announced(&ethernet, "2001:db8::10", ANNOUNCE_NA);
+	struct link router = infiniband;
 
 	assert_claim(&ethernet, &packet, "2001:db8::10", ethernet.mac, false);
-	packet = announced(&infiniband, "2001:db8::10", ANNOUNCE_NA_AS_ROUTER);
+	router.ipv6_forwarding = true;
+	packet = announced(&router, "2001:db8::10", ANNOUNCE_NA);
 	assert_claim(&infiniband, &packet, "2001:db8::10", infiniband.mac, false);
 }
 

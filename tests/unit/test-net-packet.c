@@ -115,6 +115,9 @@ static void test_builds_gratuitous_arp_on_infiniband(void **state)
 
 static void test_builds_neighbor_advertisement(void **state)
 {
+	struct link router = ethernet;
+
+	router.ipv6_forwarding = true;
 	assert_announced(&ethernet, "2001:db8::10", ANNOUNCE_NA,
 			 "6000000000203aff"
 			 "20010db8000000000000000000000010"
@@ -123,7 +126,7 @@ static void test_builds_neighbor_advertisement(void **state)
 			 "20010db8000000000000000000000010"
 			 "0201020000005301",
 			 "333300000001");
-	assert_announced(&ethernet, "2001:db8::10", ANNOUNCE_NA_AS_ROUTER,
+	assert_announced(&router, "2001:db8::10", ANNOUNCE_NA,
 			 "6000000000203aff"
 			 "20010db8000000000000000000000010"
 			 "ff020000000000000000000000000001"
@@ -153,7 +156,7 @@ static void test_address_announcement_rejects_wrong_family(void **state)
 
 	assert_int_equal(announce_build_packet(&ethernet, &four, ANNOUNCE_NA, &packet),
 			 -EAFNOSUPPORT);
-	assert_int_equal(announce_build_packet(&ethernet, &four, ANNOUNCE_NA_AS_ROUTER, &packet),
+	assert_int_equal(announce_build_packet(&ethernet, &four, ANNOUNCE_NA_TO_ROUTERS, &packet),
 			 -EAFNOSUPPORT);
 	assert_int_equal(announce_build_packet(&ethernet, &six, ANNOUNCE_ARP_REQUEST, &packet),
 			 -EAFNOSUPPORT);
