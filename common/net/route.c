@@ -371,8 +371,7 @@ static bool route_matches_filter(const struct route *route, const struct route_f
 {
 	return (!filter->ifindex || route->ifindex == filter->ifindex) &&
 	       (filter->protocol == ROUTE_PROTOCOL_ANY || route->protocol == filter->protocol) &&
-	       (filter->metric == ROUTE_METRIC_ANY || route->metric == filter->metric) &&
-	       (!filter->table || route->table == filter->table);
+	       (filter->metric == ROUTE_METRIC_ANY || route->metric == filter->metric);
 }
 
 int route_choose_link(const struct route_list *list, const struct inet *address,

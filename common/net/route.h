@@ -103,7 +103,6 @@ struct route_filter {
 	int ifindex;	  /* interface index, or 0 for any */
 	int protocol;	  /* routing protocol, or ROUTE_PROTOCOL_ANY */
 	long long metric; /* route metric, or ROUTE_METRIC_ANY */
-	uint32_t table;	  /* routing table, or 0 for any */
 };
 
 struct route_link_choice {

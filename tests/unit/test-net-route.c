@@ -32,7 +32,6 @@ struct row {
 	uint32_t metric;
 	const char *gateway;
 	unsigned char type, protocol, scope;
-	uint32_t table;
 };
 
 struct choice_case {
@@ -126,28 +125,23 @@ static const struct choice_case cases[] = {
 	{"by link",
 	 "192.0.2.10",
 	 {ROUTE("192.0.2.0/24", 2), ROUTE("192.0.2.0/28", 3)},
-	 .filter = {2, ROUTE_PROTOCOL_ANY, ROUTE_METRIC_ANY, 0},
+	 .filter = {2, ROUTE_PROTOCOL_ANY, ROUTE_METRIC_ANY},
 	 CHOSEN(2, 24, 0)},
 	{"by protocol",
 	 "192.0.2.10",
 	 {ROUTE("192.0.2.0/24", 2, .protocol = RTPROT_KERNEL),
 	  ROUTE("192.0.2.0/28", 3, .protocol = RTPROT_STATIC)},
-	 .filter = {0, RTPROT_KERNEL, ROUTE_METRIC_ANY, 0},
+	 .filter = {0, RTPROT_KERNEL, ROUTE_METRIC_ANY},
 	 CHOSEN(2, 24, 0)},
 	{"by metric",
 	 "192.0.2.10",
 	 {ROUTE("192.0.2.0/24", 2, .metric = 100), ROUTE("192.0.2.0/24", 3, .metric = 200)},
-	 .filter = {0, ROUTE_PROTOCOL_ANY, 200, 0},
+	 .filter = {0, ROUTE_PROTOCOL_ANY, 200},
 	 CHOSEN(3, 24, 200)},
 	{"by metric 0",
 	 "192.0.2.10",
 	 {ROUTE("192.0.2.0/28", 2, .metric = 100), ROUTE("192.0.2.0/24", 3)},
-	 .filter = {0, ROUTE_PROTOCOL_ANY, 0, 0},
-	 CHOSEN(3, 24, 0)},
-	{"by table",
-	 "192.0.2.10",
-	 {ROUTE("192.0.2.0/28", 2, .table = 77), ROUTE("192.0.2.0/24", 3, .table = 254)},
-	 .filter = {0, ROUTE_PROTOCOL_ANY, ROUTE_METRIC_ANY, 254},
+	 .filter = {0, ROUTE_PROTOCOL_ANY, 0},
 	 CHOSEN(3, 24, 0)},
 	{"IPv6",
 	 "2001:db8::10",
@@ -184,7 +178,6 @@ static struct route route_of(const struct row *row)
 		route.gateway = inet_of(row->gateway);
 	route.ifindex = row->index;
 	route.metric = row->metric;
-	route.table = row->table;
 	if (row->type)
 		route.type = row->type;
 	if (row->protocol)
