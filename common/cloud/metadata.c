@@ -8,6 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/line.h"
 #include "http/plain_http.h"
 #include "text/json.h"
 
@@ -131,28 +132,11 @@ int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, s
 	return r ? r : json_parse(body.data, body.length, fault, ret_json);
 }
 
-/* Returns the start of the matching line, or NULL. */
-static const char *select_line(const struct cloud *cloud, const char *template, const char *text)
-{
-	AUTO_BUF struct buf line = BUF_INIT;
-
-	if (template_expand(&cloud->variables, template, &line))
-		return NULL;
-	while (*text) {
-		const size_t length = strcspn(text, "\r\n");
-
-		if (length == line.length && !memcmp(text, line.data, length))
-			return text;
-		text += length;
-		text += strspn(text, "\r\n");
-	}
-	return NULL;
-}
-
 int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,
 		 char value[TEMPLATE_VAR_SIZE])
 {
 	AUTO_BUF struct buf body = BUF_INIT;
+	AUTO_BUF struct buf wanted = BUF_INIT;
 	AUTO_JSON json_t *json = NULL;
 	char text[TEMPLATE_VAR_SIZE], line[TEMPLATE_VAR_SIZE];
 	const char *found, *after;
@@ -162,8 +146,12 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 		r = json_parse(body.data, body.length, fault, &json);
 	if (r)
 		return r;
+	if (query->wanted_line &&
+	    (template_expand(&cloud->variables, query->wanted_line, &wanted) ||
+	     !word_list_contains(body.data, "\r\n", wanted.data)))
+		return -ENOENT;
 	found = query->json_path   ? cloud_json_text_at(cloud, json, query->json_path, text) :
-		query->wanted_line ? select_line(cloud, query->wanted_line, body.data) :
+		query->wanted_line ? wanted.data :
 				     body.data;
 	if (!found)
 		return -ENOENT;
