@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include <time.h>
 
+#include "base/line.h"
 #include "base/num.h"
 #include "http/http.h"
 #include "text/json.h"
@@ -353,12 +354,10 @@ int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault
 			fault, FAULT_GENERIC, -ENOTSUP,
 			"cannot change the power state: the BMC offers no usable ComputerSystem.Reset action for this system");
 	for (const char *next = types; *next; next += strspn(next, " ")) {
-		char padded[REDFISH_ENUM_TEXT_MAX + 2];
-
 		(void)snprintf(type, REDFISH_ENUM_TEXT_MAX, "%.*s", (int)strcspn(next, " "), next);
-		(void)snprintf(padded, sizeof(padded), " %s ", type);
 		/* If the BMC does not list its types, every type counts as supported. */
-		if (!*bmc->allowed_reset_types || strstr(bmc->allowed_reset_types, padded))
+		if (!*bmc->allowed_reset_types ||
+		    word_list_contains(bmc->allowed_reset_types, " ", type))
 			return 0;
 		next += strlen(type);
 	}
