@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <linux/if_addr.h>
-#include <net/if.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -106,7 +105,7 @@ static int local_interface_check_up(struct call *call, const struct floatip_conf
 
 	if (r)
 		fault_prepend(&call->fault, "interface: ");
-	else if (link.index && !(link.flags & IFF_UP))
+	else if (link.index && !link_is_up(&link))
 		r = fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
 			      "interface %s is down, so traffic for the address cannot arrive",
 			      link.name);
