@@ -26,7 +26,7 @@
 /* Votes ---------------------------------------------------------------------------------------- */
 
 struct votes {
-	struct election_vote list[NODE_NAMES_MAX];
+	struct election_vote list[NODE_NAMES_MAX + 1]; /* node_list may omit this node */
 	size_t count;
 	struct node_names writes_stopped_nodes; /* see voter_stopped_committing() */
 	struct peer_report watcher_reports[NODE_NAMES_MAX];
