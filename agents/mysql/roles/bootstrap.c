@@ -404,8 +404,9 @@ int bootstrap_archive_binlogs(struct context *ctx)
 	for (size_t i = 0; !r && i < files.count; i++) {
 		AUTO_FREE char *path = logfile_path(&logs, files.names[i]);
 
-		if (path && *path == '/')
-			r = bootstrap_archive_binlog(path, logs.server_uid);
+		if (!path)
+			return fault_no_memory(ctx->fault);
+		r = *path == '/' ? bootstrap_archive_binlog(path, logs.server_uid) : -EINVAL;
 		r = fault_set_errno(ctx->fault, r, "cannot archive binary log %s", path);
 	}
 	if (!r)
