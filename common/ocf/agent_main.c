@@ -126,8 +126,8 @@ static int main_validate(struct call *call)
 		return agent.check_config_files ? agent.check_config_files(call, call->config) :
 						  OCF_SUCCESS;
 	r = params_check_secret_files(&agent, call->config, &call->fault);
-	if (!r && agent.enter_namespace)
-		r = agent.enter_namespace(call, call->config);
+	if (!r)
+		r = call_enter_namespace(call, call->config);
 	if (!r && agent.check_host)
 		r = agent.check_host(call, call->config);
 	return r;

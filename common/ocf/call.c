@@ -389,6 +389,11 @@ void call_unsetenv_secrets(const struct call *call)
 	}
 }
 
+int call_enter_namespace(struct call *call, const void *config)
+{
+	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
+}
+
 void call_leave_namespace(const struct call *call)
 {
 	if (call->original_netns_fd >= 0)

@@ -122,6 +122,9 @@ void call_drop_agent_cache(struct call *call);
 
 void call_release(struct call *call);
 
+/* Calls the agent's enter_namespace(). Returns its result, or 0 if the agent defines none. */
+int call_enter_namespace(struct call *call, const void *config);
+
 /* Returns to the original network namespace, if the agent's enter_namespace() has left it. */
 void call_leave_namespace(const struct call *call);
 

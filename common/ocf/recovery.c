@@ -262,7 +262,7 @@ static int check_node_can_serve(struct call *call)
 	call->deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_state_file(call);
-	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
+	r = call_enter_namespace(call, call->config);
 	if (!r)
 		r = call->agent->role_ops->check_ready_to_serve(call, call->config);
 	call_leave_namespace(call);

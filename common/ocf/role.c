@@ -67,11 +67,6 @@ int role_lock_and_load_record(struct call *call)
 	return r;
 }
 
-static int role_enter_namespace(struct call *call, const void *config)
-{
-	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
-}
-
 static int assess_role_state(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct role_ops *ops = check->ops;
@@ -206,7 +201,7 @@ static void role_publish_score(struct call *call, const void *config, enum role_
 static int role_stop_and_verify(struct call *call, const void *config)
 {
 	enum role_state state = ROLE_ABSENT;
-	int r = role_enter_namespace(call, config);
+	int r = call_enter_namespace(call, config);
 
 	call_drop_agent_cache(call);
 	(void)record_set(&call->run_record, "role", NULL);
@@ -305,7 +300,7 @@ int role_start(struct call *call)
 	if (!r)
 		r = params_check_secret_files(call->agent, call->config, &call->fault);
 	if (!r)
-		r = role_enter_namespace(call, call->config);
+		r = call_enter_namespace(call, call->config);
 	if (!r && call->agent->check_host)
 		r = call->agent->check_host(call, call->config);
 	if (r)
@@ -331,7 +326,7 @@ int role_promote(struct call *call)
 	if (!r)
 		r = stop_if_started_with_old_params(call);
 	if (!r)
-		r = role_enter_namespace(call, call->config);
+		r = call_enter_namespace(call, call->config);
 	if (!r)
 		r = start_or_promote(call, ROLE_STANDBY);
 	if (!r && !call->agent->role_ops->promote_skips_score_update)
@@ -350,7 +345,7 @@ static int stop_and_record_new_params(struct call *call)
 
 	if (!r)
 		r = record_role_and_params(call, ROLE_STANDBY);
-	return r ? r : role_enter_namespace(call, call->config);
+	return r ? r : call_enter_namespace(call, call->config);
 }
 
 int role_demote(struct call *call)
@@ -363,7 +358,7 @@ int role_demote(struct call *call)
 	if (!r && !config)
 		r = recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	if (!r)
-		r = role_enter_namespace(call, config);
+		r = call_enter_namespace(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (r)
@@ -560,12 +555,9 @@ int role_monitor(struct call *call)
 	r = reload_new_params_if_demoted(call);
 	if (r)
 		return r;
-	r = role_enter_namespace(call, config);
-	if (r == -ENOENT) { /* its network namespace no longer exists */
-		if (call->is_probe)
-			call->fault = FAULT_INIT;
-		return OCF_NOT_RUNNING;
-	}
+	r = call_enter_namespace(call, config);
+	if (r == -ENOENT) /* its network namespace no longer exists */
+		return role_exit_code(call, ROLE_ABSENT);
 	if (!r)
 		r = assess_role_state(call, config, &check);
 	if (!r && check.role_state_verdict.needs_repair && check.ops->repair)
@@ -589,7 +581,7 @@ int role_reload(struct call *call)
 		return fault_set(&call->fault, FAULT_GENERIC, -EINVAL,
 				 "cannot reload: a change of %s needs a restart", changed->name);
 	if (!r)
-		r = role_enter_namespace(call, call->config);
+		r = call_enter_namespace(call, call->config);
 	if (!r)
 		r = role_get_state(call, call->config, &state);
 	if (r)
