@@ -10,6 +10,7 @@
 #include <libxml/xmlstring.h>
 #include <string.h>
 
+#include "base/line.h"
 #include "base/num.h"
 #include "ocf/agent.h"
 #include "ocf/exit.h"
@@ -183,16 +184,10 @@ static void print_actions(const struct agent *agent, struct buf *page)
 
 static bool example_includes_action(const struct action *action, bool clone)
 {
-	static const char *const always[] = {"start", "stop", "monitor"};
-	static const char *const clone_only[] = {"promote", "demote", "notify"};
-
 	if ((action->depth && strcmp(action->depth, "0") != 0) || (action->role && !clone))
 		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(always); i++)
-		if (!strcmp(action->name, always[i]) ||
-		    (clone && !strcmp(action->name, clone_only[i])))
-			return true;
-	return false;
+	return word_list_contains("start stop monitor", " ", action->name) ||
+	       (clone && word_list_contains("promote demote notify", " ", action->name));
 }
 
 static void print_crmsh_example(const struct agent *agent, const char *options, struct buf *lines)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/line.h"
 #include "ocf/agent.h"
 #include "render.h"
 
@@ -22,8 +23,7 @@ int main(int argc, char **argv)
 	int r;
 
 	if (argc < 2 || argc > 3 || !table ||
-	    (strcmp(argv[1], "xml") != 0 && strcmp(argv[1], "man") != 0 &&
-	     strcmp(argv[1], "markdown") != 0)) {
+	    !word_list_contains("xml man markdown", " ", argv[1])) {
 		(void)fprintf(stderr, "usage: %s xml|man|markdown [NAME]\n", argv[0]);
 		return EXIT_USAGE;
 	}

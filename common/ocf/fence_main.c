@@ -13,6 +13,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "base/line.h"
 #include "base/version.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
@@ -92,8 +93,7 @@ static void main_set_action(struct fence *fence, const struct fence_input *input
 
 static bool main_is_power_action(const char *action)
 {
-	return !strcmp(action, "off") || !strcmp(action, "reboot") || !strcmp(action, "on") ||
-	       !strcmp(action, "diag");
+	return word_list_contains("off reboot on diag", " ", action);
 }
 
 static bool main_under_pacemaker(void)

@@ -370,12 +370,10 @@ static bool xml_attribute_equals(const char *tag, const char *name, const char *
 /* Pacemaker ignores a value that is not a boolean. */
 static bool nvpair_is_false(const char *nvpair)
 {
-	static const char *const words[] = {"false", "off", "no", "n", "0"};
+	AUTO_BUF struct buf value = BUF_INIT;
 
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (xml_attribute_equals(nvpair, "value", words[i]))
-			return true;
-	return false;
+	read_xml_attribute(nvpair, "value", &value);
+	return word_list_matches("false off no n 0", " ", value.data, strncasecmp);
 }
 
 /* A node does not use a device for which it has any negative score. */
