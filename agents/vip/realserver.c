@@ -216,7 +216,7 @@ int realserver_remove_from_lo(struct call *call, struct net_snapshot *snapshot)
 					a->scope);
 		recorded = true;
 	}
-	r = recorded ? record_save(&call->run_record, call->record_path) : 0;
+	r = recorded ? call_save_state_file(call) : 0;
 	return r ? r : delete_selected_addrs(snapshot, selected, &call->fault, NULL);
 }
 
