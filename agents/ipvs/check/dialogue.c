@@ -103,11 +103,8 @@ static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_MULTILINE, exchange);
 }
 
-const struct check_type check_type_smtp = {.name = "smtp",
-					   .default_port = 25,
-					   .default_tls_port = 465,
-					   .transport = TRANSPORT_TCP,
-					   .receive = smtp_receive};
+const struct check_type check_type_smtp = {
+	.name = "smtp", .default_port = 25, .transport = TRANSPORT_TCP, .receive = smtp_receive};
 
 /* NNTP (RFC 3977) ------------------------------------------------------------------------------ */
 
@@ -118,11 +115,8 @@ static enum exchange_progress nntp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_SINGLE_LINE, exchange);
 }
 
-const struct check_type check_type_nntp = {.name = "nntp",
-					   .default_port = 119,
-					   .default_tls_port = 563,
-					   .transport = TRANSPORT_TCP,
-					   .receive = nntp_receive};
+const struct check_type check_type_nntp = {
+	.name = "nntp", .default_port = 119, .transport = TRANSPORT_TCP, .receive = nntp_receive};
 
 /* POP3 (RFC 1939) ------------------------------------------------------------------------------ */
 
@@ -287,7 +281,6 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 const struct check_type check_type_ftp = {
 	.name = "ftp",
 	.default_port = 21,
-	.default_tls_port = 990,
 	.transport = TRANSPORT_TCP,
 	.private_state_size = sizeof(struct ftp_state),
 	.receive = ftp_receive,

@@ -161,7 +161,6 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 const struct check_type check_type_radius = {
 	.name = "radius",
 	.default_port = 1812,
-	.default_tls_port = 2083,
 	.transport = TRANSPORT_UDP,
 	.private_state_size = RADIUS_HEADER_SIZE,
 	.begin = radius_check_begin,

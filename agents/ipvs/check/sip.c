@@ -91,7 +91,6 @@ static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 const struct check_type check_type_sip = {
 	.name = "sip",
 	.default_port = 5060,
-	.default_tls_port = 5061,
 	.transport = TRANSPORT_UDP,
 	.private_state_size = SIP_CALL_ID_SIZE,
 	.begin = sip_check_begin,
