@@ -394,15 +394,13 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 						   const struct mysql_packet *packet)
 {
 	struct mysql_reader reader = {packet->bytes + 1, packet->length - 1};
-	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf auth = BUF_INIT;
 	const char *plugin = mysql_read_nul_string(&reader);
 
 	if (!plugin || reader.bytes_left < MYSQL_SCRAMBLE_SIZE)
 		return exchange_fail_malformed(exchange, "malformed authentication response");
-	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
 	if (!mysql_add_auth_response(&auth, plugin, exchange->check_target->check->password,
-				     state->greeting.scramble))
+				     reader.bytes))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "unsupported authentication plugin %s", plugin);
 	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &auth);
