@@ -4,8 +4,6 @@
 
 #include <linux/if_addr.h>
 #include <linux/netlink.h>
-#include <netinet/in.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "base/attr.h"
@@ -43,16 +41,14 @@ const struct inet *source_address_choose_override(const struct addr_list *list,
 /* Connecting a UDP socket selects a source address and sends nothing. */
 static bool kernel_source_address(const struct inet *destination, struct inet *ret_source)
 {
-	struct sockaddr_in6 name = {.sin6_family = AF_INET6, .sin6_port = htons(1)};
 	AUTO_CLOSE int fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	socklen_t length = sizeof(name);
+	struct sockaddr_storage name;
+	socklen_t length = sockaddr_from_inet(destination, 1, &name);
 
-	memcpy(&name.sin6_addr, destination->bytes, sizeof(name.sin6_addr));
-	if (fd < 0 || connect(fd, (const struct sockaddr *)&name, sizeof(name)) < 0 ||
+	if (fd < 0 || connect(fd, (const struct sockaddr *)&name, length) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&name, &length) < 0)
 		return false;
-	*ret_source = inet_from_bytes(AF_INET6, &name.sin6_addr);
-	return true;
+	return inet_from_sockaddr((const struct sockaddr *)&name, ret_source);
 }
 
 const struct inet *source_address_find_override(struct source_address_cache *cache,
