@@ -6,7 +6,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>
-#include <netdb.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -299,19 +298,14 @@ static void rsyncd_on_housekeeping_timer(void *data)
 /* Returns whether a socket listens on the server's address. Like the server, it sets SO_REUSEADDR. */
 static bool rsyncd_port_is_bound(const struct rsyncd *server)
 {
-	const struct addrinfo numeric = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
 	AUTO_CLOSE int fd = socket(server->address.family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	char host[INET_TEXT_MAX], port[24];
-	struct addrinfo *at;
-	bool used;
+	struct sockaddr_storage name;
+	const socklen_t length =
+		sockaddr_from_inet(&server->address, (uint16_t)server->ctx->config->port, &name);
 
-	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) < 0 ||
-	    getaddrinfo(inet_text_no_prefix(&server->address, host),
-			num_format((unsigned)server->ctx->config->port, port), &numeric, &at))
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) < 0)
 		return false;
-	used = bind(fd, at->ai_addr, at->ai_addrlen) < 0 && errno == EADDRINUSE;
-	freeaddrinfo(at);
-	return used;
+	return bind(fd, (const struct sockaddr *)&name, length) < 0 && errno == EADDRINUSE;
 }
 
 /* If another program has taken the port, the server fails to bind and exits. */
