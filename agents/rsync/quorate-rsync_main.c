@@ -59,7 +59,7 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	int r = control_query(daemon_ctl->socket_path, "monitor", deadline, &status, fault);
 	const bool source = !r && !strncmp(status.data, "source=1 ", 9);
 
-	if (!r && source)
+	if (source)
 		r = control_query(daemon_ctl->socket_path, "demote", deadline, &answer, fault);
 	if (!r)
 		r = adopt_daemon_exec_environment(daemon, fault);

@@ -130,7 +130,7 @@ void unreplicated_scan_run_if_due(struct unreplicated_scan *s)
 
 void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *s)
 {
-	if (s && s->top_fd < 0 && s->elapsed_ns < WALK_TIME_SLICE_MS * NS_PER_MS)
+	if (s->top_fd < 0 && s->elapsed_ns < WALK_TIME_SLICE_MS * NS_PER_MS)
 		unreplicated_scan_step(s);
 }
 

@@ -40,9 +40,9 @@ void unreplicated_scan_close(struct unreplicated_scan *scan); /* also accepts a 
 /* Call it every few seconds. */
 void unreplicated_scan_run_if_due(struct unreplicated_scan *scan);
 
+/* Updates the results now, if that takes only a moment. */
+void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *scan);
+
 /* The following functions do nothing if `scan` is NULL. */
 void unreplicated_scan_set_role(struct unreplicated_scan *scan, bool source);
 void unreplicated_scan_detect_database(struct unreplicated_scan *scan, const char *path);
-
-/* Updates the results now, if that takes only a moment. */
-void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *scan);
