@@ -87,14 +87,13 @@ void address_set_template_vars(struct cloud *cloud, const struct inet *ip)
 /* Sets {ip_id} to the next route table of the list. Returns false at the end. */
 static bool address_next_route_table(struct cloud *cloud, const char **tables)
 {
-	const size_t blanks = strspn(*tables, ", "), length = strcspn(*tables + blanks, ", ");
+	const char *id = *tables + strspn(*tables, ", ");
+	const size_t length = strcspn(id, ", ");
 
-	if (!length)
-		return false;
-	(void)snprintf(cloud->variables.ip_id, TEMPLATE_VAR_SIZE, "%.*s", (int)length,
-		       *tables + blanks);
-	*tables += blanks + length;
-	return true;
+	*tables = id + length + strspn(id + length, ", ");
+	if (length)
+		(void)snprintf(cloud->variables.ip_id, TEMPLATE_VAR_SIZE, "%.*s", (int)length, id);
+	return length > 0;
 }
 
 int address_resolve_id(struct cloud *cloud, struct fault *fault)
