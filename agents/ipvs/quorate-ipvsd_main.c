@@ -55,5 +55,5 @@ int main(int argc, char **argv)
 			"usage: quorate-ipvsd daemon|check BASE (started by the ipvs resource agent)\n");
 		return 2;
 	}
-	return director_run(argv[2]);
+	return director_run(argv[2], director_answer_request);
 }

@@ -237,7 +237,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	int r = 0;
 
 	if (d->lock_fd < 0) {
-		r = control_server_open(d->loop, d->daemon_ctl.socket_path, director_answer_request,
+		r = control_server_open(d->loop, d->daemon_ctl.socket_path, d->on_control_request,
 					d, &d->control_server, fault);
 		if (!r)
 			r = daemon_ctl_kill_predecessor(&d->daemon_ctl, &d->lock_fd, fault);
@@ -543,7 +543,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		r = director_reload(d, fault);
 	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
 	if (!r && d->lock_fd >= 0)
-		r = control_server_open(d->loop, d->daemon_ctl.socket_path, director_answer_request,
+		r = control_server_open(d->loop, d->daemon_ctl.socket_path, d->on_control_request,
 					d, &d->control_server, fault);
 	if (!r)
 		r = loop_add_signal_handler(d->loop, SIGTERM, director_on_stop_signal, d);
@@ -570,9 +570,9 @@ static void director_release(struct director *d)
 	call_release(&d->agent_call);
 }
 
-int director_run(const char *base)
+int director_run(const char *base, request_handler *handler)
 {
-	struct director d = {.table.ipvs_socket = IPVS_SOCKET_INIT};
+	struct director d = {.on_control_request = handler, .table.ipvs_socket = IPVS_SOCKET_INIT};
 	struct fault fault = FAULT_INIT;
 
 	log_init(&d.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));

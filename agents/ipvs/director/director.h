@@ -28,6 +28,8 @@ struct control_request;
 #define OWNED_SERVICES_PATH_FORMAT "%.500s.table"
 #define DIRECTOR_PATH_MAX 600
 
+typedef void request_handler(struct control_request *request, const char *line, void *director);
+
 struct director {
 	struct call agent_call;
 	struct log log;
@@ -35,6 +37,7 @@ struct director {
 	struct daemon_ctl daemon_ctl;
 	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
 	struct control_server *control_server;
+	request_handler *on_control_request;
 	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
 	bool must_reread_params; /* from the run record, which reload-agent updates */
 	bool start_succeeded, start_failed;
@@ -63,7 +66,7 @@ struct director {
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */
-int director_run(const char *base);
+int director_run(const char *base, request_handler *handler);
 
 bool director_lacks_required_quorum(const struct director *d);
 
