@@ -163,15 +163,15 @@ Range: 0 to 24h.</longdesc>
       <content type="string" default="0"/>
     </parameter>
     <parameter name="check" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">connect opens a TCP connection. http, https, smtp, dns, mysql, pgsql, ldap(s),
-imap(s), pop(s), ftp, nntp, sip and radius speak that protocol. simpletcp
-sends check_request and expects check_receive. ping, udp and sctp test
-reachability. external runs check_command: exit status 0 means up, 1 down, and
-2 to 255 up with a weight of the status minus 2. agent reads an HAProxy
-agent-check reply. on and off treat the server as always up or always down.
-One of: connect, http, https, smtp, dns, mysql, ping, udp, sctp, ldap, ldaps,
-imap, imaps, pop, pops, ftp, nntp, pgsql, radius, sip, simpletcp, external,
-agent, on, off.</longdesc>
+      <longdesc lang="en">connect opens a TCP connection. http, https, smtp, dns, mysql(s), pgsql,
+ldap(s), imap(s), pop(s), ftp, nntp, sip and radius speak that protocol; (s)
+adds TLS. simpletcp sends check_request and expects check_receive. ping, udp
+and sctp test reachability. external runs check_command: exit status 0 means
+up, 1 down, and 2 to 255 up with a weight of the status minus 2. agent reads
+an HAProxy agent-check reply. on and off treat the server as always up or
+always down. One of: connect, http, https, smtp, dns, mysql, mysqls, ping,
+udp, sctp, ldap, ldaps, imap, imaps, pop, pops, ftp, nntp, pgsql, radius, sip,
+simpletcp, external, agent, on, off.</longdesc>
       <shortdesc lang="en">health check type</shortdesc>
       <content type="select" default="connect">
         <option value="connect"/>
@@ -180,6 +180,7 @@ agent, on, off.</longdesc>
         <option value="smtp"/>
         <option value="dns"/>
         <option value="mysql"/>
+        <option value="mysqls"/>
         <option value="ping"/>
         <option value="udp"/>
         <option value="sctp"/>

@@ -127,12 +127,12 @@ const struct param ipvs_params[] = {
 		"it gets its full weight immediately."),
 	CHOICE_PARAM(
 		check, "connect", check_kind_names, "health check type",
-		"connect opens a TCP connection. http, https, smtp, dns, mysql, pgsql, ldap(s), "
-		"imap(s), pop(s), ftp, nntp, sip and radius speak that protocol. simpletcp sends "
-		"check_request and expects check_receive. ping, udp and sctp test reachability. "
-		"external runs check_command: exit status 0 means up, 1 down, and 2 to 255 up "
-		"with a weight of the status minus 2. agent reads an HAProxy agent-check reply. "
-		"on and off treat the server as always up or always down."),
+		"connect opens a TCP connection. http, https, smtp, dns, mysql(s), pgsql, "
+		"ldap(s), imap(s), pop(s), ftp, nntp, sip and radius speak that protocol; (s) "
+		"adds TLS. simpletcp sends check_request and expects check_receive. ping, udp and "
+		"sctp test reachability. external runs check_command: exit status 0 means up, 1 "
+		"down, and 2 to 255 up with a weight of the status minus 2. agent reads an HAProxy "
+		"agent-check reply. on and off treat the server as always up or always down."),
 	DURATION_PARAM(
 		check_interval, "10s", "health check interval",
 		"Time between health checks of a real server. Identical checks of the same server "

@@ -29,7 +29,7 @@ enum check_trait {
 	ROW(HTTP, http, TRAIT_MULTIPLE_URLS | TRAIT_LINE_BASED, "http", "https")                   \
 	ROW(SMTP, smtp, TRAIT_LINE_BASED, "smtp")                                                  \
 	ROW(DNS, dns, 0, "dns")                                                                    \
-	ROW(MYSQL, mysql, TRAIT_QUERY_NEEDS_LOGIN, "mysql")                                        \
+	ROW(MYSQL, mysql, TRAIT_QUERY_NEEDS_LOGIN, "mysql", "mysqls")                              \
 	ROW(PING, ping, 0, "ping")                                                                 \
 	ROW(UDP, udp, 0, "udp")                                                                    \
 	ROW(SCTP, sctp, 0, "sctp")                                                                 \

@@ -198,7 +198,9 @@ int main(int argc, char **argv)
 	long long port;
 
 	(void)signal(SIGPIPE, SIG_IGN);
-	if (argc < 4 || !kind_named(argv[1], &asked.check.kind) ||
+	if (argc < 4 ||
+	    !(kind_named(argv[1], &asked.check.kind) ||
+	      check_kind_find(argv[1], &asked.check.kind, &asked.check.tls)) ||
 	    inet_parse(argv[2], &asked.target.address) || num_parse(argv[3], 0, 65535, &port)) {
 		(void)fprintf(stderr, "usage: ipvs-probe KIND ADDRESS PORT [NAME=VALUE]...\n");
 		return 2;

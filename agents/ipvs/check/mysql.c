@@ -424,8 +424,9 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (packet->length != 2 || memcmp(packet->bytes, "\1\4", 2) != 0)
 		return exchange_fail_malformed(exchange, "malformed authentication response");
 	if (!check->tls)
-		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
-				       "the account's authentication method requires TLS");
+		return exchange_finish(
+			exchange, OUTCOME_BAD_STATUS,
+			"the account's authentication method requires TLS: use check=mysqls");
 	buf_add(&payload, password, strlen(password) + 1);
 	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
