@@ -8,10 +8,12 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/secret.h"
+#include "mysql/server/settings.h"
 #include "mysql/state/store.h"
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
@@ -276,23 +278,48 @@ int context_read_server_status(struct context *ctx)
 	return 0;
 }
 
+/* The server's relative paths start in its data directory, and ".index" is a default extension. */
+static void resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])
+{
+	(void)snprintf(path, PATH_MAX, "%s%s%s%s", *name == '/' ? "" : ctx->config->datadir,
+		       *name == '/' ? "" : "/", name, strchr(basename(name), '.') ? "" : ".index");
+}
+
+/*
+ * MariaDB's variables are NULL for a relay log with the default name, and misstate an index whose
+ * extension is not ".index".
+ */
 int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_access *logs)
 {
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
-				    kind == LOGFILE_RELAY ? "relay_log" : "log_bin");
-	const char *path = rows_get(&rows, 0, "path");
+	const char *option = kind == LOGFILE_RELAY ? "relay_log_index" : "log_bin_index";
+	AUTO_ROWS struct rows rows = ROWS_INIT, replica = ROWS_INIT, options = ROWS_INIT;
+	int r = context_query(ctx, &rows, "SELECT @@global.%s AS path, @@global.%s AS base", option,
+			      kind == LOGFILE_RELAY ? "relay_log_basename" : "log_bin_basename");
+	const char *path = rows_get_or_empty(&rows, 0, "path");
+	AUTO_FREE char *default_name = NULL;
 	struct stat home;
 
 	*logs = (struct logfile_access){
 		.kind = kind, .decrypting_connection = ctx->sql, .query_deadline = &ctx->deadline};
-	if (r || !path)
+	if (!r && !*path && kind == LOGFILE_RELAY) {
+		r = context_query(ctx, &replica, "%s", ctx->dialect->replica_status_query);
+		path = rows_get_or_empty(&replica, 0, "Relay_Log_File");
+		path = default_name = strndup(path, strcspn(path, "."));
+		if (!path)
+			return fault_no_memory(ctx->fault);
+	}
+	if (r || !*path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
 		return fault_set_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
-	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s", path);
 	logs->server_uid = home.st_uid;
-	return 0;
+	resolve_log_path(ctx, default_name ?: rows_get_or_empty(&rows, 0, "base"), logs->base_path);
+	resolve_log_path(ctx, path, logs->index_path);
+	if (access(logs->index_path, F_OK) < 0)
+		r = settings_read(&options, ctx->config, &ctx->deadline, ctx->fault);
+	if (!r && settings_get(&options, option))
+		resolve_log_path(ctx, settings_get(&options, option), logs->index_path);
+	return r;
 }
 
 int context_connect_read_status(struct context *ctx, pid_t server)

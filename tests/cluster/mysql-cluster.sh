@@ -60,7 +60,7 @@ first_database()
 # Each node needs its own tmpdir: temporary tables are named after PIDs, which are the same on all nodes.
 settings_of()
 {
-	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog relay-log=relay tmpdir=/var/log/tmp \
+	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog tmpdir=/var/log/tmp \
 		log-slave-updates binlog-format=ROW bind-address=0.0.0.0 skip-name-resolve \
 		innodb-buffer-pool-size=32M innodb-log-file-size=16M performance-schema=0 \
 		slave-net-timeout=4

@@ -120,7 +120,6 @@ scene_options() {
 		bind-address=127.0.0.1
 		skip-name-resolve
 		log-bin=binlog
-		relay-log=relay
 		binlog-format=ROW
 		log-slave-updates
 		sync-binlog=1

@@ -50,7 +50,7 @@ static void log_names_are_resolved_relative_to_index_file(void **state)
 	AUTO_FREE char *absolute = logfile_path(&logs, "/var/relay.000001");
 	AUTO_FREE char *here = logfile_path(&bare, "relay.000001");
 
-	assert_string_equal(beside, "/srv/logs/./relay.000001");
+	assert_string_equal(beside, "/srv/logs/relay.000001");
 	assert_string_equal(absolute, "/var/relay.000001");
 	assert_string_equal(here, "relay.000001");
 }
@@ -89,7 +89,7 @@ static void relay_log_scan_terminates(void **state)
 	assert_string_equal(fault.reason, "cannot read log relay.1: Invalid argument");
 }
 
-static void missing_index_means_empty_log(void **state)
+static void missing_index_is_reported_as_lost_log(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
@@ -99,8 +99,7 @@ static void missing_index_means_empty_log(void **state)
 
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
-	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
-	assert_int_equal(fault.kind, FAULT_NONE);
+	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), -ENOENT);
 	assert_false(relay.extra_trx_count);
 }
 
@@ -111,7 +110,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(rejects_another_users_file, setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(relay_log_scan_terminates, setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(missing_index_means_empty_log, setup,
+		cmocka_unit_test_setup_teardown(missing_index_is_reported_as_lost_log, setup,
 						scratch_teardown),
 	};
 

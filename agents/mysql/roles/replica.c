@@ -344,7 +344,7 @@ static int start_replay_from_relay_files(struct context *ctx)
 	struct logfile_access logs;
 	int r = find_relay_logs_and_thread_count(ctx, &rows, &logs);
 
-	if (r || !*logs.index_path)
+	if (r)
 		return r;
 	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed_gtids,
 			       &ctx->status.binlog_state, ctx->fault);

@@ -78,11 +78,13 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 
 char *logfile_path(const struct logfile_access *logs, const char *name)
 {
-	const char *slash = strrchr(logs->index_path, '/');
-	const int dir_length = *name == '/' || !slash ? 0 : (int)(slash + 1 - logs->index_path);
+	const char *sibling = *name == '/'     ? name :
+			      *logs->base_path ? logs->base_path :
+						 logs->index_path;
+	const int dir_length = (int)(basename(sibling) - sibling);
 	char *path;
 
-	return asprintf(&path, "%.*s%s", dir_length, logs->index_path, name) < 0 ? NULL : path;
+	return asprintf(&path, "%.*s%s", dir_length, sibling, basename(name)) < 0 ? NULL : path;
 }
 
 int logfile_open(const struct logfile_access *logs, const char *name, int *ret_fd)

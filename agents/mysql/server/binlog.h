@@ -31,6 +31,7 @@ enum logfile_kind {
 
 struct logfile_access {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
+	char base_path[PATH_MAX];  /* a path next to the logs; "" if they are next to the index */
 	uid_t server_uid;
 	enum logfile_kind kind;
 	struct sql_connection
@@ -56,8 +57,8 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name);
 #define AUTO_LOGFILE_LIST CLEANUP(logfile_list_release)
 
 /*
- * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
- * that the caller frees, or NULL if out of memory.
+ * Resolves an index entry. Like the server, it uses only the last component of a relative one.
+ * Returns a path that the caller frees, or NULL if out of memory.
  */
 char *logfile_path(const struct logfile_access *logs, const char *name);
 

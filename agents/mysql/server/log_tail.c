@@ -161,9 +161,7 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
 
 	*scan = (struct log_scan){.received_gtids = GTID_SET_INIT(GTID_MARIADB),
 				  .executed_history = history};
-	if (r == -ENOENT)
-		*fault = FAULT_INIT;
-	if (!r || r == -ENOENT)
+	if (!r)
 		r = gtid_merge(&scan->received_gtids, executed);
 	for (size_t i = 0; !r && i < files.count; i++) {
 		/* Each start creates a file with the next free name, even if that is still listed. */

@@ -73,8 +73,8 @@ void log_scan_release(struct log_scan *scan);
 int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader *reader);
 
 /*
- * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because
- * nothing was received), or -errno with the fault set: -ENOENT if a listed file is missing.
+ * Scans all relay logs in the order of their index. Returns 0, or -errno with the fault set: -ENOENT
+ * if the index or a listed file is missing.
  */
 int log_scan_unapplied(struct log_scan *scan, const struct logfile_access *logs,
 		       const struct gtid_set *executed, const struct binlog_state *history,
