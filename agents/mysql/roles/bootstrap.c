@@ -220,17 +220,14 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 				       replica_reset_gtid_history(ctx, text.data, NULL);
 }
 
-int bootstrap_check_and_copy_gtid_history(struct context *ctx, const struct config_node *primary)
+int bootstrap_prepare_replica(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
-
-	if (!context_try_query_peer_status(ctx, primary, &theirs))
-		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB ?
-		    bootstrap_history_contains(&theirs.binlog_state, &ctx->status.executed_gtids) :
-		    !status_has_errant(&ctx->status, &theirs))
-		return bootstrap_copy_gtid_history(ctx, &theirs.binlog_state);
-	return context_is_dual_primary(ctx) ? 0 : bootstrap_report_divergence(ctx, primary->name);
+		    !bootstrap_history_contains(&primary->binlog_state,
+						&ctx->status.executed_gtids) :
+		    status_has_errant(&ctx->status, primary))
+		return bootstrap_report_divergence(ctx, ctx->repl.primary);
+	return bootstrap_copy_gtid_history(ctx, &primary->binlog_state);
 }
 
 /* An empty server may be the first primary only when all others have answered that they are empty, too. */

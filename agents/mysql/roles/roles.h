@@ -375,11 +375,11 @@ enum bootstrap_comparison {
 enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx);
 
 /*
- * Checks whether this node may start replicating for the first time. Returns 0, also if the
- * primary does not answer, or with the fault set: -ESTALE for errant transactions, -EEXIST for
- * pre-existing databases, which are never replaced or rolled back.
+ * Checks whether this node may start replicating for the first time. Returns 0, or with the fault
+ * set: -ESTALE for errant transactions, -EEXIST for pre-existing databases, which are never replaced
+ * or rolled back.
  */
-int bootstrap_check_and_copy_gtid_history(struct context *ctx, const struct config_node *primary);
+int bootstrap_prepare_replica(struct context *ctx, const struct server_status *primary);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another

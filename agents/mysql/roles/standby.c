@@ -437,6 +437,8 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	const struct server_status *status = &ctx->status;
 	int r = follow_query_primary(ctx, primary, &theirs);
 
+	if (!r && !ctx->datadir_state.repl.epoch)
+		r = bootstrap_prepare_replica(ctx, &theirs);
 	if (!r)
 		r = refuse_if_tables_may_differ(ctx, &theirs);
 	if (r)
@@ -494,10 +496,9 @@ static int follow_await_first_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->datadir_state.repl.epoch ? 0 :
-						bootstrap_check_and_copy_gtid_history(ctx, primary);
+	int r = 0;
 
-	if (!r && !primary_refused_empty_replica(ctx)) {
+	if (!primary_refused_empty_replica(ctx)) {
 		r = follow_set_up_replication(ctx, primary);
 		if (!r && !ctx->status.executed_gtids.range_count)
 			r = follow_await_first_event(ctx);
