@@ -8,8 +8,8 @@
  * - An empty binary log starts at gtid_slave_pos (a manual copy), or with a synthetic transaction,
  *   0-F...-1, derived from table names and counters. Copies of one data directory then match,
  *   different data diverges, and an empty server is behind.
- * - A log that started after the databases were created is archived when its server becomes the
- *   first primary. The server then refuses replicas that lack them, as it does after a purge.
+ * - A log that started after the databases were created loses its oldest files to an archive when
+ *   its server first becomes a primary or a replica. The server then refuses empty replicas.
  */
 
 #include "mysql/roles/roles.h"
@@ -222,12 +222,15 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 
 int bootstrap_prepare_replica(struct context *ctx, const struct server_status *primary)
 {
+	int r;
+
 	if (ctx->dialect->flavour == GTID_MARIADB ?
 		    !bootstrap_history_contains(&primary->binlog_state,
 						&ctx->status.executed_gtids) :
 		    status_has_errant(&ctx->status, primary))
 		return bootstrap_report_divergence(ctx, ctx->repl.primary);
-	return bootstrap_copy_gtid_history(ctx, &primary->binlog_state);
+	r = bootstrap_copy_gtid_history(ctx, &primary->binlog_state);
+	return r ? r : bootstrap_archive_binlogs(ctx);
 }
 
 /* An empty server may be the first primary only when all others have answered that they are empty, too. */
@@ -290,20 +293,6 @@ enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx)
 	return worst;
 }
 
-/* Another node needs them if it is behind, but not empty. */
-static bool bootstrap_peer_needs_binlogs(struct context *ctx)
-{
-	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
-
-		if (context_try_query_peer_status(ctx, &ctx->nodes.nodes[i], &theirs) &&
-		    theirs.executed_gtids.range_count &&
-		    !gtid_contains(&theirs.executed_gtids, &ctx->status.executed_gtids))
-			return true;
-	}
-	return false;
-}
-
 /*
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
@@ -358,23 +347,28 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
 	return 0;
 }
 
-/* Retries, because the server briefly refuses to purge logs that crash recovery may still need. */
-static int bootstrap_purge_logs(struct context *ctx)
+/*
+ * Purges the logs before the one at `path`. Retries, because the server briefly refuses to purge logs
+ * that crash recovery may still need.
+ */
+static int bootstrap_purge_logs_to(struct context *ctx, const char *path)
 {
-	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;
-	int r = context_execute(ctx, "FLUSH LOCAL BINARY LOGS");
+	const char *name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
 
-	if (!r)
-		r = context_query(ctx, &last, "SHOW MASTER STATUS");
-	for (int i = 0; !r && i < BINLOG_PURGE_TRIES && rows_count(&logs) != 1; i++) {
-		if (i)
-			(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
-		r = context_execute_with_literal(ctx, "PURGE BINARY LOGS TO ",
-						 rows_get_or_empty(&last, 0, "File"));
+	for (int i = 0; i < BINLOG_PURGE_TRIES; i++) {
+		AUTO_ROWS struct rows logs = ROWS_INIT;
+		int r = context_execute_with_literal(ctx, "PURGE BINARY LOGS TO ", name);
+
 		if (!r)
 			r = context_query(ctx, &logs, "SHOW BINARY LOGS");
+		if (r || !strcmp(rows_get_or_empty(&logs, 0, "Log_name"), name))
+			return r;
+		(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
 	}
-	return r;
+	return context_fail(
+		ctx, -EBUSY,
+		"cannot purge the binary logs before %s: disconnect their readers, and check slave_connections_needed_for_purge",
+		name);
 }
 
 int bootstrap_archive_binlogs(struct context *ctx)
@@ -389,29 +383,27 @@ int bootstrap_archive_binlogs(struct context *ctx)
 	if (r || !*logs.index_path)
 		return r;
 	r = binlogs_safe_for_empty_replica(ctx, &logs);
-	if (r)
-		return r < 0 ? r : 0;
-	if (bootstrap_peer_needs_binlogs(ctx)) {
-		context_log(
-			ctx, LOG_WARNING,
-			"existing databases predate the binary logs: an empty node needs a full copy");
-		return 0;
-	}
-	r = logfile_list_read(&files, &logs, ctx->fault);
-	for (size_t i = 0; !r && i < files.count; i++) {
+	if (!r)
+		r = context_execute(ctx, "FLUSH LOCAL BINARY LOGS");
+	if (!r)
+		r = logfile_list_read(&files, &logs, ctx->fault);
+	/* Purge no more than necessary: a lagging replica can catch up from the later logs. */
+	for (size_t i = 0; !r && i + 1 < files.count; i++) {
 		AUTO_FREE char *path = logfile_path(&logs, files.names[i]);
 
 		if (!path)
 			return fault_no_memory(ctx->fault);
-		r = *path == '/' ? bootstrap_archive_binlog(path, logs.server_uid) : -EINVAL;
-		r = fault_set_errno(ctx->fault, r, "cannot archive binary log %s", path);
-	}
-	if (!r)
-		r = bootstrap_purge_logs(ctx);
-	if (!r)
 		context_log(
 			ctx, LOG_WARNING,
-			"existing databases predate the binary logs; started a new log and kept the previous ones as " ARCHIVED_BINLOG_PREFIX
-			"*");
-	return r;
+			"existing databases predate the binary logs; purging %s and keeping it as " ARCHIVED_BINLOG_PREFIX
+			"*",
+			path);
+		r = *path == '/' ? bootstrap_archive_binlog(path, logs.server_uid) : -EINVAL;
+		r = fault_set_errno(ctx->fault, r, "cannot archive binary log %s", path);
+		if (!r)
+			r = bootstrap_purge_logs_to(ctx, files.names[i + 1]);
+		if (!r)
+			r = binlogs_safe_for_empty_replica(ctx, &logs);
+	}
+	return r < 0 ? r : 0;
 }

@@ -382,8 +382,8 @@ enum bootstrap_comparison bootstrap_compare_with_peers(struct context *ctx);
 int bootstrap_prepare_replica(struct context *ctx, const struct server_status *primary);
 
 /*
- * Before the first promotion, archives binary logs that do not cover all databases, unless another
- * node needs them.
+ * If the binary logs do not cover all databases, archives and purges the oldest ones until the server
+ * refuses an empty replica. Returns 0 or -errno.
  */
 int bootstrap_archive_binlogs(struct context *ctx);
 
