@@ -221,6 +221,8 @@ int context_connect(struct context *ctx, pid_t server)
 			ctx, -EBUSY,
 			"socket %s belongs to process %d, but the server of the data directory is process %d",
 			ctx->config->socket, sql_server_pid(ctx->sql), server);
+	if (r)
+		sql_close(&ctx->sql);
 	return r;
 }
 

@@ -112,7 +112,7 @@ bool context_is_dual_primary(const struct context *ctx);
 
 /*
  * Connects to the local server and verifies that the socket's owner holds the data directory lock.
- * Returns the result of sql_open(), or -EBUSY for a different server.
+ * Returns the result of sql_open(), or -EBUSY for a different server. An error leaves ctx->sql NULL.
  */
 int context_connect(struct context *ctx, pid_t server);
 

@@ -547,8 +547,6 @@ static int ensure_local_sql_connection(struct context *ctx)
 	ctx->deadline = deadline_capped(&action_deadline, LOCAL_SERVER_TIMEOUT_MS);
 	r = context_connect(ctx, process_find(ctx->config));
 	ctx->deadline = action_deadline;
-	if (r)
-		sql_close(&ctx->sql);
 	return r ? r : context_read_server_status(ctx);
 }
 
