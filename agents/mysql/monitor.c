@@ -107,6 +107,11 @@ static bool test_table_is_unreadable(struct observation *o)
 	if (o->trigger != TRIGGER_MONITOR || ctx->call->check_level < 10 ||
 	    !ctx->config->test_table)
 		return false;
+	/* A replica that is empty or needs a full copy may lack the table, which no restart would fix. */
+	if (context_uses_elections(ctx) && ctx->status.read_only &&
+	    (!ctx->status.executed_gtids.range_count || standby_awaits_full_copy(ctx) ||
+	     run_record_value(ctx, RECORD_REINIT_REQUESTED)))
+		return false;
 	sql_quote_table(&table, ctx->config->test_table);
 	return (!ctx->sql && context_connect(ctx, o->server_pid)) || buf_error(&table) ||
 	       context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
