@@ -3,8 +3,10 @@
 #include "rsync/state/filter.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <wctype.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
@@ -13,7 +15,7 @@
 
 #define FILTER_FILE_SIZE_MAX (1U << 20)
 
-/* Matches the character class, "[a-z]" or "[!a-z]", at the start of the pattern. *ret_next points after it. */
+/* Matches the class at the start of the pattern: "[a-z]", "[!a-z]", "[[:digit:]]". *ret_next points after it. */
 static bool filter_match_char_class(const char *pattern, char c, const char **ret_next)
 {
 	const char *p = pattern + 1;
@@ -23,7 +25,16 @@ static bool filter_match_char_class(const char *pattern, char c, const char **re
 	p += negated;
 	for (; *p && (*p != ']' || first); p++, first = false) {
 		unsigned char low, high;
+		char name[8];
+		int length = 0;
 
+		if (*p == '[' && sscanf(p, "[:%7[a-z]:]%n", name, &length) == 1 && length) {
+			if (!wctype(name))
+				return false;
+			found = found || iswctype((unsigned char)c, wctype(name));
+			p += length - 1;
+			continue;
+		}
 		if (*p == '\\' && p[1])
 			p++;
 		low = high = (unsigned char)*p;
@@ -97,6 +108,8 @@ static bool filter_pattern_matches(const char *pattern, const char *path)
 		return glob_or_literal_matches(pattern + 1, path);
 	if (!strchr(pattern, '/') && !strstr(pattern, "**"))
 		return glob_or_literal_matches(pattern, slash ? slash + 1 : path);
+	if (!strncmp(pattern, "**/", 3) && glob_matches(pattern + 3, path)) /* at the top level */
+		return true;
 	/* An unanchored pattern may match the whole path, or its end after any slash. */
 	for (; !glob_or_literal_matches(pattern, path); path++)
 		if (!(path = strchr(path, '/')))
