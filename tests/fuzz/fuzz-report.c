@@ -34,6 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	rsync_output_init(&whole, seen, &a);
 	rsync_output_init(&pieces, seen, &b);
+	whole.list_only = pieces.list_only = size && data[0] & 2;
 	rsync_output_feed(&whole, errors, (const char *)data, size);
 	rsync_output_end(&whole);
 	for (size_t i = 0; i < size; i++)

@@ -42,14 +42,14 @@ static void hear(const char *text, bool errors, struct rsync_output *report, str
 }
 
 /* As rsync 3.5.0 wrote it. */
-static const char look[] = "*deleting   sp ace\n"
-			   "*deleting   new\\#012line\n"
-			   "*deleting   d/e/\n"
-			   ".d..t...... ./\n"
-			   ">f+++++++++ d/f\n"
-			   "cd+++++++++ g/\n"
-			   "cL+++++++++ ln\n"
-			   ">f.st...... back\\#134#101slash\n"
+static const char look[] = "/*deleting   sp ace\n"
+			   "/*deleting   new\\#012line\n"
+			   "/*deleting   d/e/\n"
+			   "/.d..t...... ./\n"
+			   "/>f+++++++++ d/f\n"
+			   "/cd+++++++++ g/\n"
+			   "/cL+++++++++ ln\n"
+			   "/>f.st...... back\\#134#101slash\n"
 			   "\n"
 			   "Number of files: 1,234 (reg: 1,200, dir: 34)\n"
 			   "Number of created files: 3 (reg: 2, dir: 1)\n"
@@ -98,10 +98,13 @@ static void test_parses_file_sizes_in_rsync_output(void **state)
 		uint64_t size;
 		bool moved;
 	} rows[] = {
-		{">f+++++++++ 31457280 d/big\n", "d/big", "", 31457280, true},
-		{".f...p..... 2 12 small\n", "12 small", "", 2, false},
-		{">f+++++++++ small\n", "", "", 0, false},
+		{"/>f+++++++++ 31457280 d/big\n", "d/big", "", 31457280, true},
+		{"/.f...p..... 2 12 small\n", "12 small", "", 2, false},
+		{"/>f+++++++++ small\n", "", "", 0, false},
 		{"d/big\\#012one is over max-size\n", "", "d/big\none", 0, false},
+		{"hd trailers 2024.mp4 is over max-size\n", "", "hd trailers 2024.mp4", 0, false},
+		{">f+++++++++ 1 a is over max-size\n", "", ">f+++++++++ 1 a", 0, false},
+		{"/>f+++++++++ 1 a is over max-size\n", "a is over max-size", "", 1, true},
 		{"../big is over max-size\n", "", "", 0, false},
 		{" is over max-size\n", "", "", 0, false},
 	};
@@ -141,7 +144,7 @@ static void test_extracts_error_from_rsync_output(void **state)
 	assert_string_equal(report.error, "verify error:num=62:hostname mismatch");
 	rsync_output_release(&report);
 	/* A name that looks like an item is one only on stdout. */
-	hear(">f+++++++++ x\n", true, &report, &heard, 3);
+	hear("/>f+++++++++ x\n", true, &report, &heard, 3);
 	assert_int_equal(report.non_deletion_count, 0);
 	rsync_output_release(&report);
 }
@@ -153,7 +156,7 @@ static void test_invalid_paths_in_rsync_output_are_only_counted(void **state)
 	struct heard heard = {""};
 	char line[RSYNC_OUTPUT_LINE_MAX + 100];
 
-	hear(">f+++++++++ ../x\n>f+++++++++ /etc/passwd\n*deleting   \n>f++ x\n>f+++++++++\n",
+	hear("/>f+++++++++ ../x\n/>f+++++++++ /etc/passwd\n/*deleting   \n/>f++ x\n/>f+++++++++\n",
 	     false, &report, &heard, 4);
 	assert_string_equal(heard.text, "");
 	assert_int_equal(report.non_deletion_count, 2);

@@ -36,19 +36,6 @@ static void rsync_output_unescape(char *name)
 	*to = '\0';
 }
 
-/* Returns whether the line is an itemized change, such as "*deleting   name" or ">f.st...... name". */
-static bool rsync_output_is_item(const char *line)
-{
-	if (!strncmp(line, "*deleting  ", ITEMIZE_CODE_LENGTH) && line[ITEMIZE_CODE_LENGTH] == ' ')
-		return line[ITEMIZE_CODE_LENGTH + 1];
-	if (!strchr("<>ch.", line[0]) || !line[0] || !line[1] || !strchr("fdLDS", line[1]))
-		return false;
-	for (size_t i = 2; i < ITEMIZE_CODE_LENGTH; i++)
-		if (!line[i] || (!isalpha((unsigned char)line[i]) && !strchr(".+? ", line[i])))
-			return false;
-	return line[ITEMIZE_CODE_LENGTH] == ' ' && line[ITEMIZE_CODE_LENGTH + 1];
-}
-
 /* Parses the number in a --stats line: "Number of files: 1,234 (reg: 1,200, dir: 34)". */
 static uint64_t rsync_output_parse_number(const char *text)
 {
@@ -66,6 +53,7 @@ static void emit_item(const struct rsync_output *output, const struct rsync_outp
 		output->on_item(item, output->callback_data);
 }
 
+/* Parses an itemized change, such as "*deleting   name" or ">f.st...... name". */
 static void rsync_output_parse_item(struct rsync_output *output, char *line)
 {
 	static const char hard[] = "// => "; /* the "//%L" part of RSYNC_OUTPUT_FORMAT_WITH_LINK */
@@ -100,13 +88,13 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	emit_item(output, &item);
 }
 
-/* Passes a path on that rsync has printed outside of an itemized line. */
-static void parse_missing_or_oversized(struct rsync_output *output, char *line)
+/* Passes a path on that rsync has printed outside of an itemized line. Returns whether there is one. */
+static bool parse_missing_or_oversized(struct rsync_output *output, char *line)
 {
 	static const char end[] = " is over max-size";
 	const size_t length = strlen(line);
 
-	if (length > LIST_ONLY_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
+	if (output->list_only && length > LIST_ONLY_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
 	    strspn(line + 8, " ") >= LIST_ONLY_NAME_COLUMN - 8) {
 		output->deleted_count++;
 		rsync_output_unescape(line);
@@ -119,7 +107,10 @@ static void parse_missing_or_oversized(struct rsync_output *output, char *line)
 		emit_item(output, &(struct rsync_output_item){.kind = CHANGE_FILE,
 							      .path = line,
 							      .over_max_size = true});
+	} else {
+		return false;
 	}
+	return true;
 }
 
 static void rsync_output_parse_message(struct rsync_output *output, bool errors, char *line)
@@ -135,8 +126,6 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 		output->summary_seen = true;
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
 		output->disk_full = true;
-	if (!errors)
-		parse_missing_or_oversized(output, line);
 	if (!errors || !*line || *output->error)
 		return;
 	/* Before an error, openssl prints the address (since OpenSSL 3.2) and the certificate. */
@@ -157,9 +146,9 @@ static void rsync_output_parse_line(struct rsync_output *output, bool errors)
 
 	if (line->length <= RSYNC_OUTPUT_LINE_MAX && !line->error &&
 	    strlen(line->data) == line->length) {
-		if (!errors && rsync_output_is_item(line->data))
-			rsync_output_parse_item(output, line->data);
-		else
+		if (!errors && *line->data == '/' && line->length > ITEMIZE_CODE_LENGTH + 2)
+			rsync_output_parse_item(output, line->data + 1);
+		else if (errors || !parse_missing_or_oversized(output, line->data))
 			rsync_output_parse_message(output, errors, line->data);
 	}
 	buf_clear(line);

@@ -16,9 +16,10 @@
 #include "base/buf.h"
 #include "rsync/state/changes.h"
 
-#define RSYNC_OUTPUT_FORMAT "%i %n"
-#define RSYNC_OUTPUT_FORMAT_WITH_SIZE "%i %l %n"  /* used if rsync_output.with_sizes is set */
-#define RSYNC_OUTPUT_FORMAT_WITH_LINK "%i %n//%L" /* no path contains two slashes in a row */
+/* The slash distinguishes these lines from messages, which can start with any relative path. */
+#define RSYNC_OUTPUT_FORMAT "/%i %n"
+#define RSYNC_OUTPUT_FORMAT_WITH_SIZE "/%i %l %n"  /* used if rsync_output.with_sizes is set */
+#define RSYNC_OUTPUT_FORMAT_WITH_LINK "/%i %n//%L" /* no path contains two slashes in a row */
 /* Room for a line with two fully escaped paths. Longer lines are dropped. */
 #define RSYNC_OUTPUT_LINE_MAX (10U * 4096 + 64)
 
@@ -38,6 +39,7 @@ struct rsync_output {
 	void (*on_item)(const struct rsync_output_item *item, void *data); /* may be NULL */
 	void *callback_data;
 	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_WITH_SIZE; set it after rsync_output_init() */
+	bool list_only;		     /* the output is from --list-only */
 	struct buf partial_lines[2]; /* of stdout and stderr */
 	size_t non_deletion_count;   /* excluding deletions */
 	size_t deleted_count;

@@ -314,6 +314,7 @@ static void pull_on_output(bool errors, const char *bytes, size_t length, void *
 	struct pull *pull = data;
 
 	loop_timer_clear(&pull->response_timer);
+	pull->output.list_only = pull->current_run == PULL_RUN_FIND_MISSING;
 	rsync_output_feed(&pull->output, errors, bytes, length);
 	if (pull->output.summary_seen && pull->ops->on_files_staged &&
 	    pull->current_run == PULL_RUN_BY_MTIME && !pull->needs_checksum_run &&
