@@ -137,6 +137,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 {
 	copy->state = (struct state_file){.lineage = *lineage,
 					  .highest_generation = lineage->position.generation};
+	copy->known_up_to_date = true;
 }
 
 bool local_copy_update_promotable(struct local_copy *copy)

@@ -460,6 +460,43 @@ static void test_source_stops_when_its_directory_is_unmounted(void **state)
 	assert_null(w->daemon.local_source);
 }
 
+static void test_source_resumes_only_after_quorum_has_settled(void **state)
+{
+	struct world *w = *state;
+	struct fault fault = FAULT_INIT;
+
+	world_own(w, 5, 40);
+	be_source(w);
+	w->source.ops->on_directory_lost(&fault, w->source.data);
+	role_change_advance(&w->daemon);
+	w->daemon.local_copy.rejected_as_source = false; /* the directory is back */
+	w->quorate = false;
+	role_change_resume_serving(&w->daemon);
+	assert_null(w->daemon.local_source);
+	w->quorate = w->daemon.resume_serving_timer.is_armed = true;
+	role_change_resume_serving(&w->daemon);
+	assert_null(w->daemon.local_source);
+	w->daemon.resume_serving_timer.is_armed = false;
+	role_change_resume_serving(&w->daemon);
+	assert_non_null(w->daemon.local_source);
+}
+
+static void test_source_does_not_resume_with_restored_older_directory(void **state)
+{
+	struct world *w = *state;
+	struct fault fault = FAULT_INIT;
+
+	world_own(w, 5, 40);
+	be_source(w);
+	w->source.ops->on_directory_lost(&fault, w->source.data);
+	role_change_advance(&w->daemon);
+	w->daemon.local_copy.rejected_as_source = false; /* the directory is back */
+	w->daemon.local_copy.known_up_to_date = false;
+	role_change_resume_serving(&w->daemon);
+	assert_null(w->daemon.local_source);
+	assert_true(w->daemon.local_copy.rejected_as_source);
+}
+
 static void test_snapshot_rollback_needs_snapshot_mode_and_source_role(void **state)
 {
 	struct world *w = *state;
@@ -501,6 +538,8 @@ int main(void)
 		WITH_WORLD(test_source_steps_down_for_newer_generation),
 		WITH_WORLD(test_quorum_loss_suspends_source),
 		WITH_WORLD(test_source_stops_when_its_directory_is_unmounted),
+		WITH_WORLD(test_source_resumes_only_after_quorum_has_settled),
+		WITH_WORLD(test_source_does_not_resume_with_restored_older_directory),
 		WITH_WORLD(test_snapshot_rollback_needs_snapshot_mode_and_source_role),
 	};
 

@@ -294,6 +294,7 @@ static void on_accept_local_copy_request(struct control_request *request, struct
 						 resumes || admin_accept_would_promote(d), &fault);
 
 	daemon_update_promotable(d);
+	d->local_copy.known_up_to_date |= resumes && !r;
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
 	publish_to_peers(d);
@@ -377,6 +378,7 @@ static void daemon_on_tick(void *data)
 		source_verify_directory(d->local_source);
 	else
 		daemon_update_promotable(d);
+	role_change_resume_serving(d);
 	cluster_check_all_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
@@ -465,14 +467,6 @@ static void daemon_on_quorum(unsigned events, const struct quorum_status *view, 
 		loop_timer_set(&d->resume_serving_timer, QUORUM_REGAINED_WAIT_MS);
 	}
 	follower_update_source(d);
-}
-
-static void resume_serving_if_quorate(void *data)
-{
-	struct daemon *d = data;
-
-	if (quorum_is_confirmed(d->cluster.quorum))
-		role_change_resume_serving(d);
 }
 
 /* Renewal -------------------------------------------------------------------------------------- */
@@ -565,7 +559,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	loop_timer_init(&d->status_request_timer, loop, requests_answer_status_if_due, d);
 	loop_timer_init(&d->hooks_start_timer, loop, follower_run_hooks, d);
 	loop_timer_init(&d->role_change_step_timer, loop, role_change_advance, d);
-	loop_timer_init(&d->resume_serving_timer, loop, resume_serving_if_quorate, d);
+	loop_timer_init(&d->resume_serving_timer, loop, role_change_resume_serving, d);
 	loop_timer_init(&d->ready_timeout_timer, loop, publish_startup_done, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);

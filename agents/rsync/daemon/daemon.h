@@ -118,7 +118,7 @@ void role_change_demote(struct daemon *d, struct control_request *request, long 
 void role_change_advance(void *data);
 void role_change_resume_source_role(struct daemon *d);
 void role_change_suspend_serving(struct daemon *d);
-void role_change_resume_serving(struct daemon *d);
+void role_change_resume_serving(void *data);
 void role_change_roll_back_snapshot(struct daemon *d, struct control_request *request);
 
 /* follower.c */

@@ -491,15 +491,25 @@ void role_change_suspend_serving(struct daemon *d)
 	source_stop(&d->local_source);
 }
 
-/* Call when quorum is back. Serves again, unless another node has become the source. */
-void role_change_resume_serving(struct daemon *d)
+/* Serves again once quorum has settled, unless another node is the source or the directory is invalid. */
+void role_change_resume_serving(void *data)
 {
+	struct daemon *d = data;
 	struct fault fault = FAULT_INIT;
 
+	if (!quorum_is_confirmed(d->cluster.quorum) || d->resume_serving_timer.is_armed)
+		return;
 	role_change_advance(d);
-	if (d->role == ROLE_SOURCE && !d->local_source && !d->local_copy.rejected_as_source &&
-	    role_change_open_source(d, &fault))
+	if (d->role != ROLE_SOURCE || d->local_source || d->local_copy.rejected_as_source)
+		return;
+	if (d->local_source_failing && !d->local_copy.known_up_to_date) {
+		(void)fault_set(&fault, FAULT_GENERIC, -ESTALE,
+				"%s is an older copy: it may have been restored",
+				d->instance.config->directory);
+		on_source_directory_lost(&fault, d);
+	} else if (role_change_open_source(d, &fault)) {
 		on_source_failing(&fault, d);
+	}
 }
 
 void role_change_roll_back_snapshot(struct daemon *d, struct control_request *request)
