@@ -497,6 +497,22 @@ static void test_source_does_not_resume_with_restored_older_directory(void **sta
 	assert_true(w->daemon.local_copy.rejected_as_source);
 }
 
+static void test_demotion_completes_if_directory_is_lost_meanwhile(void **state)
+{
+	struct world *w = *state;
+	struct fault fault = FAULT_INIT;
+
+	world_own(w, 5, 40);
+	be_source(w);
+	world_other(w, MESSAGE_ROLE_TARGET, 6, 0);
+	demote(w);
+	assert_false(w->demote.answered);
+	w->source.ops->on_directory_lost(&fault, w->source.data);
+	role_change_advance(&w->daemon);
+	assert_true(w->demote.answered && !w->demote.result);
+	assert_true(kept(w).may_have_unique_files);
+}
+
 static void test_snapshot_rollback_needs_snapshot_mode_and_source_role(void **state)
 {
 	struct world *w = *state;
@@ -540,6 +556,7 @@ int main(void)
 		WITH_WORLD(test_source_stops_when_its_directory_is_unmounted),
 		WITH_WORLD(test_source_resumes_only_after_quorum_has_settled),
 		WITH_WORLD(test_source_does_not_resume_with_restored_older_directory),
+		WITH_WORLD(test_demotion_completes_if_directory_is_lost_meanwhile),
 		WITH_WORLD(test_snapshot_rollback_needs_snapshot_mode_and_source_role),
 	};
 

@@ -447,6 +447,8 @@ void role_change_advance(void *data)
 
 	if (d->role == ROLE_TARGET)
 		return;
+	if (d->local_copy.rejected_as_source)
+		source_stop(&d->local_source);
 	if (d->role == ROLE_PROMOTING)
 		role_change_try_to_promote(d);
 	else if (source && source->node != d->instance.nodes.local_id &&
@@ -455,8 +457,6 @@ void role_change_advance(void *data)
 		step_down_for_newer_source(d);
 	else if (d->promote_request && d->local_source_failing)
 		role_change_await_rsyncd(d);
-	else if (d->local_copy.rejected_as_source && d->local_source)
-		source_stop(&d->local_source);
 	else if (d->role == ROLE_DEMOTING)
 		role_change_try_to_demote(d);
 }
