@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include "base/attr.h"
+#include "base/fault.h"
 #include "base/inet.h"
 #include "ocf/param.h"
 
@@ -98,7 +99,8 @@ void config_free(struct rsync_config **config);
 struct hook {
 	char *pattern; /* see rsync/state/filter.h */
 	char *command;
-	bool run_due; /* a changed path has matched */
+	bool run_due;			   /* a changed path has matched */
+	char error[FAULT_REASON_MAX + 16]; /* of its last run, or "" */
 };
 
 struct hook_list {

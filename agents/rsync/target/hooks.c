@@ -74,24 +74,24 @@ static void hooks_run_next(struct hook_runner *hooks);
 static void hooks_on_exit(int status, bool timed_out, void *data)
 {
 	struct hook_runner *hooks = data;
-	const char *command = hooks->list.items[hooks->running_index++].command;
+	struct hook *hook = &hooks->list.items[hooks->running_index++];
 	char cause[HOOK_ERROR_LINE_MAX] = "";
 
 	hooks->child = NULL;
 	hooks_log_output(hooks, timed_out || status ? LOG_WARNING : LOG_INFO, cause);
-	*hooks->error = '\0';
+	*hook->error = '\0';
 	/* The cause comes first, since Pacemaker truncates long exit reasons. */
 	if (timed_out)
-		(void)snprintf(hooks->error, sizeof(hooks->error),
+		(void)snprintf(hook->error, sizeof(hook->error),
 			       "a hook took more than %lld ms and was killed: %s",
-			       hooks->ctx->config->hook_timeout, command);
+			       hooks->ctx->config->hook_timeout, hook->command);
 	else if (status)
-		(void)snprintf(hooks->error, sizeof(hooks->error),
+		(void)snprintf(hook->error, sizeof(hook->error),
 			       "%s%sa hook failed with status %d: %s", cause, *cause ? "; " : "",
-			       spawn_exit_code(status), command);
-	line_sanitize(hooks->error);
+			       spawn_exit_code(status), hook->command);
+	line_sanitize(hook->error);
 	if (timed_out || status)
-		log_line(hooks->ctx->log, LOG_WARNING, "%s", hooks->error);
+		log_line(hooks->ctx->log, LOG_WARNING, "%s", hook->error);
 	hooks_run_next(hooks);
 }
 
@@ -99,8 +99,8 @@ static void hooks_spawn_current(struct hook_runner *hooks)
 {
 	static const struct child_ops ops = {.on_output = hooks_on_output,
 					     .on_exited = hooks_on_exit};
-	const char *const argv[] = {"/bin/sh", "-c",
-				    hooks->list.items[hooks->running_index].command, NULL};
+	struct hook *hook = &hooks->list.items[hooks->running_index];
+	const char *const argv[] = {"/bin/sh", "-c", hook->command, NULL};
 	char directory[32];
 	const struct child_options plan = {.argv = argv,
 					   .working_dir = directory,
@@ -113,8 +113,8 @@ static void hooks_spawn_current(struct hook_runner *hooks)
 
 	(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d", top_fd);
 	if (r || child_start(hooks->ctx->loop, &plan, &hooks->child, &fault)) {
-		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);
-		log_line(hooks->ctx->log, LOG_WARNING, "%s", hooks->error);
+		(void)snprintf(hook->error, sizeof(hook->error), "hook: %s", fault.reason);
+		log_line(hooks->ctx->log, LOG_WARNING, "%s", hook->error);
 	}
 }
 
@@ -129,6 +129,9 @@ static void hooks_run_next(struct hook_runner *hooks)
 		}
 		hooks->running_index += !hooks->child;
 	}
+	*hooks->error = '\0';
+	for (size_t i = 0; i < hooks->list.count && !*hooks->error; i++)
+		memcpy(hooks->error, hooks->list.items[i].error, sizeof(hooks->error));
 }
 
 void hooks_run_due(const struct daemon_context *ctx)

@@ -5,7 +5,7 @@
  * A pass notes each path that it changes. Every hook whose pattern (rsync/state/filter.h) matches one of
  * them runs once after the pass. Hooks run one at a time, in the configured order, with /bin/sh -c in the
  * replicated directory. Paths noted meanwhile apply to the next round. A hook that fails or times out is
- * reported, and runs again when another path matches.
+ * reported until it succeeds, and runs again when another path matches.
  */
 #pragma once
 
@@ -22,7 +22,7 @@ struct hook_runner {
 	struct child *child;
 	struct buf output;
 	const struct daemon_context *ctx;
-	char error[FAULT_REASON_MAX + 16]; /* of the last hook, or "" */
+	char error[FAULT_REASON_MAX + 16]; /* of the first hook whose last run failed, or "" */
 };
 
 void hooks_release(struct hook_runner *hooks); /* kills the running hook */
