@@ -32,6 +32,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 	const char *hook = d->instance.hooks.error;
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const struct local_copy *copy = &d->local_copy;
+	const int watch_error = source_get_status(d->local_source).watcher_status.watch_error;
 	struct fault fault = FAULT_INIT;
 
 	if (daemon_awaits_newer_copy(d, &fault))
@@ -42,6 +43,13 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 			       error + strlen(prefix));
 	else if (!s->is_source && (*error || (*hook && !copy->rejected_as_source)))
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", *error ? error : hook);
+	else if (watch_error && !d->local_source_failing)
+		(void)snprintf(
+			s->message, sizeof(s->message),
+			watch_error == ENOSPC ?
+				"cannot watch all of %.75s: raise fs.inotify.max_user_watches or use fanotify=yes" :
+				"cannot watch all of %.130s",
+			d->instance.config->directory);
 	else if (s->has_conflicts && !copy->rejected_as_source && !(s->is_source && s->failing))
 		(void)snprintf(s->message, sizeof(s->message),
 			       "local files were saved as conflicts in %.120s",
@@ -67,7 +75,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.serving = source.serving,
 		.dir_check_failed = target.dir_check_failed || copy->rejected_as_source,
 		.deletions_held = target.deletions_held && !deploying,
-		.failing = serves ? d->local_source_failing :
+		.failing = serves ? d->local_source_failing || source.watcher_status.watch_error :
 				    (target.failing && !deploying) || *d->instance.hooks.error ||
 					    *copy->pass_history.newest_conflict_dir ||
 					    daemon_awaits_newer_copy(d, NULL),

@@ -117,7 +117,6 @@ struct source {
 	bool in_deployment;
 	bool deployment_done;
 	size_t deletions_at_last_check; /* number of unannounced deletions at the last check */
-	int reported_watch_error; /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The file tracker ----------------------------------------------------------------------------- */
@@ -562,23 +561,12 @@ static void source_on_deployment_timer(void *data)
 	loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_GRACE_PERIOD_MS);
 }
 
-/* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
+/* Reports a deployment that has emptied and refilled the directory unnoticed. */
 static void handle_watcher_status(struct source *s)
 {
 	const char *directory = s->ctx->config->directory;
-	struct fault fault = FAULT_INIT;
 	const struct dir_watcher_status status = dir_watcher_get_status(s->watcher);
 
-	if (status.watch_error && status.watch_error != s->reported_watch_error) {
-		(void)fault_set(
-			&fault, FAULT_GENERIC, -status.watch_error,
-			status.watch_error == ENOSPC ?
-				"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
-				"cannot watch all of %s",
-			directory);
-		s->ops->on_failure(&fault, s->callback_data);
-	}
-	s->reported_watch_error = status.watch_error;
 	if (status.content_replaced && !s->dir_empty_since &&
 	    !replicated_dir_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);

@@ -37,7 +37,7 @@ struct source_ops {
 	/* The server accepts connections. Called after the start and after each restart. */
 	void (*on_serving)(void *data);
 
-	/* The server has exited and will be restarted, or the watcher cannot see part of the directory. */
+	/* The server has exited and will be restarted, or the generation file cannot be written. */
 	void (*on_failure)(const struct fault *fault, void *data);
 
 	/*
