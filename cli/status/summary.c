@@ -292,6 +292,9 @@ static void add_instance_notes(struct resource_row *row, const struct instance_s
 		row_add_note(row, false, "locked to %s", xml_get_attr(element, "locked_to"));
 	if (instance->pending_op || (strstr(instance->role, "ing") && instance->node))
 		row_add_note(row, true, "%s on %s", instance->pending_op ?: instance->role, node);
+	if (instance->running && !strcmp(row->agent, "ocf:quorate:track") &&
+	    !strcmp(state_node_attr(state, node, row_parameter(row, "attribute")) ?: "", "0"))
+		row_add_note(row, true, "check fails on %s", node); /* possibly by design */
 }
 
 /* Adds the notes of all instances. Returns whether the row is disabled. */

@@ -99,6 +99,30 @@ static bool replace(struct buf *text, const char *from, const char *to)
 	return rest != old;
 }
 
+static void test_failing_track_check_is_noted_but_healthy(void **unused)
+{
+	AUTO_BUF struct buf monitor = BUF_INIT, configuration = BUF_INIT, screen = BUF_INIT;
+	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
+	AUTO_CIB struct cib cib = CIB_INIT;
+	AUTO_JSON json_t *expected = json_pack("[s, s]", "check fails on n2", "check fails on n3");
+	AUTO_JSON json_t *summary = NULL;
+
+	planted_read("status.xml", NULL, &monitor);
+	planted_read("sound.xml", NULL, &configuration);
+	assert_true(
+		replace(&configuration, "\"ip_forward\" value=\"1", "\"attribute\" value=\"ok"));
+	assert_true(replace(&monitor, "quorate:ipvs", "quorate:track"));
+	assert_true(replace(&monitor, "master-web\" value=\"10", "ok\" value=\"1"));
+	assert_true(replace(&monitor, "master-web\" value=\"5", "ok\" value=\"0"));
+	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
+	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
+	summary = summary_make(&(const struct status_input){.state = &state, .cib = &cib});
+	assert_true(json_equal(json_at(summary, "others[0].conditions"), expected));
+	assert_true(json_is_true(json_at(summary, "healthy")));
+	screen_print(summary, false, &screen);
+	assert_non_null(strstr(screen.data, "check fails on n3"));
+}
+
 #define DB_IP "id=\"db-ip\" resource_agent=\"ocf:quorate:vip\" role="
 
 /* Changes to a cluster whose real servers are all up. Without one, Corosync hangs. */
@@ -188,6 +212,7 @@ int main(void)
 		cmocka_unit_test(test_prints_status_of_healthy_cluster),
 		cmocka_unit_test(test_status_lines_fit_80_columns),
 		cmocka_unit_test(test_status_reports_abnormal_states),
+		cmocka_unit_test(test_failing_track_check_is_noted_but_healthy),
 		cmocka_unit_test(test_prints_status_in_nagios_format),
 		cmocka_unit_test(test_long_nagios_reason_is_truncated),
 	};
