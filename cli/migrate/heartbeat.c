@@ -257,8 +257,8 @@ static void haresource_convert_address(const struct haresource *resource, char *
 	int bits;
 
 	if (inet_parse(address, &inet)) {
-		plan_warn(plan, resource->file_and_line, "%s is not carried over: invalid address",
-			  address);
+		plan_add_error(plan, "%s: %s is not carried over: invalid address",
+			       resource->file_and_line, address);
 		return;
 	}
 	while ((part = strsep(&text, "/"))) {

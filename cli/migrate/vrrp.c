@@ -129,10 +129,11 @@ static void add_first_vrrp_peer(struct vrrp_failover_unit *unit, const json_t *f
 			continue;
 		addresses = vrrp_address_keys(unit->plan, line);
 		if (!json_array_size(addresses)) {
-			line_warnf(
-				unit->plan, line,
-				"vrrp_instance %s is not carried over: it has no valid virtual_ipaddress",
-				line_word(line, 1));
+			plan_add_error(
+				unit->plan,
+				"%s: vrrp_instance %s is not carried over: it has no valid virtual_ipaddress",
+				line_file_position(line), line_word(line, 1));
+			mark_block_converted(line);
 			continue;
 		}
 		mark_line_converted(line);

@@ -126,12 +126,11 @@ void vrrp_collect_vip_devices(struct plan *plan, const json_t *instance, json_t 
 				json_add_to_set(devices, address_device(plan, instance, line));
 }
 
-/* Marks a line as carried over, and reports its unsupported options. */
+/* Reports the unsupported options of an address line. */
 static void report_unsupported_addr_options(struct plan *plan, const json_t *line)
 {
 	const char *word;
 
-	mark_line_converted(line);
 	for (size_t i = 1; *(word = line_word(line, i)); i++) {
 		const char *value =
 			word_is_in(word, VALUELESS_ADDRESS_OPTIONS) ? word : line_word(line, ++i);
@@ -154,12 +153,13 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 		JSON_EACH(line, lines) {
 			const char *label = line_word_after(line, "label");
 
+			mark_line_converted(line);
 			if (address_of_line(line).family) {
 				report_unsupported_addr_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
-				line_warnf(plan, line, "%s is not carried over: invalid address",
-					   line_word(line, 0));
+				plan_add_error(plan, "%s: %s is not carried over: invalid address",
+					       line_file_position(line), line_word(line, 0));
 			}
 			if (label && !strchr(label, ':'))
 				line_warnf(
