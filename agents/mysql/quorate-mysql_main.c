@@ -285,7 +285,9 @@ static const struct daemon_kind mysql_daemon_kind = {
 static const struct command_program program = {
 	.name = "quorate-mysql",
 	.summary = "Inspect and repair the replication of an ocf:quorate:mysql resource.",
-	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
+	.options = COMMAND_OPTIONS({"resource", "RESOURCE",
+				    "the resource, in place of a [RESOURCE] operand",
+				    complete_daemon_names, 'r'}),
 	.commands = commands,
 	.daemon_kind = &mysql_daemon_kind,
 	.print_extra_versions = print_all_daemon_versions,
