@@ -303,11 +303,6 @@ static int binlogs_safe_for_empty_replica(struct context *ctx, const struct logf
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
 	int r = context_query(ctx, &rows, USER_SCHEMAS_SQL);
 
-	if (!r)
-		r = context_query(
-			ctx, &oldest,
-			"SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
-			"information_schema.tables WHERE table_schema NOT IN " SYSTEM_SCHEMAS);
 	if (r)
 		return r;
 	search.database_count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
@@ -316,6 +311,11 @@ static int binlogs_safe_for_empty_replica(struct context *ctx, const struct logf
 	r = db_creation_search_binlogs(&search, logs, ctx->fault);
 	if (r || search.files_purged || !search.database_count)
 		return r ? r : 1;
+	r = context_query(ctx, &oldest,
+			  "SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
+			  "information_schema.tables WHERE table_schema NOT IN " SYSTEM_SCHEMAS);
+	if (r)
+		return r;
 	return db_creation_search_found_all(&search) &&
 	       rows_number(&oldest, 0, "time", search.first_file_time) >= search.first_file_time;
 }
@@ -353,7 +353,7 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
  */
 static int bootstrap_purge_logs_to(struct context *ctx, const char *path)
 {
-	const char *name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+	const char *name = basename(path);
 
 	for (int i = 0; i < BINLOG_PURGE_TRIES; i++) {
 		AUTO_ROWS struct rows logs = ROWS_INIT;
@@ -365,10 +365,9 @@ static int bootstrap_purge_logs_to(struct context *ctx, const char *path)
 			return r;
 		(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
 	}
-	return context_fail(
-		ctx, -EBUSY,
-		"cannot purge the binary logs before %s: disconnect their readers, and check slave_connections_needed_for_purge",
-		name);
+	return context_fail(ctx, -EBUSY,
+			    "cannot purge the binary logs before %s: disconnect their readers",
+			    name);
 }
 
 int bootstrap_archive_binlogs(struct context *ctx)

@@ -528,7 +528,7 @@ int promote_server(struct context *ctx)
 	r = context_require_quorum(ctx);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	if (!r && !ctx->repl.epoch)
+	if (!r && !ctx->datadir_state.repl.epoch)
 		r = bootstrap_archive_binlogs(ctx);
 	promotion_timing_end_phase(&timing, "ledger");
 	if (r)

@@ -466,7 +466,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 	struct binlog_event event;
 	int r;
 
-	while ((r = binlog_reader_next(&reader, &event)) > 0) {
+	while ((r = search->files_purged ? 0 : binlog_reader_next(&reader, &event)) > 0) {
 		struct binlog_query query;
 
 		if (!search->first_file_time)
@@ -493,7 +493,8 @@ int db_creation_search_binlogs(struct db_creation_search *search, const struct l
 	for (size_t i = 0; !r && i < files.count; i++) {
 		AUTO_CLOSE int fd = -1;
 
-		if (search->files_read && db_creation_search_found_all(search))
+		if (search->files_purged ||
+		    (search->files_read && db_creation_search_found_all(search)))
 			break;
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)

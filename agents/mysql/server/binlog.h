@@ -205,8 +205,8 @@ struct db_creation_search {
 int db_creation_search_file(struct db_creation_search *search, int fd);
 
 /*
- * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
- * or -errno with the fault set.
+ * Scans the files in the index until all databases are found or `files_purged` is set, skipping
+ * encrypted events. Returns 0, or -errno with the fault set.
  */
 int db_creation_search_binlogs(struct db_creation_search *search, const struct logfile_access *logs,
 			       struct fault *fault);
