@@ -509,7 +509,9 @@ static int vip_ensure_standby(struct call *call, const void *config)
 
 static int vip_reload(struct call *call, const void *config, enum role_state state)
 {
-	return state == ROLE_STANDBY ? 0 : reannounce_addrs(call, config);
+	return state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
+		       reannounce_addrs(call, config) :
+		       0;
 }
 
 /*
