@@ -49,6 +49,8 @@
 #define PROMOTION_SCORE_LAST_RESORT 1
 #define PROMOTION_SCORE_NEVER (-1000000) /* -INFINITY */
 
+#define IS_ACTIVE(state) ((state) == ROLE_ACTIVE || (state) == ROLE_ACTIVE_DEGRADED)
+
 enum vipd_health {
 	VIPD_HEALTHY,
 	VIPD_IMPAIRED, /* running, but a failover might leave some clients hanging */
@@ -248,21 +250,20 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 	query_links(snapshot, placements);
 	input.nic_index = snapshot->nic_index;
 	state = health_of_resource(config, &input, &call->fault);
-	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
-	    (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED) &&
-	    present_addrs_need_start(config, &input))
-		state = ROLE_FAILED;
+	if (IS_ACTIVE(state) &&
+	    (!strcmp(call->action, "start") || !strcmp(call->action, "promote")))
+		r = present_addrs_need_start(config, &input);
 	if (state == ROLE_STANDBY && realserver_verify_arp(call, snapshot, placements))
 		state = ROLE_FAILED;
-	if (state == ROLE_ACTIVE && vip_has_routing(config))
+	if (!r && IS_ACTIVE(state) && vip_has_routing(config))
 		r = routing_verify(call, snapshot);
-	if (!r && state == ROLE_ACTIVE)
+	if (!r && IS_ACTIVE(state))
 		r = ipv6_addrlabel_verify(call, snapshot);
-	if (!r && state == ROLE_ACTIVE)
+	if (!r && IS_ACTIVE(state))
 		r = prereq_routes_verify_recorded(call, snapshot);
-	if (!r && state == ROLE_ACTIVE && prereq_routes_verify_for_start(call, config, snapshot))
+	if (!r && IS_ACTIVE(state) && prereq_routes_verify_for_start(call, config, snapshot))
 		r = PREREQ_ROUTE_LOST;
-	if (!r && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
+	if (!r && IS_ACTIVE(state) && !strcmp(call->action, "monitor") &&
 	    call->check_level >= CONFLICT_PROBE_CHECK_LEVEL && config->conflict_wait)
 		r = monitor_check_addr_conflicts(call, config, snapshot);
 	for (size_t i = 0; changed && i < snapshot->links.count; i++)
@@ -392,11 +393,10 @@ static int vip_announce_or_save_routes(struct call *call, const void *config,
 
 	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
 		save_routes_required_by_start(call, c);
-	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
-		reannounce_addrs_on_link_change(call, c, &observed->links_to_reannounce);
-	if (state != ROLE_ACTIVE || call->is_probe || !c->arp_count_refresh)
+	if (!IS_ACTIVE(state))
 		return 0;
-	return monitor_refresh_arp(call, c);
+	reannounce_addrs_on_link_change(call, c, &observed->links_to_reannounce);
+	return call->is_probe || !c->arp_count_refresh ? 0 : monitor_refresh_arp(call, c);
 }
 
 /* Returns whether the interfaces that start selected are usable, and have their routes. */
@@ -429,7 +429,7 @@ static int vip_promotion_score(struct call *call, const void *config, enum role_
 	bool failed;
 	int readiness;
 
-	if (state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED)
+	if (IS_ACTIVE(state))
 		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
 	failed = state == ROLE_FAILED || failure_cleanup_pending(call);
 	if (!failed && !impaired && links_and_routes_usable(call, config))
@@ -509,9 +509,7 @@ static int vip_ensure_standby(struct call *call, const void *config)
 
 static int vip_reload(struct call *call, const void *config, enum role_state state)
 {
-	return state == ROLE_ACTIVE || state == ROLE_ACTIVE_DEGRADED ?
-		       reannounce_addrs(call, config) :
-		       0;
+	return IS_ACTIVE(state) ? reannounce_addrs(call, config) : 0;
 }
 
 /*
