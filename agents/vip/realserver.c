@@ -339,9 +339,8 @@ int ipv6_addrlabel_add(struct call *call, struct net_snapshot *snapshot, const s
 	r = ipv6_addrlabel_change(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->run_record, addr_record_key(ADDRLABEL_KEY_PREFIX, address, key),
-		       "yes");
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
+	r = call_store_in_record(call, addr_record_key(ADDRLABEL_KEY_PREFIX, address, key), "yes");
+	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
 void ipv6_addrlabel_remove(struct call *call, struct net_snapshot *snapshot)
