@@ -468,6 +468,10 @@ static void floatip_query_api(struct floatip_session *f, struct call *call,
 	if (owner == ADDRESS_OURS && f->cloud.ip_delivery_state >= IP_DELIVERY_NEEDS_REASSIGN &&
 	    observed->assigned_or_requested)
 		return;
+	/* No start follows a probe that finds the address here, and api_grace needs a run record. */
+	if (owner == ADDRESS_OURS && call->is_probe && !call->run_record.count &&
+	    !role_lock_and_load_record(call) && !call_copy_params_to_record(call))
+		call_store_in_record(call, "role", "active");
 	save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
@@ -512,14 +516,15 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 				 enum role_state *ret_state)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
-	struct health_observation observed = {.api_grace_ms = config->api_grace_ms,
-					      .metadata_result = METADATA_INCONCLUSIVE};
+	struct health_observation observed = {.metadata_result = METADATA_INCONCLUSIVE};
 	const bool recurring = !strcmp(call->action, "monitor") && !call->is_probe;
 	int r = floatip_session_open(&f, call, config);
 
 	if (r && recurring)
 		return owner_unknown_error(call);
 	floatip_load_owner(call, config, &observed);
+	if (config->api_grace_ms)
+		observed.api_grace_ms = config->api_interval_ms + config->api_grace_ms;
 	if (recurring)
 		observed.metadata_result = address_find_in_metadata_once(
 			&f.cloud, &f.cloud.address_api->ip_metadata_query);

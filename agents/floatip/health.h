@@ -22,7 +22,7 @@ struct health_observation {
 	/* the API last reported the address here, or this node has since requested it */
 	bool assigned_or_requested;
 	long long api_response_age_ms; /* -1 if there was no response */
-	long long api_grace_ms;
+	long long api_grace_ms; /* from the last response, so it includes api_interval; 0: none */
 };
 
 /*
