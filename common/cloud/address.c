@@ -394,12 +394,14 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
 /*
  * Checks the provider's precondition for assigning the address (struct assign_precondition). Returns 1
  * with the offending value in {found_value} if it is violated, 0 if it is met or cannot be read, or
- * -errno.
+ * -errno. If a needed {private_ip} is unknown, any other address in the response might be replaced.
  */
 static int find_precondition_violation(struct cloud *cloud, struct fault *fault)
 {
 	const struct assign_precondition *precondition = &cloud->address_api->precondition;
 	struct template_vars *v = &cloud->variables;
+	const bool unknown = cloud->address_api->assign_to_private_ip.method && !*v->private_ip;
+	const char *path = unknown ? cloud->address_api->address_field : precondition->json_path;
 	AUTO_JSON json_t *response = NULL;
 	AUTO_BUF struct buf expected = BUF_INIT;
 	int r = api_request(cloud, &precondition->request, fault, &response);
@@ -416,7 +418,7 @@ static int find_precondition_violation(struct cloud *cloud, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->display_name, v->nic);
-	if (!cloud_json_text_at(cloud, response, precondition->json_path, v->found_value))
+	if (!cloud_json_text_at(cloud, response, path, v->found_value))
 		(void)template_var_set(v->found_value, precondition->value_if_omitted);
 	return *v->found_value && !template_expand(v, precondition->expected, &expected) &&
 	       strcasecmp(v->found_value, expected.data) != 0;
