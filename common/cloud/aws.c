@@ -249,6 +249,7 @@ const struct cloud_provider cloud_aws = {
 			.server_id = {.path = "/latest/meta-data/instance-id"},
 			.region = {.path = "/latest/meta-data/placement/region"},
 			.mac = {.path = "/latest/meta-data/mac"},
+			.all_macs = {.path = "/latest/meta-data/network/interfaces/macs/"},
 			.nic = {.path = NIC_METADATA_PATH "interface-id"},
 			.nic_by_mac = {.path = NIC_METADATA_PATH "interface-id"},
 			.private_ip = {.path = NIC_METADATA_PATH "local-ipv4s"},

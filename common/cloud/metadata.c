@@ -232,11 +232,16 @@ void metadata_resolve_private_ip(struct cloud *cloud)
 {
 	const struct cloud_metadata_api *m = &cloud->provider->metadata_api;
 	struct template_vars *v = &cloud->variables;
+	AUTO_BUF struct buf macs = BUF_INIT;
 	char nic[TEMPLATE_VAR_SIZE];
 
 	if (cloud->config->private_ip)
 		(void)template_var_set(v->private_ip, cloud->config->private_ip);
-	else if (m->private_ip.path && (*v->mac || !metadata_get(cloud, &m->mac, NULL, v->mac)) &&
-		 !metadata_get(cloud, &m->nic, NULL, nic) && !strcmp(nic, v->nic))
-		(void)metadata_get(cloud, &m->private_ip, NULL, v->private_ip);
+	else if (!metadata_fetch_with_retries(cloud, &m->all_macs, NULL, &macs) && macs.length)
+		for (char *rest = macs.data, *mac; (mac = strtok_r(rest, "/\n", &rest));)
+			if (!template_var_set(v->mac, mac) &&
+			    !metadata_get(cloud, &m->nic, NULL, nic) && !strcmp(nic, v->nic)) {
+				(void)metadata_get(cloud, &m->private_ip, NULL, v->private_ip);
+				return;
+			}
 }

@@ -175,6 +175,7 @@ struct cloud_metadata_api {
 	const char *token_header, *token_ttl_header_line;
 	struct metadata_query server_id;
 	struct metadata_query mac;	  /* {mac}, which paths below may need */
+	struct metadata_query all_macs;	  /* {mac} of every interface; needed for `private_ip` */
 	struct metadata_query nic;	  /* this server's port, interface or MAC address */
 	struct metadata_query nic_by_mac; /* `nic`, if its {mac} is known */
 	struct metadata_query private_ip; /* addresses of {nic}; the first line is used */

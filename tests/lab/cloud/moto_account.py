@@ -36,11 +36,12 @@ def launch(ec2: Any, name: str, **where: str) -> Json:
 def serve_metadata(port: int, instance: Json) -> None:
     nic = instance["NetworkInterfaces"][0]
     values = {"token": "token", "instance-id": instance["InstanceId"], "region": REGION, "mac": nic["MacAddress"],
-              "interface-id": nic["NetworkInterfaceId"], "local-ipv4s": nic["PrivateIpAddress"]}
+              "interface-id": nic["NetworkInterfaceId"], "local-ipv4s": nic["PrivateIpAddress"],
+              "macs": nic["MacAddress"] + "/"}
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            value = values.get(self.path.rpartition("/")[2])
+            value = values.get(self.path.rstrip("/").rpartition("/")[2])
             self.send_response_only(200 if value else 404)
             self.end_headers()
             self.wfile.write((value or "").encode())

@@ -422,6 +422,7 @@ class Aws(Provider):
         if self.second_nic:
             values.update({"mac": DECOY_MAC, f"network/interfaces/macs/{DECOY_MAC}/interface-id": "eni-0dec0",
                            f"network/interfaces/macs/{DECOY_MAC}/vpc-id": VPC})
+        values["network/interfaces/macs/"] = f"{DECOY_MAC}/\n" * self.second_nic + f"{server.mac}/"
         for address in self.account.owned_by(server):
             values[mac + "public-ipv4s"] = values["public-ipv4"] = address.ip
             values[mac + "ipv4-associations/" + address.ip] = self.private.get(address.ip, server.ip)
