@@ -60,8 +60,7 @@ static const char *const power_state_names[] = {
 
 enum power_goal {
 	GOAL_POWER_ON,
-	GOAL_POWER_OFF,	     /* the machine is off, and no power-on is pending */
-	GOAL_OFF_FOR_REBOOT, /* the machine has been seen off at least once */
+	GOAL_POWER_OFF, /* the machine is off, and no power-on is pending */
 	/* The machine no longer reports "off", so a later off action cannot overlook this power-on. */
 	GOAL_ON_FOR_REBOOT,
 };
@@ -490,7 +489,7 @@ static bool send_off_and_check_stays_off(struct fence_run *run, struct plug_prog
 
 static enum fence_power_state power_goal_state(enum power_goal goal)
 {
-	return goal == GOAL_POWER_OFF || goal == GOAL_OFF_FOR_REBOOT ? FENCE_OFF : FENCE_ON;
+	return goal == GOAL_POWER_OFF ? FENCE_OFF : FENCE_ON;
 }
 
 /*
@@ -641,7 +640,7 @@ static int action_reboot(struct fence_run *run)
 
 	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
-		r = switch_plugs_and_wait(run, GOAL_OFF_FOR_REBOOT);
+		r = switch_plugs_and_wait(run, GOAL_POWER_OFF);
 		if (!r)
 			power_back_on(run);
 	}

@@ -250,6 +250,22 @@ static void test_reboot_powers_off_then_on(void **state)
 	assert_int_equal(device.fence.fault.kind, FAULT_NONE);
 }
 
+static int record_power_off(struct fence *fence, const char *name, enum fence_power_state wanted)
+{
+	device.was_off[0] |= wanted == FENCE_OFF;
+	return device_set_power(fence, name, wanted);
+}
+
+/* The reported state may be stale. */
+static void test_reboot_sends_power_off_to_machine_that_reads_as_off(void **state)
+{
+	device.plugs[0].state = FENCE_OFF;
+	device.ops.set_power = record_power_off;
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
+	assert_true(device.was_off[0]);
+	assert_int_equal(device.plugs[0].state, FENCE_ON);
+}
+
 /* A node that cannot be powered on again still counts as fenced. */
 static int refuse_on(struct fence *fence, const char *name, enum fence_power_state wanted)
 {
@@ -457,6 +473,8 @@ int main(void)
 		cmocka_unit_test_setup(test_fence_timeout_message_quotes_last_device_error, setup),
 		cmocka_unit_test_setup(test_aborted_power_request_is_repeated, setup),
 		cmocka_unit_test_setup(test_reboot_powers_off_then_on, setup),
+		cmocka_unit_test_setup(test_reboot_sends_power_off_to_machine_that_reads_as_off,
+				       setup),
 		cmocka_unit_test_setup(test_reboot_succeeds_even_if_power_on_fails, setup),
 		cmocka_unit_test_setup(
 			test_power_off_is_retried_until_busy_device_has_finished_powering_on,
