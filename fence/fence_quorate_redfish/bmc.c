@@ -244,7 +244,9 @@ static void bmc_set_allowed_reset_types(struct bmc *bmc, const json_t *types)
 	}
 }
 
-static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct fault *fault)
+/* Reads the action again when PowerState changes, because some BMCs list the types by state. */
+static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, const char *power,
+				 struct fault *fault)
 {
 	const json_t *reset =
 		json_object_get(json_object_get(system, "Actions"), "#ComputerSystem.Reset");
@@ -255,8 +257,9 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 	char uri[CONNECTION_URI_MAX];
 	int r;
 
-	if (*bmc->reset_uri)
+	if (*bmc->reset_uri && !strcmp(bmc->power_state, power))
 		return 0;
+	(void)snprintf(bmc->power_state, sizeof(bmc->power_state), "%s", power);
 	if (!json_scalar_text_at(system, "UUID", bmc->system_uuid, sizeof(bmc->system_uuid)))
 		bmc->system_uuid[0] = '\0';
 	if (!target || connection_parse_uri(&bmc->connection, target, bmc->reset_uri))
@@ -298,7 +301,7 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFIS
 			return r;
 		else if (json_scalar_text_at(json, "PowerState", power, REDFISH_ENUM_TEXT_MAX) &&
 			 *power)
-			return bmc_read_reset_action(bmc, json, fault);
+			return bmc_read_reset_action(bmc, json, power, fault);
 		else
 			(void)fault_set(fault, FAULT_GENERIC, 0,
 					"the BMC's response contains no PowerState");
@@ -357,6 +360,7 @@ int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault
 		(void)snprintf(type, REDFISH_ENUM_TEXT_MAX, "%.*s", (int)strcspn(next, " "), next);
 		/* If the BMC does not list its types, every type counts as supported. */
 		if (!*bmc->allowed_reset_types ||
+		    (!strcmp(type, "ForceOff") && strcmp(bmc->power_state, "On") != 0) ||
 		    word_list_contains(bmc->allowed_reset_types, " ", type))
 			return 0;
 		next += strlen(type);

@@ -39,6 +39,7 @@ struct bmc {
 	char system_uuid[40]; /* "" if unknown */
 	char reset_uri[CONNECTION_URI_MAX];
 	char allowed_reset_types[BMC_RESET_TYPES_SIZE]; /* " On ForceOff "; "" if unknown */
+	char power_state[REDFISH_ENUM_TEXT_MAX];	/* in which they were read */
 };
 
 /* Prepares the connection without sending a request. The password is borrowed. Returns 0 or -errno. */
@@ -60,7 +61,7 @@ bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc 
 
 /*
  * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_read_power_state() first.
- * Returns 0 or -ENOTSUP.
+ * A system that is not on may omit ForceOff, which then counts as supported. Returns 0 or -ENOTSUP.
  */
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
 			  char type[REDFISH_ENUM_TEXT_MAX]);

@@ -10,6 +10,7 @@ Settings:
 
     systems=N          manages the first N servers
     allowable=WORDS    the allowed reset types
+    by-state=1         allows only On and ForceOn while PowerState is Off, and only the other types otherwise
     action-info=1      lists them in ActionInfo instead of AllowableValues
     reset-status=CODE  the status of an accepted reset: 200, 202 or 204
     moved=CODE         redirects with this status: the root without a trailing slash (DSP0266 defines it as
@@ -117,6 +118,12 @@ class Redfish(Provider):
                 return server
         raise Refusal("no-server")
 
+    def allowed(self, server, request):
+        if not self.settings.get("by-state"):
+            return self.allowable
+        off = self.power(server, request) == "Off"
+        return [word for word in self.allowable if (RESETS.get(word) == "on") == off]
+
     # The service.
 
     @route("other", "GET", "/")
@@ -149,7 +156,7 @@ class Redfish(Provider):
         if self.settings.get("action-info"):
             reset["@Redfish.ActionInfo"] = here + "/ResetActionInfo"
         else:
-            reset["ResetType@Redfish.AllowableValues"] = self.allowable
+            reset["ResetType@Redfish.AllowableValues"] = self.allowed(server, request)
         return json_answer(200, {
             "@odata.type": "#ComputerSystem.v1_20_0.ComputerSystem", "@odata.id": here,
             "Id": ident, "Name": server.name, "HostName": server.name, "SystemType": "Physical",
@@ -159,12 +166,12 @@ class Redfish(Provider):
 
     @route("other", "GET", SYSTEM + "/ResetActionInfo")
     def action_info(self, request, ident):
-        self.system_of(request, ident)
+        server = self.system_of(request, ident)
         return json_answer(200, {
             "@odata.type": "#ActionInfo.v1_3_0.ActionInfo", "Id": "ResetActionInfo",
             "Name": "Reset Action Info", "Parameters": [{
                 "Name": "ResetType", "Required": True, "DataType": "String",
-                "AllowableValues": self.allowable}]})
+                "AllowableValues": self.allowed(server, request)}]})
 
     def reset_kind(self, request):
         return RESETS.get(request.json().get("ResetType"), "other")
@@ -175,7 +182,7 @@ class Redfish(Provider):
         word = self.body(request, ResetType=str).get("ResetType")
         if word is None:
             raise Refusal("missing")
-        if word not in self.allowable or word not in RESETS:
+        if word not in self.allowed(server, request) or word not in RESETS:
             raise Refusal("invalid", f"The value '{word}' for ResetType is not in the list.")
         verb = RESETS[word]
         if word == "PushPowerButton" and server.power == "off":
