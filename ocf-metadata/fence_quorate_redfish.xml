@@ -186,7 +186,7 @@ pcmk_host_list.</longdesc>
       <shortdesc lang="en">URI of the service root. The resource that links to the systems and sessions.</shortdesc>
     </parameter>
     <parameter name="ssl" unique="0" required="0" deprecated="1">
-      <getopt mixed="--ssl"/>
+      <getopt mixed="-z, --ssl"/>
       <content type="boolean"/>
       <shortdesc lang="en">Ignored: the connection is always encrypted.</shortdesc>
     </parameter>

@@ -37,9 +37,10 @@
 		.name = (row), .support = PARAM_ALIAS, .alias_or_reason = (of)                     \
 	}
 
-#define FENCE_IGNORED_PARAM(row, kind, why)                                                        \
+#define FENCE_IGNORED_PARAM(row, letter_, kind, why)                                               \
 	{                                                                                          \
-		.name = (row), .type = (kind), .support = PARAM_IGNORED, .alias_or_reason = (why)  \
+		.name = (row), .short_option = (letter_), .type = (kind),                          \
+		.support = PARAM_IGNORED, .alias_or_reason = (why)                                 \
 	}
 
 #define FENCE_PARAMS(power_timeout_, login_timeout_, shell_timeout_)                                                     \
@@ -96,7 +97,8 @@
 			"leave the timeout to Pacemaker",                                                                \
 			"Ignore power_timeout and wait for up to an hour. This is the default "                          \
 			"under Pacemaker unless power_timeout is set."),                                                 \
-		FENCE_IGNORED_PARAM("retry_on", PARAM_INTEGER, "on is retried until the timeout"),                       \
+		FENCE_IGNORED_PARAM("retry_on", '\0', PARAM_INTEGER,                                                     \
+				    "on is retried until the timeout"),                                                  \
 		FENCE_FLAG_PARAM("verbose", 'v', verbose, "log each request to stderr",                                  \
 				 "Method, URL and result, without secrets."),                                            \
 		{.name = "verbose_level",                                                                                \

@@ -70,8 +70,8 @@ const struct param redfish_params[] = {
 		.help = "The resource that links to the systems and sessions.",
 	},
 	FENCE_ALIAS_PARAM("redfish-uri", "redfish_uri"),
-	FENCE_IGNORED_PARAM("ssl", PARAM_BOOLEAN, "the connection is always encrypted"),
-	FENCE_IGNORED_PARAM("ssl_secure", PARAM_BOOLEAN,
+	FENCE_IGNORED_PARAM("ssl", 'z', PARAM_BOOLEAN, "the connection is always encrypted"),
+	FENCE_IGNORED_PARAM("ssl_secure", '\0', PARAM_BOOLEAN,
 			    "the certificate is verified unless ssl_insecure is set"),
 	{
 		CONFIG_PARAM(PARAM_BOOLEAN, ssl_insecure),
