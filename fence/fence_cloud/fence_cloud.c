@@ -177,10 +177,13 @@ struct instance_search {
 static void match_instance(const char *id, const char *name, enum power_state state, void *data)
 {
 	struct instance_search *match = data;
+	const size_t n = MIN(strlen(name), strlen(match->plug));
+	const bool has_domain = !match->ignored_id && (name[n] == '.' || match->plug[n] == '.');
 
 	if (match->ignored_id && !strcasecmp(id, match->ignored_id))
 		return;
-	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug)))
+	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug) ||
+				   (has_domain && !strncasecmp(name, match->plug, n))))
 		match->found_server_not_off = true;
 }
 
@@ -559,9 +562,9 @@ static int plug_is_local_machine(struct fence *fence, const char *name)
 }
 
 /*
- * Searches every location for a server that power_resolve_plug() did not find, ignoring case.
- * Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or if the
- * credentials do not show this instance and so may belong to another account.
+ * Searches every location for a server that power_resolve_plug() did not find, ignoring case and a
+ * domain. Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or
+ * if the credentials do not show this instance and so may belong to another account.
  */
 static int session_confirm_plug_absent(struct fence *fence, const char *plug)
 {
@@ -578,6 +581,9 @@ static int session_confirm_plug_absent(struct fence *fence, const char *plug)
 		r = api->search_all_locations ? api->search_all_locations(cloud, fault) :
 		    api->list_locations	      ? find_instance_in_any_location(cloud, match, fault) :
 						find_instance_in_location(cloud, match, NULL, fault);
+	v->server_name[strcspn(v->server_name, ".")] = '\0'; /* search again without the domain */
+	if (!r && !*v->found_value && api->search_all_locations && strchr(plug, '.'))
+		r = api->search_all_locations(cloud, fault);
 	if (*v->found_value)
 		return fault_set(
 			fault, FAULT_ARGS, -EEXIST,
