@@ -42,14 +42,15 @@ static const struct server_path_option {
 	const char *name;
 	bool value_is_file; /* the value is not a directory, and its stem precedes the patterns */
 	const char *file_patterns[3];
+	const char *default_ext; /* if set, the value names one file instead of a stem */
 } server_path_options[] = {
 	{"log_bin", .value_is_file = true,
 	 .file_patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
 	{"relay_log", .value_is_file = true, .file_patterns = {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", .value_is_file = true, .file_patterns = {".index", ".idx"}},
-	{"relay_log_index", .value_is_file = true, .file_patterns = {".index", ".idx"}},
-	{"master_info_file", .value_is_file = true, .file_patterns = {".info"}},
-	{"relay_log_info_file", .value_is_file = true, .file_patterns = {".info"}},
+	{"log_bin_index", .value_is_file = true, .default_ext = ".index"},
+	{"relay_log_index", .value_is_file = true, .default_ext = ".index"},
+	{"master_info_file", .value_is_file = true, .default_ext = ""},
+	{"relay_log_info_file", .value_is_file = true, .default_ext = ""},
 	{"innodb_doublewrite_dir", .file_patterns = {"#ib_*"}},
 	{"innodb_data_home_dir", .file_patterns = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
 	{"innodb_log_group_home_dir", .file_patterns = {"ib_logfile*", "#innodb_redo"}},
@@ -338,7 +339,7 @@ static bool entry_belongs_in_relocated_dir(const struct server_file_layout *layo
 	for (size_t k = 0; k < ARRAY_SIZE(server_path_options[i].file_patterns) && files[k]; k++)
 		if (!fnmatch(files[k], name + length, 0))
 			return true;
-	return false;
+	return server_path_options[i].default_ext && !name[length];
 }
 
 /* Root moves files there, and the server's user may control the path, so that user must own it. */
@@ -349,12 +350,14 @@ static int open_relocated_dir(struct server_file_layout *layout, size_t i, const
 	const char *stem = server_path_options[i].value_is_file ? basename(value) :
 								  value + strlen(value);
 	const char *extension = strchrnul(stem, '.');
+	const char *suffix = *extension ? extension : server_path_options[i].default_ext;
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];
 	struct stat st;
 
-	(void)snprintf(relocated->file_prefix, sizeof(relocated->file_prefix), "%.*s",
-		       (int)(extension - stem), stem);
+	(void)snprintf(relocated->file_prefix, sizeof(relocated->file_prefix), "%.*s%s",
+		       (int)(extension - stem), stem,
+		       server_path_options[i].default_ext ? suffix : "");
 	(void)snprintf(path, sizeof(path), "%.*s", (int)(stem - value), value);
 	dir = openat(s->datadir_fd, *path ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir < 0 || fstat(dir, &st) < 0 || st.st_uid != s->datadir_stat.st_uid)
