@@ -109,6 +109,40 @@ static void rejects_loopback_bind_address(void **state)
 	expect(&remote, GOOD "--bind-address=0.0.0.0", "");
 }
 
+static void bind_address_list_needs_one_address_that_is_not_loopback(void **state)
+{
+	struct settings_check_scope remote = maria;
+
+	remote.node_addr_not_loopback = true;
+	expect(&remote, GOOD "--bind-address=127.0.0.1,192.0.2.1", "");
+	expect(&remote, GOOD "--bind-address=::1,192.0.2.1,localhost", "");
+	expect(&remote, GOOD "--bind-address=localhost,127.0.0.1,::1",
+	       "bind_address is localhost,127.0.0.1,");
+}
+
+static void accepts_synonyms_of_gtid_settings(void **state)
+{
+	expect(&mysql, "--gtid-mode=ON --enforce-gtid-consistency=true", "");
+	expect(&mysql, "--gtid-mode=ON --enforce-gtid-consistency", "");
+	expect(&mysql, "--gtid-mode=3 --enforce-gtid-consistency=1", "");
+	expect(&mysql, "--gtid-mode=1 --enforce-gtid-consistency=WARN",
+	       "gtid_mode is 1|enforce_gtid_consistency is WARN");
+	expect(&mysql, "--gtid-mode=ON_PERMISSIVE --enforce-gtid-consistency=2",
+	       "gtid_mode is ON_PERMISSIVE|enforce_gtid_consistency is 2");
+}
+
+static void empty_log_bin_enables_the_binary_log(void **state)
+{
+	expect(&maria, GOOD "--log-bin=", "");
+}
+
+static void enumerated_settings_can_be_given_by_number(void **state)
+{
+	expect(&maria, GOOD "--binlog-format=2 --slave-parallel-mode=1", "");
+	expect(&maria, GOOD "--slave-exec-mode=1 --binlog-row-image=0",
+	       "slave_exec_mode is 1|binlog_row_image is 0");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -118,6 +152,10 @@ int main(void)
 		cmocka_unit_test(standalone_server_skips_replication_rules),
 		cmocka_unit_test(missing_variable_of_running_server_gets_no_default),
 		cmocka_unit_test(rejects_loopback_bind_address),
+		cmocka_unit_test(bind_address_list_needs_one_address_that_is_not_loopback),
+		cmocka_unit_test(accepts_synonyms_of_gtid_settings),
+		cmocka_unit_test(empty_log_bin_enables_the_binary_log),
+		cmocka_unit_test(enumerated_settings_can_be_given_by_number),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -24,8 +24,9 @@
 
 #define SETTING_OFF_PATTERN "@(|0|off|false|no)"
 #define SETTING_ON_PATTERN "!(" SETTING_OFF_PATTERN ")"
+#define LOOPBACK_PATTERN "@(127.*([!,])|::1|localhost)"
 
-/* An unknown value meets any pattern. */
+/* An unknown value meets any pattern. Option files can give an enumerated value by its number. */
 static bool setting_matches(const char *value, const char *pattern)
 {
 	return !value || !fnmatch(pattern, value, FNM_EXTMATCH | FNM_CASEFOLD);
@@ -37,7 +38,7 @@ static bool setting_matches(const char *value, const char *pattern)
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
-	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .is_fatal = true,
+	 .valid_pattern = "?(" SETTING_ON_PATTERN ")", .must_exist = true, .is_fatal = true,
 	 .mariadb_default = "OFF", .mysql_default = "ON"},
 	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
 	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .is_fatal = true,
@@ -50,13 +51,14 @@ static const struct setting_rule setting_rules[] = {
 	 .mysql_default = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
-	 .valid_pattern = "!(127.*|::1|localhost)", .is_fatal = true,
+	 .valid_pattern = "!(" LOOPBACK_PATTERN "*(," LOOPBACK_PATTERN "))", .is_fatal = true,
 	 .applies_to = APPLIES_TO_NON_LOOPBACK},
-	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .valid_pattern = "ON",
-	 .is_fatal = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
-	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
-	 .valid_pattern = "ON", .is_fatal = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
+	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON",
+	 .valid_pattern = "@(ON|3)", .is_fatal = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
 	 .mysql_default = "OFF"},
+	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
+	 .valid_pattern = "@(ON|TRUE|1)", .is_fatal = true,
+	 .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
 	{"rpl_semi_sync_source_enabled",
 	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so",
 	 .must_exist = true, .is_fatal = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
@@ -83,11 +85,11 @@ static const struct setting_rule setting_rules[] = {
 	{"slave_skip_errors", NO_REPL_FILTER_RULE, .mariadb_default = "OFF", .mysql_default = "OFF",
 	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
-	 .valid_pattern = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
+	 .valid_pattern = "!(IDEMPOTENT|1)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
 	 .alias = "replica_exec_mode"},
 	{"slave_parallel_mode",
 	 "a replica can diverge when a second GTID domain appears; set it to minimal",
-	 .valid_pattern = "@(minimal|none)"},
+	 .valid_pattern = "@(minimal|none|1|0)"},
 	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
 	 .valid_pattern = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0",
 	 .mysql_default = "1"},
@@ -100,9 +102,9 @@ static const struct setting_rule setting_rules[] = {
 	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true,
 	 .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "ON", .mysql_default = "ON"},
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
-	 .valid_pattern = "ROW", .mariadb_default = "MIXED", .mysql_default = "ROW"},
+	 .valid_pattern = "@(ROW|2)", .mariadb_default = "MIXED", .mysql_default = "ROW"},
 	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
-	 .valid_pattern = "!(MINIMAL)", .mariadb_default = "FULL", .mysql_default = "FULL"},
+	 .valid_pattern = "!(MINIMAL|0)", .mariadb_default = "FULL", .mysql_default = "FULL"},
 	{"binlog_expire_logs_seconds",
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
 	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb_default = "0", .mysql_default = "2592000"},
