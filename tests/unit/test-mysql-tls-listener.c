@@ -137,11 +137,40 @@ static void a_handshake_has_one_deadline(void **state)
 	assert_int_equal(listener.pending_client_count, 0);
 }
 
+static void only_a_failed_handshake_is_blamed_on_the_password(void **state)
+{
+	const struct log log = {.tag = "door"};
+	const struct tls_psk_options right = {.secret = SECRET, .timeout_ms = 60000},
+				     wrong = {.secret = "another", .timeout_ms = 60000};
+	AUTO_TLS_LISTENER struct tls_listener listener = {
+		.fd = open_door(),
+		.options = {.is_server = true, .secret = SECRET, .timeout_ms = 60000},
+		.log = &log,
+	};
+	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
+	struct fault refused = FAULT_INIT, lost = FAULT_INIT;
+	char piece[TLS_PSK_MESSAGE_MAX + 1];
+	enum copy_message_type kind;
+	size_t length;
+	const pid_t donor = fork();
+
+	if (!donor) /* dies after the first successful handshake */
+		_exit(tls_listener_accept(&listener, &lost, &tls) != 0);
+	assert_int_equal(tls_psk_open(knock(), &wrong, &refused, &tls), -EACCES);
+	assert_int_equal(tls_psk_open(knock(), &right, &lost, &tls), 0);
+	expect_end(donor);
+	assert_non_null(strstr(refused.reason, "same replication password"));
+	(void)signal(SIGPIPE, SIG_IGN); /* OpenSSL answers the end of the stream with an alert */
+	assert_int_equal(tls_psk_receive(tls, &kind, piece, &length, &lost), -ECONNRESET);
+	assert_string_equal(lost.reason, "TLS read: connection closed by peer");
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(silent_clients_delay_no_other),
 		cmocka_unit_test(a_handshake_has_one_deadline),
+		cmocka_unit_test(only_a_failed_handshake_is_blamed_on_the_password),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
