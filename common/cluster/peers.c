@@ -319,7 +319,7 @@ static void cpg_close_async(struct loop *loop, cpg_handle_t handle)
 	if (!copy)
 		return;
 	*copy = handle;
-	if (blocking_job_start(loop, &ops, copy, &job, NULL))
+	if (blocking_job_start(loop, &ops, copy, &job))
 		free(copy);
 	blocking_job_abandon(&job);
 }
@@ -411,7 +411,7 @@ static void peers_try_join(void *data)
 
 	if (join)
 		*join = (struct cpg_join_job){.peers = peers, .group = peers->cpg_group};
-	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->join_job, NULL)) {
+	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->join_job)) {
 		free(join);
 		retry_later(&peers->join_retry);
 	}

@@ -313,8 +313,7 @@ static void quorum_try_connect(void *data)
 
 	if (connect)
 		connect->quorum = quorum;
-	if (!connect ||
-	    blocking_job_start(quorum->loop, &ops, connect, &quorum->connect_job, NULL)) {
+	if (!connect || blocking_job_start(quorum->loop, &ops, connect, &quorum->connect_job)) {
 		free(connect);
 		retry_later(&quorum->connect_retry);
 	}

@@ -26,7 +26,7 @@ static bool corosync_query_start(struct quorum_grace_timer *grace,
 
 	if (query)
 		query->grace_timer = grace;
-	if (query && !blocking_job_start(grace->expiry_timer.loop, ops, query, ret_job, NULL))
+	if (query && !blocking_job_start(grace->expiry_timer.loop, ops, query, ret_job))
 		return true;
 	free(query);
 	return false;

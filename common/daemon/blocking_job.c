@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "base/attr.h"
-#include "base/fault.h"
 #include "daemon/loop.h"
 
 #define BLOCKING_JOB_STACK_SIZE (256U * 1024)
@@ -70,7 +69,7 @@ static int blocking_job_create_thread(struct blocking_job *job)
 }
 
 int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, void *data,
-		       struct blocking_job **ret_job, struct fault *fault)
+		       struct blocking_job **ret_job)
 {
 	AUTO_CLOSE int event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	AUTO_FREE struct blocking_job *job = calloc(1, sizeof(*job));
@@ -85,7 +84,7 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 		r = blocking_job_create_thread(job);
 	if (r) {
 		loop_unwatch(loop, event);
-		return fault_set_errno(fault, r, "cannot start a thread");
+		return r;
 	}
 	(void)TAKE_FD(event);
 	*ret_job = TAKE_PTR(job);

@@ -8,7 +8,6 @@
 #pragma once
 
 struct blocking_job;
-struct fault;
 struct loop;
 
 struct blocking_job_ops {
@@ -17,9 +16,9 @@ struct blocking_job_ops {
 	void (*free_if_abandoned)(void *data); /* frees the data, in either thread */
 };
 
-/* Starts the job. Returns 0, or -errno with the fault set and without calling any callback. */
+/* Starts the job. Returns 0, or -errno without calling any callback. */
 int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, void *data,
-		       struct blocking_job **ret_job, struct fault *fault);
+		       struct blocking_job **ret_job);
 
 /* Cancels done(); free_if_abandoned() is called instead, once run() has returned. Sets *job to NULL. */
 void blocking_job_abandon(struct blocking_job **job);

@@ -99,7 +99,7 @@ void simulated_refuse_jobs(bool refuse)
 }
 
 int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, void *data,
-		       struct blocking_job **ret_job, struct fault *fault)
+		       struct blocking_job **ret_job)
 {
 	struct blocking_job **link = &simulated.jobs;
 	struct blocking_job *job = simulated.refuses_jobs ? NULL : malloc(sizeof(*job));

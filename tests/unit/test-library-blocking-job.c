@@ -69,10 +69,9 @@ static void close_scene(struct scene *scene)
 
 static struct blocking_job *begin(struct scene *scene)
 {
-	struct fault fault = FAULT_INIT;
 	struct blocking_job *job = NULL;
 
-	assert_int_equal(blocking_job_start(scene->loop, &ops, scene, &job, &fault), 0);
+	assert_int_equal(blocking_job_start(scene->loop, &ops, scene, &job), 0);
 	assert_non_null(job);
 	return job;
 }

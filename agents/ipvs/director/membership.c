@@ -147,7 +147,7 @@ static void membership_read_nodes(void *data)
 	job = calloc(1, sizeof(*job));
 	if (job)
 		job->membership = m;
-	if (!job || blocking_job_start(m->loop, &ops, job, &m->node_list_job, NULL)) {
+	if (!job || blocking_job_start(m->loop, &ops, job, &m->node_list_job)) {
 		free(job);
 		loop_timer_set(&m->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	}

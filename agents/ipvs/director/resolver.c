@@ -94,8 +94,7 @@ static void resolver_start_query(void *data)
 		query->family = item->address.family;
 		memcpy(query->host, item->host, sizeof(query->host));
 	}
-	if (!query ||
-	    blocking_job_start(item->resolver->loop, &ops, query, &item->lookup_job, NULL)) {
+	if (!query || blocking_job_start(item->resolver->loop, &ops, query, &item->lookup_job)) {
 		free(query);
 		loop_timer_set(&item->refresh_timer, RESOLVER_RETRY_DELAY_MS);
 	}

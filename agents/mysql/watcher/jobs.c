@@ -103,7 +103,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->ocf_call.lock_fd = job->new_server_pidfd = -1;
 	job->ocf_call.deadline = deadline_in(milliseconds);
 	w->server_job_count++;
-	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);
+	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused);
 	if (r)
 		server_job_free(job);
 	return r;

@@ -73,7 +73,7 @@ static void measure_content_size(struct daemon *d)
 	job->daemon = d;
 	job->directory = strdup(instance->config->directory);
 	if (!job->directory || filter_load_from_config(instance->config, &job->filter, NULL) ||
-	    blocking_job_start(instance->loop, &ops, job, &d->content_size_job, NULL))
+	    blocking_job_start(instance->loop, &ops, job, &d->content_size_job))
 		content_size_job_free(job);
 }
 

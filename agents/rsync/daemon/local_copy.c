@@ -127,8 +127,7 @@ static void checkpoint_job_start(void *data)
 
 	if (job) {
 		*job = checkpoint_job_init(copy);
-		if (!blocking_job_start(copy->instance->loop, &ops, job, &copy->checkpoint_job,
-					NULL))
+		if (!blocking_job_start(copy->instance->loop, &ops, job, &copy->checkpoint_job))
 			return;
 		cleanup_close(&job->directory_fd);
 		free(job);

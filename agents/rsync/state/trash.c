@@ -346,7 +346,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->free_bytes_target = t->free_bytes_target;
 	s->usage_before = t->usage;
 	t->free_bytes_target = 0;
-	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
+	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job))
 		trash_sweep_free(s);
 }
 
