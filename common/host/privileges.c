@@ -9,13 +9,11 @@
 #include <linux/seccomp.h>
 #include <pwd.h>
 #include <stddef.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/attr.h"
-#include "base/fault.h"
 
 #define CAPABILITY_MAX 63
 
@@ -120,7 +118,7 @@ int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t grou
 }
 
 int privileges_drop_to_user(const char *user, const char *fallback_user,
-			    const struct privileges *max_privileges, struct fault *fault)
+			    const struct privileges *max_privileges)
 {
 	int r = 0;
 
@@ -128,9 +126,7 @@ int privileges_drop_to_user(const char *user, const char *fallback_user,
 		const struct passwd *entry = getpwnam(user) ?: getpwnam(fallback_user);
 
 		if (!entry)
-			return fault_set(fault, FAULT_INSTALLED, -ENOENT,
-					 "cannot drop privileges: user %s does not exist",
-					 fallback_user);
+			return -ENOENT;
 		/* This needs CAP_SETPCAP, so it comes first. */
 		r = privileges_limit_bounding_set(max_privileges->capabilities);
 		if (!r && prctl(PR_SET_KEEPCAPS, 1) < 0)
@@ -142,5 +138,5 @@ int privileges_drop_to_user(const char *user, const char *fallback_user,
 		r = privileges_limit(max_privileges);
 	if (!r && prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
 		r = -errno;
-	return r ? fault_set(fault, FAULT_PERM, r, "cannot drop privileges: %s", strerror(-r)) : 0;
+	return r;
 }

@@ -17,8 +17,6 @@
 
 #include <linux/capability.h>
 
-struct fault;
-
 #define CAP_BIT(capability) (UINT64_C(1) << (capability))
 
 struct privileges {
@@ -39,7 +37,7 @@ int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t grou
 /*
  * Switches to the account `user` or, if that does not exist, to the account `fallback_user`, with only
  * its primary group. Then applies the limits, and disables tracing and core dumps. A caller that is
- * not root keeps its account. Returns 0, or -errno with the fault set.
+ * not root keeps its account. Returns 0 or -errno.
  */
 int privileges_drop_to_user(const char *user, const char *fallback_user,
-			    const struct privileges *max_privileges, struct fault *fault);
+			    const struct privileges *max_privileges);

@@ -241,7 +241,7 @@ static void prober_main(const struct prober *prober, const struct probe_plan *pl
 	if (dup2(prober->change_eventfd, PROBER_EVENTFD) < 0 ||
 	    syscall(SYS_close_range, PROBER_EVENTFD + 1, ~0U, 0) < 0)
 		_exit(1);
-	if (privileges_drop_to_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, NULL))
+	if (privileges_drop_to_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges))
 		_exit(2);
 	/* set only now, because changing the user clears it */
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -253,7 +253,7 @@ int health_test_storage(const struct command_line *line)
 	char *rest = copy, *directory;
 	int r;
 
-	if (privileges_drop_to_user(user, user, &(struct privileges){.no_new_privs = true}, NULL) ||
+	if (privileges_drop_to_user(user, user, &(struct privileges){.no_new_privs = true}) ||
 	    disk_is_full(datadir, START_FREE_BYTES_MIN))
 		return EXIT_FAILURE;
 	r = chdir(datadir) < 0 ? -errno : health_write_test_file(".");
