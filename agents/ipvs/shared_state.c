@@ -603,8 +603,7 @@ static int add_link_toward_server(struct netlink *netlink, struct inet server,
 
 	server.prefix = inet_address_bits(AF_INET);
 	if (route_lookup(netlink, &server, &route) || route.type != RTN_UNICAST ||
-	    link_list_find(links, route.ifindex) ||
-	    link_by_index(netlink, route.ifindex, NULL, &link))
+	    link_list_find(links, route.ifindex) || link_by_index(netlink, route.ifindex, &link))
 		return 0;
 	return link_list_add(links, &link);
 }

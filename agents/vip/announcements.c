@@ -75,7 +75,7 @@ static int announcements_send_once(struct announcements *a, struct netlink *netl
 			if (!a->addr_deleted[k])
 				addresses[count++] = wanted->items[k].inet;
 		if (netlink)
-			(void)link_by_index(netlink, link->index, NULL,
+			(void)link_by_index(netlink, link->index,
 					    &links->items[link - links->items]);
 		r = announce_send(a->packet_fd, link, addresses, count, deadline, fault);
 		if (!r && to_routers)

@@ -113,7 +113,7 @@ const struct link *net_snapshot_link(struct net_snapshot *snapshot, int index)
 
 	if (known || index <= 0)
 		return known;
-	if (link_by_index(&snapshot->netlink, index, NULL, &link) ||
+	if (link_by_index(&snapshot->netlink, index, &link) ||
 	    link_list_add(&snapshot->links, &link))
 		return NULL;
 	return link_list_find(&snapshot->links, index);

@@ -15,21 +15,20 @@
 
 #define ADDR_EVENT_BUFFER_SIZE 8192
 
-static const unsigned short addr_attr_min_sizes[IFA_RT_PRIORITY + 1] = {
+static const unsigned short addr_attr_min_sizes[IFA_FLAGS + 1] = {
 	[IFA_CACHEINFO] = sizeof(struct ifa_cacheinfo),
 	[IFA_FLAGS] = 4,
-	[IFA_RT_PRIORITY] = 4,
 };
 
 int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 {
-	const struct nlattr *table[IFA_RT_PRIORITY + 1];
+	const struct nlattr *table[IFA_FLAGS + 1];
 	const struct ifaddrmsg *ifa = NLMSG_DATA(message);
 	struct addr addr = ADDR_INIT;
 	struct inet peer = {.family = 0};
 
 	if ((message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR) ||
-	    netlink_parse_attrs(message, sizeof(*ifa), addr_attr_min_sizes, IFA_RT_PRIORITY, table))
+	    netlink_parse_attrs(message, sizeof(*ifa), addr_attr_min_sizes, IFA_FLAGS, table))
 		return -EBADMSG;
 	if (ifa->ifa_family != AF_INET && ifa->ifa_family != AF_INET6)
 		return -EBADMSG;
@@ -46,7 +45,6 @@ int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 	addr.ifindex = (int)ifa->ifa_index;
 	addr.scope = ifa->ifa_scope;
 	addr.flags = nlattr_u32(table[IFA_FLAGS], ifa->ifa_flags);
-	addr.metric = nlattr_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
 	nlattr_string(table[IFA_LABEL], sizeof(addr.label), addr.label);
 	if (table[IFA_CACHEINFO]) {
 		const struct ifa_cacheinfo *lifetimes = NLATTR_DATA(table[IFA_CACHEINFO]);
@@ -126,8 +124,6 @@ static void addr_put_optional_attrs(struct nlmsghdr *message, const struct addr 
 		NETLINK_PUT(message, IFA_FLAGS, uint32_t, addr->flags);
 	if (lifetimes.ifa_prefered != ADDR_FOREVER || lifetimes.ifa_valid != ADDR_FOREVER)
 		netlink_put(message, IFA_CACHEINFO, sizeof(lifetimes), &lifetimes);
-	if (addr->metric != ADDR_METRIC_UNSET)
-		NETLINK_PUT(message, IFA_RT_PRIORITY, uint32_t, addr->metric);
 }
 
 static int addr_change(struct netlink *netlink, unsigned int type, unsigned int flags,

@@ -19,7 +19,6 @@ struct nlmsghdr;
 
 #define ADDR_IFLABEL_MAX 16	 /* IFNAMSIZ, including the NUL */
 #define ADDR_FOREVER 0xffffffffU /* infinite lifetime */
-#define ADDR_METRIC_UNSET 0	 /* the kernel chooses the metric of the prefix route */
 
 struct addr {
 	int ifindex;
@@ -33,7 +32,6 @@ struct addr {
 	uint32_t preferred_lft;
 	/* Valid lifetime in seconds, or ADDR_FOREVER; 0 in a request also means forever. */
 	uint32_t valid_lft;
-	uint32_t metric; /* metric of the prefix route, or ADDR_METRIC_UNSET */
 };
 
 /* Initializer for addr_add(), with infinite lifetimes. */

@@ -16,7 +16,6 @@
 #include "net/netlink.h"
 
 static const unsigned short link_attr_min_sizes[IFLA_LINK_NETNSID + 1] = {
-	[IFLA_MTU] = 4,
 	[IFLA_LINK] = 4,
 	[IFLA_MASTER] = 4,
 	[IFLA_OPERSTATE] = 1,
@@ -86,7 +85,6 @@ int link_decode(const struct nlmsghdr *message, struct link *ret_link)
 	link.flags = header->ifi_flags;
 	link.arphrd_type = header->ifi_type;
 	nlattr_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
-	link.mtu = nlattr_u32(table[IFLA_MTU], 0);
 	link.master_index = (int)nlattr_u32(table[IFLA_MASTER], 0);
 	link.parent_in_other_netns = table[IFLA_LINK_NETNSID];
 	if (!link.parent_in_other_netns)
@@ -159,15 +157,10 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 	return error;
 }
 
-int link_by_index(struct netlink *netlink, int index, struct fault *fault, struct link *ret_link)
+int link_by_index(struct netlink *netlink, int index, struct link *ret_link)
 {
-	int error;
-
 	link_begin_request(netlink, index);
-	error = link_query(netlink, fault, ret_link);
-	if (error)
-		fault_prepend(fault, "link %d: ", index);
-	return error;
+	return link_query(netlink, NULL, ret_link);
 }
 
 static void link_list_build_index(struct link_list *list)

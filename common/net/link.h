@@ -31,7 +31,6 @@ struct link {
 	int master_index; /* index of the bridge, bond or VRF that it belongs to, or 0 */
 	int vrf_index;	  /* index of the VRF that it is or belongs to, or 0 */
 	bool ipv6_forwarding;
-	unsigned int mtu;
 	/* Bytes used in `mac` and `broadcast_mac`; 0 without a hardware address. */
 	size_t mac_length;
 	unsigned char mac[LINK_ADDRESS_MAX];
@@ -56,8 +55,8 @@ bool link_has_carrier(const struct link *link);
 int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 		 struct link *ret_link);
 
-/* Looks up an interface by its index. Returns as link_by_name() does. */
-int link_by_index(struct netlink *netlink, int index, struct fault *fault, struct link *ret_link);
+/* Looks up an interface by its index. Returns 0, -ENODEV if it does not exist, or another -errno. */
+int link_by_index(struct netlink *netlink, int index, struct link *ret_link);
 
 /* Lists all interfaces. Returns 0, or -errno with the fault set. */
 int link_list(struct netlink *netlink, struct fault *fault, struct link_list *ret_list);

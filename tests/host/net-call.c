@@ -85,9 +85,9 @@ static int call_link(struct scene *scene)
 	int r = scene_link(scene, 0, &link);
 
 	if (!r)
-		printf("%s index %d up %d carrier %d lower %d elsewhere %d master %d mtu %u %s\n",
+		printf("%s index %d up %d carrier %d lower %d elsewhere %d master %d %s\n",
 		       link.name, link.index, link_is_up(&link), link_has_carrier(&link),
-		       link.parent_index, link.parent_in_other_netns, link.master_index, link.mtu,
+		       link.parent_index, link.parent_in_other_netns, link.master_index,
 		       link_mac_text(link.mac, link.mac_length, text));
 	return r;
 }
@@ -144,7 +144,7 @@ static int call_everything(struct scene *scene)
 	if (!r)
 		r = link_list(&scene->netlink, &scene->fault, &links);
 	if (!r)
-		r = link_by_index(&scene->netlink, links.items[0].index, &scene->fault, &link);
+		r = link_by_index(&scene->netlink, links.items[0].index, &link);
 	if (!r)
 		r = link_by_name(&scene->netlink, "lo", &scene->fault, &link);
 	if (!r)
@@ -166,7 +166,7 @@ static int call_look(struct scene *scene)
 	return r ? r : addr_list(&scene->netlink, AF_UNSPEC, &scene->fault, &list);
 }
 
-/* add|delete NAME ADDRESS [LABEL [BROADCAST [PREFERRED [METRIC]]]] */
+/* add|delete NAME ADDRESS [LABEL [BROADCAST [PREFERRED]]] */
 static int call_addr(struct scene *scene, bool add)
 {
 	struct addr addr = ADDR_INIT;
@@ -181,7 +181,6 @@ static int call_addr(struct scene *scene, bool add)
 		(void)snprintf(addr.label, sizeof(addr.label), "%s", scene->argv[2]);
 	addr.broadcast = scene_inet(scene, 3);
 	addr.preferred_lft = (uint32_t)scene_number(scene, 4, ADDR_FOREVER);
-	addr.metric = (uint32_t)scene_number(scene, 5, 0);
 	addr.flags = addr.inet.family == AF_INET6 ? IFA_F_NODAD : 0;
 	return add ? addr_add(&scene->netlink, &addr, &scene->fault) :
 		     addr_delete(&scene->netlink, &addr, &scene->fault);

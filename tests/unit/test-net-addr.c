@@ -128,7 +128,6 @@ static void test_parses_address_flags_and_lifetimes(void **state)
 	assert_int_equal(addr.flags, IFA_F_NOPREFIXROUTE);
 	assert_int_equal(addr.preferred_lft, 0);
 	assert_int_equal(addr.valid_lft, 50);
-	assert_int_equal(addr.metric, 77);
 }
 
 static void test_rejects_malformed_address_messages(void **state)

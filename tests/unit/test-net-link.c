@@ -40,7 +40,6 @@ static void test_parses_captured_link_message(void **state)
 	assert_int_equal(link_decode(&bytes.message, &link), 0);
 	assert_string_equal(link.name, "eth0");
 	assert_int_equal(link.arphrd_type, ARPHRD_ETHER);
-	assert_int_equal(link.mtu, 1500);
 	assert_int_equal(link.mac_length, 6);
 	assert_memory_equal(link.broadcast_mac, everyone, 6);
 	assert_true(link_is_up(&link));
@@ -141,7 +140,7 @@ static void test_rejects_malformed_link_messages(void **state)
 	mnl_attr_put(message, IFLA_ADDRESS, sizeof(address), address);
 	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
-	mnl_attr_put_u8(message, IFLA_MTU, 1);
+	mnl_attr_put_u8(message, IFLA_MASTER, 1);
 	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	message = bytes_begin(&bytes, RTM_DELLINK, &header, sizeof(header));
 	assert_int_equal(link_decode(message, &link), -EBADMSG);
