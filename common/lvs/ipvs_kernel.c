@@ -127,7 +127,7 @@ static int batch_add_change(struct netlink_batch *batch, int family,
 {
 	struct genlmsghdr *header;
 	struct nlmsghdr *message = netlink_batch_add_request(
-		batch, (unsigned int)family, 0, sizeof(*header), IPVS_ATTRIBUTES_SIZE_MAX);
+		batch, (unsigned int)family, sizeof(*header), IPVS_ATTRIBUTES_SIZE_MAX);
 
 	if (!message)
 		return -ENOMEM;

@@ -7,8 +7,7 @@
 #include <string.h>
 
 struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned int type,
-					   unsigned int flags, size_t header_size,
-					   size_t attributes)
+					   size_t header_size, size_t attributes)
 {
 	size_t space = NLMSG_SPACE(header_size) + attributes;
 	size_t begin = 0;
@@ -30,7 +29,7 @@ struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned
 		batch->capacity_bytes = room;
 	}
 	message = (struct nlmsghdr *)(batch->bytes + begin);
-	(void)netlink_begin_in_buffer(batch->netlink, message, type, flags, header_size);
+	(void)netlink_begin_in_buffer(batch->netlink, message, type, 0, header_size);
 	if (!batch->count++)
 		batch->first_sequence = message->nlmsg_seq;
 	batch->last_request_offset = begin;

@@ -23,13 +23,11 @@ struct netlink_batch {
 #define NETLINK_BATCH_INIT(of) ((struct netlink_batch){.netlink = (of)})
 
 /*
- * Starts another request with a zeroed header and room for the given number of attribute bytes, adding
- * NLM_F_REQUEST to the flags. Returns the message, which is valid until the next call, or NULL if the
- * batch is full or memory is exhausted.
+ * Starts another request with a zeroed header and room for the given number of attribute bytes. Returns
+ * the message, which is valid until the next call, or NULL if the batch is full or memory is exhausted.
  */
 struct nlmsghdr *netlink_batch_add_request(struct netlink_batch *batch, unsigned int type,
-					   unsigned int flags, size_t header_size,
-					   size_t attributes);
+					   size_t header_size, size_t attributes);
 
 /*
  * Sends a non-empty batch and empties it. ret_errors receives 0 or -errno for each request. Returns 0,
