@@ -20,17 +20,26 @@ static void demand(bool holds)
 		abort();
 }
 
+struct item_counts {
+	size_t deletions, others;
+};
+
 static void seen(const struct rsync_output_item *item, void *data)
 {
+	struct item_counts *counts = data;
+
 	demand(!*item->path || changes_is_valid_path(item->path));
-	*(size_t *)data += !item->over_max_size;
+	if (item->kind == CHANGE_DELETED)
+		counts->deletions++;
+	else if (!item->over_max_size)
+		counts->others++;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const bool errors = size && data[0] & 1;
 	struct rsync_output whole, pieces;
-	size_t a = 0, b = 0;
+	struct item_counts a = {0}, b = {0};
 
 	rsync_output_init(&whole, seen, &a);
 	rsync_output_init(&pieces, seen, &b);
@@ -40,9 +49,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < size; i++)
 		rsync_output_feed(&pieces, errors, (const char *)data + i, 1);
 	rsync_output_end(&pieces);
-	demand(a == b && whole.non_deletion_count == pieces.non_deletion_count &&
-	       whole.deleted_count == pieces.deleted_count);
-	demand(a <= whole.non_deletion_count + whole.deleted_count);
+	demand(a.deletions == b.deletions && a.others == b.others);
+	demand(whole.non_deletion_count == pieces.non_deletion_count);
+	demand(a.others <= whole.non_deletion_count);
 	demand(whole.file_count == pieces.file_count && whole.disk_full == pieces.disk_full);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);

@@ -65,7 +65,6 @@ static void test_parses_itemized_rsync_output(void **state)
 		hear(look, false, &report, &heard, piece);
 		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
-		assert_int_equal(report.deleted_count, 3);
 		assert_int_equal(report.non_deletion_count, 5);
 		assert_int_equal(report.file_count, 1234);
 		assert_int_equal(report.created_count, 3);

@@ -79,7 +79,6 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	if (!end)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
-	output->deleted_count += item.kind == CHANGE_DELETED;
 	output->non_deletion_count += item.kind != CHANGE_DELETED;
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
@@ -96,7 +95,6 @@ static bool parse_missing_or_oversized(struct rsync_output *output, char *line)
 
 	if (output->list_only && length > LIST_ONLY_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
 	    strspn(line + 8, " ") >= LIST_ONLY_NAME_COLUMN - 8) {
-		output->deleted_count++;
 		rsync_output_unescape(line);
 		emit_item(output,
 			  &(struct rsync_output_item){.kind = CHANGE_DELETED,

@@ -42,10 +42,9 @@ struct rsync_output {
 	bool list_only;		     /* the output is from --list-only */
 	struct buf partial_lines[2]; /* of stdout and stderr */
 	size_t non_deletion_count;   /* excluding deletions */
-	size_t deleted_count;
-	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
-	uint64_t created_count; /* "Number of created files" from --stats */
-	bool summary_seen;	/* the closing summary has been read */
+	uint64_t file_count;	     /* "Number of files" from --stats, or 0 */
+	uint64_t created_count;	     /* "Number of created files" from --stats */
+	bool summary_seen;	     /* the closing summary has been read */
 	bool disk_full;
 	char error[160]; /* the first line of the first error, or "" */
 };
