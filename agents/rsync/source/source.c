@@ -561,19 +561,6 @@ static void source_on_deployment_timer(void *data)
 	loop_timer_set(&s->deployment_phase_timer, DEPLOYMENT_GRACE_PERIOD_MS);
 }
 
-/* Reports a deployment that has emptied and refilled the directory unnoticed. */
-static void handle_watcher_status(struct source *s)
-{
-	const char *directory = s->ctx->config->directory;
-	const struct dir_watcher_status status = dir_watcher_get_status(s->watcher);
-
-	if (status.content_replaced && !s->dir_empty_since &&
-	    !replicated_dir_is_empty(directory, s->ctx->filter)) {
-		dir_watcher_set_baseline(s->watcher);
-		source_on_deployment_start(s);
-	}
-}
-
 static void source_read_watcher(void *data)
 {
 	struct source *s = data;
@@ -589,7 +576,12 @@ static void source_read_watcher(void *data)
 		return;
 	}
 	tracker_detect_replaced_files(&s->tracker, &seen);
-	handle_watcher_status(s);
+	/* Report a deployment that has emptied and refilled the directory unnoticed. */
+	if (dir_watcher_get_status(s->watcher).content_replaced && !s->dir_empty_since &&
+	    !replicated_dir_is_empty(s->ctx->config->directory, s->ctx->filter)) {
+		dir_watcher_set_baseline(s->watcher);
+		source_on_deployment_start(s);
+	}
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->watcher_step_timer, 0);
 	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->dir_empty_since))
