@@ -126,7 +126,6 @@ void vrrp_collect_vip_devices(struct plan *plan, const json_t *instance, json_t 
 				json_add_to_set(devices, address_device(plan, instance, line));
 }
 
-/* Reports the unsupported options of an address line. */
 static void report_unsupported_addr_options(struct plan *plan, const json_t *line)
 {
 	const char *word;
