@@ -311,15 +311,16 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFIS
 	}
 }
 
-static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response *response,
-				    struct fault *fault)
+static int bmc_parse_reset_response(struct bmc *bmc, const char *type,
+				    const struct http_response *response, struct fault *fault)
 {
 	const bool not_ready = response->status >= 400 && response_says_not_ready(response);
 	const long status = not_ready ? 503 : response->status;
 	const long seconds = http_retry_after_s(response, time(NULL));
 
 	bmc->has_accepted_a_reset = bmc->has_accepted_a_reset || (status >= 200 && status < 300);
-	bmc->refused_as_not_ready = !bmc->has_accepted_a_reset && status == 503;
+	bmc->refused_as_not_ready = !bmc->has_accepted_a_reset && status == 503 &&
+				    !strcmp(type, "ForceOff");
 	bmc->reset_is_queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;
@@ -388,5 +389,5 @@ int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 		return FENCE_BUSY;
 	if (r)
 		return r == -EPROTO || r == -EINTR ? r : FENCE_UNCONFIRMED;
-	return bmc_parse_reset_response(bmc, &response, fault);
+	return bmc_parse_reset_response(bmc, type, &response, fault);
 }

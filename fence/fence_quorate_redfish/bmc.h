@@ -27,7 +27,7 @@ struct bmc {
 	bool login_failed_temporarily; /* if set, basic authentication is used only because of that */
 	bool reset_is_queued;	       /* the last reset was accepted as a task */
 	/*
-	 * The last reset was refused as not ready, and none was accepted before. HTTP 409
+	 * ForceOff was just refused as not ready, and no reset was accepted before. HTTP 409
 	 * does not count, because it may mean "already off".
 	 */
 	bool refused_as_not_ready;
