@@ -137,7 +137,7 @@ ln -sr %{buildroot}%{_docdir}/quorate-doc/docs %{buildroot}%{shared_docs}/docs
 %{_datadir}/quorate/ansible
 
 %changelog
-* Mon Dec 28 2026 The Quorate authors <maintainers@quorate.invalid> - 0.2.0-1
+* Tue Dec 29 2026 The Quorate authors <maintainers@quorate.invalid> - 0.2.0-1
 - Fixes for data loss in mysql and rsync, and for fencing the wrong machine.
 - Ansible playbooks, in the new package quorate-ansible.
 - Read docs/upgrades.md in quorate-doc before upgrading from 0.1.0.
