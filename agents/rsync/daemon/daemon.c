@@ -329,6 +329,9 @@ static void on_reexec_request(struct control_request *request, const char *line,
 				    "cannot renew while a sync request is running");
 	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
 		control_send_answer(request, -EBUSY, "cannot renew during a role change");
+	} else if (d->role == ROLE_SOURCE && d->local_copy.rejected_as_source) {
+		control_send_answer(request, -ESTALE,
+				    "cannot renew: the source's directory is lost");
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
 		(void)snprintf(d->reexec_program_path, sizeof(d->reexec_program_path), "%s",

@@ -259,6 +259,8 @@ bool local_copy_update_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
 	const bool was_rejected = copy->rejected_as_source, was_empty = copy->never_had_content;
+	/* A missing snapshot link is created on demand, unless a source has lost it. */
+	const bool was_lost = was_rejected && copy->state.was_source;
 	struct fault fault = FAULT_INIT;
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
@@ -269,7 +271,7 @@ bool local_copy_update_promotable(struct local_copy *copy)
 			&fault, FAULT_GENERIC, -ESTALE,
 			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
 			copy->state_path);
-	else if (!r && !(config->mode == CONFIG_MODE_SNAPSHOT && !dir.exists))
+	else if (!r && (config->mode != CONFIG_MODE_SNAPSHOT || dir.exists || was_lost))
 		r = guard_check_source_dir(config, &dir, copy->state.lineage.position.generation,
 					   &fault);
 	copy->rejected_as_source = r != 0;
