@@ -280,8 +280,7 @@ int context_read_server_status(struct context *ctx)
 	return 0;
 }
 
-/* The server's relative paths start in its data directory, and ".index" is a default extension. */
-static void resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])
+void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s%s%s%s", *name == '/' ? "" : ctx->config->datadir,
 		       *name == '/' ? "" : "/", name, strchr(basename(name), '.') ? "" : ".index");
@@ -298,29 +297,28 @@ int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logf
 	int r = context_query(ctx, &rows, "SELECT @@global.%s AS path, @@global.%s AS base", option,
 			      kind == LOGFILE_RELAY ? "relay_log_basename" : "log_bin_basename");
 	const char *path = rows_get_or_empty(&rows, 0, "path");
-	AUTO_FREE char *default_name = NULL;
+	char default_name[NAME_MAX + 1] = "";
 	struct stat home;
 
 	*logs = (struct logfile_access){
 		.kind = kind, .decrypting_connection = ctx->sql, .query_deadline = &ctx->deadline};
 	if (!r && !*path && kind == LOGFILE_RELAY) {
 		r = context_query(ctx, &replica, "%s", ctx->dialect->replica_status_query);
-		path = rows_get_or_empty(&replica, 0, "Relay_Log_File");
-		path = default_name = strndup(path, strcspn(path, "."));
-		if (!path)
-			return fault_no_memory(ctx->fault);
+		(void)sscanf(rows_get_or_empty(&replica, 0, "Relay_Log_File"), "%255[^.]",
+			     default_name);
+		path = default_name;
 	}
 	if (r || !*path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
 		return fault_set_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
 	logs->server_uid = home.st_uid;
-	resolve_log_path(ctx, default_name ?: rows_get_or_empty(&rows, 0, "base"), logs->base_path);
-	resolve_log_path(ctx, path, logs->index_path);
+	context_resolve_log_path(ctx, rows_get(&rows, 0, "base") ?: path, logs->base_path);
+	context_resolve_log_path(ctx, path, logs->index_path);
 	if (access(logs->index_path, F_OK) < 0)
 		r = settings_read(&options, ctx->config, &ctx->deadline, ctx->fault);
 	if (!r && settings_get(&options, option))
-		resolve_log_path(ctx, settings_get(&options, option), logs->index_path);
+		context_resolve_log_path(ctx, settings_get(&options, option), logs->index_path);
 	return r;
 }
 

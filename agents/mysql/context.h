@@ -129,6 +129,9 @@ void context_alert_data_loss(struct context *ctx, const char *message);
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
 int context_read_server_status(struct context *ctx);
 
+/* Resolves a path as the server does: from the data directory, and with ".index" as the default extension. */
+void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX]);
+
 /* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
 int context_locate_logs(struct context *ctx, enum logfile_kind kind, struct logfile_access *logs);
 

@@ -40,23 +40,11 @@ static void finds_create_database(void **state)
 	assert_false(search.create_found[1]);
 	assert_false(db_creation_search_found_all(&search));
 	assert_int_equal(search.first_file_time, BINLOG_FILE_TIME);
-	assert_false(search.files_purged);
 
-	begin(&log, 1); /* a later file's list of earlier transactions does not indicate a purge */
+	begin(&log, 1);
 	binlog_file_add_query(&log, "news", "CREATE DATABASE /*!32312 IF NOT EXISTS*/ news");
 	assert_int_equal(scan(&search, &log), 0);
 	assert_true(db_creation_search_found_all(&search));
-	assert_false(search.files_purged);
-}
-
-static void detects_purged_files(void **state)
-{
-	struct db_creation_search search = {.database_count = 0};
-	AUTO_BUF struct buf log = BUF_INIT;
-
-	begin(&log, 2);
-	assert_int_equal(scan(&search, &log), 0);
-	assert_true(search.files_purged);
 }
 
 static void tolerates_arbitrary_bytes(void **state)
@@ -85,7 +73,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(finds_create_database),
-		cmocka_unit_test(detects_purged_files),
 		cmocka_unit_test(tolerates_arbitrary_bytes),
 	};
 

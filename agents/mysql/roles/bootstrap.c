@@ -301,19 +301,22 @@ static int binlogs_safe_for_empty_replica(struct context *ctx, const struct logf
 {
 	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
-	int r = context_query(ctx, &rows, USER_SCHEMAS_SQL);
+	AUTO_GTID struct gtid_set start = GTID_SET_INIT(GTID_MARIADB);
+	int r = query_binlog_start_position(ctx, true, &start);
 
-	if (r)
-		return r;
+	if (r >= 0)
+		r = context_query(ctx, &rows, USER_SCHEMAS_SQL);
+	if (r || start.range_count || !rows_count(&rows))
+		return r ? r : 1;
 	search.database_count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
 	for (size_t i = 0; i < search.database_count; i++)
 		search.databases[i] = rows_get(&rows, i, "name");
 	r = db_creation_search_binlogs(&search, logs, ctx->fault);
-	if (r || search.files_purged || !search.database_count)
-		return r ? r : 1;
-	r = context_query(ctx, &oldest,
-			  "SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
-			  "information_schema.tables WHERE table_schema NOT IN " SYSTEM_SCHEMAS);
+	if (!r)
+		r = context_query(
+			ctx, &oldest,
+			"SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
+			"information_schema.tables WHERE table_schema NOT IN " SYSTEM_SCHEMAS);
 	if (r)
 		return r;
 	return db_creation_search_found_all(&search) &&
@@ -348,13 +351,11 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
 }
 
 /*
- * Purges the logs before the one at `path`. Retries, because the server briefly refuses to purge logs
+ * Purges the logs before the named one. Retries, because the server briefly refuses to purge logs
  * that crash recovery may still need.
  */
-static int bootstrap_purge_logs_to(struct context *ctx, const char *path)
+static int bootstrap_purge_logs_to(struct context *ctx, const char *name)
 {
-	const char *name = basename(path);
-
 	for (int i = 0; i < BINLOG_PURGE_TRIES; i++) {
 		AUTO_ROWS struct rows logs = ROWS_INIT;
 		int r = context_execute_with_literal(ctx, "PURGE BINARY LOGS TO ", name);
@@ -400,7 +401,7 @@ int bootstrap_archive_binlogs(struct context *ctx)
 		r = *path == '/' ? bootstrap_archive_binlog(path, logs.server_uid) : -EINVAL;
 		r = fault_set_errno(ctx->fault, r, "cannot archive binary log %s", path);
 		if (!r)
-			r = bootstrap_purge_logs_to(ctx, files.names[i + 1]);
+			r = bootstrap_purge_logs_to(ctx, basename(files.names[i + 1]));
 		if (!r)
 			r = binlogs_safe_for_empty_replica(ctx, &logs);
 	}

@@ -92,6 +92,9 @@ static int errant_open_binlogs(struct errant_binlogs *e, bool running)
 		       index.data);
 	e->binlog_access.server_uid = st.st_uid;
 	r = logfile_list_read(&e->binlog_files, &e->binlog_access, ctx->fault);
+	if (!r && e->binlog_files.count)
+		context_resolve_log_path(ctx, e->binlog_files.names[e->binlog_files.count - 1],
+					 e->binlog_access.base_path);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;

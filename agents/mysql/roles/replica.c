@@ -266,22 +266,13 @@ static int find_relay_logs_and_thread_count(struct context *ctx, struct rows *se
 				 "SELECT @@global.slave_parallel_threads AS appliers");
 }
 
-/*
- * Returns 1 if the server may have restarted since its first errant transaction, 0 if not, or
- * -errno. A restart forgets what was received, and begins a new binary log file.
- */
-static int may_have_restarted_since_errant(struct context *ctx)
+int query_binlog_start_position(struct context *ctx, bool oldest, struct gtid_set *ret_start)
 {
-	AUTO_GTID struct gtid_set start = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_ROWS struct rows log = ROWS_INIT, rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
-	const char *text;
-	int r;
+	int r = context_query(ctx, &log, oldest ? "SHOW BINARY LOGS" : "SHOW MASTER STATUS");
+	const char *text = rows_get(&log, 0, oldest ? "Log_name" : "File");
 
-	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.gtids_from_source))
-		return 0;
-	r = context_query(ctx, &log, "SHOW MASTER STATUS");
-	text = rows_get(&log, 0, "File");
 	if (r || !text)
 		return r ? r : 1;
 	sql_quote(&file, text);
@@ -289,9 +280,22 @@ static int may_have_restarted_since_errant(struct context *ctx)
 		return fault_no_memory(ctx->fault);
 	r = context_query(ctx, &rows, "SELECT BINLOG_GTID_POS(%s, 4) AS start", file.data);
 	text = rows_get(&rows, 0, "start");
-	if (r)
-		return r;
-	return !text || gtid_parse(&start, text) || !gtid_contains(&ctx->status.slave_pos, &start);
+	return r ? r : !text || gtid_parse(ret_start, text);
+}
+
+/*
+ * Returns 1 if the server may have restarted since its first errant transaction, 0 if not, or
+ * -errno. A restart forgets what was received, and begins a new binary log file.
+ */
+static int may_have_restarted_since_errant(struct context *ctx)
+{
+	AUTO_GTID struct gtid_set start = GTID_SET_INIT(GTID_MARIADB);
+	int r;
+
+	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.gtids_from_source))
+		return 0;
+	r = query_binlog_start_position(ctx, false, &start);
+	return r ? r : !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
 int replica_flag_unlogged_change(struct context *ctx)

@@ -162,6 +162,9 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
  */
 int replica_flag_unlogged_change(struct context *ctx);
 
+/* Reads where MariaDB's oldest or current binary log starts. Returns 0, 1 if that is unknown, or -errno. */
+int query_binlog_start_position(struct context *ctx, bool oldest, struct gtid_set *ret_start);
+
 /*
  * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
  * default. This overrides a higher mode if the source's `position` has several domains. Replication

@@ -37,8 +37,6 @@
 #define SHOW_EVENTS_ROWS_MAX 2000
 #define SHOW_EVENTS_BYTES_MAX (1U << 20)
 
-#define BINLOG_GTID_LIST_COUNT_MASK 0x0fffffffU
-
 /* The index ------------------------------------------------------------------------------------ */
 
 int logfile_list_read(struct logfile_list *list, const struct logfile_access *logs,
@@ -51,7 +49,7 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_access *lo
 	if (!r)
 		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->index_text);
 	if (r)
-		return fault_set_errno(fault, r, "cannot read log index %s", logs->index_path);
+		return fault_set_errno(fault, r, "cannot read log index '%s'", logs->index_path);
 	list->count = 0;
 	list->names = calloc(list->index_text.length + 1, sizeof(*list->names));
 	if (!list->names)
@@ -466,15 +464,11 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 	struct binlog_event event;
 	int r;
 
-	while ((r = search->files_purged ? 0 : binlog_reader_next(&reader, &event)) > 0) {
+	while ((r = binlog_reader_next(&reader, &event)) > 0) {
 		struct binlog_query query;
 
 		if (!search->first_file_time)
 			search->first_file_time = event.timestamp_s;
-		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files_read &&
-		    event.body_size >= 4)
-			search->files_purged |=
-				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
 			mark_created_database(search, &query);
 	}
@@ -493,8 +487,7 @@ int db_creation_search_binlogs(struct db_creation_search *search, const struct l
 	for (size_t i = 0; !r && i < files.count; i++) {
 		AUTO_CLOSE int fd = -1;
 
-		if (search->files_purged ||
-		    (search->files_read && db_creation_search_found_all(search)))
+		if (search->files_read && db_creation_search_found_all(search))
 			break;
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)

@@ -92,7 +92,6 @@ enum binlog_event_type {
 	BINLOG_MYSQL_PAYLOAD = 40, /* a complete, compressed transaction */
 	BINLOG_MYSQL_TAGGED_GTID = 42,
 	BINLOG_MARIADB_GTID = 162,
-	BINLOG_MARIADB_GTID_LIST = 163,
 	BINLOG_MARIADB_START_ENCRYPTION = 164,
 	BINLOG_MARIADB_QUERY_COMPRESSED = 165,
 };
@@ -187,7 +186,7 @@ uint64_t binlog_read_le64(const uint8_t *bytes);
  * its sequence numbers have no gap.
  *
  * If logging was enabled later, an empty replica silently misses the earlier data until a statement
- * touches a missing table. Source: mariadb.com/kb/en/query_event and gtid_list_event.
+ * touches a missing table. Source: mariadb.com/kb/en/query_event.
  */
 
 #define BINLOG_SEARCH_DATABASES_MAX 1024
@@ -198,15 +197,14 @@ struct db_creation_search {
 	size_t database_count;
 	size_t files_read;
 	uint32_t first_file_time; /* seconds since 1970 */
-	bool files_purged; /* earlier files were purged: the server refuses replicas that need them */
 };
 
 /* Scans one open file. Returns 0, -EINVAL if it is not a binary log, or another -errno. */
 int db_creation_search_file(struct db_creation_search *search, int fd);
 
 /*
- * Scans the files in the index until all databases are found or `files_purged` is set, skipping
- * encrypted events. Returns 0, or -errno with the fault set.
+ * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
+ * or -errno with the fault set.
  */
 int db_creation_search_binlogs(struct db_creation_search *search, const struct logfile_access *logs,
 			       struct fault *fault);
