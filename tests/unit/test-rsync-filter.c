@@ -16,68 +16,68 @@
 #include "rsync/state/filter.h"
 #include "scratch.h"
 
+static const struct {
+	const char *pattern, *path;
+	bool directory, excluded;
+} pattern_cases[] = {
+	{"*.tmp", "a.tmp", false, true},
+	{"*.tmp", "d/a.tmp", false, true},
+	{"*.tmp", "a.tmp.gz", false, false},
+	{"/a", "a", false, true},
+	{"/a", "d/a", false, false},
+	{"a/b", "x/a/b", false, true},
+	{"a/b", "xa/b", false, false},
+	{"cache/", "cache", true, true},
+	{"cache/", "cache", false, false},
+	{"cache/", "x/cache", true, true},
+	{"/c*e", "c/e", false, false},
+	{"/c**e", "c/e", false, true},
+	{"/c**e", "c/d/ee", false, true},
+	{"a?c", "abc", false, true},
+	{"a?c", "a/c", false, false},
+	{"[a-c]x", "bx", false, true},
+	{"[!a-c]x", "bx", false, false},
+	{"[!a-c]x", "dx", false, true},
+	{"[]]", "]", false, true},
+	{"[a", "[a", false, false},
+	{"a\\*b", "a*b", false, true},
+	{"a\\*b", "axb", false, false},
+	{"**/x", "a/b/x", false, true},
+	{"**/.env", ".env", false, true},
+	{"**/.env", "x.env", false, false},
+	{"**/cache/", "cache", true, true},
+	{"**/*.log", "x.log", false, true},
+	{"/**/.env", ".env", false, false},
+	{"**/**/.env", ".env", false, false},
+	{"a/**/.env", "a/.env", false, false},
+	{"[[:digit:]]x", "1x", false, true},
+	{"[[:digit:]]x", "d]x", false, false},
+	{"[![:digit:]]x", "1x", false, false},
+	{"[![:digit:]]x", "ax", false, true},
+	{"[[:digit:]-a]x", "-x", false, true},
+	{"[[:alpha:]]x", "\xe9x", false, false},
+	{"[![:foo:]]x", "ax", false, false},
+	{"[[:]x", ":x", false, true},
+	{"*", "anything", false, true},
+	{"a*b*c", "axxbyyc", false, true},
+	{"a*b*c", "axxbyy", false, false},
+	{"/*/*.log", "a/b.log", false, true},
+	{"/*/*.log", "a/c/b.log", false, false},
+	{"/**.log", "a/c/b.log", false, true},
+	{"", "a", false, false},
+};
+
 static void test_matches_paths_against_exclude_patterns(void **state)
 {
-	static const struct {
-		const char *pattern, *path;
-		bool directory, excluded;
-	} rows[] = {
-		{"*.tmp", "a.tmp", false, true},
-		{"*.tmp", "d/a.tmp", false, true},
-		{"*.tmp", "a.tmp.gz", false, false},
-		{"/a", "a", false, true},
-		{"/a", "d/a", false, false},
-		{"a/b", "x/a/b", false, true},
-		{"a/b", "xa/b", false, false},
-		{"cache/", "cache", true, true},
-		{"cache/", "cache", false, false},
-		{"cache/", "x/cache", true, true},
-		{"/c*e", "c/e", false, false},
-		{"/c**e", "c/e", false, true},
-		{"/c**e", "c/d/ee", false, true},
-		{"a?c", "abc", false, true},
-		{"a?c", "a/c", false, false},
-		{"[a-c]x", "bx", false, true},
-		{"[!a-c]x", "bx", false, false},
-		{"[!a-c]x", "dx", false, true},
-		{"[]]", "]", false, true},
-		{"[a", "[a", false, false},
-		{"a\\*b", "a*b", false, true},
-		{"a\\*b", "axb", false, false},
-		{"**/x", "a/b/x", false, true},
-		{"**/.env", ".env", false, true},
-		{"**/.env", "x.env", false, false},
-		{"**/cache/", "cache", true, true},
-		{"**/*.log", "x.log", false, true},
-		{"/**/.env", ".env", false, false},
-		{"**/**/.env", ".env", false, false},
-		{"a/**/.env", "a/.env", false, false},
-		{"[[:digit:]]x", "1x", false, true},
-		{"[[:digit:]]x", "d]x", false, false},
-		{"[![:digit:]]x", "1x", false, false},
-		{"[![:digit:]]x", "ax", false, true},
-		{"[[:digit:]-a]x", "-x", false, true},
-		{"[[:alpha:]]x", "\xe9x", false, false},
-		{"[![:foo:]]x", "ax", false, false},
-		{"[[:]x", ":x", false, true},
-		{"*", "anything", false, true},
-		{"a*b*c", "axxbyyc", false, true},
-		{"a*b*c", "axxbyy", false, false},
-		{"/*/*.log", "a/b.log", false, true},
-		{"/*/*.log", "a/c/b.log", false, false},
-		{"/**.log", "a/c/b.log", false, true},
-		{"", "a", false, false},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(pattern_cases); i++) {
 		AUTO_FILTER struct filter filter = FILTER_INIT;
-		const struct rsync_config config = {.exclude = rows[i].pattern};
+		const struct rsync_config config = {.exclude = pattern_cases[i].pattern};
 		struct fault fault = FAULT_INIT;
 
 		assert_int_equal(filter_load_from_config(&config, &filter, &fault), 0);
-		if (filter_excludes_leaf(&filter, rows[i].path, rows[i].directory) !=
-		    rows[i].excluded)
-			fail_msg("%s against %s", rows[i].pattern, rows[i].path);
+		if (filter_excludes_leaf(&filter, pattern_cases[i].path,
+					 pattern_cases[i].directory) != pattern_cases[i].excluded)
+			fail_msg("%s against %s", pattern_cases[i].pattern, pattern_cases[i].path);
 	}
 }
 
