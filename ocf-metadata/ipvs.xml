@@ -337,7 +337,7 @@ primary, and yes to select replicas. One of: any, yes, no.</longdesc>
       <content type="string"/>
     </parameter>
     <parameter name="check_user" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">The default is root.</longdesc>
+      <longdesc lang="en">The default is root. If set, exit status 126 or 127 also means down.</longdesc>
       <shortdesc lang="en">user that runs check_command</shortdesc>
       <content type="string"/>
     </parameter>

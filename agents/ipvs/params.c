@@ -200,7 +200,8 @@ const struct param ipvs_params[] = {
 		     "primary, and yes to select replicas."),
 	TEXT_PARAM(check_command, NULL, "external health check program",
 		   "The program that check=external runs, with its arguments."),
-	TEXT_PARAM(check_user, NULL, "user that runs check_command", "The default is root."),
+	TEXT_PARAM(check_user, NULL, "user that runs check_command",
+		   "The default is root. If set, exit status 126 or 127 also means down."),
 	BOOLEAN_PARAM(
 		check_verify, "false", "verify TLS certificates",
 		"Verifies the real server's certificate against check_ca_file or the system's CA "

@@ -179,6 +179,23 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 	}
 }
 
+/* setpriv exits with 126 or 127 if it cannot execute the program. */
+static void test_external_check_fails_if_its_user_cannot_execute_the_program(void **state)
+{
+	for (int code = 125; code <= 128; code++) {
+		struct lb_check check = {.external_style = EXTERNAL_STYLE_MISC_DYNAMIC};
+		struct check_target target = {.check = &check};
+		struct probe_outcome outcome;
+
+		external_check_exit_to_outcome(&target, code << 8, false, &outcome);
+		assert_int_equal(outcome.weight, code - 2);
+		check.run_as_user = "nobody";
+		external_check_exit_to_outcome(&target, code << 8, false, &outcome);
+		assert_int_equal(outcome.code,
+				 code == 126 || code == 127 ? OUTCOME_PROGRAM_FAILED : OUTCOME_OK);
+	}
+}
+
 /* The director may read the results before the new process has run. */
 static void test_restarted_prober_keeps_previous_check_results(void **state)
 {
@@ -207,6 +224,7 @@ int main(void)
 		cmocka_unit_test(test_builds_command_line_of_external_check),
 		cmocka_unit_test(test_restarted_prober_keeps_previous_check_results),
 		cmocka_unit_test(test_external_check_exit_status_sets_state_and_weight),
+		cmocka_unit_test(test_external_check_fails_if_its_user_cannot_execute_the_program),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

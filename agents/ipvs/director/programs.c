@@ -40,7 +40,8 @@ void external_check_exit_to_outcome(const struct check_target *target, int statu
 			    WTERMSIG(status));
 	else if (!code)
 		outcome_set(ret_outcome, OUTCOME_OK, "%s", "");
-	else if (code == 1 || target->check->external_style != EXTERNAL_STYLE_MISC_DYNAMIC)
+	else if (code == 1 || target->check->external_style != EXTERNAL_STYLE_MISC_DYNAMIC ||
+		 (target->check->run_as_user && (code == 126 || code == 127))) /* setpriv failed */
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "exit status %d", code);
 	else
 		outcome_set(ret_outcome, OUTCOME_OK, "exit status %d", code);
