@@ -159,10 +159,23 @@ static void test_derives_server_weight_from_check_results(void **state)
 			result_of(true, true, cases[i].a.weight, cases[i].a.weight_is_percent);
 		scene.results[1] =
 			result_of(true, true, cases[i].b.weight, cases[i].b.weight_is_percent);
+		scene.service.balance_mode = BALANCE_BY_TRAFFIC;
 		scene.state.bytraffic_weight = cases[i].traffic_weight;
 		(void)look(&scene, NULL, false, 1);
 		assert_int_equal(scene.state.effective_weight, cases[i].want);
 	}
+}
+
+/* A reload copies the server's state, including the weight that balance=bytraffic computed. */
+static void test_configured_weight_applies_after_reload_without_bytraffic(void **state)
+{
+	struct scene scene;
+
+	scene_set(&scene, 1);
+	scene.state.bytraffic_weight = 1234;
+	(void)look(&scene, NULL, false, 1);
+	assert_int_equal(scene.state.effective_weight, -1);
+	assert_int_equal(scene.state.bytraffic_weight, 0);
 }
 
 static void test_slow_start_ramps_up_recovered_server_weight(void **state)
@@ -354,6 +367,7 @@ int main(void)
 		cmocka_unit_test(test_server_without_health_checks_is_up),
 		cmocka_unit_test(test_real_server_is_down_if_node_left_or_name_is_unresolved),
 		cmocka_unit_test(test_derives_server_weight_from_check_results),
+		cmocka_unit_test(test_configured_weight_applies_after_reload_without_bytraffic),
 		cmocka_unit_test(test_slow_start_ramps_up_recovered_server_weight),
 		cmocka_unit_test(test_manual_override_takes_precedence_over_checks),
 		cmocka_unit_test(test_stores_and_finds_drain_and_maintenance_overrides),

@@ -102,6 +102,8 @@ unsigned int server_state_update(const struct planned_server *server,
 		state->recovered_at = now;
 	if (!before.alive_changed_at || !before.state_known || state->alive != before.alive)
 		state->alive_changed_at = now;
+	if (server->service->balance_mode != BALANCE_BY_TRAFFIC)
+		state->bytraffic_weight = 0; /* may be inherited from the previous configuration */
 	weight = apply_reported_weights(server, results, state->bytraffic_weight);
 	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
