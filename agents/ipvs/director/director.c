@@ -146,7 +146,8 @@ static void director_drain_and_rebalance(struct director *d)
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (!rebalance && !any_server_draining(d->active_generation))
+	if (director_lacks_required_quorum(d) || /* the empty table would complete every drain */
+	    (!rebalance && !any_server_draining(d->active_generation)))
 		return;
 	if (table_read_from_kernel(&d->table, &kernel, &fault)) {
 		log_line(&d->log, LOG_WARNING, "%s", fault.reason);
@@ -272,7 +273,7 @@ static void director_activate_next_config(struct director *d)
 	(void)director_read_maintenancedir(d);
 	if (!reloaded)
 		r = table_read_from_kernel(&d->table, &kernel, &fault);
-	if (!reloaded && !r)
+	if (!reloaded && !r && !director_lacks_required_quorum(d))
 		infer_completed_drains(g, &kernel);
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
