@@ -520,6 +520,9 @@ static int set_server_override(struct director *d, char *const *words, struct fa
 	if (!generation_has_server(g, &override.address, override.port))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no such real server in this resource");
+	if (!override.mode && override.port && overrides_find(&d->overrides, &override.address, 0))
+		return fault_set(fault, FAULT_GENERIC, -EINVAL,
+				 "cannot undrain one port of a drained address: omit the port");
 	if (words[2] && num_parse(words[2], 0, DRAIN_LIMIT_MAX_S, &override.drain_limit_s))
 		return fault_set(fault, FAULT_GENERIC, -EINVAL,
 				 "invalid drain time limit: expected a number of seconds");
