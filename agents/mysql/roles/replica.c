@@ -212,13 +212,9 @@ static int replica_kill_receiver(struct context *ctx)
 	if (ctx->dialect->flavour != GTID_MARIADB || !ctx->status.semisync_replica)
 		return 0;
 	r = context_query(ctx, &rows, "%s", receivers);
-	if (r == -EREMOTEIO) { /* that table needs space in tmpdir */
-		context_log_and_clear_fault(ctx, LOG_INFO);
+	if (!r && rows_count(&rows) != 1) /* other channels are not ours */
 		return 0;
-	}
-	if (r || rows_count(&rows) != 1) /* other channels are not ours */
-		return r;
-	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
+	if (!r && context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
 		/* The thread may have exited; STOP SLAVE reports real errors. */
 		*ctx->fault = FAULT_INIT;
 	/* If its source answers, the thread is gone much sooner. */
@@ -227,7 +223,10 @@ static int replica_kill_receiver(struct context *ctx)
 		(void)poll(NULL, 0, RECEIVER_POLL_INTERVAL_MS);
 		r = context_query(ctx, &rows, "%s", receivers);
 	}
-	return r;
+	if (r != -EREMOTEIO) /* that table needs space in tmpdir */
+		return r;
+	context_log_and_clear_fault(ctx, LOG_INFO);
+	return 0;
 }
 
 int replica_stop_receiver(struct context *ctx)
