@@ -72,3 +72,8 @@ refused() {
 needs_rebuild() {
 	! agent 2 "$@" && grep 'tables may differ' "$WORK/said"
 }
+
+# has_received N PRIMARY
+has_received() {
+	sql "$1" 'SHOW SLAVE STATUS' | grep -w "$(sql "$2" 'SELECT @@gtid_binlog_pos')"
+}
