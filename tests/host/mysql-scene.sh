@@ -20,7 +20,7 @@
 #	ledger                       the replication state in the CIB
 #	load_begin N / load_end      four writing clients on node N; acknowledged numbers in the file acked
 #	missing N                    how many acknowledged rows that node lacks
-#	crash N                      kills the server
+#	crash N                      kills the server; for power_loss, see mysql-power.sh
 #	fail_over FROM TO            Pacemaker's actions after the primary's server, but not its node, has crashed;
 #	                             a third argument omits the notification
 #	rejoin N WRITER              starts a node that was stopped, and waits until it has caught up
@@ -29,6 +29,8 @@
 
 # shellcheck source-path=SCRIPTDIR source=mysql-accounts.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-accounts.sh"
+# shellcheck source-path=SCRIPTDIR source=mysql-power.sh
+. "$(dirname "${BASH_SOURCE[0]}")/mysql-power.sh"
 
 mysql_scene() {
 	command -v mariadbd >/dev/null || {
@@ -153,10 +155,15 @@ node_make() {
 	(umask 077 && echo secret-of-replication >"$WORK/secret")
 	for n in "$@"; do
 		rm -rf "${WORK:?}/lib$n"
-		cp -a "$WORK/template" "$WORK/db$n"
 		scene_options "$n" >"$WORK/db$n.cnf"
 		mkdir -p "$WORK/run$n" "$WORK/rundir$n"
 		chown mysql:mysql "$WORK/run$n"
+		if [[ -z ${SCENE_FS:-} ]]; then
+			cp -a "$WORK/template" "$WORK/db$n"
+		elif ! disk_make "$n"; then
+			check_not_ok "db$n has a filesystem of its own ($SCENE_FS)"
+			check_done
+		fi
 	done
 	SCENE_NODES="$*"
 	echo "${*/#/db}" >"$WORK/members"
@@ -193,8 +200,8 @@ agent() {
 	shift 2
 	agent_environment "$n"
 	given=("${@/#/OCF_RESKEY_}")
-	env -i "${environment[@]}" "${given[@]/#OCF_RESKEY_OCF_/OCF_}" "${wrap[@]}" "$BUILD/agents/mysql" "$action" \
-		>"$WORK/said" 2>&1 || status=$?
+	on_node "$n" env -i "${environment[@]}" "${given[@]/#OCF_RESKEY_OCF_/OCF_}" "${wrap[@]}" \
+		"$BUILD/agents/mysql" "$action" >"$WORK/said" 2>&1 || status=$?
 	[[ $status == [078] ]] || echo "db$n $action: $status $(<"$WORK/said")"
 	return "$status"
 }
@@ -305,9 +312,10 @@ lacks() {
 
 # start_manually N OPTION...: starts the node's server in the background, without the agent.
 start_manually() {
-	local n=$1
+	local n=$1 node_entry
 	shift
-	mariadbd --defaults-file="$WORK/db$n.cnf" --datadir="$WORK/db$n" --user=mysql \
+	node_entry "$n"
+	"${node_entry[@]}" mariadbd --defaults-file="$WORK/db$n.cnf" --datadir="$WORK/db$n" --user=mysql \
 		--pid-file="$WORK/run$n/pid" --log-error="$WORK/run$n/log" "$@" >/dev/null 2>&1 &
 }
 
