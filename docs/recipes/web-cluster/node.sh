@@ -35,6 +35,11 @@ ALTER USER $account@'%' IDENTIFIED BY '$(sed "s/[\\\\']/\\\\&/g" "$password_file
 GRANT REPLICATION SLAVE, SLAVE MONITOR ON *.* TO $account@'%';
 END
 
+# Logins must not wait for DNS, unless an existing account depends on a host name.
+named=$(mariadb --skip-column-names -e "SELECT COUNT(*) FROM mysql.user
+	WHERE Host RLIKE '^[^:]*[a-z][^:]*$' AND User NOT IN ('', 'root', 'mysql', 'mariadb.sys')")
+((named)) || echo skip_name_resolve >>"$options/90-quorate.cnf"
+
 # The cluster starts and stops both servers from now on.
 for server in mariadb nginx; do
 	service "$server" stop

@@ -97,6 +97,11 @@ def has_databases() -> bool:
     return any(table.parent.name not in ("mysql", "performance_schema", "sys") for table in tables)
 
 
+def skips_name_resolve() -> bool:
+    values = re.findall(r"(?m)^--skip[-_]name[-_]resolve(?:=(.*))?$", output("my_print_defaults", "--mysqld"))
+    return bool(values) and values[-1].lower() not in ("0", "off", "false")
+
+
 def installed_packages() -> List[str]:
     debian = re.findall(r"(?m)^installed (\S+)", output("dpkg-query", "-Wf", "${db:Status-Status} ${Package}\n"))
     names = debian or output("rpm", "-qa", "--queryformat", "%{NAME}\n").split()
@@ -127,6 +132,7 @@ def main() -> None:
         "database_nodes": database_nodes(live),
         "database_server": database_server(),
         "has_databases": has_databases(),
+        "skips_name_resolve": skips_name_resolve(),
         "packages": installed_packages(),
         "time_service": any_active(*TIME_SERVICES),
         "firewalld": any_active("firewalld"),

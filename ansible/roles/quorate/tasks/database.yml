@@ -21,7 +21,11 @@
         cmd: create-account replication {{ quorate_plan.replication_user | quote }} {{ quorate_plan.replication_passwd_file | quote }}
 
     # A replica ignores transactions with its own server_id, so a reinstalled node must not get the same one again.
+    # skip_name_resolve locks out accounts with host names, so only a new site gets it, and the nodes that join such a site.
     - name: Write the option file
+      vars:
+        new_site: "{{ quorate_leader.database_nodes == [] and quorate_nodes | selectattr('has_databases') | list == [] }}"
+        site_skips: "{{ not quorate_node.has_databases and quorate_members | selectattr('skips_name_resolve') | list != [] }}"
       ansible.builtin.copy:
         dest: "{{ quorate_platform.option_dir }}/90-quorate.cnf"
         content: |
@@ -31,6 +35,9 @@
           log_slave_updates=ON
           binlog_format=ROW
           sync_binlog=1
+          {% if new_site | bool or site_skips | bool %}
+          skip_name_resolve
+          {% endif %}
           server_id={{ 2147483647 | random(start=1000) }}
         mode: "0644"
 
