@@ -81,7 +81,7 @@ kernel_in_machine() {
 	work=$(mktemp -d)
 	# shellcheck disable=SC2064
 	trap "rm -rf '$work'" EXIT
-	for file in "$1" tests/check.sh tests/wait.sh tests/kernel/kernel.sh "${kernel_files[@]}"; do
+	for file in "$1" tests/check.sh tests/wait.sh tests/disk.sh tests/kernel/kernel.sh "${kernel_files[@]}"; do
 		kernel_pack "$work/tree" "$file" || return
 	done
 	mkdir -p "$work/tree/lab"

@@ -72,6 +72,7 @@ put_file()
 		in_node "$1" install -D -m "$2" /dev/stdin "/etc/quorate/$3"
 	else
 		install -m "$2" /dev/stdin "$lab_dir/$1/disk/etc/quorate/$3"
+		sync_disk "$1"
 	fi
 }
 

@@ -3,6 +3,9 @@
 #
 # Manages a node's disk and power, and runs commands on it.
 
+# shellcheck source-path=SCRIPTDIR source=../disk.sh
+source "${BASH_SOURCE[0]%/*}/../disk.sh"
+
 need_node()
 {
 	[[ " ${nodes[*]} " == *" ${1:-} "* ]] ||
@@ -63,7 +66,11 @@ install_node()
 	owner=(-o hacluster -g haclient)
 	cd "$lab_dir" || exit
 	mkdir "$1"
-	[[ -z ${LAB_DISK:-} ]] || mount -t tmpfs -o "mode=755,size=$LAB_DISK" disk "$1" || exit
+	if [[ -n $filesystem ]]; then
+		mount -t tmpfs -o mode=755 image "$1" && disk_create "$1/disk" "$filesystem" "${LAB_DISK:-3G}" || exit
+	elif [[ -n ${LAB_DISK:-} ]]; then
+		mount -t tmpfs -o "mode=755,size=$LAB_DISK" disk "$1" || exit
+	fi
 	cd "$1" || exit
 	install -d stage/dev stage/agents stage/etc/quorate log/corosync log/cluster
 	install -d disk/etc/corosync disk/etc/quorate disk/lib/corosync
@@ -72,7 +79,24 @@ install_node()
 	write_corosync_conf disk/etc/corosync/corosync.conf
 	write_hosts disk/etc/hosts
 	install -m 600 "${owner[@]}" "$lab_lib/cib.xml" disk/lib/pacemaker/cib/cib.xml
+	sync_disk "$1"
 )
+
+# Setting up a node takes no time here, whereas a real one has long since written its installation back.
+sync_disk()
+{
+	[[ -z $filesystem ]] || sync -f "$lab_dir/$1/disk"
+}
+
+# Serializes changes of power until this shell exits, so that no node boots from a disk that is being remounted.
+lock_power()
+{
+	local lock
+
+	[[ -n $filesystem ]] || return 0
+	exec {lock}>"$lab_dir/power.lock"
+	flock "$lock"
+}
 
 # save_system NODE: saves the node's --root settings, if any.
 save_system()
@@ -112,10 +136,13 @@ connect_node()
 boot_node()
 {
 	need_node "$1"
-	! node_on "$1" || fail "$1 is already on"
-	save_system "$1"
-	power_on "$1"
-	connect_node "$1"
+	(
+		lock_power
+		! node_on "$1" || fail "$1 is already on"
+		save_system "$1"
+		power_on "$1"
+		connect_node "$1"
+	)
 	case ${2:-} in
 	nowait) ;;
 	"") wait_for online "$1" 60 ;;
@@ -123,14 +150,34 @@ boot_node()
 	esac
 }
 
-# Disconnects the network first, because a machine that loses power sends no more packets.
-poweroff_node()
+# Disconnects the network first, because a machine that loses power sends no more packets. The nodes' mount
+# namespaces are held open until their disks have lost power, because the kernel syncs an overlay when it unmounts it.
+poweroff_nodes()
 {
-	need_power "$1"
-	unplug "$1"
-	unplug_networks "$1"
-	kill_recorded "$lab_dir/$1/init.pid"
-	rm -f "$lab_dir/$1/init.pid"
+	local node namespace namespaces=()
+
+	(($#)) || need_node
+	lock_power
+	for node in "$@"; do
+		need_power "$node"
+		exec {namespace}<"/proc/$REPLY/ns/mnt"
+		namespaces+=("$namespace")
+	done
+	for node in "$@"; do
+		unplug "$node"
+		unplug_networks "$node"
+	done
+	for node in "$@"; do
+		kill_recorded "$lab_dir/$node/init.pid"
+		rm -f "$lab_dir/$node/init.pid"
+		[[ -z $filesystem ]] || disk_cut_power "$lab_dir/$node/disk" || fail "cannot cut the power of the disk of $node"
+	done
+	for namespace in "${namespaces[@]}"; do
+		exec {namespace}<&-
+	done
+	for node in "$@"; do
+		[[ -z $filesystem ]] || disk_remount "$lab_dir/$node/disk" || fail "cannot remount the disk of $node"
+	done
 }
 
 # For internal queries: runs without an environment or a terminal.

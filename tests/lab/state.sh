@@ -2,12 +2,14 @@
 # shellcheck shell=bash
 #
 # The state of a test cluster, under /run/quorate-lab/NAME:
-#   settings           shell assignments: count, networks, token, agents, fences; for systemd nodes, image, blank and packages
+#   settings           shell assignments: count, networks, filesystem, token, agents, fences; for systemd nodes, image,
+#                      blank and packages
 #   NODE/system        the same for a node that runs from another system's root: system, tree, agents, fences
 #   owner              the process that owns the cluster, or "-" for none
 #   switch.pid client.pid backend.pid cloud-host.pid NODE/init.pid
 #   cloud.pid cloud    the emulated cloud and its state
 #   NODE/log NODE/disk the node's persistent storage; both survive a power-off
+#   NODE/disk.img      with LAB_FS, the device of NODE/disk
 # A process is recorded as "PID START", where START is field 22 of /proc/PID/stat, so that a reused
 # PID is never mistaken for the recorded process.
 
@@ -105,8 +107,8 @@ load_lab()
 
 save_settings()
 {
-	printf '%s=%q\n' count "$count" networks "$networks" token "$token" agents "$agents" fences "$fences" \
-		image "$image" blank "$blank" packages "$packages" >"$lab_dir/settings"
+	printf '%s=%q\n' count "$count" networks "$networks" filesystem "$filesystem" token "$token" \
+		agents "$agents" fences "$fences" image "$image" blank "$blank" packages "$packages" >"$lab_dir/settings"
 }
 
 # A test cluster is abandoned if its owning process has exited; the owner "-" keeps it until "lab
@@ -149,7 +151,7 @@ remove_lab()
 	for record in "$gone"/{cloud,*/init,client,backend,cloud-host,switch}.pid; do
 		kill_recorded "$record"
 	done
-	umount -l "$gone"/n* 2>/dev/null || true # LAB_DISK
+	umount -l "$gone"/n* 2>/dev/null || true # LAB_DISK and LAB_FS
 	# A child of a killed "up" may still be writing there.
 	until_true 5 rm -rf "$gone" || fail "cannot remove $gone"
 	rmdir "$lab_root" 2>/dev/null || true
