@@ -18,7 +18,6 @@
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
-#define DATA_TAINTED_MARKER_FILE "quorate.tainted"
 #define MAKE_REPL_STORE(ctx)                                                                       \
 	(&(const struct repl_store){(ctx)->call->instance, (ctx)->local_node, &(ctx)->deadline,    \
 				    (ctx)->fault})
@@ -249,6 +248,8 @@ int context_set_data_tainted(struct context *ctx, bool tainted)
 	if (!r)
 		r = tainted ? untrusted_dir_replace_file(dir, DATA_TAINTED_MARKER_FILE, "", 0) :
 			      untrusted_dir_remove_entry(dir, DATA_TAINTED_MARKER_FILE);
+	if (!r && !tainted && fsync(dir) < 0)
+		r = -errno;
 	if (!r)
 		ctx->data_tainted = tainted;
 	return fault_set_errno(ctx->fault, r,

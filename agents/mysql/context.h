@@ -122,6 +122,7 @@ int context_connect(struct context *ctx, pid_t server);
  * or a flashback was interrupted. Returns 0, or -errno with the fault set.
  */
 int context_set_data_tainted(struct context *ctx, bool tainted);
+#define DATA_TAINTED_MARKER_FILE "quorate.tainted"
 
 /* Logs the message, and stores it with data_loss_alert_save(). */
 void context_alert_data_loss(struct context *ctx, const char *message);

@@ -217,7 +217,7 @@ static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_
 				r = binlog_state_add_entry(history, &primary->entries[i]);
 	binlog_state_print_common(history, history, &text);
 	return r || buf_error(&text) ? fault_no_memory(ctx->fault) :
-				       replica_reset_gtid_history(ctx, text.data, NULL);
+				       gtid_reset_history(ctx, text.data, NULL);
 }
 
 int bootstrap_prepare_replica(struct context *ctx, const struct server_status *primary)
@@ -347,7 +347,7 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
 	(void)snprintf(archive, sizeof(archive), ARCHIVED_BINLOG_PREFIX "%.200s", name);
 	if (linkat(AT_FDCWD, fd_path, dir, archive, AT_SYMLINK_FOLLOW) < 0 && errno != EEXIST)
 		return -errno;
-	return 0;
+	return fsync(dir) < 0 ? -errno : 0; /* the other name is purged next */
 }
 
 /*

@@ -40,8 +40,7 @@
 #define CLIENT_NO_TLS_VERIFY_OPTION "--loose-skip-ssl-verify-server-cert"
 #define UNPRINTABLE_TABLE_NAME_MESSAGE "a table name contains control characters"
 #define ENCRYPTED_BINLOG_MESSAGE "the binary log is encrypted"
-#define MYSQL_UUID_FILE "auto.cnf" /* holds the server UUID; regenerated if missing */
-#define SQL_SYNTAX_ERROR 1064
+#define MYSQL_UUID_FILE "auto.cnf"  /* holds the server UUID; regenerated if missing */
 #define MYSQL_SCANNED_BINLOGS_MAX 4 /* errant transactions are detected within seconds */
 
 /* The data directory, whose owner can replace any file in it, and the binary logs. */
@@ -52,6 +51,7 @@ struct errant_binlogs {
 	struct logfile_access binlog_access;
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan;  /* MariaDB's errant transactions */
+	bool changes_no_data;	    /* all of them are maintenance statements */
 	char last_created_file[64]; /* of the file from the last errant_create_file() */
 };
 
@@ -66,6 +66,29 @@ static void errant_binlogs_release(struct errant_binlogs *e)
 static int errant_refuse_rollback(struct context *ctx, const char *why)
 {
 	return context_fail(ctx, -ESTALE, "cannot roll back errant transactions: %s", why);
+}
+
+/*
+ * Saving, undoing and deleting logs can take any time, so they are left to the watcher's repair.
+ * Returns 0 in a repair, and in a start without a watcher. Otherwise returns, without a fault, -ESTALE
+ * in a monitor, which then requests the repair, or -EAGAIN.
+ */
+static int errant_defer_to_repair(const struct context *ctx)
+{
+	if (context_is_action(ctx, "monitor"))
+		return -ESTALE;
+	return context_server_in_repair(ctx->call) || !watcher_is_installed() ? 0 : -EAGAIN;
+}
+
+/* Without a watcher, any action drops maintenance statements: the alternative would be a restart. */
+static int errant_defer_dropping_maintenance(struct errant_binlogs *e)
+{
+	const int r = watcher_is_installed() ? errant_defer_to_repair(e->ctx) : 0;
+
+	e->changes_no_data = true;
+	if (!r)
+		return 0;
+	return context_fail(e->ctx, r, "errant maintenance statements were logged on this replica");
 }
 
 /* A stopped server has none if this node was never the primary, or if they were removed. */
@@ -140,7 +163,7 @@ static int errant_finish_file(struct errant_binlogs *e, int file, int error, con
 {
 	struct context *ctx = e->ctx;
 
-	if (!error && fsync(file) < 0)
+	if (!error && (fsync(file) < 0 || fsync(e->datadir_fd) < 0))
 		error = -errno;
 	if (!error) {
 		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
@@ -441,7 +464,7 @@ static int errant_reset_gtid_history(struct context *ctx, const struct server_st
 	binlog_state_print_common(&ctx->status.binlog_state, &primary->binlog_state, &state);
 	if (!position || buf_error(&state))
 		return fault_no_memory(ctx->fault);
-	return replica_reset_gtid_history(ctx, state.data, position);
+	return gtid_reset_history(ctx, state.data, position);
 }
 
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
@@ -458,18 +481,13 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
 	return NULL;
 }
 
-/*
- * Saving and undoing data changes can take any time, so it is left to the watcher's repair, which a
- * monitor starts after -ESTALE. Without a watcher, a start does it.
- */
 static int errant_save_or_defer(struct errant_binlogs *e)
 {
-	struct context *ctx = e->ctx;
-	const bool monitor = context_is_action(ctx, "monitor");
+	const int r = errant_defer_to_repair(e->ctx);
 
-	if (!monitor && (context_server_in_repair(ctx->call) || !watcher_is_installed()))
+	if (!r)
 		return errant_save_to_file(e);
-	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
+	return context_fail(e->ctx, r,
 			    "errant transactions have changed data on this replica: %s to %s",
 			    e->tail_scan.first_extra_gtid, e->tail_scan.last_extra_gtid);
 }
@@ -482,8 +500,10 @@ static int errant_save_and_undo(struct errant_binlogs *e)
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_trx_count == tail->extra_trx_count))
+	if (r)
 		return r;
+	if (!obstacle && tail->maintenance_trx_count == tail->extra_trx_count)
+		return errant_defer_dropping_maintenance(e);
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
 	r = errant_save_or_defer(e);
@@ -535,7 +555,7 @@ static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server
 		r = errant_save_and_undo(e);
 	if (!r)
 		r = errant_reset_gtid_history(ctx, primary, &common);
-	if (!r)
+	if (!r && !e->changes_no_data)
 		r = context_set_data_tainted(ctx, false);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
@@ -549,7 +569,8 @@ static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server
 /*
  * Truncates the log, unless the server's user has replaced it with a link to another file, and
  * discards the server UUID. Otherwise the server would reuse the removed GTIDs, and a node that
- * received the originals could not tell them apart. Returns 0 or -errno.
+ * received the originals could not tell them apart. The UUID goes first: after an interruption, the
+ * tail in the log makes the next start repeat both steps. Returns 0 or -errno.
  */
 static int errant_truncate_and_drop_uuid(struct errant_binlogs *e, int log, uint64_t length)
 {
@@ -563,9 +584,11 @@ static int errant_truncate_and_drop_uuid(struct errant_binlogs *e, int log, uint
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0 || ftruncate(fd, (off_t)length) < 0 || fsync(fd) < 0)
+	if (fd < 0 || (unlinkat(e->datadir_fd, MYSQL_UUID_FILE, 0) < 0 && errno != ENOENT))
 		return -errno;
-	return unlinkat(e->datadir_fd, MYSQL_UUID_FILE, 0) < 0 && errno != ENOENT ? -errno : 0;
+	if (fsync(e->datadir_fd) < 0 || ftruncate(fd, (off_t)length) < 0 || fsync(fd) < 0)
+		return -errno;
+	return 0;
 }
 
 int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
@@ -648,17 +671,12 @@ static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_s
 	r = errant_open_binlogs(e, true);
 	if (!r && count_maintenance_statements(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
+	if (!r)
+		r = errant_defer_dropping_maintenance(e);
 	if (r)
 		return r;
 	text = gtid_text(&kept);
-	r = text ? context_execute(ctx, "RESET BINARY LOGS AND GTIDS") :
-		   fault_no_memory(ctx->fault);
-	if (r == -EREMOTEIO && sql_error_number(ctx->sql) == SQL_SYNTAX_ERROR) { /* before 8.2 */
-		*ctx->fault = FAULT_INIT;
-		r = context_execute(ctx, "RESET MASTER");
-	}
-	if (!r)
-		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_purged=", text);
+	r = text ? gtid_reset_history(ctx, text, NULL) : fault_no_memory(ctx->fault);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "removed %" PRIu64
@@ -683,7 +701,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
-	if (ctx->datadir_state.may_lack_commits &&
+	if (ctx->datadir_state.may_lack_commits && !e.changes_no_data &&
 	    (r == -ESTALE || e.tail_scan.maintenance_trx_count < e.tail_scan.extra_trx_count))
 		context_alert_data_loss(
 			ctx,

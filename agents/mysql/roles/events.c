@@ -6,6 +6,9 @@
  * primary. The primary therefore lists its disabled events in the replication state, as hashes of
  * their names, and its successor enables all others. Status changes are not written to the binary log.
  *
+ * Until the successor has enabled them all, the run record says so. Its monitors then report the error
+ * and try again, and the remaining events do not count as disabled by the administrator.
+ *
  * In dual-primary mode nothing is changed: an event runs where it was created.
  */
 
@@ -20,6 +23,7 @@
 #include "mysql/server/process.h"
 
 #define EVENT_NAME_HASH_TEXT_SIZE 12
+#define RECORD_EVENTS_PENDING "events_pending"
 
 static const char *event_name_hash(const struct rows *events, size_t i,
 				   char hash[EVENT_NAME_HASH_TEXT_SIZE])
@@ -46,6 +50,32 @@ static int scheduled_events_query(struct context *ctx, struct rows *events)
 	return context_query(ctx, events, "%s", ctx->dialect->scheduler_events_query);
 }
 
+/* Returns whether the event was disabled by replication or a demotion, and not by ALTER EVENT ... DISABLE. */
+static bool event_is_disabled_as_replica(const struct rows *events, size_t i)
+{
+	return !event_has_status(events, i, "ENABLED") && !event_has_status(events, i, "DISABLED");
+}
+
+/* Returns whether the event ran on the previous primary, and is still to be enabled here. */
+static bool event_awaits_enabling(const struct context *ctx, const struct rows *events, size_t i)
+{
+	char hash[EVENT_NAME_HASH_TEXT_SIZE];
+
+	return events_are_pending(ctx) && event_is_disabled_as_replica(events, i) &&
+	       *ctx->repl.disabled_events &&
+	       !strstr(ctx->repl.disabled_events, event_name_hash(events, i, hash));
+}
+
+void events_set_pending(struct context *ctx)
+{
+	run_record_set_flag(ctx, RECORD_EVENTS_PENDING, true);
+}
+
+bool events_are_pending(const struct context *ctx)
+{
+	return run_record_value(ctx, RECORD_EVENTS_PENDING);
+}
+
 int events_record_disabled(struct context *ctx, struct repl_state *next)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
@@ -57,7 +87,8 @@ int events_record_disabled(struct context *ctx, struct repl_state *next)
 		return r;
 	buf_adds(&list, "-");
 	for (size_t i = 0; i < rows_count(&events); i++)
-		if (!event_has_status(&events, i, "ENABLED"))
+		if (!event_has_status(&events, i, "ENABLED") &&
+		    !event_awaits_enabling(ctx, &events, i))
 			buf_adds(&list, event_name_hash(&events, i, hash));
 	*next->disabled_events = '\0';
 	if (!buf_error(&list) && list.length < sizeof(next->disabled_events))
@@ -81,10 +112,11 @@ static void events_append_definer(struct buf *text, const char *definer)
 
 /*
  * ALTER EVENT replaces the event's definer and character set with the session's, so both are
- * restated. The server converts the statement to that character set for us.
+ * restated. The server converts the statement to that character set for us. One broken event must
+ * not hold back the others, so the server's refusal is only logged, and copied to `refusal`.
  */
 static int events_set_status(struct context *ctx, const struct rows *events, size_t i,
-			     const char *status)
+			     const char *status, struct fault *refusal)
 {
 	AUTO_BUF struct buf alter = BUF_INIT, set = BUF_INIT;
 	AUTO_ROWS struct rows converted = ROWS_INIT;
@@ -110,9 +142,10 @@ static int events_set_status(struct context *ctx, const struct rows *events, siz
 		r = context_query(ctx, &converted, "SELECT @statement AS text");
 	if (!r)
 		r = context_execute(ctx, "%s", rows_get_or_empty(&converted, 0, "text"));
-	if (r == -EREMOTEIO) { /* one broken event must not hold back the others */
+	if (r == -EREMOTEIO) {
 		fault_prepend(ctx->fault, "cannot change the status of event %.60s: ",
 			      rows_get_or_empty(events, i, "name"));
+		*refusal = *ctx->fault;
 		context_log_and_clear_fault(ctx, LOG_ERR);
 		r = 0;
 	}
@@ -122,34 +155,38 @@ static int events_set_status(struct context *ctx, const struct rows *events, siz
 int events_enable(struct context *ctx)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
-	char hash[EVENT_NAME_HASH_TEXT_SIZE];
+	struct fault refusal = FAULT_INIT;
 	int r = scheduled_events_query(ctx, &events);
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++) {
-		if (event_has_status(&events, i, "ENABLED") ||
-		    event_has_status(&events, i, "DISABLED"))
-			continue;
-		if (!*ctx->repl.disabled_events)
+		if (event_awaits_enabling(ctx, &events, i))
+			r = events_set_status(ctx, &events, i, "ENABLE", &refusal);
+		else if (event_is_disabled_as_replica(&events, i) && !*ctx->repl.disabled_events)
 			context_log(
 				ctx, LOG_WARNING,
 				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
 				rows_get_or_empty(&events, i, "name"));
-		else if (!strstr(ctx->repl.disabled_events, event_name_hash(&events, i, hash)))
-			r = events_set_status(ctx, &events, i, "ENABLE");
 	}
 	if (!r && process_has_event_scheduler_off(sql_server_pid(ctx->sql)))
 		r = context_execute(ctx, "SET GLOBAL event_scheduler=ON");
+	if (!r && refusal.kind)
+		r = context_fail(ctx, -EREMOTEIO, "%s", refusal.reason);
+	if (r)
+		fault_prepend(ctx->fault, "scheduled events are not running: ");
+	else
+		run_record_set_flag(ctx, RECORD_EVENTS_PENDING, false);
 	return r;
 }
 
 int events_disable(struct context *ctx)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
+	struct fault refusal;
 	/* MySQL runs no event under super_read_only. */
 	int r = ctx->dialect->flavour == GTID_MARIADB ? scheduled_events_query(ctx, &events) : 0;
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++)
 		if (event_has_status(&events, i, "ENABLED"))
-			r = events_set_status(ctx, &events, i, "DISABLE ON SLAVE");
+			r = events_set_status(ctx, &events, i, "DISABLE ON SLAVE", &refusal);
 	return r;
 }

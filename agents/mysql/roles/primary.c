@@ -430,7 +430,7 @@ static bool all_replicas_are_in_sync(const struct context *ctx)
 bool primary_needs_reconcile(const struct context *ctx)
 {
 	return !all_replicas_are_in_sync(ctx) || ctx->status.commits_awaiting_ack > 0 ||
-	       run_record_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
+	       events_are_pending(ctx) || run_record_value(ctx, RECORD_COMMITS_WAITING_SINCE) ||
 	       run_record_value(ctx, RECORD_REPLICA_MISSING_SINCE);
 }
 
@@ -533,6 +533,22 @@ int primary_publish_disabled_events(struct context *ctx)
 	return context_write_repl_state(ctx, &next);
 }
 
+/* Publishes the list of disabled events, and enables those that the promotion could not. */
+static int primary_maintain_events(struct context *ctx)
+{
+	const struct deadline action_deadline = ctx->deadline;
+	int r = primary_publish_disabled_events(ctx);
+
+	if (r || !events_are_pending(ctx))
+		return r;
+	ctx->deadline = deadline_capped(&action_deadline, LOCAL_SERVER_TIMEOUT_MS);
+	r = context_read_server_status(ctx); /* the write fence may have acted meanwhile */
+	if (!r && !ctx->status.read_only)
+		r = events_enable(ctx);
+	ctx->deadline = action_deadline;
+	return r;
+}
+
 /*
  * Connects to the local server unless already connected. If that fails, ctx->status is kept: a
  * stalled account statement, such as GRANT, can block every new login, and must still be released.
@@ -564,7 +580,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if ((update_timers_should_await_acks(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.commit_acks_stalled && all_replicas_are_in_sync(ctx) &&
-	    !run_record_value(ctx, RECORD_REPAIR_ERROR))
+	    !run_record_value(ctx, RECORD_REPAIR_ERROR) && !events_are_pending(ctx))
 		return 0;
 	r = ensure_local_sql_connection(ctx);
 	if (facts.commit_acks_stalled) {
@@ -590,7 +606,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	else if (!r && ctx->status.semisync_source)
 		r = source_configure_semisync(ctx);
 	if (!r)
-		r = primary_publish_disabled_events(ctx);
+		r = primary_maintain_events(ctx);
 	if (!r && ctx->nodes.count > 1 &&
 	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
 		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_ACKS_MESSAGE);

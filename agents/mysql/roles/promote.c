@@ -505,12 +505,13 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	promotion_timing_end_phase(timing, "epoch");
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_variables(ctx);
+	events_set_pending(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->enable_writes);
 	promotion_timing_end_phase(timing, "open");
 	if (r)
 		return r;
-	if (events_enable(ctx))
+	if (events_enable(ctx)) /* the monitors try again */
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	/* "EPOCH@TIME:look=4,...", with the time in seconds since 1970. */
 	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->repl.epoch, (long long)time(NULL),

@@ -55,11 +55,7 @@ static void replica_limit_to_common_gtids(struct gtid_set *position, const struc
 	position->range_count = kept;
 }
 
-/*
- * Returns -ENOSPC, with the fault set, if gtid_slave_pos must not be set now. That truncates an InnoDB
- * table, and MariaDB 10.11 may be unable to recover from a crash after it has failed on a full disk.
- */
-static int replica_require_space(struct context *ctx)
+int replica_require_space(struct context *ctx)
 {
 	if (!disk_is_full(ctx->config->datadir, REPLICA_FREE_BYTES_MIN))
 		return 0;
@@ -94,19 +90,6 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", text);
 	/* Enable strict mode even if the agent did not start the server. */
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
-}
-
-int replica_reset_gtid_history(struct context *ctx, const char *history, const char *position)
-{
-	int r = replica_require_space(ctx);
-
-	if (!r)
-		r = context_execute(ctx, "RESET MASTER");
-	if (!r)
-		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_binlog_state=", history);
-	if (!r && position)
-		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", position);
-	return r;
 }
 
 /* The statement contains the password, so it is sent only over the local socket. */

@@ -95,10 +95,10 @@ int primary_publish_disabled_events(struct context *ctx);
 int replica_stop_other_channels(struct context *ctx);
 
 /*
- * Deletes MariaDB's binary logs, and continues them from `history`. Replication resumes at
- * `position`, unless that is NULL.
+ * Returns -ENOSPC, with the fault set, if gtid_slave_pos must not be set now. That truncates an InnoDB
+ * table, and MariaDB 10.11 may be unable to recover from a crash after it has failed on a full disk.
  */
-int replica_reset_gtid_history(struct context *ctx, const char *history, const char *position);
+int replica_require_space(struct context *ctx);
 
 /* Sets whether this replica acknowledges commits, from its next connection. */
 int replica_set_semisync(struct context *ctx, bool acknowledges);
@@ -357,6 +357,21 @@ int errant_scan_and_save(struct context *ctx, const struct server_status *primar
  */
 int errant_rollback(struct context *ctx, const struct server_status *primary);
 
+/* gtid_reset.c --------------------------------------------------------------------------------- */
+
+/*
+ * Removes the source and the binary logs of a server whose replication is stopped, and continues its
+ * history from `history`: MariaDB's binlog state, or MySQL's GTID set. MariaDB resumes replication at
+ * `position`, unless that is NULL. The data is tainted after an error, and if it was before.
+ */
+int gtid_reset_history(struct context *ctx, const char *history, const char *position);
+
+/*
+ * Finishes an interrupted gtid_reset_history(), if there is one, and then updates ctx->status. Leaves
+ * the data tainted, which is no error, if the server has logged other transactions since.
+ */
+int gtid_reset_resume(struct context *ctx);
+
 /* bootstrap.c ---------------------------------------------------------------------------------- */
 
 /*
@@ -395,9 +410,15 @@ int bootstrap_archive_binlogs(struct context *ctx);
 /* Sets next->disabled_events from the local server, which must be the primary. */
 int events_record_disabled(struct context *ctx, struct repl_state *next);
 
+/* Records that events_enable() is due. Call it before a new primary accepts writes. */
+void events_set_pending(struct context *ctx);
+
+/* Returns whether events_enable() has not succeeded since then. No I/O. */
+bool events_are_pending(const struct context *ctx);
+
 /*
  * Enables the events of a new primary. Also turns the event scheduler on if the agent turned it off
- * when it started the server.
+ * when it started the server. Call it again after an error.
  */
 int events_enable(struct context *ctx);
 

@@ -81,8 +81,7 @@ static int set_gtids_from_full_copy(struct context *ctx)
 	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
 		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
 	else
-		r = replica_reset_gtid_history(ctx, history ? history : "",
-					       position ? position : "");
+		r = gtid_reset_history(ctx, history ? history : "", position ? position : "");
 	if (r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0))
 		return r;
 	return fault_set_errno(ctx->fault, -errno, "cannot remove %s/" STAGING_COPY_INFO_FILE,
@@ -91,8 +90,10 @@ static int set_gtids_from_full_copy(struct context *ctx)
 
 int standby_adopt_running_server(struct context *ctx)
 {
-	const int r = standby_read_repl_state(ctx);
+	int r = standby_read_repl_state(ctx);
 
+	if (!r)
+		r = gtid_reset_resume(ctx);
 	return r ? r : check_settings_and_init_gtids(ctx);
 }
 
@@ -123,6 +124,8 @@ int standby_finish_start(struct context *ctx)
 	const bool uses_elections = context_uses_elections(ctx);
 	int r = context_connect(ctx, process_find(ctx->config));
 
+	if (!r && uses_elections)
+		r = gtid_reset_resume(ctx);
 	if (!r && uses_elections)
 		r = set_gtids_from_full_copy(ctx);
 	if (!r)

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Replaces the GTID history of the local server. That takes several statements, and between them the
+ * server has no position: if it replicated then, it would apply transactions that it already holds.
+ *
+ * The data is therefore tainted meanwhile, and the marker contains the history to set. A start or a
+ * repair resumes from it, unless the server has logged something else since. Any other reason for a
+ * taint replaces that content, and an earlier release ignores it; both lead to a full copy.
+ */
+
+#include "mysql/roles/roles.h"
+
+#include <errno.h>
+
+#include "base/untrusted_dir.h"
+
+#define SQL_SYNTAX_ERROR 1064
+
+#define MARKER_FORMAT_VERSION "1"
+#define MARKER_HISTORY "reset_history"
+#define MARKER_POSITION "reset_position"
+#define MARKER_PREVIOUS "reset_from" /* the logged position; absent once the logs are deleted */
+
+static int query_logged_position(struct context *ctx, struct rows *ret_rows)
+{
+	return context_query(ctx, ret_rows, "SELECT @@global.%s AS logged",
+			     ctx->dialect->flavour == GTID_MARIADB ? "gtid_binlog_pos" :
+								     "gtid_executed");
+}
+
+static int save_marker(struct context *ctx, const char *history, const char *position,
+		       const char *previous)
+{
+	AUTO_RECORD struct record marker = RECORD_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_CLOSE int dir = -1;
+	int r;
+
+	if (record_set(&marker, RECORD_VERSION_KEY, MARKER_FORMAT_VERSION) ||
+	    record_set(&marker, MARKER_HISTORY, history) ||
+	    record_set(&marker, MARKER_POSITION, position) ||
+	    record_set(&marker, MARKER_PREVIOUS, previous) || record_format_kv(&marker, &text))
+		return fault_no_memory(ctx->fault);
+	r = untrusted_dir_open(ctx->config->datadir, &dir);
+	if (!r)
+		r = untrusted_dir_replace_file(dir, DATA_TAINTED_MARKER_FILE, text.data,
+					       text.length);
+	if (!r)
+		ctx->data_tainted = true;
+	return fault_set_errno(ctx->fault, r, "cannot write %s/" DATA_TAINTED_MARKER_FILE,
+			       ctx->config->datadir);
+}
+
+/* Removes the source first, so that neither the relay log nor a restart can replay anything. */
+static int delete_logs(struct context *ctx)
+{
+	int r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+
+	if (r)
+		return r;
+	if (ctx->dialect->flavour == GTID_MYSQL) {
+		r = context_execute(ctx, "RESET BINARY LOGS AND GTIDS");
+		if (r != -EREMOTEIO || sql_error_number(ctx->sql) != SQL_SYNTAX_ERROR)
+			return r;
+		*ctx->fault = FAULT_INIT; /* a release before 8.2 */
+	}
+	return context_execute(ctx, "RESET MASTER");
+}
+
+/* The result is durable afterwards, whatever innodb_flush_log_at_trx_commit says. */
+static int set_history(struct context *ctx, const char *history, const char *position)
+{
+	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;
+	int r = context_execute_with_literal(
+		ctx,
+		mariadb ? "SET GLOBAL gtid_binlog_state=" : "SET GLOBAL gtid_purged=", history);
+
+	if (!r && position)
+		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", position);
+	return r ? r : context_execute(ctx, "FLUSH LOCAL ENGINE LOGS");
+}
+
+static int reset_under_marker(struct context *ctx, const char *history, const char *position,
+			      const char *logged)
+{
+	int r = save_marker(ctx, history, position, logged);
+
+	if (!r)
+		r = delete_logs(ctx);
+	/* From here on, a new local transaction could get the number of a removed one. */
+	if (!r)
+		r = save_marker(ctx, history, position, NULL);
+	if (!r)
+		r = set_history(ctx, history, position);
+	return r ? r : context_set_data_tainted(ctx, false);
+}
+
+int gtid_reset_history(struct context *ctx, const char *history, const char *position)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = replica_require_space(ctx);
+
+	if (r)
+		return r;
+	if (ctx->data_tainted) {
+		r = delete_logs(ctx);
+		return r ? r : set_history(ctx, history, position);
+	}
+	r = query_logged_position(ctx, &rows);
+	return r ? r :
+		   reset_under_marker(ctx, history, position,
+				      rows_get_or_empty(&rows, 0, "logged"));
+}
+
+/* Returns whether `logged` is the end of `history`: a binlog state on MariaDB, a GTID set on MySQL. */
+static bool position_ends_history(const struct gtid_set *logged, const char *history)
+{
+	AUTO_BINLOG_STATE struct binlog_state state = BINLOG_STATE_INIT;
+	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MYSQL);
+
+	if (logged->flavour == GTID_MYSQL)
+		return !gtid_parse(&set, history) && gtid_compare(logged, &set) == GTID_EQUAL;
+	if (binlog_state_add_text(&state, history))
+		return false;
+	for (size_t i = 0; i < logged->range_count; i++) {
+		const struct gtid_range *last = &logged->ranges[i];
+
+		if (binlog_state_last_sequence(&state, last->domain, last->server_id) != last->to)
+			return false;
+	}
+	return true;
+}
+
+/* Returns whether the position is one that the reset starts from, passes through or ends at. */
+static bool position_belongs_to_reset(const struct context *ctx, const struct record *marker,
+				      const char *position)
+{
+	AUTO_GTID struct gtid_set logged = GTID_SET_INIT(ctx->dialect->flavour),
+				  previous = GTID_SET_INIT(ctx->dialect->flavour);
+
+	if (gtid_parse(&logged, position) ||
+	    gtid_parse(&previous, record_get(marker, MARKER_PREVIOUS) ?: ""))
+		return false;
+	return !logged.range_count || gtid_compare(&logged, &previous) == GTID_EQUAL ||
+	       position_ends_history(&logged, record_get(marker, MARKER_HISTORY));
+}
+
+/* Returns whether the marker exists and describes a reset. */
+static bool load_marker(const struct context *ctx, struct record *marker)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_CLOSE int dir = -1;
+
+	if (untrusted_dir_open(ctx->config->datadir, &dir) ||
+	    untrusted_dir_read_file(dir, DATA_TAINTED_MARKER_FILE, RECORD_FILE_SIZE_MAX, &text) ||
+	    record_parse_kv(marker, text.data, text.length))
+		return false;
+	return record_has_file_format(marker, MARKER_FORMAT_VERSION) &&
+	       record_get(marker, MARKER_HISTORY);
+}
+
+int gtid_reset_resume(struct context *ctx)
+{
+	AUTO_RECORD struct record marker = RECORD_INIT;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	const char *logged;
+	int r;
+
+	if (!ctx->data_tainted || !load_marker(ctx, &marker))
+		return 0;
+	r = query_logged_position(ctx, &rows);
+	if (r)
+		return r;
+	logged = rows_get_or_empty(&rows, 0, "logged");
+	if (!position_belongs_to_reset(ctx, &marker, logged)) {
+		context_log(
+			ctx, LOG_WARNING,
+			"cannot resume the reset of the GTID history: the position has changed to %.200s",
+			logged);
+		return context_set_data_tainted(ctx, true);
+	}
+	context_log(ctx, LOG_NOTICE, "resuming an interrupted reset of the GTID history");
+	r = replica_require_space(ctx);
+	if (!r)
+		r = reset_under_marker(ctx, record_get(&marker, MARKER_HISTORY),
+				       record_get(&marker, MARKER_POSITION), logged);
+	return r ? r : context_read_server_status(ctx);
+}
