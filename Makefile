@@ -107,6 +107,7 @@ programs = $(patsubst %.c,$(B)/%,$(filter $(foreach s,$1,tests/$s/%),$(TEST_SOUR
 FUZZ := $(patsubst tests/fuzz/%.c,%,$(sort $(wildcard tests/fuzz/fuzz-*.c)))
 C_FILES = $(sort $(wildcard $(foreach d,common/* agents/* agents/*/* cli cli/* fence/* ocf-metadata tests/*,$d/*.[ch])))
 
+PRELOADS := $(patsubst %.c,$(B)/%.so,$(wildcard tests/preload/*.c))
 LIBCOMMON := $(B)/libcommon.a
 VERSION_O := $(B)/version.o
 BINARIES := $(AGENTS:%=$(B)/agents/%) $(FENCE_NAMES:%=$(B)/fence/%) $(DAEMONS:%=$(B)/libexec/%)
@@ -166,8 +167,8 @@ demo: ## run a web site on a three-node test cluster, and fail two nodes in turn
 	$(Q)tests/lab/demo
 
 .PHONY: lab-programs test-programs objects
-lab-programs: $(call programs,lab)
-test-programs: $(call programs,unit host conformance cluster kernel lab bench)
+lab-programs: $(call programs,lab) $(PRELOADS)
+test-programs: $(call programs,unit host conformance cluster kernel lab bench) $(PRELOADS)
 objects: $(patsubst %.c,$(O)/%.o,$(filter %.c,$(C_FILES)))
 
 .PHONY: check-quick check check-built check-full check-full-built check-programs
@@ -209,22 +210,22 @@ check-unit: $(call programs,unit) ## run the unit tests, except those listed in 
 	$(Q)tests/run --allow-skips $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
 check-conformance: all $(RENDERERS) $(call programs,conformance) ## test every agent against OCF 1.1, pcs, crmsh and ocf-tester
 	$(Q)tests/run conformance
-check-host: all $(call programs,host) ## test the agents on this host, in network namespaces (root)
+check-host: all $(call programs,host) $(PRELOADS) ## test the agents on this host, in network namespaces (root)
 	$(Q)tests/run host
 check-kernel: all $(call programs,kernel) ## run the IPVS tests, on this kernel or in a virtual machine (root)
 	$(Q)tests/run kernel
 check-fuzz: $(FUZZ:%=$(B)/tests/fuzz/%) ## replay the corpora of the fuzz targets
 	$(Q)tests/run fuzz
-check-cluster: all $(call programs,cluster lab) ## test the agents in three-node test clusters (root)
+check-cluster: all $(call programs,cluster lab) $(PRELOADS) ## test the agents in three-node test clusters (root)
 	$(Q)tests/run cluster
-check-long: all objects $(call programs,lab) ## run cloud fault injection, repeated failovers (ROUNDS=8), fuzzers and analyzers (root)
+check-long: all objects $(call programs,host lab) $(PRELOADS) ## run cloud fault injection, repeated failovers (ROUNDS=8), fuzzers and analyzers (root)
 	+$(Q)! command -v clang >/dev/null || $(make_fuzzers)
 	$(Q)tests/run long
 check-san: ## run the unit and host tests and the fuzz corpora under ASan and UBSan
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined check-san-built
 .PHONY: check-san-built san-programs san-unit-programs
 SAN_SUITES ?= unit host fuzz
-san-programs: all $(call programs,unit $(if $(filter host,$(SAN_SUITES)),host lab)) $(REPLAYERS)
+san-programs: all $(call programs,unit $(if $(filter host,$(SAN_SUITES)),host lab)) $(REPLAYERS) $(PRELOADS)
 san-unit-programs:
 	$(Q)$(MAKE) --no-print-directory DEVELOPER=0 SAN=address,undefined B=$(B)/san-address-undefined SAN_SUITES=unit san-programs
 check-san-built: san-programs
@@ -444,6 +445,12 @@ $(call programs,unit host conformance cluster kernel lab bench): $(B)/%: $(O)/%.
 	@mkdir -p $(@D)
 	$(Q)$(link) $< $(if $(filter tests/unit/%,$*),$(call support,$*.c)) \
 		-Wl,--start-group $(call test_libs,$*.c) $(B)/tests/unit/support.a -Wl,--end-group
+
+# Built without sanitizers, because the agents' children load them too.
+$(PRELOADS): $(B)/%.so: %.c $(B)/flags
+	$(call say,CC,$<)
+	@mkdir -p $(@D)
+	$(Q)$(CC) -std=gnu11 -Icommon -D_GNU_SOURCE $(WARNINGS) -O2 -g -shared -fPIC -Wl,-z,now -o $@ $<
 
 $(FUZZ:%=$(B)/tests/fuzz/%): $(B)/%: $(O)/%.o $(O)/tests/fuzz/replay.o $(TEST_ARCHIVES) | $(VERSION_O)
 	$(call say,LINK,$@)
