@@ -45,12 +45,25 @@ keep_client_logs()
 	mkdir -p "$1" && rm -rf "$1/clients" && cp -r "$work/clients" "$1/" 2>/dev/null
 }
 
-# all_served_since TIME: succeeds if every client was served after TIME.
+# matches NAME PATTERN...
+matches()
+{
+	local pattern
+
+	for pattern in "${@:2}"; do
+		# shellcheck disable=SC2053 # it is a pattern
+		[[ $1 != $pattern ]] || return 0
+	done
+	return 1
+}
+
+# all_served_since TIME [PATTERN...]: succeeds if every client that matches no pattern was served after TIME.
 all_served_since()
 {
 	local name last status=0
 
 	for name in "${client_names[@]}"; do
+		! matches "$name" "${@:2}" || continue
 		read -r last _ < <(tail -n 1 "$work/clients/$name")
 		((${last:-0} > $1)) || { echo "the client $name is not served" && status=1; }
 	done

@@ -10,7 +10,8 @@
 #	no-harm		a client whose own path works is served throughout, apart from one failover. The others are
 #			served within 15 s after the fault ends.
 #
-# In addition, the cluster must become healthy after each event without a command. That check is named `recovery`.
+# Two more checks are reported like oracles: `event` (it can be carried out, for example a runbook's commands succeed)
+# and `recovery` (all services return to all nodes without a command).
 
 readonly return_seconds=15
 # Detecting a lost node, fencing it and promoting another one, or one monitor interval and a restart.
@@ -18,6 +19,7 @@ readonly usual_failover_seconds=30
 readonly recovery_seconds=150
 violated=()
 violations=
+exec {report}>&1
 
 # Allowances. An event states what it may cost; without any of these calls, that is one failover.
 
@@ -46,13 +48,7 @@ allow_failovers()
 
 is_affected()
 {
-	local pattern
-
-	for pattern in "${affected[@]}"; do
-		# shellcheck disable=SC2053 # it is a pattern
-		[[ $1 != $pattern ]] || return 0
-	done
-	return 1
+	matches "$1" "${affected[@]}"
 }
 
 healthy()
@@ -69,14 +65,39 @@ all_online()
 	done
 }
 
+# The status lists a failed operation until the administrator clears it. That happens only after every service has
+# returned to every node, so that it repairs nothing.
+acknowledge_failures()
+{
+	at crm_mon -1 | grep -q '^Failed Resource Actions' || return 0
+	at crm_resource --cleanup >/dev/null && sleep 1 && rest
+}
+
 is_whole()
 {
-	healthy && each_module recovered
+	each_module recovered && acknowledge_failures && healthy
 }
 
 recovered()
 {
-	all_online && rest && wait_pause=900 eventually "$recovery_seconds" is_whole
+	all_online && rest && wait_pause=999 eventually "$recovery_seconds" is_whole
+}
+
+is_healthy_or_whole()
+{
+	healthy >/dev/null || is_whole
+}
+
+becomes_healthy()
+{
+	wait_pause=999 eventually "$recovery_seconds" is_healthy_or_whole
+}
+
+# After a start of the whole cluster, the fault lasts until the services run: docs/operations/shutdown-and-start.md
+# promises that only within "a few monitor intervals".
+services_start()
+{
+	all_online && eventually 60 all_served_since "$(now)"
 }
 
 # unharmed NAME BEGUN: evaluates one client's outages since BEGUN.
@@ -115,22 +136,34 @@ no_harm()
 	return "$status"
 }
 
-# survives_power_loss TARGET: call it when the status is healthy. Fencing cannot power the node on again, because its
-# return would hide that the others depend on it.
+# survives_power_loss TARGET [AFFECTED...]: call it when the status is healthy. Fencing cannot power the node on again,
+# because its return would hide that the others depend on it.
 survives_power_loss()
 {
 	local victim status=0
 
 	target_node "$1"
 	victim=$REPLY
-	eventually "$recovery_seconds" healthy || return
 	hold_off "$victim"
 	lab poweroff "$victim" || return
 	echo "$victim lost power"
 	sleep 1 # replies that were under way
-	eventually $((2 * usual_failover_seconds)) all_served_since "$(now)" || { status=1 && healthy; }
+	eventually $((2 * usual_failover_seconds)) all_served_since "$(now)" "${@:2}" || { status=1 && healthy; }
 	release "$victim"
 	return "$status"
+}
+
+# fault_lasts [SECONDS]: waits for the pause of an event. If the step includes a power cut and the status is healthy
+# although the monitors have had time to detect the fault, the cut happens now, while the fault continues.
+fault_lasts()
+{
+	local seconds=${1:-$pause} victim=$cut
+
+	sleep "$seconds"
+	[[ -n $cut ]] && ((seconds >= return_seconds)) && healthy >/dev/null || return 0
+	cut='' failovers=$((failovers + 1))
+	oracle status "every service survives a power loss while the status is healthy during $event" \
+		survives_power_loss "$victim" "${affected[@]}" || :
 }
 
 # oracle NAME WHAT COMMAND...: like check, but report_violations decides how a failure counts.
@@ -138,19 +171,19 @@ oracle()
 {
 	local line
 
-	if "${@:3}" >"$work/oracle.out" 2>&1; then
+	if "${@:3}" >"$work/$1.out" 2>&1; then
 		check_ok "$1: $2"
-		sed 's/^/# /' "$work/oracle.out"
-		return
+		sed -n '/^ok /!s/^/#   /p' "$work/$1.out" | tail -n 12
+		return 0
 	fi
 	violated+=("$1")
 	violations+="$1: $2"$'\n'
 	echo "# the oracle $1 is violated: $2"
 	while IFS= read -r line; do
 		echo "    | ${line:0:300}"
-	done <"$work/oracle.out"
+	done <"$work/$1.out"
 	return 1
-}
+} >&"$report"
 
 # Sets `known_oracles` and `known_cause` if this run is listed in known-failures.
 find_known_failure()

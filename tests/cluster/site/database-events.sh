@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# Failures and mistakes that concern the database. Part of database.sh.
+
+# docs/mysql.md: clients of an unhealthy primary wait for about 20 s more than health_timeout, which is 20 s.
+readonly unhealthy_primary_seconds=50
+
+add_database_events()
+{
+	events+=(loses_its_database_server loses_its_database_watcher loses_its_database_agent has_a_hung_database_server
+		has_a_full_database_disk is_firewalled_from_the_other_servers gets_a_new_database_disk)
+	weight_of[loses_its_database_server]=4
+	conditions+=(a_dump_runs)
+	# A write to either of two primaries is an ordinary commit.
+	if ((database_primaries == 1)); then
+		events+=(takes_an_errant_write)
+		weight_of[takes_an_errant_write]=3
+	fi
+	# Relaxed flushing and MyISAM rely on a node that keeps its power. So do a replicated directory's recent files.
+	if [[ $redo_flush/$binlog_sync/$visit_engine == 1/manual/InnoDB && ${#modules[@]} == 1 ]]; then
+		events+=(sees_the_whole_site_lose_power)
+	fi
+}
+
+# a_replica: sets REPLY to the event's node, or to another one if the clients write there.
+a_replica()
+{
+	node_of "$database_anchor" || return
+	if [[ $REPLY == "$node" ]]; then
+		other_than "$node"
+	else
+		REPLY=$node
+	fi
+}
+
+# The dump locks the tables, as it does by default, and its destination is slow. The applier falls behind meanwhile.
+a_dump_runs()
+{
+	local before after program=mariadb-dump
+
+	[[ $database_kind == mariadb ]] || program="$MYSQL/bin/mysqldump --set-gtid-purged=OFF"
+	vary dump-before 3 6 12
+	before=$REPLY
+	vary dump-after 2 5 10
+	after=$REPLY
+	a_replica || return
+	on "$REPLY" setsid -f sh -c "$program --socket=/run/mysqld/mysqld.sock app |
+		{ head -c 20000 >/run/dump; sleep $((before + after)); cat >/dev/null; }" &>/dev/null || return
+	sleep "$before"
+	on "$REPLY" grep -q 'CREATE TABLE' /run/dump
+}
+
+# signal_server SIGNAL
+signal_server()
+{
+	on "$node" sh -c "kill -$1 \$(cat /run/mysqld/mysqld.pid)"
+}
+
+server_answers()
+{
+	root_sql "$1" <<<'SELECT 1' &>/dev/null
+}
+
+loses_its_database_server()
+{
+	signal_server KILL && sleep 1 && until_true "$recovery_seconds" server_answers "$node"
+}
+
+loses_its_database_watcher()
+{
+	killed 'quorate-mysql daemon'
+}
+
+loses_its_database_agent()
+{
+	agent_killed mysql
+}
+
+# A server that does not answer is replaced only after its monitor's timeout, which is longer than the pause.
+has_a_hung_database_server()
+{
+	affects 'db-*'
+	signal_server STOP || return
+	sleep "$pause"
+	signal_server CONT || :
+}
+
+has_a_full_database_disk()
+{
+	allow_failovers 1 "$unhealthy_primary_seconds"
+	on "$node" sh -c 'fallocate -l $(($(stat -f -c "%a * %S" /var/lib/mysql) - 4000000)) /var/lib/filler' || return
+	fault_lasts $((2 * pause))
+	until_true 60 on "$node" rm -f /var/lib/filler
+}
+
+# A wrong firewall rule silently drops the database's traffic with the other nodes. Clients and Corosync still pass.
+is_firewalled_from_the_other_servers()
+{
+	allow_failovers 1 "$unhealthy_primary_seconds"
+	on "$node" nft -f - <<-END || return
+		table ip database {
+			chain input {
+				type filter hook input priority 0;
+				iif != lo ip saddr 192.0.2.1-192.0.2.9 tcp dport 3306 drop
+				iif != lo ip saddr 192.0.2.1-192.0.2.9 tcp sport 3306 drop
+			}
+		}
+	END
+	fault_lasts $((4 * pause))
+	on "$node" nft delete table ip database || :
+}
+
+# The administrator runs a statement on a replica by mistake, in a session with a bulk job's settings or with none.
+takes_an_errant_write()
+{
+	local statements=
+
+	[[ $database_kind == mariadb ]] || statements='SET GLOBAL super_read_only = OFF;'
+	vary errant-session '' 'SET binlog_row_image = MINIMAL;' 'SET binlog_format = STATEMENT;'
+	statements+=$REPLY
+	vary errant-statement 'INSERT INTO archive (id, amount) VALUES (-1, 0)' 'DELETE FROM archive WHERE id < 5' \
+		'UPDATE archive SET amount = 0 WHERE id < 5' 'ALTER TABLE archive ADD note INT' 'ANALYZE TABLE archive'
+	statements+=$REPLY
+	a_replica && echo "on $REPLY: $statements" && root_sql "$REPLY" app <<<"$statements" || return
+	sleep 12 # until the next monitor
+}
+
+# Only the database's volume is new. The node keeps its server ID and the agent's state.
+gets_a_new_database_disk()
+{
+	on "$node" crm_standby --update on && rest && new_data_directory "$node" && on "$node" sync -f /var/lib/mysql &&
+		on "$node" crm_standby --delete || return
+	! has_persisted_settings || eventually 120 persist_settings "$node"
+}
+
+sees_the_whole_site_lose_power()
+{
+	local one
+
+	affects '*'
+	lab poweroff "${nodes[@]}" || return
+	for one in "${nodes[@]}"; do
+		lab boot "$one" nowait || return
+	done
+	services_start
+}
