@@ -211,7 +211,13 @@ goes_to_standby()
 # without_carrier NODE...
 without_carrier()
 {
-	lab carrier off eth1 "$@" && sleep "$pause" && lab carrier on eth1 "$@"
+	local one
+
+	lab carrier off eth1 "$@" || return
+	fault_lasts
+	for one; do
+		lab carrier on eth1 "$one" || : # it may have lost power
+	done
 }
 
 loses_carrier()

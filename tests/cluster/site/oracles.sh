@@ -21,11 +21,12 @@ violated=()
 violations=
 exec {report}>&1
 
-# Allowances. An event states what it may cost; without any of these calls, that is one failover.
+# Allowances. An event states what it may cost; without any of these calls, that is one failover, or
+# usual_failovers on a site that fails back automatically.
 
 reset_allowances()
 {
-	ended='' affected=() failovers=1 failover_seconds=$usual_failover_seconds
+	ended='' affected=() failovers=${usual_failovers:-1} failover_seconds=$usual_failover_seconds
 }
 
 # The fault ends when the event returns, unless it calls this earlier. It also lasts until a node has booted.

@@ -56,10 +56,10 @@ offer_files()
 	on "$1" sh -ec "rm -rf $work/$1; mkdir -p $work/$1/etc; cp -a /etc/corosync /etc/quorate $work/$1/etc"
 }
 
-# shut_down NODE: unlike a power loss, this writes everything to disk.
+# shut_down NODE: unlike a power loss, this writes everything to disk. The file tells the content oracle so.
 shut_down()
 {
-	on "$1" sync -f /etc/corosync && lab poweroff "$1"
+	on "$1" sync -f /etc/corosync && touch "$work/shut-down.$1" && lab poweroff "$1"
 }
 
 is_patched()
@@ -84,4 +84,35 @@ sees_the_cluster_shut_down_and_start()
 		lab boot "$one" nowait || return
 	done
 	all_online && follow "$node" 'stop-all-resources --delete' && services_start
+}
+
+# Events that a recipe or a module adds.
+
+# The runbook continues with the next node as soon as `quorate status` succeeds.
+is_patched_before_the_others()
+{
+	local first=$node
+
+	allow_failovers $((failovers * ${#nodes[@]}))
+	for node in "$first" ${nodes[*]/$first/}; do
+		acknowledge_failures && is_patched || return
+		open_runbook patching "s/do sleep 5/do ((SECONDS < $recovery_seconds)); sleep 5/"
+		follow "$node" 'until quorate status' || return
+	done
+}
+
+# The destination is the event's node, unless the resource already runs there. The page lists the reasons for a refusal.
+is_switched_over()
+{
+	node_of "${target%:*}" || return
+	[[ $REPLY != "$node" ]] || { other_than "$node" && node=$REPLY; }
+	open_runbook switchover "s/switchover db/switchover ${target%:*}/; s/--to n2/--to $node --json/"
+	follow "$node" '--to ' || grep '"result": *"refused"' "$work/step.out"
+}
+
+gets_a_new_cloud_token()
+{
+	allow_failovers 0
+	open_runbook password-rotation
+	follow_everywhere cloud.token.new && write_back && node_of power && follow "$REPLY" 'stonith_admin --query'
 }

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# The module `floating`: nginx behind a floating IP of an emulated cloud, which also fences the nodes.
+
+readonly floating_address=203.0.113.7
+cloud_api_long_seconds=400 # outlasts api_grace and api_interval
+
+floating_choose()
+{
+	choose cloud_provider digitalocean hetzner
+	choose stickiness 100 100 0
+	anchors+=(address)
+	events+=(sees_the_address_reassigned is_switched_over gets_a_new_cloud_token is_patched_before_the_others)
+	weight_of[loses_the_cloud_api]=4
+	((stickiness)) || usual_failovers=2 # the recipe's page: it fails back automatically
+}
+
+floating_prepare()
+{
+	local one
+
+	for one in "${nodes[@]}"; do
+		on "$one" sh -c 'echo home >/var/www/html/index.html' || return
+	done
+	edit provider "$cloud_provider" && edit fence "fence_$cloud_provider" && edit servers '"n1:n1;n2:n2"' &&
+		edit login "(token_file=/etc/quorate/cloud.token ca_file=/etc/quorate/cloud.pem api_url=https://192.0.2.254/$cloud_provider)" &&
+		edit address "(ip=$floating_address interface=eth0)" && edit stickiness "$stickiness"
+}
+
+floating_clients()
+{
+	visitor page "$floating_address" / home
+}
+
+floating_recovered()
+{
+	node_of address && [[ $(lab cloud owner "$floating_address") == "$REPLY" ]]
+}
+
+# Someone assigns the address in the provider's console. The monitor queries the API once a minute (api_interval).
+sees_the_address_reassigned()
+{
+	allow_failovers 1 $((60 + usual_failover_seconds))
+	lab cloud owner "$floating_address" "$node" &&
+		"$site_lib/power-hook" assign "$floating_address" "$node" && until_true 120 floating_recovered
+}

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# The site of docs/recipes/content.
+
+. "$site_lib/outside.sh"
+. "$site_lib/addresses.sh"
+. "$site_lib/web.sh"
+. "$site_lib/content.sh"
+
+modules=(outside addresses web content)
+node_counts=(2 2 3)
+addresses_resource=address
+addresses_exclusive=("$content_address")
+generic_events+=(sees_all_nodes_lose_power)
