@@ -16,8 +16,8 @@ setups_top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 # manual_command KIND: prints the command that writes the option file, as one line.
 manual_command() {
-	sed -e :join -e '/\\$/ { N; s/\\\n//; b join' -e '}' "$setups_top/docs/mysql.md" |
-		grep -m 1 "^    printf .*'\[mysqld\]'.* >/etc/mysql/$1\.conf\.d/[^ ]*\$" ||
+	grep -m 1 "^    printf .*'\[mysqld\]'.* >/etc/mysql/$1\.conf\.d/[^ ]*\$" \
+		<(sed -e :join -e '/\\$/ { N; s/\\\n//; b join' -e '}' "$setups_top/docs/mysql.md") ||
 		{ echo "docs/mysql.md has no printf command that writes an option file for $1" >&2 && return 1; }
 }
 

@@ -18,7 +18,7 @@ add_database_events()
 		weight_of[takes_an_errant_write]=3
 	fi
 	# Relaxed flushing and MyISAM rely on a node that keeps its power. So do a replicated directory's recent files.
-	if [[ $redo_flush/$binlog_sync/$visit_engine == 1/manual/InnoDB && ${#modules[@]} == 1 ]]; then
+	if [[ $redo_flush/$binlog_sync/$visit_engine == 1/manual/InnoDB ]] && is_the_only_service; then
 		events+=(sees_the_whole_site_lose_power)
 	fi
 }

@@ -15,7 +15,9 @@ add_database_runbooks()
 	[[ $database_kind == mariadb ]] || return 0
 	events+=(is_backed_up is_restored_from_a_dump has_its_replicas_verified)
 	[[ $backup_options == partial ]] || events+=(is_restored_from_a_physical_backup)
-	[[ ${#modules[@]} != 1 ]] || events+=(is_replaced)
+	is_the_only_service || return 0
+	events+=(is_replaced)
+	((node_count != 3)) || events+=(sees_a_node_removed_and_added)
 }
 
 becomes_the_primary()
@@ -136,7 +138,17 @@ has_its_replicas_verified()
 		follow "$primary" --recursion-method
 }
 
-# The new machine has the same name and address, the packages and the site's option file, and nothing else.
+# join_as_new_machine PEER: the node has its name and address, the packages and the site's option file, and nothing else.
+join_as_new_machine()
+{
+	offer_files "$1" && follow "$node" scp || return
+	by_administrator "$node" "rm -rf /var/lib/mysql /var/lib/mysql.* /var/lib/corosync/* $(manual_option_file mariadb)
+		TMPDIR=/var/tmp mariadb-install-db --user=mysql --skip-test-db
+		systemctl start mariadb" || return
+	follow "$node" 'CREATE USER' && follow "$node" 'enable --now' && write_back &&
+		eventually 60 on "$1" sh -c "crm_mon -1 | grep 'Node $node: standby'"
+}
+
 is_replaced()
 {
 	local peer
@@ -145,11 +157,28 @@ is_replaced()
 	peer=$REPLY
 	open_runbook replacing-a-node "s/n3/$node/g; s/n1:/$peer:/g; s/server_id=13/server_id=$((10 * step_number + ${node#n}))/
 		/www/d"
-	follow "$peer" 'update on' && offer_files "$peer" && by_administrator "$node" save_environment &&
-		follow "$node" scp || return
-	by_administrator "$node" "rm -rf /var/lib/mysql /var/lib/mysql.* /var/lib/corosync/* $(manual_option_file mariadb)
-		TMPDIR=/var/tmp mariadb-install-db --user=mysql --skip-test-db
-		systemctl start mariadb" || return
-	follow "$node" 'CREATE USER' && follow "$node" 'enable --now' && write_back &&
-		eventually 60 on "$peer" sh -c "crm_mon -1 | grep 'Node $node: standby'" && follow "$peer" "$node --delete"
+	by_administrator "$node" save_environment && follow "$peer" 'update on' && join_as_new_machine "$peer" &&
+		follow "$peer" "$node --delete"
+}
+
+# The runbook describes this in words.
+remove_third_node()
+{
+	local one
+
+	on n1 crm_standby --node n3 --update on && rest &&
+		on n1 crm_resource --resource db --set-parameter node_list --parameter-value "n1=192.0.2.1 n2=192.0.2.2" &&
+		by_administrator n3 'save_environment; systemctl stop pacemaker corosync' || return
+	for one in n1 n2; do
+		on "$one" perl -0pi -e 's/\tnode \{\n\t\tname: n3\n.*?\}\n//s' /etc/corosync/corosync.conf || return
+	done
+	on n1 corosync-cfgtool -R && on n1 crm_node --force --remove n3 && rest
+}
+
+sees_a_node_removed_and_added()
+{
+	node=n3
+	open_runbook adding-a-node "s/server_id=3/server_id=$((10 * step_number + 3))/; /www/d"
+	remove_third_node && follow n1 editor && follow n2 editor && follow n1 corosync-cfgtool &&
+		join_as_new_machine n1 && follow n1 node_list
 }

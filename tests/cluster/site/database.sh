@@ -27,16 +27,25 @@ database_choose()
 	choose binlog_sync manual manual 0
 	choose thread_pool no no yes
 	choose visit_engine InnoDB InnoDB InnoDB MyISAM Aria
-	choose name_resolution manual on off
+	choose name_resolution manual manual on
 	choose backup_options none none parallel partial
 	choose persisted no yes
 	choose tls no no yes
 	choose writers 3 3 32
+	# MySQL has no Aria, and its clone plugin copies only InnoDB, so that a node with other tables cannot be rebuilt.
+	[[ $database_kind == mariadb ]] || visit_engine=InnoDB
+	# The server looks up the address of each client that logs in.
+	[[ $name_resolution != on ]] || outside_users[dns]+=' db-*'
 	anchors+=("$database_anchor")
 	[[ -z $database_reader ]] || anchors+=(reader)
 	weight_of[$database_anchor]=2
 	add_database_events
 	add_database_runbooks
+}
+
+is_the_only_service()
+{
+	[[ $RECIPE == database* ]]
 }
 
 # Options from public production configurations. They follow the manual's file, and so override it.
@@ -46,8 +55,7 @@ site_options()
 	echo tmpdir=/var/tmp # the nodes share /tmp
 	[[ $redo_flush == 1 ]] || echo "innodb_flush_log_at_trx_commit=$redo_flush"
 	[[ $binlog_sync == manual ]] || echo "sync_binlog=$binlog_sync"
-	[[ $name_resolution != on ]] || echo skip_name_resolve=OFF
-	[[ $name_resolution != off ]] || echo skip_name_resolve=ON
+	[[ $name_resolution == manual ]] || echo skip_name_resolve=OFF
 	[[ $tls == no ]] || printf '%s\n' ssl_cert=/etc/mysql/server.pem ssl_key=/etc/mysql/server.key
 	[[ $database_kind == mariadb ]] || return 0
 	[[ $thread_pool == no ]] || printf '%s\n' thread_handling=pool-of-threads thread_pool_size=4
@@ -95,6 +103,8 @@ prepare_server()
 	[[ $database_kind == mariadb ]] || install_mysql_package "$1" || return
 	site_options | on "$1" sh -ec "umask 022; cat >/etc/mysql/$database_kind.conf.d/95-site.cnf
 		umask 077; echo secret >/etc/quorate/repl.secret" || return
+	# Only the name server knows the client.
+	on "$1" sh -c 'hosts=$(grep -vw client /etc/hosts) && echo "$hosts" >/etc/hosts' || return
 	[[ $tls == no ]] || on "$1" install -o mysql -m 600 "$work"/server.{pem,key} /etc/mysql/ || return
 	[[ -n ${database_by_node_script:-} ]] || { write_manual_options "$1" "${1#n}" && new_data_directory "$1"; }
 }
@@ -141,12 +151,11 @@ persist_settings()
 
 database_populate()
 {
-	local one engine=$visit_engine
+	local one
 
-	[[ $database_kind/$engine != mysql/Aria ]] || engine=MyISAM
 	eventually 120 database_recovered && node_of "$database_anchor" || return
 	{
-		database_client schema "$engine"
+		database_client schema "$visit_engine"
 		echo "CREATE USER app@'%' IDENTIFIED BY 'app'; GRANT ALL ON app.* TO app@'%';"
 	} | root_sql "$REPLY" || return
 	for one in "${nodes[@]}"; do

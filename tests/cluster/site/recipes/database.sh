@@ -3,9 +3,12 @@
 #
 # The site of docs/recipes/database. Its clients are on the cluster's network, or on one of their own.
 
+. "$site_lib/outside.sh"
 . "$site_lib/database.sh"
 
-modules=(database)
+modules=(outside database)
+outside_companions+=(loses_its_database_server)
+weight_of[loses_the_router]=0 # no client is behind it
 node_counts=(2 3)
 choose client_network shared shared separate
 database_writer=192.0.2.200
