@@ -63,7 +63,9 @@ class Connection:
     def query(self, statements: str) -> list[Row]:
         """Returns the rows of all statements, after the last one has succeeded."""
         rows: list[Row] = []
-        status = library.mysql_query(self.handle, statements.encode())
+        if library.mysql_query(self.handle, statements.encode()):
+            raise self.error()
+        status = 0
         while status == 0:
             if result := library.mysql_store_result(self.handle):
                 width = library.mysql_num_fields(result)
