@@ -19,6 +19,8 @@
 #	                             and its children can ever gain, no_new_privs and seccomp filtering
 #	of_ours CAPABILITIES         prints those available on this machine, in the same form
 #	label_of FILE                prints its SELinux label, which root can set without SELinux too
+#	check_keep BASE FILE...      copies the files that exist to BUILD/log/SUITE/TEST/, with their paths below BASE
+#	check_keep_server_logs       does so for the logs of the database and web servers in the test cluster LAB
 #	check_done                   prints the summary; exits 0 if nothing failed
 #
 # CMD runs in the test's shell, so it may be a function that sets variables. TOP is the top of the
@@ -32,6 +34,8 @@ export TOP BUILD
 # shellcheck source-path=SCRIPTDIR source=wait.sh
 . "$TOP/tests/wait.sh"
 
+check_script=$0
+[[ $0 == /* ]] || check_script=$PWD/${0#./}
 check_passed=0
 check_failed=0
 check_skipped=0
@@ -129,6 +133,20 @@ check_own_home() {
 	export HOME=$1
 	mkdir "$HOME" && mount -t tmpfs -o mode=755 tmpfs /run && mount -t tmpfs -o mode=755 tmpfs /var/log &&
 		mkdir /var/log/{crmsh,pacemaker}
+}
+
+check_keep() {
+	local suite=${check_script%/*} file kept
+	kept=$BUILD/log/${suite##*/}/${check_script##*/}
+	for file in "${@:2}"; do
+		[[ ! -f $file ]] || install -D -m 644 "$file" "$kept/${file#"$1"/}"
+	done
+	echo "# logs: $kept"
+}
+
+check_keep_server_logs() {
+	local home=/run/quorate-lab/$LAB
+	check_keep "$home" "$home"/n*/log/{db.log*,mysql/*,nginx/error.log}
 }
 
 check_done() {

@@ -49,6 +49,7 @@ recipe_end()
 		for node in "${nodes[@]}"; do
 			lab log "$node" >"$kept/$node.log" 2>&1
 		done
+		check_keep_server_logs
 		on "${nodes[-1]}" crm_mon -1Afr
 	fi
 	lab down >/dev/null 2>&1

@@ -77,6 +77,7 @@ cluster_down()
 			mkdir -p "$BUILD/log/cluster/${0##*/}"
 			lab log "$node" >"$BUILD/log/cluster/${0##*/}/$node.log" 2>&1
 		done
+		check_keep_server_logs
 		at crm_mon -1 -r -n -o
 	fi
 	lab down >/dev/null 2>&1

@@ -31,6 +31,7 @@ scene_enter() {
 scene_end() {
 	[[ -z $server ]] || kill "$server" 2>/dev/null
 	wait
+	((check_failed == 0)) || check_keep "$work" "$work"/log* >/dev/null
 	umount -l "$work"
 	rmdir "$work"
 }
