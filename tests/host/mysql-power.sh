@@ -9,8 +9,11 @@
 #	write_back N...     flushes their filesystems, as the kernel does by itself after some time
 #	on_node N CMD...    runs a program as a process of that node; without SCENE_FS, it just runs it
 
+# shellcheck source-path=SCRIPTDIR source=../disk.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../disk.sh"
+
 # A node's processes share a mount namespace, which identifies them and holds the node's boot ID. It follows the test's
-# mounts under /run, so that it never keeps another node's filesystem mounted.
+# mounts under /run.
 node_boot() {
 	local n=$1
 	cat /proc/sys/kernel/random/uuid >"$WORK/boot_id$n"
@@ -33,20 +36,15 @@ on_node() {
 	"${node_entry[@]}" "${@:2}"
 }
 
-disk_make() {
-	local n=$1 image=$WORK/disk$1.image
-	[[ ! -e $image ]] || { power_loss "$n" && rm -rf "$WORK/disk$n"/{db,lib}; } || return
-	if [[ ! -e $image ]]; then
-		mount --make-shared /run
-		truncate -s 2G "$image"
-		case $SCENE_FS in
-		ext4) mkfs.ext4 -q -J size=16 -E lazy_itable_init=0 "$image" ;;
-		xfs) mkfs.xfs -q "$image" ;;
-		*) echo "SCENE_FS must be ext4 or xfs" >&2 && false ;;
-		esac || return
-		mkdir "$WORK/disk$n" && mount -o loop "$image" "$WORK/disk$n" && node_boot "$n" || return
-	fi
-	mkdir -m 700 "$WORK/disk$n/lib" && cp -a "$WORK/template" "$WORK/disk$n/db" &&
+# Gives the node an empty database on its own filesystem. A node that exists already loses its processes and data.
+node_install() {
+	local n=$1 disk=$WORK/disk$1
+	if [[ -e $WORK/init$n ]]; then
+		power_loss "$n" && rm -rf "${disk:?}"/{db,lib}
+	else
+		mount --make-shared /run && disk_create "$disk" "$SCENE_FS" 2G && node_boot "$n"
+	fi || return
+	mkdir -m 700 "$disk/lib" && cp -a "$WORK/template" "$disk/db" &&
 		ln -sfn "disk$n/db" "$WORK/db$n" && ln -sfn "disk$n/lib" "$WORK/lib$n" && write_back "$n"
 }
 
@@ -79,11 +77,11 @@ power_loss() {
 	done
 	signal_nodes STOP "${namespaces[@]}"
 	for n in "$@"; do
-		xfs_io -x -c shutdown "$WORK/disk$n" || return # without -f, the journal is not flushed; also for ext4
+		disk_cut_power "$WORK/disk$n" || return
 	done
 	eventually 60 nodes_are_dead "${namespaces[@]}" || return
 	for n in "$@"; do
-		eventually 60 umount "$WORK/disk$n" && mount -o loop "$WORK/disk$n.image" "$WORK/disk$n" || return
+		disk_remount "$WORK/disk$n" || return
 		find "$WORK/run$n" "$WORK/rundir$n" -mindepth 1 ! -path "$WORK/run$n/log" -delete
 		rm -f "$WORK/attributes/db$n" "$WORK"/cib/*"@db$n"
 		node_boot "$n" || return

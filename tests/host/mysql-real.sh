@@ -5,6 +5,8 @@
 #
 #	real_mysql    prepares the server of MYSQL or MYSQL_VERSION, or skips the test
 
+# shellcheck source-path=SCRIPTDIR source=../setups.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../setups.sh"
 # shellcheck source-path=SCRIPTDIR source=mysql-accounts.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-accounts.sh"
 
@@ -43,22 +45,7 @@ scene_template() {
 }
 
 scene_options() {
-	cat <<-END
-		[mysqld]
-		server-id=$1
-		port=3310$1
-		bind-address=127.0.0.1
-		skip-name-resolve
-		log-bin=binlog
-		relay-log=relay
-		plugin-load-add=semisync_source.so;semisync_replica.so
-		innodb-buffer-pool-size=32M
-		innodb-redo-log-capacity=16M
-		max-connections=60
-		performance-schema=0
-		$(mysql_image_options "$WORK/mysql")
-		$SCENE_OPTIONS
-	END
+	database_options mysql "$1" && mysql_image_options "$WORK/mysql" && printf '%s\n' "port=3310$1" "${SCENE_OPTIONS:-}"
 }
 
 caught_up() {

@@ -27,6 +27,8 @@
 #	caught_up N WRITER           whether node N has caught up with the primary
 #	same_everywhere N...         whether the table app.t is equal on those nodes
 
+# shellcheck source-path=SCRIPTDIR source=../setups.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../setups.sh"
 # shellcheck source-path=SCRIPTDIR source=mysql-accounts.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-accounts.sh"
 # shellcheck source-path=SCRIPTDIR source=mysql-power.sh
@@ -58,9 +60,11 @@ mysql_scene() {
 	trap scene_print_logs EXIT
 }
 
-# The logs disappear with the namespace, so a failed test prints their ends.
+# The logs disappear with the namespace, so a failed test keeps them, and prints their ends.
 scene_print_logs() {
-	(($? == 0)) || tail -n 80 "$WORK"/run?/log "$WORK"/log? 2>/dev/null
+	(($? != 0)) || return 0
+	tail -n 80 "$WORK"/run?/log{,.err} "$WORK"/log? 2>/dev/null
+	check_keep "$WORK" "$WORK"/run?/log* "$WORK"/log? "$WORK"/db?.cnf
 }
 
 # File-based mocks of the cluster tools.
@@ -114,27 +118,9 @@ scene_tools() {
 	done
 }
 
+# scene_options N: prints the node's option file, which ends with the lines of SCENE_OPTIONS.
 scene_options() {
-	cat <<-END
-		[mysqld]
-		server-id=$1
-		port=3310$1
-		bind-address=127.0.0.1
-		skip-name-resolve
-		log-bin=binlog
-		binlog-format=ROW
-		log-slave-updates
-		sync-binlog=1
-		innodb-flush-log-at-trx-commit=1
-		innodb-buffer-pool-size=32M
-		innodb-log-file-size=16M
-		key-buffer-size=1M
-		aria-pagecache-buffer-size=1M
-		max-connections=60
-		performance-schema=0
-		slave-net-timeout=4
-		$SCENE_OPTIONS
-	END
+	database_options mariadb "$1" && printf '%s\n' "port=3310$1" "${SCENE_OPTIONS:-}"
 }
 
 # An empty database with the test accounts, which is copied for each node.
@@ -160,7 +146,7 @@ node_make() {
 		chown mysql:mysql "$WORK/run$n"
 		if [[ -z ${SCENE_FS:-} ]]; then
 			cp -a "$WORK/template" "$WORK/db$n"
-		elif ! disk_make "$n"; then
+		elif ! node_install "$n"; then
 			check_not_ok "db$n has a filesystem of its own ($SCENE_FS)"
 			check_done
 		fi
