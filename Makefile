@@ -235,12 +235,12 @@ make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=clang SAN=fuzzer-no-
 
 # Clang's continuous mode (%c) maps the counters from a file. Unlike gcov's, they survive SIGKILL, _exit, exec and a change
 # of user, and the path is compiled in, so that no environment variable is needed.
-COVERAGE_CFLAGS = -O1 -g -fcoverage-mapping -fprofile-instr-generate=$(abspath $(B))/coverage/profiles/%c%m.profraw \
+COVERAGE_FLAGS = -fcoverage-mapping -fprofile-instr-generate=$(abspath $(B))/coverage/profiles/%c%m.profraw \
 	-mllvm -runtime-counter-relocation -Wno-unused-command-line-argument
-TESTS ?= --tier check,ci,full $$(tests/run --list mysql rsync | awk '$$2 ~ /^(host|cluster)\// { print $$2 }')
+TESTS ?= $$(tests/run --list mysql rsync | awk '$$2 ~ /^(host|cluster)\// { print $$2 }')
 .PHONY: coverage coverage-programs
 coverage-programs:
-	$(Q)$(MAKE) --no-print-directory B=$(B)/coverage CC=clang DEVELOPER=0 CFLAGS='$(COVERAGE_CFLAGS)' all lab-programs \
+	$(Q)$(MAKE) --no-print-directory B=$(B)/coverage CC=clang DEVELOPER=0 CPPFLAGS='$(COVERAGE_FLAGS)' all lab-programs \
 		$(patsubst $(B)/%,$(B)/coverage/%,$(call programs,host cluster))
 coverage: coverage-programs ## report which destructive code the host and cluster tests reach; TESTS= selects them (root, clang, llvm)
 	$(Q)rm -rf $(B)/coverage/profiles
