@@ -4,7 +4,8 @@
 # The events and conditions of the module `content`.
 
 content_events=(loses_its_rsync_daemon loses_its_rsync_agent has_a_full_disk gets_a_new_disk gets_renewed_daemons
-	sees_a_parameter_change sees_a_deployment sees_a_restore gets_a_new_directory_secret is_patched_before_the_others)
+	sees_a_parameter_change sees_a_deployment sees_a_restore sees_an_accidental_deletion gets_a_new_directory_secret
+	is_patched_before_the_others)
 
 has_database()
 {
@@ -159,6 +160,33 @@ sees_a_restore()
 	for one in "${REPLY[@]}"; do
 		follow "$one" 'quorate-rsync sync' || on "$one" quorate-rsync allow site || return
 	done
+}
+
+has_no_videos()
+{
+	on "$1" test ! -e /srv/site/html/videos
+}
+
+# "Undo a deletion" of docs/rsync.md. The journal records nothing, so the oracle expects the same files as before.
+undo_deletion()
+{
+	local source keeper since
+
+	node_of address && source=$REPLY && other_than "$source" && keeper=$REPLY || return
+	wait_pause=900 eventually "$recovery_seconds" caught_up && sleep 2 || return
+	since=$(date -u +%Y%m%d-%H%M%S)
+	on "$source" rm -r /srv/site/html/videos && eventually 30 has_no_videos "$keeper" && sleep "$pause" || return
+	on "$keeper" sh -ec "rm -rf /root/undo; mkdir -m 700 /root/undo
+		quorate-rsync restore --trash --since $since html/videos --to /root/undo site" &&
+		on "$keeper" tar -C "$(on "$keeper" find /root/undo -name videos -printf %h)" -c videos |
+		on "$source" tar -C /srv/site/html -x && write_back && wait_pause=900 eventually "$recovery_seconds" caught_up
+}
+
+sees_an_accidental_deletion()
+{
+	allow_failovers 0
+	affects 'application*' # it is stopped meanwhile
+	{ flock 9 && undo_deletion; } 9>>"$work/journal.lock"
 }
 
 gets_a_new_directory_secret()

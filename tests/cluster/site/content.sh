@@ -148,7 +148,7 @@ content_populate()
 
 	case $transport in
 	tls) parameters=(transport=tls tls_{certificate_file=/etc/quorate/node.pem,key_file=/etc/quorate/node.key,ca_file=/etc/quorate/ca.pem}) ;;
-	ssh) parameters=(transport=ssh port=22 ssh_key_file=/etc/quorate/ssh.key) ;;
+	ssh) parameters=(transport=ssh port=22 ssh_key_file=/etc/quorate/ssh.key secrets_file=) ;;
 	esac
 	[[ $rsync_mode == live ]] || parameters+=(mode=snapshot conflict_dir=/srv/conflicts)
 	eventually 120 all_copies_in_sync || return
@@ -203,8 +203,10 @@ content_recovered()
 	local one
 
 	for one in "${nodes[@]}"; do
-		lab client -- curl -fsS --max-time 2 -H 'Host: site.example' "http://192.0.2.${one#n}/" | grep -x home || return
+		on "$one" quorate-rsync status site &&
+			lab client -- curl -fsS --max-time 2 -H 'Host: site.example' "http://192.0.2.${one#n}/" | grep -x home || return
 	done
+	node_of address
 }
 
 # compare_copies SECONDS: a target may lag by that much more than the status reports.
