@@ -107,7 +107,7 @@ commit_release()
 {
 	local file
 
-	git init -q -b main "$work/application" || return
+	[[ -d $work/application ]] || git init -q -b main "$work/application" || return
 	for file in {1..30}; do
 		(($1 && file % 3 != $1 % 3)) || head -c $((file * 1000)) /dev/urandom >"$work/application/$file.php"
 	done

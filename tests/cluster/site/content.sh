@@ -97,9 +97,9 @@ issue_certificates()
 # The test cluster's nodes have no service manager. Corosync runs only once a node has mounted its disk.
 run_sshd()
 {
-	while sleep 1; do
+	while sleep 1 && [[ -d $work ]]; do
 		! on "$1" pgrep -x corosync || on "$1" sh -c 'mkdir -p /run/sshd; exec /usr/sbin/sshd -D -f /etc/quorate/sshd_config'
-	done &>/dev/null
+	done
 }
 
 install_ssh()
@@ -116,7 +116,7 @@ install_ssh()
 			printf '%s\n' 'HostKey /etc/quorate/host.key' 'AuthorizedKeysFile /etc/quorate/authorized_keys' \
 				'PermitRootLogin forced-commands-only' 'PidFile none' >sshd_config
 		END
-		in_background run_sshd "$one"
+		server_start run_sshd "$one"
 	done
 }
 

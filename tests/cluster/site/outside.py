@@ -5,7 +5,8 @@
     outside.py network FAULTS NODES     a name server, and an IPv6 router that advertises itself on eth0
     outside.py backends FAULTS          the application servers
 
-The file FAULTS/SERVICE.NODE contains "refuse" or "hang" while that service fails for that node.
+The file FAULTS/SERVICE.NODE contains "refuse" or "hang" while that service fails for that node. The servers
+exit when FAULTS is removed.
 """
 
 import http.server
@@ -104,10 +105,12 @@ def serve_backends(faults: Path) -> None:
 def main() -> None:
     faults = Path(sys.argv[2])
     if sys.argv[1] == "backends":
-        serve_backends(faults)
+        threading.Thread(target=serve_backends, args=(faults,), daemon=True).start()
     else:
         threading.Thread(target=serve_names, args=(faults,), daemon=True).start()
-        advertise_router(faults, int(sys.argv[3]))
+        threading.Thread(target=advertise_router, args=(faults, int(sys.argv[3])), daemon=True).start()
+    while faults.exists():
+        time.sleep(1)
 
 
 if __name__ == "__main__":

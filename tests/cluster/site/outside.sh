@@ -19,6 +19,13 @@ outside_choose()
 	events+=(loses_the_name_server loses_the_router loses_the_cloud_api)
 }
 
+# server_start COMMAND...: unlike a client, a server runs until the test ends. It must exit once $work is removed.
+server_start()
+{
+	"$@" </dev/null &>>"$work/servers.log" {report}>&- &
+	disown
+}
+
 has_default_route()
 {
 	[[ $(on "$1" ip -6 route show default) ]]
@@ -34,7 +41,7 @@ outside_prepare()
 		addr add fe80::1/64 dev eth0 nodad
 		addr add $remote_client/128 dev lo
 	END
-	in_background lab client -- python3 "$site_lib/outside.py" network "$work/faults" "${#nodes[@]}"
+	server_start lab client -- python3 "$site_lib/outside.py" network "$work/faults" "${#nodes[@]}"
 	for one in "${nodes[@]}"; do
 		on "$one" sh -c 'rm -f /etc/resolv.conf && echo nameserver 192.0.2.53 >/etc/resolv.conf' &&
 			until_true 30 has_default_route "$one" && until_true 30 on "$one" getent hosts app.example || return
