@@ -73,9 +73,6 @@ own_files()
 		mount --bind /run/keepalived /etc/keepalived
 		cp -aL /etc/mysql /run/etc-mysql
 		mount --bind /run/etc-mysql /etc/mysql
-		# The packaged configuration, with smaller buffers.
-		printf "%s\n" "[mysqld]" innodb_log_file_size=8M innodb_buffer_pool_size=16M performance_schema=OFF \
-			>/etc/mysql/mariadb.conf.d/70-small.cnf
 		install -d -o mysql -g mysql /run/mysqld
 		install -d -o mysql -g adm /var/log/mysql
 		mount -o remount,bind,ro /
@@ -147,7 +144,7 @@ packaged_servers()
 
 	mkdir "$work/mysql" &&
 		mariadb-install-db --no-defaults --user=root --datadir="$work/mysql" --skip-test-db \
-			--innodb-log-file-size=8M --auth-root-authentication-method=socket || return
+			--auth-root-authentication-method=socket || return
 	for node in n1 n2 n3; do
 		on "$node" env -u TMPDIR sh -ec "
 			cp -a $work/mysql/. /var/lib/mysql

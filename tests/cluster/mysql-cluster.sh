@@ -5,6 +5,7 @@
 # continuously tries to write to every node. Source this file first; it sources cloud-cluster.sh:
 #
 #	. "$(dirname "$0")/mysql-cluster.sh"
+#	use_real_disks ext4|xfs      optional: a power loss discards unflushed data; LAB_FS overrides the type
 #	database_up                  starts the cluster, waits until it is in sync, and starts the client
 #	missing, missing_at NODE     prints how many acknowledged commits `writer`, NODE, lacks
 #	moves FROM                   counts changes of the acknowledging node, in server time
@@ -17,6 +18,8 @@
 
 # shellcheck source-path=SCRIPTDIR source=cloud-cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cloud-cluster.sh"
+# shellcheck source-path=SCRIPTDIR source=../setups.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../setups.sh"
 
 export LC_ALL=C # speeds up sort and comm, which process a million numbers
 nodes=(n1 n2 n3)
@@ -30,10 +33,27 @@ binary=         # of the server, if it is not the system's
 writing= # PID of the client
 acks=    # the file that lists the acknowledged commits
 labs_made=0
+datadir=/var/log/db
 
 disk()
 {
 	REPLY=/run/quorate-lab/$LAB/$1/log
+}
+
+# /var/log survives a power loss completely, so the data directory moves to the disk that does not.
+use_real_disks()
+{
+	export LAB_FS=${LAB_FS:-$1}
+	datadir=/var/lib/corosync/db
+}
+
+# data_of NODE: sets REPLY to the path of the node's data directory on this machine.
+data_of()
+{
+	case $datadir in
+	/var/log/*) REPLY=/run/quorate-lab/$LAB/$1/${datadir#/var/} ;;
+	*) REPLY=/run/quorate-lab/$LAB/$1/disk/${datadir#/var/} ;;
+	esac
 }
 
 # Creates an empty database in n1's /var/log, which is on the node's persistent disk.
@@ -60,10 +80,7 @@ first_database()
 # Each node needs its own tmpdir: temporary tables are named after PIDs, which are the same on all nodes.
 settings_of()
 {
-	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog tmpdir=/var/log/tmp \
-		log-slave-updates binlog-format=ROW bind-address=0.0.0.0 skip-name-resolve \
-		innodb-buffer-pool-size=32M innodb-log-file-size=16M performance-schema=0 \
-		slave-net-timeout=4
+	database_options mariadb "${1#n}" && echo tmpdir=/var/log/tmp
 }
 
 databases()
@@ -72,12 +89,16 @@ databases()
 	first_database || return 1
 	disk n1
 	first=$REPLY
+	mv "$first/db" "$first/db.first" || return 1
 	for node in "${nodes[@]}"; do
+		data_of "$node"
+		cp -a "$first/db.first" "$REPLY" && sync -f "$REPLY" || return 1
 		disk "$node"
-		[[ $node == n1 ]] || cp -a "$first/db" "$first/tmp" "$REPLY/" || return 1
-		settings_of "$node" >"$REPLY/db.cnf"
+		[[ $node == n1 ]] || cp -a "$first/tmp" "$REPLY/" || return 1
+		settings_of "$node" >"$REPLY/db.cnf" || return 1
 		(umask 077 && echo secret-of-replication >"$REPLY/repl.secret")
 	done
+	rm -r "$first/db.first"
 }
 
 # The agent, with simulated obstacles: other nodes are far away (the file distance), and the
@@ -106,7 +127,7 @@ hard_agent()
 
 add_database()
 {
-	at pcs resource create db ocf:quorate:mysql datadir=/var/log/db config=/var/log/db.cnf \
+	at pcs resource create db ocf:quorate:mysql datadir="$datadir" config=/var/log/db.cnf \
 		log=/var/log/db.log ${binary:+"binary=$binary"} "node_list=n1=192.0.2.1:3307 n2=192.0.2.2:3307 n3=192.0.2.3:3307" \
 		replication_user=repl replication_passwd_file=/var/log/repl.secret retire_timeout="$retire" \
 		op start timeout=60s stop timeout=60s promote timeout=60s demote timeout=60s \
@@ -155,8 +176,8 @@ disks_say_in_sync()
 {
 	local node line state
 	for node in "${nodes[@]}"; do
-		disk "$node"
-		{ read -r line && read -r state; } 2>/dev/null <"$REPLY/db/quorate.state" || continue
+		data_of "$node"
+		{ read -r line && read -r state; } 2>/dev/null <"$REPLY/quorate.state" || continue
 		[[ $state != state=writer* || ! $line =~ sync=([^ ]*) || ${BASH_REMATCH[1]} != *,*,* ]] ||
 			return 0
 	done

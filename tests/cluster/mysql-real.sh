@@ -32,11 +32,7 @@ first_database()
 
 settings_of()
 {
-	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog relay-log=relay tmpdir=/var/log/tmp \
-		bind-address=0.0.0.0 skip-name-resolve replica-net-timeout=4 \
-		'plugin-load-add=semisync_source.so;semisync_replica.so' \
-		innodb-buffer-pool-size=32M innodb-redo-log-capacity=16M performance-schema=0
-	mysql_image_options "$work/mysql"
+	database_options mysql "${1#n}" && echo tmpdir=/var/log/tmp && mysql_image_options "$work/mysql"
 }
 
 followed_by()

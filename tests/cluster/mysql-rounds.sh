@@ -136,8 +136,8 @@ positions()
 	at crm_mon -1 -r -n -A
 	lab exec "$seat" -- "$BUILD/libexec/quorate-mysql" status
 	for node in "${nodes[@]}"; do
-		disk "$node"
-		printf '\n== %s\n%s\n' "$node" "$(<"$REPLY/db/quorate.state")"
+		data_of "$node"
+		printf '\n== %s\n%s\n' "$node" "$(<"$REPLY/quorate.state")"
 		sql "$node" "SELECT @@read_only, @@gtid_binlog_pos, @@gtid_slave_pos, @@relay_log_purge;
 			SHOW GLOBAL STATUS LIKE 'rpl_semi%'; SHOW ALL SLAVES STATUS\G; SHOW PROCESSLIST"
 	done

@@ -12,6 +12,9 @@
 #	sql ADDRESS STATEMENT         runs the statement as a client
 #	write ADDRESS NUMBER          inserts the number into app.t
 
+# shellcheck source-path=SCRIPTDIR source=../setups.sh
+. "${BASH_SOURCE[0]%/*}/../setups.sh"
+
 named_servers()
 {
 	local node
@@ -60,25 +63,22 @@ serves()
 	[[ $got == "$2"$'\n'"$3" ]]
 }
 
-# The packaged server's database plus the additions of docs/mysql.md, with small buffers and a test
-# account.
+# The packaged server's database plus the additions of docs/mysql.md, and a test account.
 databases()
 {
-	local node list=
+	local node list='' options file account
 
+	file=$(manual_option_file mariadb) && account=$(manual_account mariadb secret) || return
 	for node in "${nodes[@]}"; do
 		list+="$node=192.0.2.${node#n} "
+		options=$(manual_options mariadb "${node#n}") || return
 		on "$node" sh -ec "
 			umask 022
-			printf '%s\n' '[mysqld]' bind_address=0.0.0.0 log_bin=binlog log_slave_updates=ON \
-				binlog_format=ROW server_id=${node#n} innodb_log_file_size=8M \
-				innodb_buffer_pool_size=16M performance_schema=OFF \
-				>/etc/mysql/mariadb.conf.d/90-quorate.cnf
+			echo \"\$0\" >$file
 			(umask 077; echo secret >/etc/quorate/repl.secret)
-			env -u TMPDIR mariadbd --user=mysql --skip-log-bin --bootstrap" <<-END || return
+			env -u TMPDIR mariadbd --user=mysql --skip-log-bin --bootstrap" "$options" <<-END || return
 			FLUSH PRIVILEGES;
-			CREATE USER repl@'%' IDENTIFIED BY 'secret';
-			GRANT REPLICATION SLAVE, SLAVE MONITOR ON *.* TO repl@'%';
+			$account
 			CREATE USER app@'%' IDENTIFIED BY 'app';
 			GRANT ALL ON app.* TO app@'%';
 		END

@@ -47,8 +47,6 @@ systemctl()
 {
 	case "$*" in
 	"start mariadb")
-		printf '%s\n' '[mysqld]' innodb_log_file_size=8M innodb_buffer_pool_size=16M performance_schema=OFF \
-			>/etc/mysql/mariadb.conf.d/70-small.cnf
 		install -d -o mysql -g mysql /run/mysqld
 		start_service mariadbd --user=mysql
 		await mariadb-admin ping

@@ -27,15 +27,13 @@ works()
 	serves "$site" one old && serves "$visitors" one old && write "$database" "$1"
 }
 
-# The secrets are created on one node. The databases use minimal sizes.
+# The secrets are created on one node.
 nodes_ready()
 {
 	local node jobs=() job
 
 	for node in "${nodes[@]}"; do
-		on n1 tar -C /etc/quorate -c site.secret repl.secret | on "$node" tar -C /etc/quorate -x &&
-			on "$node" sh -c "printf '%s\n' '[mysqld]' innodb_log_file_size=8M innodb_buffer_pool_size=16M \
-				performance_schema=OFF >/etc/mysql/mariadb.conf.d/91-small.cnf" || return
+		on n1 tar -C /etc/quorate -c site.secret repl.secret | on "$node" tar -C /etc/quorate -x || return
 		on "$node" env -u TMPDIR bash "$recipe/node.sh" &
 		jobs+=("$!")
 	done

@@ -30,7 +30,7 @@ real_mysql() {
 # mysql_image_options DIRECTORY: prints the options that the image needs at that location.
 mysql_image_options() {
 	local usr=$1/root/usr
-	printf '%s\n' gtid-mode=ON enforce-gtid-consistency=ON mysqlx=0 secure-file-priv=
+	printf '%s\n' mysqlx=0 secure-file-priv=
 	[[ $REAL_MYSQL != */unstable ]] || printf '%s\n' basedir="$usr" plugin-dir="$usr/lib/mysql/plugin" \
 		lc-messages-dir="$usr/share/mysql" character-sets-dir="$usr/share/mysql/charsets"
 }

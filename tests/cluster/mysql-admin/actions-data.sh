@@ -23,8 +23,8 @@ snapshot()
 	local status=0
 
 	signal_server STOP "$1" || return
-	disk "$1"
-	until_true 5 cp -aT "$REPLY/db" "$2" || status=$? # the agent may rename a file meanwhile
+	data_of "$1"
+	until_true 5 cp -aT "$REPLY" "$2" || status=$? # the agent may rename a file meanwhile
 	signal_server CONT "$1" && return "$status"
 }
 
@@ -47,7 +47,7 @@ prepare_image()
 # install_image KIND: on the stopped replica. A new installation contains only the accounts.
 install_image()
 {
-	on "$replica" sh -c 'rm -rf /var/log/db && mv /var/log/tmp/image /var/log/db' || return
+	on "$replica" sh -c "rm -rf $datadir && mv /var/log/tmp/image $datadir && sync -f $datadir" || return
 	[[ $1 == empty ]] || return 0
 	start_manually "$replica" --skip-networking &&
 		sql "$replica" "SET sql_log_bin = 0; DROP DATABASE app; ALTER USER repl@'%' IDENTIFIED BY '$password'" &&

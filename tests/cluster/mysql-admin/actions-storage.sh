@@ -14,9 +14,9 @@ attach_disk()
 
 	truncate -s 700M "$work/image" && mkfs.ext4 -qF -m 0 "$work/image" && device=$(losetup --find --show "$work/image") &&
 		rm "$work/image" && cp -a "$device" "$work/device" && evacuate "$1" || return
-	on "$1" sh -ec "cd /var/log; mv db db.moved; mkdir db; mount '$work/device' db; cp -a db.moved/. db; rm -r db.moved" || return
+	on "$1" sh -ec "cd ${datadir%/*}; mv db db.moved; mkdir db; mount '$work/device' db; cp -a db.moved/. db; rm -r db.moved" || return
 	read -r pid _ <"/run/quorate-lab/$LAB/$1/init.pid"
-	exec {disk_fd}<"/proc/$pid/root/var/log/db"
+	exec {disk_fd}<"/proc/$pid/root$datadir"
 	[[ $(stat -Lc %d "/proc/$$/fd/$disk_fd") == "$(stat -c %r "$device")" ]] && unstandby "$1" && await 90 reported_healthy
 }
 
@@ -24,8 +24,8 @@ attach_disk()
 detach_disk()
 {
 	evacuate "$1" || return
-	on "$1" sh -ec 'cd /var/log; cp -a db db.moved; umount --lazy db; rmdir db; mv db.moved db
-		rm -rf db/lost+found db/.quorate' && unstandby "$1"
+	on "$1" sh -ec "cd ${datadir%/*}; cp -a db db.moved; umount --lazy db; rmdir db; mv db.moved db
+		rm -rf db/lost+found db/.quorate" && unstandby "$1"
 }
 
 # with_disk primary|replica FUNCTION: calls the function with a node that has that role and a file system of its own.
@@ -65,15 +65,15 @@ fill_disk()
 	local status=0
 
 	# shellcheck disable=SC2016 # expanded on the node
-	on "$1" sh -c 'cd /var/log/db; fallocate -l "$(($(stat -f -c "%a * %S" .) - 1000000))" ballast
+	on "$1" env -C "$datadir" sh -c 'fallocate -l "$(($(stat -f -c "%a * %S" .) - 1000000))" ballast
 		cat /dev/zero >>ballast; sync -f .; cat /dev/zero >>ballast' 2>/dev/null
 	await 30 status_reports_problem && await_commits 100 && await_updates "$unhealthy_limit" || status=$?
-	on "$1" rm /var/log/db/ballast && return "$status"
+	on "$1" rm "$datadir/ballast" && return "$status"
 }
 
 rebuild_disk()
 {
-	tool "$1" quorate-mysql reinit db && on "$1" sh -c 'ls -d /var/log/db/.quorate/data.before-*'
+	tool "$1" quorate-mysql reinit db && on "$1" sh -c "ls -d $datadir/.quorate/data.before-*"
 }
 
 action disruptive hang_disk primary replica

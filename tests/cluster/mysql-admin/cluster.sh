@@ -96,7 +96,7 @@ attributes_xml()
 # The operation timeouts exceed the write pause limit, so an agent that waits for a timeout fails the test.
 create_resource()
 {
-	local parameters=(datadir=/var/log/db config=/var/log/db.cnf log=/var/log/db.log ${binary:+"binary=$binary"}
+	local parameters=("datadir=$datadir" config=/var/log/db.cnf log=/var/log/db.log ${binary:+"binary=$binary"}
 		"node_list=$(node_list)" replication_user=repl replication_passwd_file=/var/log/repl.secret
 		rejoin=auto "resync=$(dialect backup clone)" retire_timeout=4s max_slave_lag=5)
 
@@ -134,10 +134,10 @@ install_servers()
 	databases || return
 	for node in "${nodes[@]}"; do
 		disk "$node"
-		printf '%s\n' event-scheduler=ON sync-binlog=1 "max-connections=$hog_limit" >>"$REPLY/db.cnf"
-		dialect '' plugin-load-add=mysql_clone.so >>"$REPLY/db.cnf"
+		printf '%s\n' event-scheduler=ON "max-connections=$hog_limit" >>"$REPLY/db.cnf"
 	done
-	rm -rf "$work/installed" && cp -a "$REPLY/db" "$work/installed"
+	data_of n1
+	rm -rf "$work/installed" && cp -a "$REPLY" "$work/installed"
 }
 
 # deploy COUNT: sets up COUNT servers and the client in a new test cluster.
@@ -234,7 +234,7 @@ kill_server()
 # start_manually NODE OPTION...: starts a server without the agent, as systemd does.
 start_manually()
 {
-	on "$1" setsid -f "${binary:-mariadbd}" --defaults-file=/var/log/db.cnf --user=mysql --datadir=/var/log/db \
+	on "$1" setsid -f "${binary:-mariadbd}" --defaults-file=/var/log/db.cnf --user=mysql --datadir="$datadir" \
 		--socket="$socket" --pid-file=/run/mysqld/mysqld.pid --log-error=/var/log/db.log "${@:2}" \
 		</dev/null &>/dev/null
 	await 60 answers "$1"

@@ -88,7 +88,7 @@ describe_node()
 	on "$1" timeout 10 crm_mon -1rfA
 	tool "$1" quorate status
 	tool "$1" quorate-mysql status
-	on "$1" sh -c 'cat /var/log/db/quorate.state; ls -d /var/log/db* /var/log/db/quorate*'
+	on "$1" sh -c "cat $datadir/quorate.state; ls -d $datadir* $datadir/quorate*"
 	on "$1" timeout 5 mariadb --no-defaults --socket="$socket" -e "SHOW REPLICA STATUS\G SHOW PROCESSLIST;
 		SHOW GLOBAL VARIABLES WHERE variable_name RLIKE 'gtid|read_only|semi_sync'; SHOW STATUS LIKE 'rpl_semi%'"
 }
