@@ -89,6 +89,7 @@ has_a_hung_database_server()
 has_a_full_database_disk()
 {
 	allow_failovers 1 "$unhealthy_primary_seconds"
+	# shellcheck disable=SC2016 # expanded on the node
 	on "$node" sh -c 'fallocate -l $(($(stat -f -c "%a * %S" /var/lib/mysql) - 4000000)) /var/lib/filler' || return
 	fault_lasts $((2 * pause))
 	until_true 60 on "$node" rm -f /var/lib/filler

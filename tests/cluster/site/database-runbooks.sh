@@ -100,10 +100,10 @@ back_up_and_lose_a_table()
 		root_sql "$REPLY" <<<'DROP TABLE app.archive'
 }
 
+# Waits until the replicas have applied the restore. If they never do, the oracles report it.
 resume_application()
 {
-	eventually "$recovery_seconds" database_recovered &&
-		eventually 30 servers_match stopped "$(now)"
+	eventually "$recovery_seconds" database_recovered && eventually 30 servers_match stopped "$(now)"
 	rm "$work/database-paused"
 }
 

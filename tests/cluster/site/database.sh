@@ -38,7 +38,7 @@ database_choose()
 	[[ $name_resolution != on ]] || outside_users[dns]+=' db-*'
 	anchors+=("$database_anchor")
 	[[ -z $database_reader ]] || anchors+=(reader)
-	weight_of[$database_anchor]=2
+	weight_of["$database_anchor"]=2
 	add_database_events
 	add_database_runbooks
 }
@@ -100,11 +100,13 @@ write_manual_options()
 
 prepare_server()
 {
+	local hosts
+
 	[[ $database_kind == mariadb ]] || install_mysql_package "$1" || return
 	site_options | on "$1" sh -ec "umask 022; cat >/etc/mysql/$database_kind.conf.d/95-site.cnf
 		umask 077; echo secret >/etc/quorate/repl.secret" || return
 	# Only the name server knows the client.
-	on "$1" sh -c 'hosts=$(grep -vw client /etc/hosts) && echo "$hosts" >/etc/hosts' || return
+	hosts=$(on "$1" grep -vw client /etc/hosts) && on "$1" sh -c 'cat >/etc/hosts' <<<"$hosts" || return
 	[[ $tls == no ]] || on "$1" install -o mysql -m 600 "$work"/server.{pem,key} /etc/mysql/ || return
 	[[ -n ${database_by_node_script:-} ]] || { write_manual_options "$1" "${1#n}" && new_data_directory "$1"; }
 }

@@ -5,6 +5,7 @@
 # does not change the others. A new event changes only the steps in which it is chosen.
 
 site_choices=()
+node_count='' filesystem=
 events=()     # functions; the modules add theirs
 conditions=() # functions that start an activity which is not a fault, such as a dump, before an event
 anchors=()    # resources that run on one node; an event's node is chosen relative to one of them

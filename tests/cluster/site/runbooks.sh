@@ -94,7 +94,7 @@ is_patched_before_the_others()
 	local first=$node
 
 	allow_failovers $((failovers * ${#nodes[@]}))
-	for node in "$first" ${nodes[*]/$first/}; do
+	for node in "$first" $(printf '%s\n' "${nodes[@]}" | grep -vx "$first"); do
 		acknowledge_failures && is_patched || return
 		open_runbook patching "s/do sleep 5/do ((SECONDS < $recovery_seconds)); sleep 5/"
 		follow "$node" 'until quorate status' || return

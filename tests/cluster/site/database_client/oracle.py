@@ -75,7 +75,7 @@ def inconsistencies(content: Content) -> Iterator[str]:
         yield f"increments were lost or repeated for the writers {broken}"
     if wrong:
         yield f"the accounts {wrong} differ from their last entry"
-    if differing := set(map(tuple, content["archive"])) ^ set(map(tuple, schema.archive_rows())):
+    if differing := {tuple(row) for row in content["archive"]} ^ {tuple(row) for row in schema.archive_rows()}:
         yield f"the archive differs in the rows {sorted({int(row[0]) for row in differing})[:10]}"
 
 
