@@ -82,6 +82,7 @@ databases()
 			CREATE USER app@'%' IDENTIFIED BY 'app';
 			GRANT ALL ON app.* TO app@'%';
 		END
+		[[ -z ${LAB_FS:-} ]] || on "$node" sync -f / || return
 	done
 	edit servers "\"${list% }\""
 }

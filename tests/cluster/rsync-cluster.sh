@@ -76,6 +76,9 @@ cluster_start() {
 		! declare -F prepare >/dev/null || prepare "$node"
 	done
 	on n1 sh -c "mkdir -p $tree/sub; for i in \$(seq 0 199); do echo 0 >$tree/f\$i; done; echo deep >$tree/sub/deep"
+	for node in "${nodes[@]}"; do
+		[[ -z ${LAB_FS:-} ]] || on "$node" sync -f "$tree"
+	done
 	check "the rsync resource is created" on n1 cibadmin --create --scope resources \
 		--xml-text "$(resource "$@")"
 	check "the only node with files in the replicated directory becomes the rsync source" eventually 120 promoted n1
