@@ -269,6 +269,11 @@ static const struct command *const commands[] = {
 				.min_operands = 3,
 				.max_operands = 3,
 				.run = health_test_storage},
+	&(const struct command){.name = "test-binlog-storage",
+				.operand_usage = "USER DATADIR PREFIXES",
+				.min_operands = 3,
+				.max_operands = 3,
+				.run = health_test_binlog_storage},
 	&(const struct command){.name = "refresh", .run = background_monitor_run},
 	NULL,
 };

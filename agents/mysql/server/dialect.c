@@ -61,10 +61,12 @@ const struct dialect dialect_mariadb = {
 	.enable_writes = "SET GLOBAL read_only=0",
 	.semisync_source_prefix = "rpl_semi_sync_master",
 	.semisync_replica_prefix = "rpl_semi_sync_slave",
-	.commit_probe_insert_fragment =
-		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
-	.commit_probe_delete_fragment =
-		"mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
+	.commit_probe_insert =
+		"INSERT INTO mysql.gtid_slave_pos (domain_id, sub_id, server_id, seq_no) VALUES (4294967295, 0, 0, 0)",
+	.commit_probe_delete =
+		"DELETE FROM mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id = 0",
+	.commit_probe_table = "mysql.gtid_slave_pos",
+	.heartbeats_query = "SHOW ALL SLAVES STATUS", /* sorted by name */
 	.max_semisync_timeout = "18446744073709551615",
 	.source_host_column = "Master_Host",
 	.source_port_column = "Master_Port",
@@ -72,6 +74,8 @@ const struct dialect dialect_mariadb = {
 	.sql_running_column = "Slave_SQL_Running",
 	.lag_column = "Seconds_Behind_Master",
 	.received_gtids_column = "Gtid_IO_Pos",
+	.io_state_column = "Slave_IO_State",
+	.read_position_column = "Read_Master_Log_Pos",
 };
 
 #define DIALECT_MYSQL(source, replica)                                                                        \
@@ -96,9 +100,15 @@ const struct dialect dialect_mariadb = {
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.commit_probe_insert_fragment =                                                                       \
-		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
-	.commit_probe_delete_fragment = "mysql.time_zone_leap_second WHERE Transition_time",                  \
+	.commit_probe_insert = "INSERT INTO mysql.time_zone_leap_second (Transition_time, Correction) VALUES (0, 0)", \
+	.commit_probe_delete = "DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 0", \
+	.commit_probe_table = "mysql.time_zone_leap_second", \
+	.heartbeats_query = "SELECT count_received_heartbeats AS Slave_received_heartbeats, " \
+		"heartbeat_interval AS Slave_heartbeat_period " \
+		"FROM performance_schema.replication_connection_status JOIN " \
+		"performance_schema.replication_connection_configuration USING (channel_name) " \
+		"WHERE channel_name = ''", \
+	.io_state_column = "Replica_IO_State", .read_position_column = "Read_Source_Log_Pos", \
 	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
 	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
 	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
@@ -140,4 +150,19 @@ const struct dialect *dialect_for_semisync_plugins(const struct dialect *dialect
 	if (old)
 		return &dialect_mysql_legacy_plugins;
 	return dialect == &dialect_mysql_legacy_plugins ? &dialect_mysql_8 : dialect;
+}
+
+const char *dialect_binlog_status_query(const struct dialect *dialect, const char *version)
+{
+	const bool renamed = dialect->flavour == GTID_MYSQL && strverscmp(version, "8.2") >= 0;
+
+	return renamed ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS";
+}
+
+bool dialect_is_privilege_error(unsigned error)
+{
+	return error == 1044 || /* ER_DBACCESS_DENIED_ERROR */
+	       error == 1142 || /* ER_TABLEACCESS_DENIED_ERROR */
+	       error == 1143 || /* ER_COLUMNACCESS_DENIED_ERROR */
+	       error == 1227; /* ER_SPECIFIC_ACCESS_DENIED_ERROR */
 }

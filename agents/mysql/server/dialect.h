@@ -36,15 +36,14 @@ struct dialect {
 	const char *gtid_wait_function; /* (position, seconds); returns 0 once it is applied */
 	const char *disable_writes, *enable_writes;
 	const char *semisync_source_prefix, *semisync_replica_prefix; /* of variable names */
-	/*
-	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
-	 * table. The server ID completes the key, which no real row has.
-	 */
-	const char *commit_probe_insert_fragment, *commit_probe_delete_fragment;
+	/* For the commit probe: an InnoDB system table, and statements for a key that no real row has. */
+	const char *commit_probe_table, *commit_probe_insert, *commit_probe_delete;
+	/* Its first row has Slave_received_heartbeats and Slave_heartbeat_period of the default channel. */
+	const char *heartbeats_query;
 	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `replica_status_query` statement. */
 	const char *source_host_column, *source_port_column, *io_running_column,
-		*sql_running_column, *lag_column, *received_gtids_column;
+		*sql_running_column, *lag_column, *received_gtids_column, *io_state_column, *read_position_column;
 };
 
 extern const struct dialect dialect_mariadb, dialect_mysql_9, dialect_mysql_8,
@@ -57,3 +56,9 @@ extern const struct dialect dialect_mariadb, dialect_mysql_9, dialect_mysql_8,
 int dialect_choose(const char *version, struct fault *fault, const struct dialect **ret_dialect);
 
 const struct dialect *dialect_for_semisync_plugins(const struct dialect *dialect, bool old);
+
+/* Returns the statement that shows the end of the binary log, which MySQL 8.2 renamed. */
+const char *dialect_binlog_status_query(const struct dialect *dialect, const char *version);
+
+/* Returns whether a server error means that the account lacks a privilege for the statement. */
+bool dialect_is_privilege_error(unsigned error);

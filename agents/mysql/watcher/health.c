@@ -10,6 +10,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 #include "base/num.h"
@@ -33,6 +35,7 @@
 
 #define WRITE_TEST_FILE "quorate.write-test"
 #define WRITE_TEST_BYTES 65536
+#define BINLOG_WRITE_TEST_BYTES 4096 /* this test is repeated all day */
 
 #define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
@@ -72,26 +75,26 @@ static int health_check_result(const struct health_check *check)
 /* The commit probe ----------------------------------------------------------------------------- */
 
 /*
- * Inserts and deletes a row in one transaction, in a table that every server has. That exercises the
- * redo log, the binary log and the acknowledgement, and needs nothing of a replica.
- *
- * A row lock is not a backup's, but that of an earlier probe that hangs, so it must not end in a
- * timeout. MariaDB lets root write despite read_only, so the INSERT tests that itself, and a demotion
- * then ends the session. Its second condition is for replicas, if the statement is logged as such.
+ * The probe must never take a GTID: after a restore, the next ones belong to the binary logs that the
+ * administrator may replay at any time. So it has two steps. An unlogged commit passes the locks and
+ * writes the redo log, and a test write in the directory of the binary log stands in for the log entry.
+ */
+
+/*
+ * Inserts and deletes a row in one transaction, in a table that every server has. A row lock is not a
+ * backup's, but that of an earlier probe that hangs, so it must not end in a timeout.
  */
 static int health_probe_commit(struct server_job *job)
 {
 	static const char *const steps[] = {"START", "END", "ROLLBACK"};
 	struct context *ctx = &job->ctx;
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	long long id;
 	int r = server_job_connect(job);
 
 	if (r || ctx->status.read_only)
 		return r ? r : -EROFS;
 	r = context_execute(
 		ctx,
-		"SET SESSION autocommit=0, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
+		"SET SESSION sql_log_bin=0, autocommit=0, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
 	/*
 	 * Fail if a backup blocks commits. MariaDB's BACKUP STAGE lets an INSERT start, which would hang
 	 * on a frozen filesystem. An empty XA transaction needs the same lock as a commit, but no file.
@@ -100,24 +103,30 @@ static int health_probe_commit(struct server_job *job)
 	     i++)
 		r = context_execute(ctx, "XA %s 'quorate-commit-probe'", steps[i]);
 	if (!r)
-		r = context_query(ctx, &rows, "SELECT @@global.server_id AS id");
-	id = rows_number(&rows, 0, "id", 0);
+		r = context_execute(ctx, "%s", ctx->dialect->commit_probe_insert);
 	if (!r)
-		r = context_execute(
-			ctx,
-			"INSERT INTO %s, %lld FROM DUAL WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
-			ctx->dialect->commit_probe_insert_fragment, id, id);
+		r = context_execute(ctx, "%s", ctx->dialect->commit_probe_delete);
 	if (!r)
-		r = context_execute(ctx, "DELETE FROM %s = %lld",
-				    ctx->dialect->commit_probe_delete_fragment, id);
-	return r ? r : context_execute(ctx, "COMMIT");
+		r = context_execute(ctx, "COMMIT");
+	/* Like a client's commit, this waits for a transaction that is being written to the binary log. */
+	return r ? r :
+		   context_execute(ctx, "%s",
+				   dialect_binlog_status_query(ctx->dialect,
+							       sql_server_version(ctx->sql)));
+}
+
+static bool commit_probe_was_denied(const struct server_job *job)
+{
+	return job->result == -EREMOTEIO && job->ctx.sql &&
+	       dialect_is_privilege_error(sql_error_number(job->ctx.sql));
 }
 
 static enum commit_probe_outcome classify_commit_probe(const struct server_job *job)
 {
 	const unsigned error = job->ctx.sql ? sql_error_number(job->ctx.sql) : 0;
 
-	if (!job->result || job->result == -EUSERS || job->result == -EROFS)
+	if (!job->result || job->result == -EUSERS || job->result == -EROFS ||
+	    commit_probe_was_denied(job))
 		return COMMIT_PROBE_NO_ERROR;
 	if (error == SQL_LOCK_TIMEOUT_ERROR || error == SQL_DEADLOCK)
 		return COMMIT_PROBE_LOCK_TIMEOUT;
@@ -144,8 +153,38 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 		health_on_commit_seen(w);
 }
 
+/* An exit code other than EXIT_FAILURE says nothing about the storage, as after a downgrade. */
+static void on_binlog_test_done(int status, bool timed_out, void *data)
+{
+	struct watcher *w = data;
+	const bool failed = WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FAILURE;
+
+	health_check_mark_ended(&w->health.binlog_test, failed);
+	if (!failed)
+		health_on_commit_seen(w);
+}
+
+/*
+ * Runs a subcommand that writes test files. It is a process, because a thread that is blocked on the
+ * disk would keep the watcher from exiting. Without the watcher's environment, a stop does not wait for
+ * it either.
+ */
+static void health_start_write_test(struct watcher *w, struct health_check *check,
+				    const char *subcommand, const struct child_ops *ops)
+{
+	const char *const argv[] = {subcommand, w->config->user, w->config->datadir,
+				    w->server.poll_results.log_path_prefixes, NULL};
+	const struct child_options plan = {
+		.argv = argv, .envp = (const char *const[]){NULL}, .ops = ops, .data = w};
+	struct child *child;
+
+	if (health_check_is_due(check))
+		health_check_mark_started(check, watcher_spawn_subcommand(w, plan, &child, NULL));
+}
+
 static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 {
+	static const struct child_ops ops = {.on_exited = on_binlog_test_done};
 	struct health *h = &w->health;
 	const enum commit_probe_outcome outcome = classify_commit_probe(job);
 
@@ -154,7 +193,26 @@ static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 			 job->ocf_call.fault.reason);
 	health_check_mark_ended(&h->commit_probe, (int)outcome);
 	if (!job->result)
-		health_on_commit_seen(w);
+		health_start_write_test(w, &h->binlog_test, "test-binlog-storage", &ops);
+	else if (commit_probe_was_denied(
+			 job)) /* the primary counts as idle; validate-all says so */
+		h->last_commit_at_ms = h->commit_probe.ended_at_ms;
+}
+
+/*
+ * The first step is repeated while the second hangs, and takes precedence: a backup may have locked
+ * the server and frozen its filesystem between them.
+ */
+static enum commit_probe_outcome commit_probe_result(const struct health *h)
+{
+	const int commit = health_check_result(&h->commit_probe);
+	const int binlog = health_check_result(&h->binlog_test);
+
+	if (commit > COMMIT_PROBE_NO_ERROR)
+		return (enum commit_probe_outcome)commit;
+	if (commit == CHECK_OVERDUE || binlog == CHECK_OVERDUE)
+		return COMMIT_PROBE_OVERDUE;
+	return binlog == CHECK_FAILED ? COMMIT_PROBE_STORAGE_ERROR : COMMIT_PROBE_NO_ERROR;
 }
 
 static bool is_writable_cluster_primary(const struct watcher *w)
@@ -171,7 +229,7 @@ void health_start_commit_probe(struct watcher *w)
 			  IDLE_BEFORE_COMMIT_PROBE_MS;
 	const struct server_job plan = {.run = health_probe_commit, .done = on_commit_probe_done};
 
-	/* A probe that races with the write fence would become an errant transaction. */
+	/* The write fence would have to wait for a running probe. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
 	    is_writable_cluster_primary(w) && !w->server.poll_error &&
 	    w->server.poll_results.data_consistency == DATA_COMPLETE &&
@@ -225,7 +283,7 @@ static void health_start_login_tests(struct watcher *w, bool all)
 
 /* The storage test ----------------------------------------------------------------------------- */
 
-static int health_write_test_file(const char *directory)
+static int health_write_test_file(const char *directory, size_t bytes)
 {
 	static const char block[WRITE_TEST_BYTES];
 	AUTO_CLOSE int dir = -1, file = -1;
@@ -239,7 +297,7 @@ static int health_write_test_file(const char *directory)
 		return r == -EEXIST ? 0 : r;
 	(void)unlinkat(dir, WRITE_TEST_FILE, 0);
 	errno = ENOSPC; /* the cause of a short write */
-	return write(file, block, sizeof(block)) != sizeof(block) || fsync(file) < 0 ? -errno : 0;
+	return write(file, block, bytes) != (ssize_t)bytes || fsync(file) < 0 ? -errno : 0;
 }
 
 /*
@@ -256,15 +314,32 @@ int health_test_storage(const struct command_line *line)
 	if (privileges_drop_to_user(user, user, &(struct privileges){.no_new_privs = true}) ||
 	    disk_is_full(datadir, START_FREE_BYTES_MIN))
 		return EXIT_FAILURE;
-	r = chdir(datadir) < 0 ? -errno : health_write_test_file(".");
+	r = chdir(datadir) < 0 ? -errno : health_write_test_file(".", WRITE_TEST_BYTES);
 	while ((!r || r == -EACCES || r == -ENOENT) && (directory = strsep(&rest, "\n"))) {
 		char *name = strrchr(directory, '/');
 
 		if (name) {
 			name[1] = '\0';
-			r = health_write_test_file(directory);
+			r = health_write_test_file(directory, WRITE_TEST_BYTES);
 		}
 	}
+	return !r || r == -EACCES || r == -ENOENT ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int health_test_binlog_storage(const struct command_line *line)
+{
+	const char *user = line->operands[0], *datadir = line->operands[1];
+	AUTO_FREE char *prefix = strndup(line->operands[2], strcspn(line->operands[2], "\n"));
+	char *name = prefix ? strrchr(prefix, '/') : NULL;
+	int r;
+
+	if (privileges_drop_to_user(user, user, &(struct privileges){.no_new_privs = true}))
+		return EX_OSERR;
+	if (name)
+		name[1] = '\0';
+	r = chdir(datadir) < 0 ?
+		    -errno :
+		    health_write_test_file(name ? prefix : ".", BINLOG_WRITE_TEST_BYTES);
 	return !r || r == -EACCES || r == -ENOENT ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -312,22 +387,11 @@ static void health_on_storage_test_done(int status, bool timed_out, void *data)
 	health_report_crash_if_due(w);
 }
 
-/*
- * A process makes the test, because a thread that is blocked on the disk would keep the watcher from
- * exiting. Without the watcher's environment, a stop does not wait for it either.
- */
 static void health_start_storage_test(struct watcher *w)
 {
 	static const struct child_ops ops = {.on_exited = health_on_storage_test_done};
-	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
-				    w->server.poll_results.log_path_prefixes, NULL};
-	const struct child_options plan = {
-		.argv = argv, .envp = (const char *const[]){NULL}, .ops = &ops, .data = w};
-	struct child *child;
 
-	if (health_check_is_due(&w->health.storage_test))
-		health_check_mark_started(&w->health.storage_test,
-					  watcher_spawn_subcommand(w, plan, &child, NULL));
+	health_start_write_test(w, &w->health.storage_test, "test-storage", &ops);
 }
 
 void health_on_server_exit(struct watcher *w)
@@ -397,7 +461,7 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 static void health_evaluate(struct watcher *w)
 {
 	struct health *h = &w->health;
-	const int probe = health_check_result(&h->commit_probe);
+	const bool probe_running = h->commit_probe.running || h->binlog_test.running;
 	const long long max_session_id = w->server.poll_results.max_remote_session_id;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const struct health_facts facts = {
@@ -410,9 +474,7 @@ static void health_evaluate(struct watcher *w)
 		.since_commit_ms = now - h->last_commit_at_ms,
 		.ack_waited_ms =
 			w->server.commit_acks_stalled ? now - w->server.commit_acked_at_ms : 0,
-		.commit_probe_outcome = probe == CHECK_OVERDUE ? COMMIT_PROBE_OVERDUE :
-					probe == CHECK_UNKNOWN ? COMMIT_PROBE_NO_ERROR :
-								 (enum commit_probe_outcome)probe,
+		.commit_probe_outcome = commit_probe_result(h),
 		.storage_failed = health_storage_is_failing(h),
 		.first_storage_test_pending = health_storage_test_is_pending(h),
 		.committed_since_promotion = !h->no_commit_since_promotion,
@@ -440,7 +502,7 @@ static void health_evaluate(struct watcher *w)
 		h->local_primary_failing_at_ms = next.problem_since ? facts.now_ms : 0;
 	if (facts.ack_waited_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
 				    facts.commit_probe_outcome != COMMIT_PROBE_LOCK_TIMEOUT &&
-				    (h->commit_probe.running || facts.commit_probe_outcome)))
+				    (probe_running || facts.commit_probe_outcome)))
 		health_start_storage_test(w);
 }
 

@@ -133,6 +133,7 @@ struct health_check {
 struct health {
 	struct config_nodes nodes;
 	struct health_check commit_probe;		 /* result: an enum commit_probe_outcome */
+	struct health_check binlog_test; /* the probe's second step; result: whether it failed */
 	struct health_check storage_test;		 /* result: whether it failed */
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_since_promotion;

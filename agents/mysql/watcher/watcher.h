@@ -23,5 +23,8 @@ int watcher_run(const struct command_line *line);
  */
 int health_test_storage(const struct command_line *line);
 
+/* "test-binlog-storage USER DATADIR PREFIXES": writes one small file where the first prefix points. */
+int health_test_binlog_storage(const struct command_line *line);
+
 /* "refresh": the monitor that the watcher runs between Pacemaker's. */
 int background_monitor_run(const struct command_line *line);
