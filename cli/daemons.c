@@ -113,6 +113,13 @@ bool primary_is_stale(enum agent_with_daemon agent, const json_t *status)
 	return json_get_bool(primary_node_status(agent, status), "stale");
 }
 
+json_t *node_status_lag(enum agent_with_daemon agent, const json_t *status, const json_t *node)
+{
+	if (!primary_node_status(agent, status) || primary_is_stale(agent, status))
+		return NULL;
+	return json_object_get(node, "lag");
+}
+
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
 bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node)

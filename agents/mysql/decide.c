@@ -538,6 +538,11 @@ static struct decision decide_replica_action(const struct observation *o)
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
 	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
 		return decide_repair_or_fail(o, "the applier has stopped with a temporary error");
+	/* Until the server's timeout, this node could neither vote nor connect to a restarted primary. */
+	if (o->trigger == TRIGGER_MONITOR && o->connection_is_silent &&
+	    !o->primary_reports_writable)
+		return DECISION(STOP_RECEIVER,
+				"the primary is gone, but its connection is still open");
 	if (o->trigger == TRIGGER_MONITOR && context_remote_primary(ctx) &&
 	    needs_to_follow_primary(o))
 		return DECISION(FOLLOW_PRIMARY, "the replica is not in sync with the primary");
@@ -686,6 +691,9 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 	if (state == ROLE_FAILED || !o->server_pid || o->query_error ||
 	    o->data_consistency != DATA_COMPLETE || standby_awaits_full_copy(ctx) ||
 	    lag_exceeds_limit(ctx) || (status->has_source && !status->applying))
+		return READABLE_NO;
+	/* The grace period starts with the last contact, not when its loss is noticed. */
+	if (!status->receiving && status->source_silent_ms >= SERVE_READS_GRACE_PERIOD_MS)
 		return READABLE_NO;
 	if (!context_uses_elections(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;

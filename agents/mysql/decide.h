@@ -63,6 +63,7 @@ struct observation {
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
 	bool primary_reports_not_writable; /* according to the watchers, the recorded primary accepts no writes */
 	bool primary_reports_writable; /* according to them it does, whether or not this node can connect to it */
+	bool connection_is_silent; /* as in the watcher's status, which an action replaces with the server's */
 	struct sync_set_facts notified_node_changes; /* instances that start or have stopped */
 	struct node_names nodes_to_promote;	     /* from a notification */
 
@@ -83,6 +84,8 @@ enum promotion_score_level {
 	SCORE_LAST_RESORT = 5,
 	SCORE_UNPROMOTABLE = -1000000,
 };
+
+#define SERVE_READS_GRACE_PERIOD_MS 20000
 
 enum read_eligibility {
 	READABLE_NO,

@@ -36,7 +36,6 @@
 #define RECORD_FROZEN_WARNING_TEXT "grace_reason"    /* the first warning of the grace period */
 #define RECORD_PENDING_SCORE "rank" /* passes this monitor's score to promotion_score() */
 
-#define SERVE_READS_GRACE_PERIOD_MS 20000
 #define WARNING_TEXT_FREEZE_MS 10000
 #define ATTRIBUTE_RESEND_INTERVAL_MS 25000
 #define ATTRIBUTE_DELIVERY_DELAY_MS 1000 /* for a node attribute to reach the controller */
@@ -215,6 +214,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 					  config_replication_hash(config);
 	o->primary_reports_not_writable = ctx->status.primary_reports_not_writable;
 	o->primary_reports_writable = ctx->status.primary_reports_writable;
+	o->connection_is_silent = ctx->status.connection_is_silent;
 	o->full_copy_awaits_install = standby_awaits_full_copy(ctx) &&
 				      staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);

@@ -188,7 +188,7 @@ static void add_replication_samples(const struct daemon_sample_context *s, const
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
-		if (!primary_is_stale(s->agent, s->status))
+		if (node_status_lag(s->agent, s->status, local))
 			add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
 					"Replication lag of this replica.");
 	}
@@ -247,7 +247,7 @@ static void add_rsync_samples(const struct daemon_sample_context *s, const json_
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
 			  "Whether this target follows the source and has a complete copy.");
-	if (primary_node_status(DAEMON_RSYNC, s->status) && !primary_is_stale(s->agent, s->status))
+	if (node_status_lag(s->agent, s->status, local))
 		add_json_sample(s, "rsync_replication_lag_seconds", local, "lag",
 				"Time since this target last matched the source.");
 	add_json_sample(s, "rsync_pass_done_paths", pass, "done",

@@ -157,6 +157,17 @@ static json_t *summarize_ipvs_resource(struct resource_row *row)
 			 "standbys", active_nodes(row, role_is_unpromoted), "services", list);
 }
 
+/* Returns a boolean, or null without a current report of that node and of the primary or source. */
+static json_t *summarize_in_sync(enum agent_with_daemon agent, const json_t *status,
+				 const json_t *report)
+{
+	const bool incomplete = agent == DAEMON_MYSQL && !json_object_get(report, "in_sync");
+
+	if (!report || incomplete || primary_is_stale(agent, status))
+		return json_null();
+	return json_boolean(!daemon_status_replica_problem(agent, status, report));
+}
+
 /*
  * A hung daemon leaves its node attributes unchanged, so they never prove that a copy is in sync. They are
  * the only source of the lag on a node that runs no daemon.
@@ -173,11 +184,9 @@ static json_t *summarize_rsync_target(const struct resource_row *row, const char
 				 row_node_attr_number(row, node, "-lag"), "pending",
 				 row_node_attr_number(row, node, "-pending"), "in_sync");
 	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
-			 json_object_get(report, "lag"), "pending",
+			 node_status_lag(DAEMON_RSYNC, row->daemon_status, report), "pending",
 			 json_object_get(report, "pending"), "in_sync",
-			 report ? json_boolean(!daemon_status_replica_problem(
-					  DAEMON_RSYNC, row->daemon_status, report)) :
-				  json_null());
+			 summarize_in_sync(DAEMON_RSYNC, row->daemon_status, report));
 }
 
 /* Returns the nodes' reports of paths that are not replicated, or NULL if there are none. */
@@ -222,9 +231,11 @@ static json_t *summarize_mysql_resource(struct resource_row *row)
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
-		json_append(replicas, json_pack("{s:s, s:O?, s:O?}", "node", node, "lag",
-						json_object_get(report, "lag"), "in_sync",
-						json_object_get(report, "in_sync")));
+		json_append(replicas,
+			    json_pack("{s:s, s:O?, s:o}", "node", node, "lag",
+				      node_status_lag(DAEMON_MYSQL, row->daemon_status, report),
+				      "in_sync",
+				      summarize_in_sync(DAEMON_MYSQL, row->daemon_status, report)));
 	}
 	if (*copy)
 		row_add_note(row, true, "copy: %s", copy);

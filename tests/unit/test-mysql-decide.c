@@ -29,6 +29,8 @@ enum {
 	BACKLOG = 1 << 11,
 	STORAGE_BAD = 1 << 12,
 	STORAGE_BACK = 1 << 13,
+	SILENT = 1 << 14, /* the receiver's connection; combine it with DISCONNECTED */
+	PRIMARY_REPORTS = 1 << 15,
 };
 
 struct row {
@@ -49,6 +51,7 @@ static void describe_server(struct server_status *v, unsigned facts)
 				    .receiving = !(facts &
 						   (PRIMARY | DISCONNECTED | PURGED | RESTARTED)),
 				    .applying = !(facts & (PRIMARY | DATA_ERROR | RESTARTED)),
+				    .receiver_connecting = facts & SILENT,
 				    .semisync_replica = !(facts & PRIMARY),
 				    .semisync_source = facts & PRIMARY,
 				    .semisync_clients = facts & PRIMARY ? 1 : 0,
@@ -91,6 +94,8 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 						   facts & STORAGE_BACK ? STORAGE_RECOVERED :
 									  STORAGE_OK,
 				  .started_by_agent = true,
+				  .connection_is_silent = facts & SILENT,
+				  .primary_reports_writable = facts & PRIMARY_REPORTS,
 				  .watcher_answered = !(facts & UNWATCHED),
 				  .may_vote = true};
 	assert_int_equal(repl_state_parse(&ctx->repl,
@@ -147,6 +152,10 @@ static const struct row monitors[] = {
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
 	{"stopped receiver", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_MARK_PROMOTABLE}, .follow = FOLLOW_OK},
+	{"silent connection to a lost primary", TRIGGER_MONITOR, DISCONNECTED | SILENT, ROLE_STANDBY_DEGRADED,
+	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
+	{"silent connection to a running primary", TRIGGER_MONITOR, DISCONNECTED | SILENT | PRIMARY_REPORTS,
+	 ROLE_STANDBY_DEGRADED, .actions = {ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
 	{"unreplayed relay log", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 FOLLOW_NOT_READY, RECORD_UNPROMOTABLE},

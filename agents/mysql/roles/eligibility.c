@@ -9,8 +9,16 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "mysql/server/process.h"
+
+/* MySQL: returns how many of the transactions with this server's UUID belong to the cluster's history. */
+static long long own_gtids_in_history(const struct context *ctx)
+{
+	return MAX(ctx->datadir_required_gtids.own_gtid_count,
+		   ctx->status.last_own_gtid_from_source);
+}
 
 long long eligibility_errant_count(const struct context *ctx)
 {
@@ -18,9 +26,9 @@ long long eligibility_errant_count(const struct context *ctx)
 
 	if (!ctx->datadir_required_gtids.position || !status->has_source ||
 	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
-	    status->own_gtid_count <= ctx->datadir_required_gtids.own_gtid_count)
+	    status->own_gtid_count <= own_gtids_in_history(ctx))
 		return status->errant_count;
-	return status->own_gtid_count - ctx->datadir_required_gtids.own_gtid_count;
+	return status->own_gtid_count - own_gtids_in_history(ctx);
 }
 
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
@@ -109,7 +117,7 @@ static void save_required_gtids_if_verified(const struct context *ctx, bool exac
 	const struct gtid_watermark *current = &ctx->datadir_required_gtids;
 	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .own_gtid_count = current->position ?
-								      current->own_gtid_count :
+								      own_gtids_in_history(ctx) :
 								      ctx->status.own_gtid_count,
 					    .datadir_id = exact ? "" : NULL};
 

@@ -100,15 +100,18 @@ const struct dialect dialect_mariadb = {
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.commit_probe_insert = "INSERT INTO mysql.time_zone_leap_second (Transition_time, Correction) VALUES (0, 0)", \
-	.commit_probe_delete = "DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 0", \
-	.commit_probe_table = "mysql.time_zone_leap_second", \
-	.heartbeats_query = "SELECT count_received_heartbeats AS Slave_received_heartbeats, " \
-		"heartbeat_interval AS Slave_heartbeat_period " \
-		"FROM performance_schema.replication_connection_status JOIN " \
-		"performance_schema.replication_connection_configuration USING (channel_name) " \
-		"WHERE channel_name = ''", \
-	.io_state_column = "Replica_IO_State", .read_position_column = "Read_Source_Log_Pos", \
+	.commit_probe_insert =                                                                                \
+		"INSERT INTO mysql.time_zone_leap_second (Transition_time, Correction) VALUES (0, 0)",        \
+	.commit_probe_delete =                                                                                \
+		"DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 0",                          \
+	.commit_probe_table = "mysql.time_zone_leap_second",                                                  \
+	.heartbeats_query =                                                                                   \
+		"SELECT count_received_heartbeats AS Slave_received_heartbeats, "                             \
+		"heartbeat_interval AS Slave_heartbeat_period "                                               \
+		"FROM performance_schema.replication_connection_status JOIN "                                 \
+		"performance_schema.replication_connection_configuration USING (channel_name) "               \
+		"WHERE channel_name = ''",                                                                    \
+	.io_state_column = "Replica_IO_State", .read_position_column = "Read_Source_Log_Pos",                 \
 	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
 	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
 	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
@@ -164,5 +167,5 @@ bool dialect_is_privilege_error(unsigned error)
 	return error == 1044 || /* ER_DBACCESS_DENIED_ERROR */
 	       error == 1142 || /* ER_TABLEACCESS_DENIED_ERROR */
 	       error == 1143 || /* ER_COLUMNACCESS_DENIED_ERROR */
-	       error == 1227; /* ER_SPECIFIC_ACCESS_DENIED_ERROR */
+	       error == 1227;	/* ER_SPECIFIC_ACCESS_DENIED_ERROR */
 }

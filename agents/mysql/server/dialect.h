@@ -43,7 +43,8 @@ struct dialect {
 	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `replica_status_query` statement. */
 	const char *source_host_column, *source_port_column, *io_running_column,
-		*sql_running_column, *lag_column, *received_gtids_column, *io_state_column, *read_position_column;
+		*sql_running_column, *lag_column, *received_gtids_column, *io_state_column,
+		*read_position_column;
 };
 
 extern const struct dialect dialect_mariadb, dialect_mysql_9, dialect_mysql_8,

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/fault.h"
 #include "base/line.h"
@@ -104,6 +105,17 @@ static long long status_read_counter(const struct rows *rows, const char *patter
 	return rows_number(rows, status_find_variable(rows, pattern), "Value", 0);
 }
 
+static long long status_last_own_gtid_from_source(const struct server_status *status)
+{
+	const struct gtid_set *set = &status->gtids_from_source;
+	uint64_t last = 0;
+
+	for (size_t i = 0; set->flavour == GTID_MYSQL && i < set->range_count; i++)
+		if (!strcasecmp(set->ranges[i].uuid_and_tag, status->server_id_or_uuid))
+			last = MAX(last, set->ranges[i].to);
+	return (long long)(last & GTID_NUMBER_MAX);
+}
+
 int status_from_rows(struct server_status *status, const struct dialect *dialect,
 		     const struct rows *positions, const struct rows *channels,
 		     const struct rows *semisync)
@@ -156,6 +168,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 			r = status_merge_gtids(status, &status->gtids_from_source, gtids);
 	}
 	status->own_gtid_count = status_count_gtids_from_uuid(status, status->server_id_or_uuid);
+	status->last_own_gtid_from_source = status_last_own_gtid_from_source(status);
 	return r == -E2BIG ? -EINVAL : r;
 }
 
@@ -192,8 +205,16 @@ int status_exclude_errant_mariadb(struct server_status *status)
 	for (size_t i = 0; i < status->executed_gtids.range_count; i++) {
 		const struct gtid_range *last = &status->executed_gtids.ranges[i];
 		const uint64_t applied = gtid_last_in_domain(&status->slave_pos, last->domain).to;
+		const struct gtid_range received =
+			gtid_last_in_domain(&status->gtids_from_source, last->domain);
+		/*
+		 * A primary that replays this server's former binary logs sends its ID. The applier logs
+		 * such a transaction before it updates gtid_slave_pos.
+		 */
+		const bool being_applied = status->applying && received.server_id == self &&
+					   received.to >= last->to;
 
-		if (last->server_id == self && last->to > applied)
+		if (last->server_id == self && last->to > applied && !being_applied)
 			status->errant_count += (long long)((last->to - applied) & UINT32_MAX);
 	}
 	if (!status->errant_count)
@@ -221,6 +242,8 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 	if (status->executed_gtids.flavour != GTID_MYSQL || !status->has_source)
 		return 0;
 	r = gtid_subtract(&status->executed_gtids, known, &local);
+	if (!r)
+		r = gtid_subtract(&local, &status->gtids_from_source, &local);
 	status_filter_by_uuid(&local, status->server_id_or_uuid, true);
 	status->errant_count = (long long)gtid_count_transactions(&local);
 	return r ? r : gtid_subtract(&status->received_gtids, &local, &status->received_gtids);
@@ -394,6 +417,9 @@ static const struct status_field {
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, must_step_down, "step_down"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, may_reorder_domains, "unordered"),
 	STATUS_FIELD_WITH_KEY(FIELD_TYPE_BOOL, primary_reports_writable, "live_primary"),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, source_silent_ms),
+	STATUS_FIELD(FIELD_TYPE_BOOL, connection_is_silent),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, last_own_gtid_from_source),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

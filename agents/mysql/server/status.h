@@ -49,6 +49,8 @@ struct server_status {
 	long long threads_connected, max_connections;
 	long long scheduler_event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
 	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
+	/* MySQL: the highest number among those that came from the source, which has replayed a binary log. */
+	long long last_own_gtid_from_source;
 	/* Number of transactions written on this replica (status_exclude_errant_mariadb()). */
 	long long errant_count;
 	char source_host[256];
@@ -67,6 +69,8 @@ struct server_status {
 	bool primary_reports_not_writable; /* the primary in the replication state accepts no writes */
 	bool primary_reports_writable; /* it reports that it does; both are false without its report */
 	bool applier_stalled;	       /* the applier has a backlog and makes no progress */
+	long long source_silent_ms;    /* since the last event or heartbeat from the source */
+	bool connection_is_silent; /* the server shows as `receiving` what this status shows as connecting */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */

@@ -19,6 +19,8 @@
 
 #define ACK_STALL_THRESHOLD_MS 500
 #define APPLIER_STALL_THRESHOLD_MS 1500
+#define HEARTBEAT_LATE_AFTER_MS                                                                    \
+	4000 /* in addition to the heartbeat period, which the agent sets to 1 s */
 
 #define ROW_CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
 
@@ -142,6 +144,80 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 	    (last.start_slave_count == now->start_slave_count && !last.scan_pending))
 		return 0;
 	return gtid_skip_detector_scan(&last, now, ctx);
+}
+
+/* Contact with the source ---------------------------------------------------------------------- */
+
+/*
+ * A server shows a silent source as connected, with a lag of 0, until its network timeout of a minute.
+ * A short timeout is no remedy: a MariaDB primary sends nothing while it searches a large binary log
+ * for a replica's position, and every new connection would start that search again.
+ */
+
+/*
+ * Reads the receiver's counters. Sets *ret_period_ms to the heartbeat period, or to 0 if silence would
+ * prove nothing: heartbeats are off or cannot be counted, or the receiver waits for the applier.
+ */
+static int source_contact_read(struct context *ctx, struct source_contact *now,
+			       long long *ret_period_ms)
+{
+	const struct dialect *d = ctx->dialect;
+	AUTO_ROWS struct rows channel = ROWS_INIT, heartbeats = ROWS_INIT;
+	const char *period;
+	int r = context_query(ctx, &channel, "%s", d->replica_status_query);
+
+	if (!r)
+		r = context_query(ctx, &heartbeats, "%s", d->heartbeats_query);
+	if (r == -EREMOTEIO) { /* validate-all reports a missing privilege */
+		*ctx->fault = FAULT_INIT;
+		return 0;
+	}
+	period = rows_get_or_empty(&heartbeats, 0, "Slave_heartbeat_period");
+	now->read_position = rows_number(&channel, 0, d->read_position_column, 0);
+	now->heartbeat_count = rows_number(&heartbeats, 0, "Slave_received_heartbeats", 0);
+	if (!strstr(rows_get_or_empty(&channel, 0, d->io_state_column), "relay log space"))
+		*ret_period_ms = (long long)(1000 * strtod(period, NULL));
+	return r;
+}
+
+/*
+ * Sets status.source_silent_ms. A receiver whose heartbeat is late is reported as the server reports it
+ * after its timeout: as connecting, with an unknown lag.
+ */
+static int inspect_source_contact(struct context *ctx, struct source_contact *last)
+{
+	struct server_status *status = &ctx->status;
+	struct source_contact now = {.receiving = status->receiving};
+	const long long asked_at_ms = clock_ms(CLOCK_MONOTONIC);
+	long long period_ms = 0;
+	bool advanced;
+	int r = 0;
+
+	if (!status->has_source || !context_uses_elections(ctx)) {
+		*last = (struct source_contact){.seen_at_ms = 0};
+		return 0;
+	}
+	if (status->receiving)
+		r = source_contact_read(ctx, &now, &period_ms);
+	if (r)
+		return r;
+	advanced = !last->receiving || now.read_position != last->read_position ||
+		   now.heartbeat_count != last->heartbeat_count;
+	if (!last->seen_at_ms || (now.receiving && (advanced || !period_ms))) {
+		now.seen_at_ms = clock_ms(CLOCK_MONOTONIC);
+		*last = now;
+		return 0;
+	}
+	last->receiving = now.receiving;
+	status->source_silent_ms = asked_at_ms - last->seen_at_ms;
+	if (!status->receiving || status->source_silent_ms < period_ms + HEARTBEAT_LATE_AFTER_MS)
+		return 0;
+	status->receiving = false;
+	status->receiver_connecting = status->connection_is_silent = true;
+	status->lag_s = STATUS_LAG_UNKNOWN;
+	if (!*status->last_repl_error)
+		(void)STR_CONCAT(status->last_repl_error, "no event or heartbeat arrives");
+	return 0;
 }
 
 /* The queries, which run in a thread ----------------------------------------------------------- */
@@ -283,6 +359,8 @@ static int inspect_server(struct server_job *job)
 					  status->threads_connected >= status->max_connections;
 	if (!r)
 		r = inspect_and_adjust_replication(job);
+	if (!r)
+		r = inspect_source_contact(ctx, &job->poll_results.source_contact);
 	if (!*job->poll_results.log_path_prefixes &&
 	    (job->server_pid || run_record_value(ctx, RECORD_REPAIR_STATE)))
 		collect_log_directories(job);

@@ -46,11 +46,19 @@ struct gtid_skip_detector {
 	bool scan_pending; /* no transaction was logged since the last START SLAVE */
 };
 
+/* When the receiver last got an event or a heartbeat from its source. */
+struct source_contact {
+	bool receiving;
+	long long read_position, heartbeat_count;
+	long long seen_at_ms; /* 0: not measured yet */
+};
+
 /* What a poll derives from the server's status, and passes on to the next poll. */
 struct poll_results {
 	struct max_connections_override max_connections_override;
 	struct gtid_skip_detector gtid_skip_detector;
 	struct row_conflict_scan write_conflict_scan;
+	struct source_contact source_contact;
 	enum data_consistency data_consistency; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
@@ -132,9 +140,9 @@ struct health_check {
 
 struct health {
 	struct config_nodes nodes;
-	struct health_check commit_probe;		 /* result: an enum commit_probe_outcome */
-	struct health_check binlog_test; /* the probe's second step; result: whether it failed */
-	struct health_check storage_test;		 /* result: whether it failed */
+	struct health_check commit_probe; /* result: an enum commit_probe_outcome */
+	struct health_check binlog_test;  /* the probe's second step; result: whether it failed */
+	struct health_check storage_test; /* result: whether it failed */
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_since_promotion;
 	long long last_commit_at_ms;
