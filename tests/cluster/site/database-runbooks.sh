@@ -143,7 +143,7 @@ join_as_new_machine()
 {
 	offer_files "$1" && follow "$node" scp || return
 	by_administrator "$node" "rm -rf /var/lib/mysql /var/lib/mysql.* /var/lib/corosync/* $(manual_option_file mariadb)
-		TMPDIR=/var/tmp mariadb-install-db --user=mysql --skip-test-db
+		TMPDIR=/var/tmp mariadb-install-db --user=mysql --skip-test-db >/dev/null
 		systemctl start mariadb" || return
 	follow "$node" 'CREATE USER' && follow "$node" 'enable --now' && write_back &&
 		eventually 60 on "$1" sh -c "crm_mon -1 | grep 'Node $node: standby'"
@@ -168,6 +168,7 @@ remove_third_node()
 
 	on n1 crm_standby --node n3 --update on && rest &&
 		on n1 crm_resource --resource db --set-parameter node_list --parameter-value "n1=192.0.2.1 n2=192.0.2.2" &&
+		on n1 crm_resource --resource power --set-parameter pcmk_host_map --parameter-value "n1:n1;n2:n2" &&
 		by_administrator n3 'save_environment; systemctl stop pacemaker corosync' || return
 	for one in n1 n2; do
 		on "$one" perl -0pi -e 's/\tnode \{\n\t\tname: n3\n.*?\}\n//s' /etc/corosync/corosync.conf || return
