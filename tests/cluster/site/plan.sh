@@ -69,7 +69,7 @@ plan_site()
 
 	choose node_count "${node_counts[@]}"
 	choose filesystem ext4 xfs
-	choose tool crm pcs
+	choose tool crm # pcs is slow, and test-recipe-scripts compares the two configurations
 	events=("${generic_events[@]}")
 	each_module choose
 	for name in ${SITE:-}; do
