@@ -403,6 +403,23 @@ static pid_t find_datadir_lock_holder(const struct mysql_config *config)
 	return 0;
 }
 
+/*
+ * Returns whether the path of the data directory leads that process to this directory; in a container it
+ * leads to another. If the directory has vanished or its storage fails, the process must get the same error.
+ */
+static bool process_shares_datadir(pid_t pid, const struct mysql_config *config)
+{
+	char resolved[PATH_MAX], path[PATH_MAX + 32];
+	const char *datadir = realpath(config->datadir, resolved) ? resolved : config->datadir;
+	struct stat ours, theirs;
+	const int error = stat(datadir, &ours) < 0 ? errno : 0;
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/root%s", pid, datadir);
+	if (stat(path, &theirs) < 0)
+		return errno == error;
+	return !error && ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino;
+}
+
 /* For proc_for_each_other_pid(): returns the PID if that process runs the binary on the data directory. */
 static int process_match_cmdline(pid_t pid, void *data)
 {
@@ -410,9 +427,10 @@ static int process_match_cmdline(pid_t pid, void *data)
 	char argument[PATH_MAX + 16];
 
 	(void)snprintf(argument, sizeof(argument), "--datadir=%s", config->datadir);
-	if (!proc_file_has_entry(pid, "cmdline", argument))
+	if (!proc_file_has_entry(pid, "cmdline", argument) ||
+	    !proc_file_has_entry(pid, "cmdline", config->binary))
 		return 0;
-	return proc_file_has_entry(pid, "cmdline", config->binary) ? pid : 0;
+	return process_shares_datadir(pid, config) ? pid : 0;
 }
 
 /*
