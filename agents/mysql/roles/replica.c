@@ -23,16 +23,14 @@
 #define REPLICA_FREE_BYTES_MIN (1U << 20)
 #define SQL_MASTER_INFO_ERROR 1201 /* ER_MASTER_INFO */
 
-/* Syncing to disk is relaxed while a backlog of at least this size is applied. */
-#define LONG_BACKLOG_TRANSACTIONS 500
 #define RECEIVER_EXIT_TIMEOUT_MS 20
 #define RECEIVER_POLL_INTERVAL_MS 4
 #define GTID_WAIT_TIMEOUT_MS 1000
 #define SQL_RELAY_LOG_INIT_ERROR 1872 /* ER_REPLICA_AM_INIT_REPOSITORY */
 
 /*
- * Run record keys for the server settings that are changed while relay logs are applied. The
- * original values are saved first, so that a later action can restore them if this one is killed.
+ * Run record keys for the original values of settings that are changed while relay logs are applied,
+ * so that a later action can restore them. Only releases up to 0.2.0 changed the first two.
  */
 #define RECORD_SAVED_SYNC_BINLOG "drain.sync_binlog"
 #define RECORD_SAVED_FLUSH_LOG_AT_COMMIT "drain.flush_log"
@@ -365,31 +363,9 @@ static int start_replay_from_relay_files(struct context *ctx)
 	return 0;
 }
 
-static int replica_relax_durability(struct context *ctx)
-{
-	AUTO_GTID struct gtid_set backlog = GTID_SET_INIT(ctx->dialect->flavour);
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = gtid_subtract(&ctx->status.received_gtids, &ctx->status.executed_gtids, &backlog);
-
-	if (r || gtid_count_transactions(&backlog) < LONG_BACKLOG_TRANSACTIONS ||
-	    run_record_number(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT) >= 0)
-		return r;
-	r = context_query(ctx, &rows,
-			  "SELECT @@global.sync_binlog AS sync_binlog, "
-			  "@@global.innodb_flush_log_at_trx_commit AS flush_log");
-	if (r)
-		return r;
-	run_record_set_number(ctx->call, RECORD_SAVED_SYNC_BINLOG,
-			      rows_number(&rows, 0, "sync_binlog", 1));
-	run_record_set_number(ctx->call, RECORD_SAVED_FLUSH_LOG_AT_COMMIT,
-			      rows_number(&rows, 0, "flush_log", 1));
-	return context_execute(ctx,
-			       "SET GLOBAL sync_binlog=0, GLOBAL innodb_flush_log_at_trx_commit=2");
-}
-
 /*
- * Flushes the applied transactions before a later step depends on them. LOCAL keeps the FLUSH from
- * becoming an errant transaction.
+ * Restores the durability that an earlier release has relaxed, and flushes what was applied meanwhile.
+ * LOCAL keeps the FLUSH from becoming an errant transaction.
  */
 static int replica_restore_durability(struct context *ctx)
 {
@@ -536,9 +512,10 @@ int replica_catch_up(struct context *ctx)
 {
 	const char *target = run_record_value(ctx, RECORD_CATCH_UP_POSITION);
 	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(ctx->dialect->flavour);
-	struct fault fault;
-	int r = 0, restored;
+	int r = replica_restore_durability(ctx);
 
+	if (r)
+		return r;
 	/* During a replay or a fetch, the server does not show where its work ends. */
 	if (target && (replica_replay_pending(ctx) || ctx->status.receiving))
 		r = gtid_parse(&wanted, target);
@@ -547,16 +524,7 @@ int replica_catch_up(struct context *ctx)
 				    "the GTID positions of the server contradict each other");
 	if (gtid_contains(&ctx->status.executed_gtids, &wanted))
 		return 0;
-	r = replica_relax_durability(ctx);
-	if (!r)
-		r = replica_await_position(ctx, &wanted, false);
-	if (r == -EINPROGRESS)
-		return r;
-	fault = *ctx->fault;
-	restored = replica_restore_durability(ctx);
-	if (r)
-		*ctx->fault = fault;
-	return r ? r : restored;
+	return replica_await_position(ctx, &wanted, false);
 }
 
 int replica_drop_stale_relay_log(struct context *ctx)
