@@ -13,14 +13,11 @@
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/secret.h"
+#include "mysql/crash_check.h"
 #include "mysql/server/settings.h"
-#include "mysql/state/store.h"
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
-#define MAKE_REPL_STORE(ctx)                                                                       \
-	(&(const struct repl_store){(ctx)->call->instance, (ctx)->local_node, &(ctx)->deadline,    \
-				    (ctx)->fault})
 
 int context_read_repl_password(struct context *ctx)
 {
@@ -42,7 +39,6 @@ int context_read_repl_password(struct context *ctx)
 void context_load_state(struct context *ctx)
 {
 	AUTO_CLOSE int dir = -1;
-	struct stat st;
 	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
@@ -54,8 +50,8 @@ void context_load_state(struct context *ctx)
 		ctx->datadir_state = (struct node_state){.server_state = STATE_DOWN};
 	if (!context_uses_elections(ctx))
 		return;
-	ctx->data_tainted = dir >= 0 &&
-			    !fstatat(dir, DATA_TAINTED_MARKER_FILE, &st, AT_SYMLINK_NOFOLLOW);
+	ctx->data_tainted = dir >= 0 && datadir_has_marker(dir, DATA_TAINTED_MARKER_FILE);
+	ctx->data_unproven = dir >= 0 && datadir_has_marker(dir, DATA_UNPROVEN_MARKER_FILE);
 	watermark_load(&ctx->datadir_required_gtids, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
@@ -273,12 +269,12 @@ int context_read_server_status(struct context *ctx)
 		return r;
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
-	if ((status_applied_but_not_binlogged(status) ||
+	if ((status_error_taints_data(status) ||
 	     (status->has_repl_filter && (status->applying || status->receiving))) &&
 	    !ctx->data_tainted && context_uses_elections(ctx) &&
 	    context_set_data_tainted(ctx, true))
 		context_log_and_clear_fault(ctx, LOG_ERR);
-	return 0;
+	return context_uses_replication(ctx) ? crash_check_running_server(ctx) : 0;
 }
 
 void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])

@@ -12,6 +12,7 @@
 #include "mysql/server/sql.h"
 #include "mysql/server/status.h"
 #include "mysql/state/node_state.h"
+#include "mysql/state/store.h"
 #include "ocf/call.h"
 
 struct context {
@@ -31,6 +32,7 @@ struct context {
 	struct server_status status;	 /* from context_read_server_status() */
 	struct node_state datadir_state; /* from quorate.state */
 	bool data_tainted;		 /* see context_set_data_tainted() */
+	bool data_unproven;		 /* see crash_check.h */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct gtid_watermark datadir_required_gtids;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
@@ -66,7 +68,7 @@ void context_close(struct context *ctx);
 /* The part of context_open() that fills ctx->repl_password. Needs only ctx->config and ctx->fault. */
 int context_read_repl_password(struct context *ctx);
 
-/* Reloads from disk: quorate.state, the taint marker, the watermark and the replication state. */
+/* Reloads from disk: quorate.state, the markers, the watermark and the replication state. */
 void context_load_state(struct context *ctx);
 
 /* Return whether the current action is `action`, and whether the run record's role is `role`. */
@@ -127,7 +129,7 @@ int context_set_data_tainted(struct context *ctx, bool tainted);
 /* Logs the message, and stores it with data_loss_alert_save(). */
 void context_alert_data_loss(struct context *ctx, const char *message);
 
-/* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
+/* Reads the local server's state into ctx->status, and marks the data if that state requires it. */
 int context_read_server_status(struct context *ctx);
 
 /* Resolves a path as the server does: from the data directory, and with ".index" as the default extension. */
@@ -211,6 +213,11 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 
 /* Returns whether the server that `status` describes has `node` (may be NULL) as its source. */
 bool replicates_from(const struct server_status *status, const struct config_node *node);
+
+/* The argument for the functions of state/store.h. */
+#define MAKE_REPL_STORE(ctx)                                                                       \
+	(&(const struct repl_store){(ctx)->call->instance, (ctx)->local_node, &(ctx)->deadline,    \
+				    (ctx)->fault})
 
 #define PEER_QUERY_TIMEOUT_MS 2000 /* timeout of one query to another node */
 #define AUTO_CONTEXT CLEANUP(context_close)

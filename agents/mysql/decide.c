@@ -201,6 +201,12 @@ static bool applier_needs_restart(const struct observation *o)
 		 replica_has_data_error(status, o->data_consistency));
 }
 
+/* Returns whether the applier has a data error that is left to the administrator, and not to a full copy. */
+static bool needs_manual_repair(const struct observation *o)
+{
+	return replica_has_data_error(&o->ctx.status, o->data_consistency) && !o->ctx.data_unproven;
+}
+
 static bool decide_may_repair(const struct observation *o)
 {
 	return !run_record_value(&o->ctx, RECORD_REPAIR_STATE) &&
@@ -454,7 +460,7 @@ static struct decision decide_promotability(const struct observation *o)
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION_NO_ACTION;
 	if (context_is_in_sync_set(ctx) && !run_record_value(ctx, RECORD_UNPROMOTABLE) &&
-	    !replica_catch_up_pending(ctx))
+	    !replica_catch_up_pending(ctx) && o->data_consistency != DATA_UNPROVEN)
 		return DECISION(MARK_PROMOTABLE, "the replica is still in the in-sync set");
 	return DECISION(CHECK_PROMOTABLE, "a promotion may not be possible");
 }
@@ -472,8 +478,7 @@ static struct decision decide_after_follow(const struct observation *o)
 
 	if (o->follow_result == FOLLOW_PREEXISTING_DATA)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
-	if (o->follow_result == FOLLOW_DIVERGED &&
-	    !replica_has_data_error(status, o->data_consistency)) {
+	if (o->follow_result == FOLLOW_DIVERGED && !needs_manual_repair(o)) {
 		if (status->io_errno != IO_ERRNO_SOURCE_FATAL || status->errant_count)
 			return decide_repair_or_fail(o,
 						     "the replica has diverged from the primary");
@@ -532,7 +537,7 @@ static struct decision decide_replica_action(const struct observation *o)
 	 * A replica with a data error keeps running, so that the administrator can repair it. A
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
-	if (replica_has_data_error(&ctx->status, o->data_consistency))
+	if (needs_manual_repair(o))
 		return context_is_in_sync_set(ctx) ?
 			       DECISION_NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
@@ -654,11 +659,12 @@ enum promotion_score_level decide_score(const struct observation *o, enum role_s
 		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
-	if (o->data_consistency != DATA_COMPLETE ||
+	if ((o->data_consistency != DATA_COMPLETE && o->data_consistency != DATA_UNPROVEN) ||
 	    (ctx->repl.epoch && !context_is_in_sync_set(ctx)) ||
 	    replica_has_data_error(status, o->data_consistency))
 		return SCORE_UNPROMOTABLE;
-	if (ctx->datadir_state.may_lack_commits || o->disk_full)
+	if (ctx->datadir_state.may_lack_commits || o->disk_full ||
+	    o->data_consistency == DATA_UNPROVEN)
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;

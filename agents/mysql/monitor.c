@@ -471,16 +471,18 @@ static int do_request_copy(struct observation *o, const char *reason)
 }
 
 /*
- * Cancels the full copy after a forced election, and if this node is in sync (the copy was
- * requested with reinit) and the primary is gone, so that the node can take part in the failover.
+ * Cancels the full copy after a forced election. Also cancels it if the primary is gone and the failover
+ * needs this node: it is in sync (the copy was requested with reinit), or its logs still count.
  */
 static int do_keep_or_cancel_copy(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
+	const bool needed = !decide_may_discard_data(o) ||
+			    (ctx->data_unproven && !ctx->data_tainted &&
+			     node_names_has(&ctx->repl.ack_nodes, ctx->local_node));
 
-	if (ctx->repl.election_forced ||
-	    (!decide_may_discard_data(o) &&
-	     (o->primary_reports_not_writable || !context_remote_primary_writable(ctx)))) {
+	if (ctx->repl.election_forced || (needed && (o->primary_reports_not_writable ||
+						     !context_remote_primary_writable(ctx)))) {
 		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
@@ -609,6 +611,8 @@ int decide_and_act(struct observation *o)
 		o->done_action_mask |= 1U << decision.action;
 		r = execute_decision(o, &decision);
 	}
+	if (o->trigger == TRIGGER_START || o->trigger == TRIGGER_MONITOR)
+		eligibility_report_impairment(&o->ctx);
 	return r;
 }
 

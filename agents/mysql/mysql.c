@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "mysql/check_host.h"
+#include "mysql/crash_check.h"
 #include "mysql/decide.h"
 #include "mysql/monitor.h"
 #include "mysql/roles/roles.h"
@@ -164,6 +165,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	}
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	context_unpublish_repl_state(ctx);
+	eligibility_withdraw_impairment(ctx);
 }
 
 static int mysql_stop_instance(struct call *call, const void *config)
@@ -187,6 +189,8 @@ static int mysql_stop_instance(struct call *call, const void *config)
 	if (hung)
 		log_line(&call->log, LOG_WARNING, "killing the server: it does not answer");
 	r = process_stop(config, hung, &call->deadline, &call->fault);
+	if (!r && !hung && call->promotable)
+		crash_check_after_stop(config);
 	return r || !watcher_error ? r : watcher_client_stop(call);
 }
 

@@ -92,6 +92,7 @@ static struct datadir_facts agent_facts(const struct world *w, const struct node
 		.watermark_epoch = n->mark.epoch,
 		.watermark_datadir_matches = !n->mark.files || n->mark.files == n->data.files,
 		.reaches_watermark = status_has_received_position_str(&status, n->mark.position),
+		.data_unproven = n->data.unproven,
 		.has_errant_gtids = status.errant_count > 0};
 }
 
@@ -109,6 +110,10 @@ static void agent_publish(struct world *w, struct node *n, const struct repl_sta
 
 	n->may_vote = data_may_vote(&facts);
 	w->counts.unverified += !n->may_vote;
+	n->impairment = n->state == STATE_REPLICATING ? DATA_COMPLETE :
+							data_consistency_from_facts(&facts);
+	n->impaired_epoch = repl->epoch;
+	n->impaired_revision = repl->revision;
 }
 
 static void agent_mark(struct node *n, long long epoch, const struct history *history, int length)
@@ -215,6 +220,15 @@ static const struct node *agent_find_primary(const struct world *w, const struct
 	return NULL;
 }
 
+static void agent_copy_data(struct world *w, struct node *n, const struct node *primary)
+{
+	n->data.received = primary->data.received;
+	n->data.received.length = n->data.applied = primary->data.applied;
+	n->data.files = ++w->next_files;
+	n->data.unproven = false;
+	w->counts.full_copies++;
+}
+
 void event_follow(struct world *w, struct node *n)
 {
 	const struct node *primary;
@@ -229,6 +243,10 @@ void event_follow(struct world *w, struct node *n)
 	primary = agent_find_primary(w, n, &repl);
 	if (!primary || !agent_confirms(w, n, &repl))
 		return;
+	if (d->unproven && node_names_has(&repl.sync_set, n->name))
+		return; /* the primary removes it while the copy is made */
+	if (d->unproven)
+		agent_copy_data(w, n, primary);
 	if (repl_state_needs_relay_log(&repl, n->name, &d->known))
 		(void)agent_drain(n);
 	facts = agent_facts(w, n, &repl);
@@ -282,6 +300,7 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 	agent_write_repl_state(w, n, &next);
 	if (!world_random(w, 10))
 		return;
+	n->data.unproven = false;
 	n->state = STATE_PRIMARY;
 	n->requires_ack = next.ack_nodes.count > 1;
 	n->data.unacked_from = n->data.applied;
@@ -298,6 +317,29 @@ static bool agent_fetch(struct node *n, const struct node *voter)
 	return true;
 }
 
+/* Returns whether an unproven candidate may be promoted, and checks that against the nodes' data. */
+static bool agent_is_last_resort(struct world *w, const struct node *n,
+				 const struct repl_state *repl, const char *most_advanced)
+{
+	struct impaired_nodes impaired = {.unfit.count = 0};
+
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (node_reaches(n, o) && o->impairment && o->impaired_epoch == repl->epoch &&
+		    o->impaired_revision == repl->revision)
+			(void)node_names_add(o->impairment == DATA_UNPROVEN ? &impaired.unproven :
+									      &impaired.unfit,
+					     o->name);
+	if (election_better_node(repl, n->name, most_advanced, &impaired)) {
+		w->counts.deferrals++;
+		return false;
+	}
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		assert_false(node_names_has(&repl->sync_set, o->name) &&
+			     agent_is_verified(w, o, repl));
+	w->counts.last_resorts++;
+	return true;
+}
+
 void event_promote(struct world *w, struct node *n)
 {
 	struct election_vote votes[NODES_MAX] = {{.epoch = 0}};
@@ -306,6 +348,7 @@ void event_promote(struct world *w, struct node *n)
 	struct node_names voters = {.count = 0};
 	const struct election_vote *best = NULL;
 	struct fault fault = FAULT_INIT;
+	struct datadir_facts facts;
 	struct repl_state repl;
 
 	if (!world_may_promote(w, n))
@@ -326,8 +369,11 @@ void event_promote(struct world *w, struct node *n)
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
 	}
-	if (agent_is_verified(w, n, &repl))
+	facts = agent_facts(w, n, &repl);
+	if (agent_is_verified(w, n, &repl) || data_consistency_from_facts(&facts) == DATA_UNPROVEN)
 		outcome = election_decide(&repl, n->name, votes, voters.count, &best, &fault);
+	if (best && n->data.unproven && !agent_is_last_resort(w, n, &repl, best->node))
+		outcome = ELECTION_NOT_IN_SYNC;
 	if (outcome == ELECTION_WON ||
 	    (outcome == ELECTION_BEHIND && agent_fetch(n, voting[best - votes])))
 		agent_become_primary(w, n, &repl, &voters);

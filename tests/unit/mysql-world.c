@@ -165,8 +165,23 @@ static void node_rejoin(struct node *n)
 	n->cut_off = false;
 }
 
+/* Doubt matters most when all servers crash together. */
+static void crash_with_doubt(struct world *w, const struct node *first)
+{
+	const bool all = !world_random(w, 3);
+
+	for (struct node *n = w->nodes; n < w->nodes + w->count; n++) {
+		if ((n != first && !all) || n->state == STATE_DOWN)
+			continue;
+		n->data.unproven |= n->data.known.epoch && world_random(w, 4);
+		n->state = STATE_DOWN;
+	}
+}
+
 void event_crash(struct world *w, struct node *n)
 {
+	if (w->crashes_leave_doubt)
+		crash_with_doubt(w, n);
 	n->state = STATE_DOWN;
 	node_rejoin(n);
 }

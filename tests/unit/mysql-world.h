@@ -34,6 +34,7 @@ struct datadir {
 	int unacked_from;	 /* a primary's first unacknowledged commit; -1 on other nodes */
 	int source;		 /* -1: none */
 	int files;		 /* changes when the directory is copied */
+	bool unproven;		 /* quorate.unproven */
 	struct repl_state known; /* quorate.state */
 };
 
@@ -50,6 +51,9 @@ struct node {
 	struct datadir data, backup;
 	struct mark mark;
 	struct repl_state stored, announced;
+	/* The private attribute RESOURCE-quorate-impaired. */
+	long long impaired_epoch, impaired_revision;
+	enum data_consistency impairment;
 	bool requires_ack, acknowledges, may_vote;
 	bool relay_hidden; /* the server has restarted, and its relay log was not replayed */
 	bool cut_off, off;
@@ -60,6 +64,7 @@ struct node {
 struct world_counts {
 	long long acked, promotions, refusals, rollbacks, truncations, fenced, killed, returned;
 	long long releases, stale_reads, cold_promotions, unverified, local_writes, recoveries;
+	long long full_copies, last_resorts, deferrals;
 };
 
 struct world {
@@ -69,6 +74,7 @@ struct world {
 	int acked[HISTORY_MAX];
 	struct repl_state latest; /* for the checks only */
 	struct repl_state option, saved_option;
+	bool crashes_leave_doubt; /* a crash may leave the tables unproven */
 	unsigned seed;
 	struct world_counts counts;
 };

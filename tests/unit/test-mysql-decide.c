@@ -322,6 +322,28 @@ static void test_unresponsive_primary_keeps_its_role_until_the_timeout(void **st
 	record_release(&call.run_record);
 }
 
+static void test_unproven_replica_is_unreadable_and_copied_despite_a_data_error(void **state)
+{
+	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
+	struct fault problem = FAULT_INIT;
+	struct mysql_config config;
+	struct call call;
+
+	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR});
+	o.ctx.data_unproven = true;
+	o.data_consistency = DATA_UNPROVEN;
+	assert_int_equal(decide_read_eligibility(&o, ROLE_STANDBY_DEGRADED), READABLE_NO);
+	assert_int_equal(decide_score(&o, ROLE_STANDBY_DEGRADED), SCORE_LAST_RESORT);
+	o.ctx.status.applying = false;
+	o.ctx.status.sql_errno = 1062;
+	assert_int_equal(decide_score(&o, ROLE_STANDBY_DEGRADED), SCORE_UNPROMOTABLE);
+	o.done_action_mask = 1U << ACTION_READ_REPL_STATE;
+	assert_int_equal(decide_state_and_action(&o, &problem).action, ACTION_FOLLOW_PRIMARY);
+	o.follow_result = FOLLOW_DIVERGED;
+	assert_int_equal(decide_state_and_action(&o, &problem).action, ACTION_REQUEST_REPAIR);
+	record_release(&call.run_record);
+}
+
 static void test_lag_on_one_of_two_primaries_is_only_a_warning(void **state)
 {
 	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
@@ -353,6 +375,8 @@ int main(void)
 		cmocka_unit_test(test_monitor_does_not_interrupt_long_relay_log_catch_up),
 		cmocka_unit_test(test_storage_fault_makes_mysql_degraded_instead_of_failed),
 		cmocka_unit_test(test_unresponsive_primary_keeps_its_role_until_the_timeout),
+		cmocka_unit_test(
+			test_unproven_replica_is_unreadable_and_copied_despite_a_data_error),
 		cmocka_unit_test(test_lag_on_one_of_two_primaries_is_only_a_warning),
 	};
 

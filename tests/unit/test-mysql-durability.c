@@ -67,6 +67,7 @@ static void test_gtid_watermark_file_is_flushed_to_disk(void **state)
 {
 	const struct gtid_watermark mark = {
 		.datadir_id = "", .position = "0-1-5", .durable_position = "0-1-5"};
+	struct gtid_watermark raised = mark;
 	const struct deadline deadline = deadline_in(60000);
 	const struct scratch *scratch = *state;
 
@@ -74,6 +75,11 @@ static void test_gtid_watermark_file_is_flushed_to_disk(void **state)
 	sync_log_begin(scratch->directory, "mysql-db.watermark");
 	assert_int_equal(watermark_save(&mark, NULL, "db", &deadline), 0);
 	assert_string_equal(sync_log(), "fsync(mysql-db.watermark.new) fsync(.)+");
+	raised.position = "0-1-6";
+	sync_log_begin(scratch->directory, "mysql-db.watermark");
+	assert_int_equal(watermark_save(&raised, &mark, "db", &deadline), 0);
+	assert_non_null(strstr(sync_log(), "fsync(mysql-db.watermark.new)"));
+	assert_non_null(strstr(sync_log(), "fsync(.)"));
 }
 
 /* A copy that is marked complete replaces the database, also after a power failure. */

@@ -59,13 +59,16 @@ static void check_safety(struct world *w, unsigned walk, int step)
 			fail_msg("walk %u, step %d: %s lacks a commit", walk, step, primary->name);
 }
 
+/* With `lost` -1, every node returns. */
 static bool recovers_without(const struct world *now, int lost)
 {
 	static struct world w;
 
 	w = *now;
-	w.nodes[lost].state = STATE_DOWN;
-	w.nodes[lost].gone = w.nodes[lost].off = true;
+	if (lost >= 0) {
+		w.nodes[lost].state = STATE_DOWN;
+		w.nodes[lost].gone = w.nodes[lost].off = true;
+	}
 	for (int turn = 0; turn < RECOVER_TURNS && !world_primary(&w); turn++) {
 		struct node *n = &w.nodes[turn % w.count];
 
@@ -93,7 +96,10 @@ static bool is_indispensable(const struct world *w, const struct node *node)
 
 static void check_liveness(struct world *w, unsigned walk, int step)
 {
-	for (int i = 0; i < w->count; i++) {
+	/* An unproven node waits for every in-sync node, so any of them may be needed. */
+	if (w->crashes_leave_doubt && !recovers_without(w, -1))
+		fail_msg("walk %u, step %d: no primary although every node is back", walk, step);
+	for (int i = 0; !w->crashes_leave_doubt && i < w->count; i++) {
 		if (is_indispensable(w, &w->nodes[i]))
 			continue;
 		if (!recovers_without(w, i))
@@ -128,7 +134,7 @@ static long long setting(const char *name, long long least)
 	return value;
 }
 
-static struct world_counts run_walks(bool administration)
+static struct world_counts run_walks(bool administration, bool crashes_leave_doubt)
 {
 	static struct world w;
 	const long long walks = setting("MODEL_WALKS", WALKS);
@@ -137,6 +143,7 @@ static struct world_counts run_walks(bool administration)
 	w.counts = (struct world_counts){.acked = 0};
 	for (unsigned walk = 1; walk <= walks; walk++) {
 		world_init(&w, 2 + (int)(walk % 3), (skipped + walk) * 2654435761U);
+		w.crashes_leave_doubt = crashes_leave_doubt;
 		for (int step = 0; step < WALK_STEPS; step++) {
 			take_step(&w, administration);
 			check_safety(&w, walk, step);
@@ -154,7 +161,7 @@ static struct world_counts run_walks(bool administration)
 
 static void test_crashes_and_partitions_lose_no_commit(void **state)
 {
-	const struct world_counts counts = run_walks(false);
+	const struct world_counts counts = run_walks(false, false);
 
 	assert_true(counts.truncations > 20 && counts.recoveries > 3000 && counts.rollbacks > 0);
 	assert_true(counts.fenced > 20 && counts.killed > 50 && counts.returned > 2);
@@ -162,10 +169,20 @@ static void test_crashes_and_partitions_lose_no_commit(void **state)
 
 static void test_no_commit_is_lost_under_random_administrator_actions(void **state)
 {
-	const struct world_counts counts = run_walks(true);
+	const struct world_counts counts = run_walks(true, false);
 
 	assert_true(counts.cold_promotions > 100 && counts.unverified > 100);
 	assert_true(counts.local_writes > 100 && counts.rollbacks > 100);
+}
+
+static void test_unproven_tables_are_the_last_resort(void **state)
+{
+	const struct world_counts counts = run_walks(false, true);
+
+	print_message("%lld copies, %lld last resorts, %lld deferred\n", counts.full_copies,
+		      counts.last_resorts, counts.deferrals);
+	assert_true(counts.full_copies > 100 && counts.last_resorts > 100 &&
+		    counts.deferrals > 100);
 }
 
 static void elect(struct world *w, struct node *n)
@@ -332,6 +349,7 @@ int main(void)
 		cmocka_unit_test(test_node_restored_from_backup_cannot_vote_after_cib_edit),
 		cmocka_unit_test(test_crashes_and_partitions_lose_no_commit),
 		cmocka_unit_test(test_no_commit_is_lost_under_random_administrator_actions),
+		cmocka_unit_test(test_unproven_tables_are_the_last_resort),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

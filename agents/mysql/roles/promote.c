@@ -17,6 +17,7 @@
 #include <time.h>
 
 #include "mysql/copy/staging.h"
+#include "mysql/crash_check.h"
 #include "mysql/state/peer_report.h"
 #include "mysql/watcher_client.h"
 
@@ -288,11 +289,57 @@ static int require_other_primary_vote(struct context *ctx, const struct votes *v
 	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, dual_primary_peer(ctx)->name);
 }
 
+/* Unproven data pass for now; see require_no_better_node(). */
+static int require_promotable_data(struct context *ctx)
+{
+	if (eligibility_data_consistency(ctx) == DATA_UNPROVEN)
+		return 0;
+	return eligibility_require_complete_data(ctx);
+}
+
+/* Returns -EPERM, with the fault set, if the data is unproven and another node takes precedence. */
+static int require_no_better_node(struct context *ctx, const char *most_advanced)
+{
+	struct impaired_nodes impaired;
+	const char *better;
+	int r;
+
+	if (eligibility_data_consistency(ctx) != DATA_UNPROVEN)
+		return 0;
+	r = repl_store_read_impaired(MAKE_REPL_STORE(ctx), &ctx->repl, &impaired);
+	if (r)
+		return r;
+	better = election_better_node(&ctx->repl, ctx->local_node, most_advanced, &impaired);
+	if (!better)
+		return 0;
+	return context_fail(
+		ctx, -EPERM,
+		"cannot promote %s: its tables are unproven after an unclean stop, and %s may have better data; start that node, or see quorate-mysql force-election",
+		ctx->local_node, better);
+}
+
+/* Returns whether the other of two primaries is listed first, and can be elected instead. */
+static bool other_primary_takes_precedence(struct context *ctx, const struct election_vote *other)
+{
+	struct impaired_nodes impaired;
+
+	if (!dual_primary_is_listed_second(ctx) || !other->position_final ||
+	    !node_names_has(&ctx->repl.sync_set, other->node))
+		return false;
+	if (repl_store_read_impaired(MAKE_REPL_STORE(ctx), &ctx->repl, &impaired))
+		return true;
+	if (node_names_has(&impaired.unproven, other->node))
+		return eligibility_data_consistency(ctx) == DATA_UNPROVEN;
+	return !node_names_has(&impaired.unfit, other->node);
+}
+
 bool promote_is_possible(struct context *ctx)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
+	const struct election_vote *best = NULL;
+	enum election_outcome outcome;
 
-	if (eligibility_require_complete_data(ctx))
+	if (require_promotable_data(ctx))
 		return false;
 	votes_collect(ctx, &votes);
 	/* One of two primaries is promoted first. Their positions may differ until the other joins. */
@@ -302,13 +349,15 @@ bool promote_is_possible(struct context *ctx)
 		if (require_other_primary_vote(ctx, &votes))
 			return false;
 		gtid_release(&other->received_gtids);
-		if (dual_primary_is_listed_second(ctx) && other->position_final &&
-		    node_names_has(&ctx->repl.sync_set, other->node)) {
+		if (other_primary_takes_precedence(ctx, other)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
 		}
 	}
-	return votes_would_elect(ctx, &votes, ctx->local_node, ctx->fault);
+	outcome = election_decide(&ctx->repl, ctx->local_node, votes.list, votes.count, &best,
+				  ctx->fault);
+	return (outcome == ELECTION_WON || outcome == ELECTION_BEHIND) &&
+	       !require_no_better_node(ctx, best->node);
 }
 
 /* The promotion -------------------------------------------------------------------------------- */
@@ -339,7 +388,7 @@ static int promote_replay_and_verify_data(struct context *ctx)
 			    !ctx->status.applying && context_is_in_sync_set(ctx);
 	const int r = behind || replica_replay_pending(ctx) ? replica_apply_relay_log(ctx) : 0;
 
-	return r ? r : eligibility_require_complete_data(ctx);
+	return r ? r : require_promotable_data(ctx);
 }
 
 /*
@@ -451,9 +500,20 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 		ctx->local_node);
 }
 
+/* The new primary's data is authoritative from now on, so only an alert can preserve the doubt. */
+static int promote_accept_unproven_data(struct context *ctx)
+{
+	context_alert_data_loss(
+		ctx,
+		"this node was promoted after an unclean stop that may have lost changes, because no node had proven data: check its tables");
+	return crash_check_accept_data(ctx);
+}
+
 /* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */
 static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 {
+	const bool unproven = ctx->data_unproven ||
+			      eligibility_data_consistency(ctx) == DATA_UNPROVEN;
 	struct repl_state next;
 	int r = save_binlog_index_path(ctx);
 
@@ -479,6 +539,8 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 				    ctx->dialect->semisync_replica_prefix);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
+	if (!r && unproven)
+		r = promote_accept_unproven_data(ctx);
 	return r ? r : source_set_semisync(ctx, next.ack_nodes.count > 1);
 }
 
@@ -494,6 +556,8 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	promotion_timing_end_phase(timing, "freeze");
 	if (!r)
 		r = promote_hold_election(ctx, &votes, &ahead);
+	if (!r)
+		r = require_no_better_node(ctx, ahead ? ahead->node : ctx->local_node);
 	promotion_timing_end_phase(timing, "votes");
 	if (!r)
 		r = promote_catch_up(ctx, ahead);

@@ -19,6 +19,7 @@
 #include <sys/param.h>
 
 #include "base/untrusted_dir.h"
+#include "mysql/crash_check.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "mysql/watcher_client.h"
@@ -210,6 +211,8 @@ int recovery_start_server(struct context *ctx)
 				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				"cannot start: the other primary still replicates from this node; check that notify=true is set");
 	}
+	if (!r && context_uses_replication(ctx))
+		r = crash_check_before_start(ctx);
 	if (r)
 		return r;
 	if (settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault))

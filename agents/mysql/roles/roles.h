@@ -110,9 +110,9 @@ int replica_set_semisync(struct context *ctx, bool acknowledges);
 int replica_stop_receiver(struct context *ctx);
 
 /*
- * Waits for ctx->apply_timeout_ms at most until the running applier has finished the relay log, with
- * relaxed durability if the backlog is long. Returns -EINPROGRESS if it is still working; the
- * durability then stays relaxed, and replica_catch_up_pending() holds until replica_stop_replication().
+ * Waits for ctx->apply_timeout_ms at most until the running applier has finished the relay log.
+ * Returns -EINPROGRESS if it is still working; replica_catch_up_pending() then holds until
+ * replica_stop_replication().
  */
 int replica_catch_up(struct context *ctx);
 
@@ -307,6 +307,14 @@ long long eligibility_errant_count(const struct context *ctx);
 
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
 int eligibility_require_complete_data(struct context *ctx);
+
+/*
+ * Tell the other nodes whether this in-sync replica's data keep it from a regular promotion, so that a
+ * candidate with unproven data does not wait for it. Withdraw that before the data can improve. Both
+ * keep the fault, and do nothing on a node that was never impaired.
+ */
+void eligibility_report_impairment(struct context *ctx);
+void eligibility_withdraw_impairment(struct context *ctx);
 
 /* Raises the watermark to the server's position if the data is verified. Needs no lock. */
 void watermark_raise_required_gtids(const struct context *ctx);

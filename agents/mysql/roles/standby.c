@@ -263,17 +263,22 @@ static int drain_and_stop_replication(struct context *ctx)
 	return -EAGAIN;
 }
 
-/* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */
+/*
+ * Returns -ESTALE for tainted or unproven data. A start first saves the errant transactions, which a
+ * full copy discards.
+ */
 static int refuse_if_tables_may_differ(struct context *ctx, const struct server_status *theirs)
 {
+	const bool tainted = eligibility_data_consistency(ctx) == DATA_TAINTED;
+	const char *message = data_consistency_message(tainted ? DATA_TAINTED : DATA_UNPROVEN);
 	int r = 0;
 
-	if (eligibility_data_consistency(ctx) != DATA_TAINTED)
+	if (!tainted && !ctx->data_unproven)
 		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
 		r = errant_scan_and_save(ctx, theirs);
-	return r ? r : context_fail(ctx, -ESTALE, "%s", data_consistency_message(DATA_TAINTED));
+	return r ? r : context_fail(ctx, -ESTALE, "%s", message);
 }
 
 /* Removes errant transactions, and sets the position from which the data count as complete. */
@@ -395,6 +400,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	const bool was_refused = status->io_errno == IO_ERRNO_SOURCE_FATAL;
 	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
+	eligibility_withdraw_impairment(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)

@@ -136,6 +136,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	status->read_only = rows_is_true(positions, 0, "read_only");
 	status->may_vote = rows_is_true(positions, 0, "settled");
 	status->commits_are_durable = rows_is_true(positions, 0, "durable");
+	status->delays_redo_writes = rows_is_true(positions, 0, "delays_redo");
 	status->may_reorder_domains = rows_is_true(positions, 0, "unordered");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
 	status_read_channel(status, dialect, channels);
@@ -180,7 +181,8 @@ int status_query(struct server_status *status, const struct dialect *dialect,
 		sql, deadline, fault, &positions,
 		"%s, @@global.read_only AS read_only, @@global.relay_log_purge AS settled, "
 		"@@global.max_connections AS max_connections, @@global.sync_binlog = 1 AND "
-		"@@global.innodb_flush_log_at_trx_commit = 1 AS durable",
+		"@@global.innodb_flush_log_at_trx_commit IN (1, 3) AS durable, "
+		"@@global.innodb_flush_log_at_trx_commit = 0 AS delays_redo",
 		dialect->position_query);
 
 	status_release(status);
@@ -336,6 +338,29 @@ bool status_applied_but_not_binlogged(const struct server_status *status)
 	return (status->sql_errno == SQL_GTID_OUT_OF_ORDER ||
 		(status->sql_errno == SQL_PRIOR_COMMIT_FAILED && status->errant_count)) &&
 	       !strncmp(status->last_repl_error, executed, sizeof(executed) - 1);
+}
+
+bool status_error_taints_data(const struct server_status *status)
+{
+	static const long long corruption[] = {
+		126,  /* HA_ERR_CRASHED */
+		127,  /* HA_ERR_WRONG_IN_RECORD */
+		144,  /* HA_ERR_CRASHED_ON_REPAIR */
+		145,  /* HA_ERR_CRASHED_ON_USAGE */
+		180,  /* HA_ERR_INDEX_CORRUPT */
+		1034, /* ER_NOT_KEYFILE */
+		1194, /* ER_CRASHED_ON_USAGE */
+		1195, /* ER_CRASHED_ON_REPAIR */
+		1712, /* ER_INDEX_CORRUPT */
+		1812, /* ER_TABLESPACE_MISSING */
+		1877, /* ER_TABLE_CORRUPT */
+		1932, /* MariaDB: ER_NO_SUCH_TABLE_IN_ENGINE */
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(corruption); i++)
+		if (status->sql_errno == corruption[i])
+			return true;
+	return status_applied_but_not_binlogged(status);
 }
 
 bool status_may_reorder_commits(const struct server_status *status)

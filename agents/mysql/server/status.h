@@ -32,6 +32,7 @@ struct server_status {
 	bool may_vote;
 	bool max_connections_reached;
 	bool commits_are_durable; /* they survive a power failure */
+	bool delays_redo_writes;  /* so even a crash of the process loses commits */
 	bool has_source;	  /* replication is configured */
 	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
 	bool receiving, receiver_connecting, applying;
@@ -138,6 +139,9 @@ bool status_is_reconnecting(const struct server_status *status);
  * an ALTER TABLE is not undone, so resuming replication could execute it twice.
  */
 bool status_applied_but_not_binlogged(const struct server_status *status);
+
+/* Returns whether the applier's error shows that the tables differ from the position, or are corrupt. */
+bool status_error_taints_data(const struct server_status *status);
 
 /* Returns whether the applier has an error that another attempt would repeat, even on working storage. */
 bool status_has_data_error(const struct server_status *status);

@@ -97,18 +97,21 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 enum data_consistency data_consistency_from_facts(const struct datadir_facts *f)
 {
-	const enum data_consistency complete = f->has_errant_gtids ? DATA_ERRANT : DATA_COMPLETE;
 	const struct repl_state *repl = f->cluster_repl_state;
 
 	if (!repl->epoch || (repl->election_forced && node_names_has(&repl->ack_nodes, f->node)))
-		return complete;
+		return f->has_errant_gtids ? DATA_ERRANT : DATA_COMPLETE;
 	if (f->data_tainted)
 		return DATA_TAINTED;
-	if (!f->has_watermark)
-		return f->datadir_repl_state->epoch ? complete : DATA_NEVER_REPLICATED;
-	if (!f->watermark_datadir_matches)
+	if (!f->has_watermark && !f->datadir_repl_state->epoch)
+		return DATA_NEVER_REPLICATED;
+	if (f->has_watermark && !f->watermark_datadir_matches)
 		return DATA_FILES_REPLACED;
-	return f->reaches_watermark ? complete : DATA_LACKS_TRANSACTIONS;
+	if (f->has_watermark && !f->reaches_watermark)
+		return DATA_LACKS_TRANSACTIONS;
+	if (f->has_errant_gtids)
+		return DATA_ERRANT;
+	return f->data_unproven || f->watermark_damaged ? DATA_UNPROVEN : DATA_COMPLETE;
 }
 
 bool data_may_vote(const struct datadir_facts *f)
@@ -118,6 +121,7 @@ bool data_may_vote(const struct datadir_facts *f)
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
 	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
+	voter.data_unproven = false; /* an election reads only the logs of a voter */
 	consistency = data_consistency_from_facts(&voter);
 	if (consistency == DATA_COMPLETE || consistency == DATA_ERRANT)
 		return true;
@@ -138,6 +142,24 @@ bool data_must_catch_up(const struct datadir_facts *f, bool rolls_back)
 		repl_state_needs_relay_log(f->cluster_repl_state, f->node, f->datadir_repl_state));
 }
 
+const char *election_better_node(const struct repl_state *repl, const char *candidate,
+				 const char *most_advanced, const struct impaired_nodes *impaired)
+{
+	const char *better = NULL;
+
+	for (size_t i = 0; i < repl->sync_set.count; i++) {
+		const char *node = repl->sync_set.names[i];
+
+		if (!strcmp(node, candidate) || node_names_has(&impaired->unfit, node))
+			continue;
+		if (!node_names_has(&impaired->unproven, node))
+			return node;
+		if (!strcmp(node, most_advanced))
+			better = node;
+	}
+	return better;
+}
+
 const char *data_consistency_message(enum data_consistency consistency)
 {
 	static const char *const messages[] = {
@@ -149,7 +171,9 @@ const char *data_consistency_message(enum data_consistency consistency)
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",
 		[DATA_TAINTED] =
-			"the tables may differ from the primary's after filtered, skipped or unlogged transactions or an interrupted rollback; rebuild this replica",
+			"the tables may differ from the primary's after filtered, skipped or unlogged transactions, an interrupted rollback or a corrupt table; rebuild this replica",
+		[DATA_UNPROVEN] =
+			"the tables may differ from the binary log after an unclean stop (see quorate.unproven in the data directory); rebuild this replica",
 	};
 
 	return messages[consistency];

@@ -69,6 +69,8 @@ enum data_consistency {
 	DATA_LACKS_TRANSACTIONS, /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
 	DATA_TAINTED, /* the tables may differ from the position (context_set_data_tainted()) */
+	/* After an unclean stop, nothing proves the tables, or else the watermark is damaged. */
+	DATA_UNPROVEN,
 };
 
 struct datadir_facts {
@@ -78,14 +80,15 @@ struct datadir_facts {
 	bool has_watermark; /* the next three fields are valid only if this is set */
 	long long watermark_epoch;
 	bool watermark_datadir_matches, reaches_watermark;
-	bool has_errant_gtids, data_tainted;
+	bool watermark_damaged; /* so the position that the data had reached is unknown */
+	bool has_errant_gtids, data_tainted, data_unproven;
 };
 
 enum data_consistency data_consistency_from_facts(const struct datadir_facts *facts);
 
 /*
  * Returns whether the node's position may count in an election: it includes every commit that the
- * node acknowledged in this epoch. Promotion requires DATA_COMPLETE.
+ * node acknowledged in this epoch. Promotion requires DATA_COMPLETE, or see election_better_node().
  */
 bool data_may_vote(const struct datadir_facts *facts);
 
@@ -94,5 +97,23 @@ bool data_may_vote(const struct datadir_facts *facts);
  * it lacks commits that it may have acknowledged, or discards them with its errant transactions.
  */
 bool data_must_catch_up(const struct datadir_facts *facts, bool rolls_back);
+
+enum impairment {
+	IMPAIRMENT_NONE,
+	IMPAIRMENT_UNPROVEN,
+	IMPAIRMENT_UNFIT, /* the node cannot be promoted at all */
+};
+
+/* The in-sync nodes that have reported an impairment. */
+struct impaired_nodes {
+	struct node_names unproven, unfit;
+};
+
+/*
+ * A candidate with DATA_UNPROVEN is the last resort. Returns an in-sync node that takes precedence, or
+ * NULL: one that is not known to be impaired, or else `most_advanced` if that is merely unproven too.
+ */
+const char *election_better_node(const struct repl_state *repl, const char *candidate,
+				 const char *most_advanced, const struct impaired_nodes *impaired);
 
 const char *data_consistency_message(enum data_consistency consistency);

@@ -18,7 +18,6 @@
 #define NODE_STATE_BYTES_MAX 65536U
 #define STATEDIR_DEFAULT "/var/lib/quorate"
 #define STATEDIR_FILE_BYTES_MAX (1U << 20)
-#define BOOT_ID_TEXT_MAX 64
 
 const char *const server_state_names[] = {
 	[STATE_DOWN] = "down",
@@ -82,6 +81,13 @@ int node_state_save(const struct node_state *state, int dir)
 		       untrusted_dir_replace_file(dir, NODE_STATE_FILE, text.data, text.length);
 }
 
+bool datadir_has_marker(int dir, const char *name)
+{
+	struct stat st;
+
+	return !fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) || errno != ENOENT;
+}
+
 /* The files in /var/lib/quorate ---------------------------------------------------------------- */
 
 static const char *statedir_path(void)
@@ -119,9 +125,8 @@ static int statedir_read_file(const char *instance, const char *suffix, struct b
 	return r ? r : file_read(path, STATEDIR_FILE_BYTES_MAX, text);
 }
 
-/* Replaces the file atomically. If `durable` is set, the file is on disk when this returns. */
-static int statedir_write_file(const char *instance, const char *suffix, const struct buf *text,
-			       bool durable)
+/* Replaces the file atomically. It is on disk when this returns. */
+static int statedir_write_file(const char *instance, const char *suffix, const struct buf *text)
 {
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];
@@ -129,12 +134,19 @@ static int statedir_write_file(const char *instance, const char *suffix, const s
 
 	if (!r)
 		r = buf_error(text);
-	if (r || !durable)
-		return r ? r : file_replace(path, text->data, text->length);
-	r = untrusted_dir_open(statedir_path(), &dir);
+	if (!r)
+		r = untrusted_dir_open(statedir_path(), &dir);
 	return r ? r :
 		   untrusted_dir_replace_file(dir, strrchr(path, '/') + 1, text->data,
 					      text->length);
+}
+
+int statedir_lock(const char *instance, const struct deadline *deadline, int *ret_fd)
+{
+	char path[PATH_MAX];
+	const int r = statedir_prepare_file_path(instance, "lock", path);
+
+	return r ? r : lockfile_take(path, deadline, ret_fd);
 }
 
 int data_loss_alert_save(const char *instance, const char *message)
@@ -144,7 +156,7 @@ int data_loss_alert_save(const char *instance, const char *message)
 	const int r = statedir_file_path(instance, "alert", path);
 
 	buf_addf(&text, "version=1\nmessage=%s; then remove %s\n", message, path);
-	return r ? r : statedir_write_file(instance, "alert", &text, true);
+	return r ? r : statedir_write_file(instance, "alert", &text);
 }
 
 void data_loss_alert_load(const char *instance, char *message, size_t size)
@@ -180,14 +192,16 @@ int repl_state_save(const char *instance, const struct repl_state *repl)
 	buf_adds(&text, "\n");
 	if (!statedir_read_file(instance, "ledger", &old) && !strcmp(old.data, text.data))
 		return 0;
-	r = statedir_write_file(instance, "ledger", &text, true);
+	r = statedir_write_file(instance, "ledger", &text);
 	return r ? r : 1;
 }
 
-static void watermark_read_boot_id(struct buf *boot)
+void read_boot_id(char id[BOOT_ID_SIZE])
 {
-	if (!file_read("/proc/sys/kernel/random/boot_id", BOOT_ID_TEXT_MAX, boot) && boot->length)
-		boot->data[--boot->length] = '\0';
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	(void)file_read("/proc/sys/kernel/random/boot_id", BOOT_ID_SIZE, &text);
+	(void)snprintf(id, BOOT_ID_SIZE, "%.*s", (int)strcspn(text.data, "\n"), text.data);
 }
 
 void watermark_release(struct gtid_watermark *mark)
@@ -198,13 +212,15 @@ void watermark_release(struct gtid_watermark *mark)
 
 void watermark_load(struct gtid_watermark *mark, const char *instance)
 {
-	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
 	struct record *record = &mark->string_storage;
+	const int r = statedir_read_file(instance, "watermark", &text);
+	char boot[BOOT_ID_SIZE];
 	const char *written;
 
 	watermark_release(mark);
-	if (statedir_read_file(instance, "watermark", &text) ||
-	    record_parse_kv(record, text.data, text.length))
+	mark->damaged = r != -ENOENT;
+	if (r || record_parse_kv(record, text.data, text.length))
 		return;
 	mark->datadir_id = record_get(record, "files");
 	mark->durable_position = record_get(record, "durable");
@@ -213,9 +229,10 @@ void watermark_load(struct gtid_watermark *mark, const char *instance)
 	    record_get_number(record, "epoch", 0, LLONG_MAX, &mark->epoch) ||
 	    record_get_number(record, "own", 0, LLONG_MAX, &mark->own_gtid_count))
 		return;
-	watermark_read_boot_id(&boot);
-	mark->position = strcmp(written, boot.data) ? mark->durable_position :
-						      record_get(record, "position");
+	read_boot_id(boot);
+	mark->predates_boot = strcmp(written, boot) != 0;
+	mark->position = record_get(record, mark->predates_boot ? "durable" : "position");
+	mark->damaged = !mark->position;
 }
 
 static bool watermark_equal(const struct gtid_watermark *a, const struct gtid_watermark *b)
@@ -231,27 +248,24 @@ int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermar
 		   const char *instance, const struct deadline *deadline)
 {
 	CLEANUP(watermark_release) struct gtid_watermark stored = {.position = NULL};
-	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int lock = -1;
-	char path[PATH_MAX];
+	char boot[BOOT_ID_SIZE];
 	int r;
 
 	if (previous && watermark_equal(mark, previous))
 		return 0;
-	/* The watcher writes without the instance lock. */
-	r = statedir_prepare_file_path(instance, "lock", path);
-	if (!r)
-		r = lockfile_take(path, deadline, &lock);
+	r = statedir_lock(instance, deadline, &lock);
 	if (r)
 		return r;
 	watermark_load(&stored, instance);
 	if (previous && !watermark_equal(&stored, previous))
 		return 0;
-	watermark_read_boot_id(&boot);
+	read_boot_id(boot);
 	buf_addf(&text, "epoch=%lld\nown=%lld\nfiles=%s\nboot=%s\nposition=%s\ndurable=%s\n",
-		 mark->epoch, mark->own_gtid_count, mark->datadir_id, boot.data, mark->position,
+		 mark->epoch, mark->own_gtid_count, mark->datadir_id, boot, mark->position,
 		 mark->durable_position);
-	return statedir_write_file(instance, "watermark", &text, !previous);
+	return statedir_write_file(instance, "watermark", &text);
 }
 
 void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE])

@@ -58,6 +58,17 @@ int node_state_save(const struct node_state *state, int dir);
 int repl_state_load(const char *instance, struct repl_state *ret_repl);
 int repl_state_save(const char *instance, const struct repl_state *repl);
 
+/* Takes the lock that orders the watcher's writes of state files with those of an action. */
+int statedir_lock(const char *instance, const struct deadline *deadline, int *ret_fd);
+
+/* Returns whether the file exists in the directory `dir`, or may exist because of an I/O error. */
+bool datadir_has_marker(int dir, const char *name);
+
+#define BOOT_ID_SIZE 64
+
+/* Reads the kernel's identifier of this boot; "" if there is none. */
+void read_boot_id(char id[BOOT_ID_SIZE]);
+
 #define DATADIR_IDENTITY_SIZE 64
 
 /*
@@ -78,19 +89,18 @@ struct gtid_watermark {
 	const char *datadir_id;
 	const char *position;	      /* NULL if there is no watermark */
 	const char *durable_position; /* the part of `position` that survives a power failure */
+	bool predates_boot;
+	bool damaged; /* the file exists but is unreadable, and `position` is NULL */
 	struct record string_storage; /* owns the strings of a loaded watermark */
 };
 
-/*
- * Loads the watermark; after a reboot, `position` is set to `durable_position`. A damaged file counts as
- * missing.
- */
+/* Loads the watermark; after a reboot, `position` is set to `durable_position`. */
 void watermark_load(struct gtid_watermark *mark, const char *instance);
 void watermark_release(struct gtid_watermark *mark);
 
 /*
- * Stores the watermark. If `previous` is not NULL, the file is replaced only if it still contains
- * `previous`, and is not synced to disk.
+ * Stores the watermark durably. If `previous` is not NULL, the file is replaced only if it still
+ * contains `previous`.
  */
 int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermark *previous,
 		   const char *instance, const struct deadline *deadline);

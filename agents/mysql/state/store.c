@@ -15,6 +15,7 @@
 #include "ocf/call.h"
 
 #define REPL_ATTRIBUTE_NAME_MAX 300
+#define IMPAIRED_VALUE_MAX 64
 #define ATTRD_POLL_INTERVAL_MS 5
 #define ATTRD_POLL_MAX_INTERVAL_MS 320
 
@@ -257,6 +258,52 @@ int repl_store_statedir_copy_to_attrd(const struct repl_store *store, const stru
 		.argv = {ATTRD_UPDATER_PATH, "-n", repl_store_attribute_name(store, "stored", name),
 			 "-p", repl ? "-U" : "-D", repl ? text.data : NULL}};
 	return repl_store_run_write_tools(store, &tools, &text);
+}
+
+/* Impaired nodes ------------------------------------------------------------------------------- */
+
+static const char *impaired_value(const struct repl_state *repl, enum impairment impairment,
+				  char text[IMPAIRED_VALUE_MAX])
+{
+	static const char *const names[] = {[IMPAIRMENT_NONE] = "none",
+					    [IMPAIRMENT_UNPROVEN] = "unproven",
+					    [IMPAIRMENT_UNFIT] = "unfit"};
+
+	(void)snprintf(text, IMPAIRED_VALUE_MAX, "1:%lld:%lld:%s", repl->epoch, repl->revision,
+		       names[impairment]);
+	return text;
+}
+
+int repl_store_report_impairment(const struct repl_store *store, const struct repl_state *repl,
+				 enum impairment impairment)
+{
+	char name[REPL_ATTRIBUTE_NAME_MAX], text[IMPAIRED_VALUE_MAX];
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
+		{{.argv = {ATTRD_UPDATER_PATH, "-n",
+			   repl_store_attribute_name(store, "impaired", name), "-p", "-U",
+			   impaired_value(repl, impairment, text)}}},
+		1};
+
+	return run_tools(&tools, store->deadline, store->fault);
+}
+
+int repl_store_read_impaired(const struct repl_store *store, const struct repl_state *repl,
+			     struct impaired_nodes *ret_nodes)
+{
+	char name[REPL_ATTRIBUTE_NAME_MAX], text[IMPAIRED_VALUE_MAX];
+	AUTO_PCMK_TOOL_RUNS struct pcmk_tool_runs tools = {
+		{attribute_query_tool(repl_store_attribute_name(store, "impaired", name))}, 1};
+	const int r = run_tools(&tools, store->deadline, store->fault);
+	char *output = tools.list[0].output.data;
+	const char *node, *value;
+
+	ret_nodes->unproven.count = ret_nodes->unfit.count = 0;
+	while (!r && node_attribute_parse_next(&output, &node, &value))
+		if (!strcmp(value, impaired_value(repl, IMPAIRMENT_UNPROVEN, text)))
+			(void)node_names_add(&ret_nodes->unproven, node);
+		else if (!strcmp(value, impaired_value(repl, IMPAIRMENT_UNFIT, text)))
+			(void)node_names_add(&ret_nodes->unfit, node);
+	return r;
 }
 
 /* The members ---------------------------------------------------------------------------------- */

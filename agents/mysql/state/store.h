@@ -17,7 +17,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "mysql/state/repl_state.h"
+#include "mysql/state/election.h"
 
 struct repl_store {
 	const char *instance; /* OCF_RESOURCE_INSTANCE */
@@ -44,6 +44,15 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
  */
 int repl_store_statedir_copy_to_attrd(const struct repl_store *store,
 				      const struct repl_state *repl);
+
+/*
+ * Write this node's private attribute RESOURCE-quorate-impaired, and read that of all nodes. Its value
+ * names the epoch and revision of `repl`, and expires with them.
+ */
+int repl_store_report_impairment(const struct repl_store *store, const struct repl_state *repl,
+				 enum impairment impairment);
+int repl_store_read_impaired(const struct repl_store *store, const struct repl_state *repl,
+			     struct impaired_nodes *ret_nodes);
 
 typedef void repl_state_copies_add_fn(struct repl_state_copies *, const char *,
 				      const struct repl_state *);

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/state/server_run.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/line.h"
+#include "base/untrusted_dir.h"
+
+#define SERVER_RUN_VERSION "1"
+#define SERVER_RUN_BYTES_MAX 16384U
+/* The data and index files of MyISAM, Aria, CSV and ARCHIVE, without those of temporary tables. */
+#define NONTRANSACTIONAL_FILE_PATTERN "[!#]*.@(MYD|MYI|MAD|MAI|CSV|ARZ)"
+
+/* The record ----------------------------------------------------------------------------------- */
+
+static bool server_run_from_record(struct server_run *run, const struct record *record)
+{
+	const char *process = record_get(record, "process"), *boot = record_get(record, "boot");
+	const char *temporary = record_get(record, "temporary");
+	long long durability, crashed;
+
+	if (!record_has_file_format(record, SERVER_RUN_VERSION) || !process || !boot || !temporary)
+		return false;
+	if (record_get_number(record, "started", 0, LLONG_MAX, &run->started_at_ms) ||
+	    record_get_number(record, "durability", 0, DURABILITY_UNKNOWN, &durability) ||
+	    record_get_number(record, "crashed", 0, 1, &crashed))
+		return false;
+	(void)STR_CONCAT(run->process_id, process);
+	(void)STR_CONCAT(run->boot_id, boot);
+	(void)STR_CONCAT(run->temp_tablespace, temporary);
+	run->durability = (enum durability)durability;
+	run->crashed = crashed;
+	return true;
+}
+
+int server_run_load(struct server_run *run, int dir)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r = untrusted_dir_read_file(dir, SERVER_RUN_FILE, SERVER_RUN_BYTES_MAX, &text);
+
+	if (!r)
+		r = record_parse_kv(&record, text.data, text.length);
+	if (r && r != -EFBIG)
+		return r;
+	if (!server_run_from_record(run, &record))
+		*run = (struct server_run){.durability = DURABILITY_NONE, .crashed = true};
+	return 0;
+}
+
+int server_run_save(const struct server_run *run, int dir)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_addf(&text,
+		 RECORD_VERSION_KEY "=" SERVER_RUN_VERSION
+				    "\nstarted=%lld\ndurability=%d\ncrashed=%d\n",
+		 run->started_at_ms, (int)run->durability, run->crashed);
+	if (record_set(&record, "process", run->process_id) ||
+	    record_set(&record, "boot", run->boot_id) ||
+	    record_set(&record, "temporary", run->temp_tablespace) ||
+	    record_format_kv(&record, &text))
+		return -ENOMEM;
+	return untrusted_dir_replace_file(dir, SERVER_RUN_FILE, text.data, text.length);
+}
+
+/* The evidence --------------------------------------------------------------------------------- */
+
+/* Databases and tables may be symbolic links. Following them is safe, because no file is opened. */
+static int open_directory_stream(int dir, const char *name, DIR **ret_stream)
+{
+	AUTO_CLOSE int fd = openat(dir, name, O_RDONLY | O_DIRECTORY | O_NONBLOCK | O_CLOEXEC);
+
+	*ret_stream = fd < 0 ? NULL : fdopendir(fd);
+	if (!*ret_stream)
+		return -errno;
+	(void)TAKE_FD(fd);
+	return 0;
+}
+
+static int find_written_table_in_database(int dir, const char *database, long long since_ms,
+					  char name[TABLE_FILE_NAME_SIZE])
+{
+	AUTO_DIR DIR *tables = NULL;
+	const int r = open_directory_stream(dir, database, &tables);
+
+	if (!tables)
+		return r == -ENOTDIR || r == -ENOENT ? 0 : r;
+	for (const struct dirent *entry; !*name && (entry = readdir(tables));) {
+		struct stat st;
+
+		if (fnmatch(NONTRANSACTIONAL_FILE_PATTERN, entry->d_name, FNM_EXTMATCH))
+			continue;
+		if (fstatat(dirfd(tables), entry->d_name, &st, 0) < 0 ||
+		    st.st_mtim.tv_sec * 1000LL + st.st_mtim.tv_nsec / NS_PER_MS >= since_ms)
+			(void)snprintf(name, TABLE_FILE_NAME_SIZE, "%s/%s", database,
+				       entry->d_name);
+	}
+	return 0;
+}
+
+int find_written_nontransactional_table(int dir, long long since_ms,
+					char name[TABLE_FILE_NAME_SIZE])
+{
+	AUTO_DIR DIR *databases = NULL;
+	int r = open_directory_stream(dir, ".", &databases);
+
+	*name = '\0';
+	for (const struct dirent *entry; databases && !r && !*name && (entry = readdir(databases));)
+		if (*entry->d_name != '.' && strcmp(entry->d_name, "mysql") != 0)
+			r = find_written_table_in_database(dir, entry->d_name, since_ms, name);
+	return r;
+}
+
+enum engine_position engine_position_compare(const struct gtid_set *applied,
+					     const struct gtid_set *logged, uint32_t own_server_id)
+{
+	for (size_t i = 0; i < logged->range_count; i++) {
+		const struct gtid_range *last = &logged->ranges[i];
+
+		/*
+		 * The applier does not record local transactions, and it records a schema change
+		 * only after logging it.
+		 */
+		if (last->server_id != own_server_id &&
+		    last->to > gtid_last_in_domain(applied, last->domain).to + 1)
+			return ENGINE_POSITION_BEHIND;
+	}
+	return gtid_compare(applied, logged) == GTID_EQUAL ? ENGINE_POSITION_EQUAL :
+							     ENGINE_POSITION_DIFFERS;
+}
+
+const char *unclean_stop_doubt(const struct unclean_stop *stop)
+{
+	enum durability durability = stop->durability;
+
+	if (stop->nontransactional_table_written)
+		return "a non-transactional table was written";
+	if (stop->engine_position == ENGINE_POSITION_BEHIND)
+		return "InnoDB lacks transactions of the binary log";
+	if (stop->engine_position == ENGINE_POSITION_EQUAL)
+		return NULL;
+	if (durability == DURABILITY_UNKNOWN) {
+		durability = stop->configured_durability;
+		/* Earlier releases stopped syncing to disk while a replica applied a backlog. */
+		if (stop->engine_position == ENGINE_POSITION_DIFFERS &&
+		    durability == DURABILITY_POWER_FAILURE)
+			durability = DURABILITY_PROCESS_CRASH;
+	}
+	if (durability == DURABILITY_NONE)
+		return "innodb_flush_log_at_trx_commit may have been 0";
+	if (durability == DURABILITY_PROCESS_CRASH && stop->rebooted)
+		return "sync_binlog or innodb_flush_log_at_trx_commit was not 1, and the node has restarted";
+	return NULL;
+}
