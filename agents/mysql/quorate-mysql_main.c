@@ -14,6 +14,7 @@
 #include "command/query.h"
 #include "command/renewal.h"
 #include "mysql/copy/copy_process.h"
+#include "mysql/roles/rollback.h"
 #include "mysql/state/store.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/watcher.h"
@@ -246,6 +247,13 @@ static const struct command force_election_command = {
 	.run = force_election_run,
 };
 
+static int answer_row_comparisons(struct copy_process *process)
+{
+	const int r = copy_connect_read_status(process);
+
+	return r ? r : row_comparison_answer(&process->ctx);
+}
+
 #define FULL_COPY_SUBCOMMAND(word, work)                                                           \
 	(&(const struct copy_subcommand){{.name = (word), .run = copy_process_run}, work}.command)
 
@@ -263,6 +271,7 @@ static const struct command *const commands[] = {
 	FULL_COPY_SUBCOMMAND("receive", joiner_receive_copy),
 	FULL_COPY_SUBCOMMAND("request", joiner_request_reinit),
 	FULL_COPY_SUBCOMMAND("repair", repair_rerun_start_action),
+	FULL_COPY_SUBCOMMAND("checksum", answer_row_comparisons),
 	FULL_COPY_SUBCOMMAND("layout", copy_check_installable),
 	&(const struct command){.name = "test-storage",
 				.operand_usage = "USER DATADIR PREFIXES",

@@ -25,6 +25,7 @@
 #include "base/file.h"
 #include "base/untrusted_dir.h"
 #include "host/spawn.h"
+#include "mysql/roles/rollback.h"
 #include "mysql/server/log_tail.h"
 #include "mysql/watcher_client.h"
 
@@ -32,7 +33,6 @@
 #define ERRANT_FILE_COUNTER_MAX 99		/* a counter in their names tells them apart */
 #define CRASH_BINLOG_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define CRASH_BINLOG_COPIES_MAX 3
-#define ERRANT_SQL_BYTES_MAX (256U << 20)
 #define MARIADB_BINLOG_TOOL "/usr/bin/mariadb-binlog"
 #define MARIADB_CLIENT "/usr/bin/mariadb"
 #define ERRANT_BINLOG_FILES_MAX 60 /* binary log files that errant transactions may span */
@@ -50,15 +50,17 @@ struct errant_binlogs {
 	gid_t datadir_gid;
 	struct logfile_access binlog_access;
 	struct logfile_list binlog_files;
-	struct log_scan tail_scan;  /* MariaDB's errant transactions */
-	bool changes_no_data;	    /* all of them are maintenance statements */
-	char last_created_file[64]; /* of the file from the last errant_create_file() */
+	struct log_scan tail_scan;   /* MariaDB's errant transactions */
+	bool changes_no_data;	     /* all of them are maintenance statements */
+	struct touched_rows touched; /* by MariaDB's errant transactions */
+	char last_created_file[64];  /* of the file from the last errant_create_file() */
 };
 
 static void errant_binlogs_release(struct errant_binlogs *e)
 {
 	cleanup_close(&e->datadir_fd);
 	logfile_list_release(&e->binlog_files);
+	touched_rows_release(&e->touched);
 }
 
 #define AUTO_ERRANT_BINLOGS CLEANUP(errant_binlogs_release)
@@ -66,6 +68,13 @@ static void errant_binlogs_release(struct errant_binlogs *e)
 static int errant_refuse_rollback(struct context *ctx, const char *why)
 {
 	return context_fail(ctx, -ESTALE, "cannot roll back errant transactions: %s", why);
+}
+
+/* Like errant_refuse_rollback(), for the reason in the fault. */
+static int errant_fail_rollback(struct context *ctx)
+{
+	fault_prepend(ctx->fault, "cannot roll back errant transactions: ");
+	return -ESTALE;
 }
 
 /*
@@ -395,40 +404,51 @@ static int errant_execute_script(struct context *ctx, int script)
 }
 
 /*
+ * Finds the touched rows. They are read from the events as they were logged, and not from the flashback,
+ * which they serve to verify. Returns -ESTALE if they do not contain what a flashback needs.
+ */
+static int errant_find_touched_rows(struct errant_binlogs *e)
+{
+	struct context *ctx = e->ctx;
+	AUTO_CLOSE int sql = memfd_create("errant", MFD_CLOEXEC);
+	int r = sql < 0 ? fault_set_errno(ctx->fault, -errno, "memfd_create") :
+			  errant_dump_sql(e, "--base64-output=auto", sql);
+
+	if (!r)
+		r = touched_rows_read(ctx, sql, &e->touched);
+	return r ? errant_fail_rollback(ctx) : 0;
+}
+
+/* Returns whether the foreign key in row `i` passes on a change that was made to the table. */
+static bool foreign_key_cascades(const struct rows *keys, size_t i,
+				 const struct touched_table *table)
+{
+	if (strcmp(rows_get_or_empty(keys, i, "db"), table->database) != 0 ||
+	    strcmp(rows_get_or_empty(keys, i, "parent"), table->name) != 0)
+		return false;
+	return (table->updated && rows_is_true(keys, i, "on_update")) ||
+	       (table->deleted && rows_is_true(keys, i, "on_delete"));
+}
+
+/*
  * Returns -ESTALE if a foreign key may have passed an errant change on to other rows. The binary log
- * does not contain those, so a flashback cannot restore them. The query opens all tables, which
- * would log the truncation of MEMORY tables.
+ * does not contain those, so they can be neither restored nor compared.
  */
 static int errant_refuse_fk_cascades(struct errant_binlogs *e)
 {
-	struct context *ctx = e->ctx;
 	AUTO_ROWS struct rows keys = ROWS_INIT;
-	AUTO_BUF struct buf sql = BUF_INIT;
-	AUTO_CLOSE int fd = memfd_create("errant", MFD_CLOEXEC);
-	int r = fd < 0 ? fault_set_errno(ctx->fault, -errno, "memfd_create") :
-			 context_execute(ctx, "SET sql_log_bin=0");
+	const int r = context_query(
+		e->ctx, &keys,
+		"SELECT DISTINCT BINARY unique_constraint_schema AS db, BINARY referenced_table_name AS parent, "
+		"update_rule IN ('CASCADE', 'SET NULL') AS on_update, delete_rule IN ('CASCADE', 'SET NULL') AS on_delete "
+		"FROM information_schema.referential_constraints HAVING on_update OR on_delete");
 
-	if (!r)
-		r = context_query(
-			ctx, &keys,
-			"SELECT DISTINCT BINARY CONCAT('### ', verb, ' `', REPLACE(unique_constraint_schema, '`', '``'), "
-			"'`.`', REPLACE(referenced_table_name, '`', '``'), '`') AS line "
-			"FROM information_schema.referential_constraints, (SELECT 'UPDATE' AS verb UNION SELECT 'DELETE FROM') AS verbs "
-			"WHERE IF(verb = 'UPDATE', update_rule, delete_rule) IN ('CASCADE', 'SET NULL')");
-	if (!r)
-		r = context_execute(ctx, "SET sql_log_bin=1");
-	if (!r && rows_count(&keys))
-		r = errant_dump_sql(e, "--verbose", fd);
-	if (!r && (lseek(fd, 0, SEEK_SET) < 0 || file_read_fd(fd, ERRANT_SQL_BYTES_MAX, &sql)))
-		r = errant_refuse_rollback(ctx,
-					   "they are too large to be checked against foreign keys");
-	for (size_t i = 0; !r && i < rows_count(&keys); i++) {
-		const char *line = rows_get_or_empty(&keys, i, "line");
-
-		if (memmem(sql.data, sql.length, line, strlen(line)))
-			r = errant_refuse_rollback(
-				ctx, "a foreign key may have cascaded them to other rows");
-	}
+	for (size_t i = 0; i < rows_count(&keys); i++)
+		for (size_t k = 0; k < e->touched.table_count; k++)
+			if (foreign_key_cascades(&keys, i, &e->touched.tables[k]))
+				return errant_refuse_rollback(
+					e->ctx,
+					"a foreign key may have cascaded them to other rows");
 	return r;
 }
 
@@ -448,27 +468,36 @@ static int errant_run_flashback(struct errant_binlogs *e)
 		r = fault_set_errno(ctx->fault, -errno, "lseek");
 	if (!r)
 		r = context_set_data_tainted(ctx, true);
-	if (!r && !errant_execute_script(ctx, script))
-		return 0;
-	fault_prepend(ctx->fault, "cannot roll back errant transactions: ");
-	return -ESTALE;
+	if (!r)
+		r = errant_execute_script(ctx, script);
+	return r ? errant_fail_rollback(ctx) : 0;
 }
 
-/* Resets the server's GTID history to the last position that it shares with the primary. */
+/*
+ * Resets the server's GTID history to the last position that it shares with the primary. Returns -EAGAIN
+ * if it has logged more since ctx->status was read, because the reset would hide that.
+ */
 static int errant_reset_gtid_history(struct context *ctx, const struct server_status *primary,
 				     const struct gtid_set *common)
 {
+	AUTO_GTID struct gtid_set scanned = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_FREE char *position = gtid_text(common);
 	AUTO_BUF struct buf state = BUF_INIT;
+	int r;
 
 	binlog_state_print_common(&ctx->status.binlog_state, &primary->binlog_state, &state);
-	if (!position || buf_error(&state))
+	if (!position || buf_error(&state) || gtid_copy(&scanned, &ctx->status.executed_gtids))
 		return fault_no_memory(ctx->fault);
-	return gtid_reset_history(ctx, state.data, position);
+	r = context_read_server_status(ctx);
+	if (!r && gtid_compare(&scanned, &ctx->status.executed_gtids) != GTID_EQUAL)
+		r = context_fail(ctx, -EAGAIN, "clients are still writing on this replica");
+	if (!r)
+		r = gtid_reset_history(ctx, state.data, position);
+	return r ? r : context_read_server_status(ctx);
 }
 
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
-static const char *errant_why_no_flashback(const struct log_scan *tail, const char *image)
+static const char *errant_why_no_flashback(const struct log_scan *tail)
 {
 	if (tail->has_common_trx_after_errant)
 		return "replicated transactions were applied after the errant ones";
@@ -476,8 +505,6 @@ static const char *errant_why_no_flashback(const struct log_scan *tail, const ch
 		return UNPRINTABLE_TABLE_NAME_MESSAGE;
 	if (tail->has_statement_events)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_trx_count < tail->extra_trx_count && strcasecmp(image, "FULL") != 0)
-		return "binlog_row_image is not FULL";
 	return NULL;
 }
 
@@ -492,24 +519,59 @@ static int errant_save_or_defer(struct errant_binlogs *e)
 			    e->tail_scan.first_extra_gtid, e->tail_scan.last_extra_gtid);
 }
 
-static int errant_save_and_undo(struct errant_binlogs *e)
+/*
+ * Undoes the errant row changes and removes them from the history. The data stays tainted unless the
+ * touched rows then equal the primary's. An installation without watchers cannot compare them.
+ */
+static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_status *primary,
+				  const struct gtid_set *common)
+{
+	struct context *ctx = e->ctx;
+	const bool compares = watcher_is_installed();
+	int r = row_selection_prepare_session(ctx);
+
+	if (!r)
+		r = errant_find_touched_rows(e);
+	if (!r)
+		r = errant_refuse_fk_cascades(e);
+	if (r)
+		return r;
+	r = compares ? row_comparison_request(ctx, common, &e->touched) : 0;
+	if (r)
+		return r == -ESTALE ? errant_fail_rollback(ctx) : r;
+	r = errant_run_flashback(e);
+	if (!r)
+		r = errant_reset_gtid_history(ctx, primary, common);
+	if (r)
+		return r;
+	if (!compares)
+		context_log(
+			ctx, LOG_WARNING,
+			"the rolled back rows are not compared with the primary: quorate-mysql is not installed");
+	else if (row_comparison_verify(ctx, primary, &e->touched))
+		return errant_fail_rollback(ctx);
+	return context_set_data_tainted(ctx, false);
+}
+
+static int errant_remove_tail(struct errant_binlogs *e, const struct server_status *primary,
+			      const struct gtid_set *common)
 {
 	struct context *ctx = e->ctx;
 	const struct log_scan *tail = &e->tail_scan;
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
-	const char *obstacle = errant_why_no_flashback(tail, rows_get_or_empty(&rows, 0, "image"));
+	const char *obstacle = errant_why_no_flashback(tail);
+	int r;
 
-	if (r)
-		return r;
-	if (!obstacle && tail->maintenance_trx_count == tail->extra_trx_count)
-		return errant_defer_dropping_maintenance(e);
+	if (!obstacle && tail->maintenance_trx_count == tail->extra_trx_count) {
+		r = errant_defer_dropping_maintenance(e);
+		return r ? r : errant_reset_gtid_history(ctx, primary, common);
+	}
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
 	r = errant_save_or_defer(e);
-	if (!r)
-		r = obstacle ? errant_refuse_rollback(ctx, obstacle) : errant_refuse_fk_cascades(e);
-	return r ? r : errant_run_flashback(e);
+	if (r)
+		return r;
+	return obstacle ? errant_refuse_rollback(ctx, obstacle) :
+			  errant_undo_and_verify(e, primary, common);
 }
 
 static int errant_scan_binlogs(struct errant_binlogs *e, const struct server_status *primary)
@@ -552,11 +614,7 @@ static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server
 		   e->tail_scan.extra_trx_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
-		r = errant_save_and_undo(e);
-	if (!r)
-		r = errant_reset_gtid_history(ctx, primary, &common);
-	if (!r && !e->changes_no_data)
-		r = context_set_data_tainted(ctx, false);
+		r = errant_remove_tail(e, primary, &common);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",

@@ -2,7 +2,7 @@
 /*
  * Supervises the processes that work on a replica's data (copy/copy_process.h): a permanent donor,
  * which sends full copies to other nodes, a joiner, which runs while this node needs one, the check
- * before "quorate-mysql reinit", and a repair.
+ * before "quorate-mysql reinit", a repair, and on the primary the checksums for a replica's rollback.
  */
 
 #include <errno.h>
@@ -83,8 +83,7 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 /* A request and a repair are not retried: the administrator or a monitor repeats them. */
 static void copy_job_on_failure(struct copy_job *job, const char *error)
 {
-	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand,
-		 job == &job->watcher->copy_jobs.replica_repair ? "this replica" : "a full copy",
+	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand, job->object,
 		 error);
 	if (job == &job->watcher->copy_jobs.donor || job == &job->watcher->copy_jobs.joiner)
 		retry_later(&job->retry);
@@ -162,19 +161,22 @@ static void copy_job_on_retry(void *data)
 		(void)copy_job_start(job);
 }
 
-static void copy_job_init(struct copy_job *job, struct watcher *w, const char *name)
+static void copy_job_init(struct copy_job *job, struct watcher *w, const char *name,
+			  const char *object)
 {
-	*job = (struct copy_job){.watcher = w, .subcommand = name, .partial_line = BUF_INIT};
+	*job = (struct copy_job){
+		.watcher = w, .subcommand = name, .object = object, .partial_line = BUF_INIT};
 	retry_init(&job->retry, w->loop, COPY_RETRY_DELAY_MS, COPY_RETRY_MAX_DELAY_MS,
 		   copy_job_on_retry, job);
 }
 
 void copy_jobs_init(struct watcher *w)
 {
-	copy_job_init(&w->copy_jobs.donor, w, "donate");
-	copy_job_init(&w->copy_jobs.joiner, w, "receive");
-	copy_job_init(&w->copy_jobs.reinit_precheck, w, "request");
-	copy_job_init(&w->copy_jobs.replica_repair, w, "repair");
+	copy_job_init(&w->copy_jobs.donor, w, "donate", "a full copy");
+	copy_job_init(&w->copy_jobs.joiner, w, "receive", "a full copy");
+	copy_job_init(&w->copy_jobs.reinit_precheck, w, "request", "a full copy");
+	copy_job_init(&w->copy_jobs.replica_repair, w, "repair", "this replica");
+	copy_job_init(&w->copy_jobs.row_checksums, w, "checksum", "rows for a replica");
 	if (w->uses_elections && w->config->resync == RESYNC_MARIABACKUP)
 		loop_timer_set(&w->copy_jobs.donor.retry.timer, 0);
 }
@@ -213,6 +215,11 @@ int copy_jobs_start_replica_repair(struct watcher *w)
 	(void)copy_jobs_set_copy_requested(w, false);
 	w->copy_jobs.copy_awaits_install = pending;
 	return copy_job_start(&w->copy_jobs.replica_repair);
+}
+
+void copy_jobs_start_row_checksums(struct copy_jobs *jobs)
+{
+	(void)copy_job_start(&jobs->row_checksums);
 }
 
 void copy_jobs_on_password_update(struct copy_jobs *jobs, const char *password)

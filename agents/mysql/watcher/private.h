@@ -67,6 +67,7 @@ struct poll_results {
 	char log_path_prefixes[2048];	  /* one path per line, of files that a commit may write */
 	long long unapplied_transactions; /* replica_unapplied_count() */
 	long long longest_write_s;	  /* only queried to answer a query */
+	bool row_comparison_requested;
 	bool catch_up_just_finished; /* the applier has finished the work that an action left to it */
 };
 
@@ -167,7 +168,7 @@ struct background_monitor {
 struct copy_jobs {
 	struct copy_job {
 		struct watcher *watcher;
-		const char *subcommand;
+		const char *subcommand, *object; /* they complete the message "cannot ..." */
 		struct child *child;
 		bool cancelled; /* the child was killed */
 		bool transferring;
@@ -177,7 +178,7 @@ struct copy_jobs {
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
-	} donor, joiner, reinit_precheck, replica_repair;
+	} donor, joiner, reinit_precheck, replica_repair, row_checksums;
 	bool copy_requested;
 	bool copy_awaits_install; /* it has been received */
 };
@@ -301,6 +302,9 @@ void copy_jobs_init(struct watcher *w);
 
 /* Starts the repair, unless it is running. Returns 0 or -errno. */
 int copy_jobs_start_replica_repair(struct watcher *w);
+
+/* Starts the process that runs row_comparison_answer(), unless it is running. */
+void copy_jobs_start_row_checksums(struct copy_jobs *jobs);
 
 /* Requests or cancels a full copy. Returns 0, or -ENOENT without a cluster. */
 int copy_jobs_set_copy_requested(struct watcher *w, bool requested);
