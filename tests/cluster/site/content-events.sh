@@ -71,7 +71,7 @@ has_a_full_disk()
 
 is_running_rsync()
 {
-	on "$node" quorate-rsync status site
+	on "$node" quorate-rsync status site &>/dev/null
 }
 
 # As docs/rsync.md describes it. The new disk holds either only the directory, or also the agent's state.
