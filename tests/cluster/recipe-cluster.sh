@@ -24,6 +24,7 @@ tool=
 recipe=
 work=
 hands= # shell functions that replace interactive steps
+cloud_provider=digitalocean
 cloud_options=() # more arguments of "lab cloud serve"
 
 lab()
@@ -86,7 +87,7 @@ cluster_up()
 	need "the agents, with a stand-in for ipvs, are prepared for the test cluster's nodes" agents_without_ipvs "$work"
 	need "a cluster of $1 nodes starts" lab --root copy up "$1"
 	[[ $1 != 2 ]] || need "Corosync is configured with two_node" two_nodes
-	need "the emulated cloud for fencing starts" lab cloud serve digitalocean "${cloud_options[@]}"
+	need "the emulated cloud for fencing starts" lab cloud serve "$cloud_provider" "${cloud_options[@]}"
 }
 
 # The emulated cloud's fence agent, for the recipe's settings.
