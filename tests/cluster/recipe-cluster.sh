@@ -25,6 +25,7 @@ recipe=
 work=
 hands= # shell functions that replace interactive steps
 cloud_provider=digitalocean
+expected_rule= # a rule of quorate check that the test's own settings violate
 cloud_options=() # more arguments of "lab cloud serve"
 
 lab()
@@ -127,7 +128,8 @@ rest()
 findings()
 {
 	on n1 "$BUILD/libexec/quorate" check --json |
-		jq -nr 'input.findings[] | select(.rule | test("^clock|^module-missing$") | not) | .rule + ": " + .text' 2>&1
+		jq -nr --arg expected "$expected_rule" 'input.findings[] | select(.rule != $expected) |
+			select(.rule | test("^clock|^module-missing$") | not) | .rule + ": " + .text' 2>&1
 }
 
 # A prerequisite: if it fails, the test cannot continue.
