@@ -17,8 +17,7 @@ has_database()
 upload_later()
 {
 	sleep "$1"
-	content upload "$content_address" "${@:2}"
-	lab client -- "${REPLY[@]}"
+	lab client -- "${content_py[@]}" upload "$content_address" "${@:2}"
 }
 
 a_video_is_uploaded()
@@ -140,10 +139,10 @@ sees_a_deployment()
 	esac
 }
 
-# targets: sets REPLY to the other nodes than the source.
-targets()
+# all_but NODE: prints the other nodes.
+all_but()
 {
-	node_of address && read -r -a REPLY <<<"${nodes[*]/$REPLY/}"
+	printf '%s\n' "${nodes[@]}" | grep -vx "$1"
 }
 
 sees_a_restore()
@@ -156,8 +155,8 @@ sees_a_restore()
 	node_of address && source=$REPLY || return
 	{ flock 9 && follow "$source" '--exclude ./.quorate'; } 9>>"$work/journal.lock" || return
 	sleep "$pause"
-	block=$(grep -l restored= "$work"/runbook/[0-9]*) && changes "$source" '' "$(<"$block")" && fault_ends && targets || return
-	for one in "${REPLY[@]}"; do
+	block=$(grep -l restored= "$work"/runbook/[0-9]*) && changes "$source" '' "$(<"$block")" && fault_ends || return
+	for one in $(all_but "$source"); do
 		follow "$one" 'quorate-rsync sync' || on "$one" quorate-rsync allow site || return
 	done
 }
@@ -196,11 +195,11 @@ gets_a_new_directory_secret()
 	allow_failovers 0
 	open_runbook password-rotation "s/www/site/g; s/n1:/$node:/"
 	follow "$node" 'echo "quorate:' && offer_files "$node" || return
-	for one in ${nodes[*]/$node/}; do
+	for one in $(all_but "$node"); do
 		follow "$one" ':/etc/quorate/site.secret.new' || return
 	done
-	follow_everywhere 'mv /etc/quorate/site.secret.new' && sleep 5 && write_back && targets || return
-	for one in "${REPLY[@]}"; do
+	follow_everywhere 'mv /etc/quorate/site.secret.new' && sleep 5 && write_back && node_of address || return
+	for one in $(all_but "$REPLY"); do
 		follow "$one" 'quorate-rsync sync' || return
 	done
 }

@@ -10,6 +10,7 @@
 
 readonly content_address=198.51.100.200
 readonly largest_file=50000000
+content_py=() # the command line of content.py
 
 content_choose()
 {
@@ -25,18 +26,11 @@ content_choose()
 	weight_of+=([sees_a_deployment]=3 [gets_a_new_disk]=3 [is_patched_before_the_others]=2)
 }
 
-# content COMMAND...: the command line of content.py.
-content()
-{
-	REPLY=(python3 -B "$site_lib/content.py" "$work/journal" "$@")
-}
-
 # changes NODE PREFIX COMMAND: an administrator changes the paths with that prefix. Without one, the application is
 # stopped meanwhile.
 changes()
 {
-	content change "$2" "$3"
-	on "$1" env -u TMPDIR "${REPLY[@]}"
+	on "$1" env -u TMPDIR "${content_py[@]}" change "$2" "$3"
 }
 
 site_configuration()
@@ -124,6 +118,7 @@ content_prepare()
 {
 	local one
 
+	content_py=(python3 -B "$site_lib/content.py" "$work/journal")
 	for one in "${nodes[@]}"; do
 		on "$one" sh -c 'mkdir -p /srv/site && umask 077 && echo quorate:secret >/etc/quorate/site.secret' || return
 	done
@@ -167,7 +162,7 @@ watch_power()
 			pid=
 			{ read -r pid _ <"/run/quorate-lab/$LAB/$one/init.pid"; } 2>/dev/null
 			if [[ -n ${before[$one]:-} && $pid != "${before[$one]}" ]] && ! rm "$work/shut-down.$one" 2>/dev/null; then
-				content crash "$one" && "${REPLY[@]}"
+				"${content_py[@]}" crash "$one"
 			fi
 			before[$one]=$pid
 		done
@@ -178,10 +173,8 @@ content_clients()
 {
 	in_background watch_power
 	visitor page "$content_address" / home
-	content application "$content_address" "$SEED" "$sessions"
-	client_start application lab client -- "${REPLY[@]}"
-	content log "$content_address"
-	[[ $log_megabytes == none ]] || client_start application-log lab client -- "${REPLY[@]}"
+	client_start application lab client -- "${content_py[@]}" application "$content_address" "$SEED" "$sessions"
+	[[ $log_megabytes == none ]] || client_start application-log lab client -- "${content_py[@]}" log "$content_address"
 }
 
 # Prints "NODE LAG" for the source and for each target that the status calls in sync.
@@ -219,11 +212,9 @@ compare_copies()
 	copies=$(copies_in_sync)
 	[[ -n $copies ]] || { echo "the directory has no source" && return 1; }
 	while read -r one lag; do
-		content compare $((since - lag - $1)) "$seconds" "$rsync_mode"
-		on "$one" "${REPLY[@]}" </dev/null || status=1
+		on "$one" "${content_py[@]}" compare $((since - lag - $1)) "$seconds" "$rsync_mode" </dev/null || status=1
 	done <<<"$copies"
-	content reads "$seconds" "$rsync_mode"
-	"${REPLY[@]}" && return "$status"
+	"${content_py[@]}" reads "$seconds" "$rsync_mode" && return "$status"
 }
 
 caught_up()

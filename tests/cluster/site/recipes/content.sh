@@ -6,6 +6,7 @@
 . "$site_lib/outside.sh"
 . "$site_lib/addresses.sh"
 . "$site_lib/web.sh"
+# shellcheck source=/dev/null # it would mistake this file for that one
 . "$site_lib/content.sh"
 
 modules=(outside addresses web content)

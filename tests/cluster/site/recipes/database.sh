@@ -4,6 +4,7 @@
 # The site of docs/recipes/database. Its clients are on the cluster's network, or on one of their own.
 
 . "$site_lib/outside.sh"
+# shellcheck source=/dev/null # it would mistake this file for that one
 . "$site_lib/database.sh"
 
 modules=(outside database)
