@@ -4,6 +4,9 @@
 # Compares the monitors of mysql, ocf:heartbeat:mysql and ocf:heartbeat:mariadb. Each agent runs in a
 # new three-node cluster, with the real cluster tools and the same empty databases.
 
+# shellcheck source-path=SCRIPTDIR source=../setups.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../setups.sh"
+
 mysql_agents=(us mysql mariadb)
 mysql_password=secret-of-replication
 
@@ -95,21 +98,19 @@ mysql_up() {
 	local node
 	mysql_cluster || return
 	for node in n1 n2 n3; do
-		on "$node" bash -euo pipefail -c "$(declare -f mysql_database); mysql_database ${node#n} \
-			$mysql_password" >>"$WORK/complaints" || return
+		database_options mariadb "${node#n}" | on "$node" sh -c 'cat >/var/log/db.cnf' &&
+			on "$node" bash -euo pipefail -c "$(declare -f mysql_database); mysql_database $mysql_password" \
+				>>"$WORK/complaints" || return
 	done
 }
 
-# Creates a template database with its users on a node, and an option file that suits all agents.
+# Creates a template database with its users on a node, and makes its option file suit all agents.
 # The first transactions are identical on all nodes, because ocf:heartbeat:mariadb needs an initial
 # position.
 mysql_database() {
 	export TMPDIR=/var/log/tmp # the nodes share /tmp, where a starting server deletes all temporary tables
 	install -d -o mysql -g mysql /var/log/template /run/mysqld "$TMPDIR"
-	printf '%s\n' '[mysqld]' "server-id=$1" log-bin=binlog relay-log=relay log-slave-updates \
-		binlog-format=ROW bind-address=0.0.0.0 skip-name-resolve gtid-strict-mode=1 sync-binlog=1 \
-		innodb-buffer-pool-size=32M innodb-log-file-size=16M performance-schema=0 \
-		slave-net-timeout=4 "tmpdir=$TMPDIR" >/var/log/db.cnf
+	printf '%s\n' gtid-strict-mode=1 "tmpdir=$TMPDIR" >>/var/log/db.cnf
 	mariadb-install-db --no-defaults --user=mysql --datadir=/var/log/template --skip-test-db \
 		--auth-root-authentication-method=socket
 	mariadbd --defaults-file=/var/log/db.cnf --server-id=9 --datadir=/var/log/template --user=mysql \
@@ -122,13 +123,13 @@ mysql_database() {
 		CREATE TABLE app.t (id BIGINT PRIMARY KEY, node INT) ENGINE=InnoDB;
 		CREATE USER app@'%' IDENTIFIED BY 'app';
 		GRANT ALL ON app.* TO app@'%';
-		CREATE USER repl@'%' IDENTIFIED BY '$2';
+		CREATE USER repl@'%' IDENTIFIED BY '$1';
 		GRANT ALL ON *.* TO repl@'%';
 		SET GLOBAL gtid_slave_pos=@@gtid_binlog_pos;
 		SHUTDOWN;
 	END
 	wait
-	(umask 077 && echo "$2" >/var/log/repl.secret)
+	(umask 077 && echo "$1" >/var/log/repl.secret)
 }
 
 # Sets the array `parameters` to the resource parameters of the current agent.
