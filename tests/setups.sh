@@ -34,10 +34,10 @@ manual_option_file() {
 }
 
 manual_account() {
-	local statements secret=${2//\\/\\\\}
+	local statements escaped=${2//\\/\\\\}
 	statements=$(sed -n "/^    $1 <<END\$/,/^    END\$/ { /^    END\$/q; /<<END/!s/^    //p }" "$setups_top/docs/mysql.md")
 	[[ $statements == *'CREATE USER'* ]] || { echo "docs/mysql.md creates no account for $1" >&2 && return 1; }
-	printf '%s\n' "${statements//\$(cat \/etc\/quorate\/repl.secret)/"${secret//\'/\'\'}"}"
+	printf '%s\n' "${statements//\$(cat \/etc\/quorate\/repl.secret)/"${escaped//\'/\'\'}"}"
 }
 
 # The server options of the installed package, without its paths and user, which each fixture chooses itself. MySQL comes

@@ -4,8 +4,7 @@
 # A pair from mysql-operations.sh with watchers and automatic full copies, for tests of unclean stops. The variables
 # primary and replica hold the nodes' numbers. Set CRASH_OPTIONS to add server options.
 
-SCENE_OPTIONS="bind-address=0.0.0.0
-${CRASH_OPTIONS:-}"
+SCENE_OPTIONS=${CRASH_OPTIONS:-}
 # shellcheck source-path=SCRIPTDIR source=mysql-operations.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-operations.sh"
 
@@ -14,7 +13,6 @@ primary=1 replica=2
 if is_mariadb; then
 	SCENE_PARAMETERS+=(OCF_RESKEY_resync=backup OCF_RESKEY_rejoin=auto)
 else
-	SCENE_OPTIONS+=$'\nplugin-load-add=mysql_clone.so'
 	SCENE_PARAMETERS+=(OCF_RESKEY_resync=clone OCF_RESKEY_rejoin=auto)
 fi
 
