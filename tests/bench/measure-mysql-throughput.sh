@@ -2,8 +2,7 @@
 # shellcheck shell=bash
 #
 # The cost of waiting for a replica at every commit: sysbench against three servers that replicate asynchronously without
-# an agent, and then against the same servers under the agent. The commit probe's transactions are counted.
-# Each workload runs LAB_ROUNDS times.
+# an agent, and then against the same servers under the agent. Each workload runs LAB_ROUNDS times.
 
 name_mysql-throughput() { name_mysql; }
 floor_mysql-throughput() { :; }
@@ -32,18 +31,14 @@ both_acknowledge() {
 
 # The server's counters confirm that each side ran in the mode that it is listed under.
 measure_semisync() {
-	local round key since probes=0
+	local round key
 	mysql_begin && until_true 30 both_acknowledge && sysbench_prepare || return
-	since=$(binlog_end) && sleep 10 && echo "probes.idle us $(count_probes "$since" idle)" || return
 	for ((round = 0; round < lab_rounds; round++)); do
 		for key in "${sysbench_workloads[@]}"; do
-			since=$(binlog_end) && sysbench_run "$key" || return
+			sysbench_run "$key" || return
 			echo "$key us $REPLY"
-			REPLY=$(count_probes "$since" loaded) || return
-			probes=$((probes + REPLY))
 		done
 	done
-	echo "probes.loaded us $probes"
 	both_acknowledge && [[ $(semisync_status no_tx) == 0 ]]
 }
 
@@ -94,18 +89,4 @@ sysbench_run() {
 	local output
 	output=$(sysbench_client --threads="${1#*.}" --time=3 "${1%.*}" run) && await_replicas &&
 		[[ $output =~ transactions:\ +[0-9]+\ +\(([0-9]+) ]] && REPLY=${BASH_REMATCH[1]}
-}
-
-# Prints the end of the primary's binary log, in the syntax of SHOW BINLOG EVENTS.
-binlog_end() {
-	sql "$writer" 'SHOW MASTER STATUS' | awk '{ print "IN \"" $1 "\" FROM " $2 }'
-}
-
-# count_probes SINCE idle|loaded: counts the logged transactions that are not sysbench's. With "loaded", counts only
-# those between its first and its last one.
-count_probes() {
-	sql "$writer" "SHOW BINLOG EVENTS $1" | awk -F '\t' -v mode="$2" '
-		$3 == "Gtid" { others++; fresh = 1 }
-		fresh && /sbtest/ { if (clients++) between += others - 1; others = fresh = 0 }
-		END { print mode == "idle" ? others + 0 : between + 0; exit mode == "loaded" && !clients }'
 }
