@@ -93,13 +93,13 @@ configuration. An absolute path.</longdesc>
       <shortdesc lang="en">additional server options</shortdesc>
       <content type="string"/>
     </parameter>
-    <parameter name="sql_user" unique="0" required="0" reloadable="0">
+    <parameter name="sql_user" unique="0" required="0" reloadable="1">
       <longdesc lang="en">The agent runs as root and logs in with UNIX socket authentication, which
 needs no password.</longdesc>
       <shortdesc lang="en">database user of the agent</shortdesc>
       <content type="string" default="root"/>
     </parameter>
-    <parameter name="sql_option_file" unique="0" required="0" reloadable="0">
+    <parameter name="sql_option_file" unique="0" required="0" reloadable="1">
       <longdesc lang="en">Use this if socket authentication is unavailable. The file must be owned by
 root, have mode 0600, and set user and password in its [client] section. An
 absolute path. The file must be a regular file of at most 64 KiB, owned and

@@ -18,6 +18,7 @@
 #include "host/proc.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
+#include "mysql/live_settings.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "ocf/params.h"
@@ -79,36 +80,30 @@ static int log_warning_per_row(struct context *ctx, const char *query, const cha
 	return r;
 }
 
-static struct settings_check_scope make_settings_check_scope(const struct context *ctx,
-							     const struct dialect *dialect)
+static int check_server_variables(struct context *ctx, struct rows *variables)
 {
-	const struct config_node *self = config_find_node(&ctx->nodes, ctx->local_node);
+	const struct settings_check_scope scope = live_settings_scope(ctx, ctx->dialect);
+	const int r = live_settings_read(ctx, variables);
 
-	return (struct settings_check_scope){
-		.flavour = dialect->flavour,
-		.mysql_version_for_defaults = dialect->mysql_version_for_defaults,
-		.uses_replication = context_uses_replication(ctx),
-		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
-		.node_addr_not_loopback = self && strncmp(self->address, "127.", 4) != 0,
-	};
-}
-
-static int check_server_variables(struct context *ctx, bool fatal_only, struct rows *variables)
-{
-	struct settings_check_scope scope = make_settings_check_scope(ctx, ctx->dialect);
-	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
-
-	scope.checks_live_variables = true;
-	scope.fatal_rules_only = fatal_only;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
 
 int check_settings_after_start(struct context *ctx)
 {
+	struct settings_check_scope scope = live_settings_scope(ctx, ctx->dialect);
 	AUTO_ROWS struct rows variables = ROWS_INIT;
+	int r = live_settings_undo_persisted(ctx);
 
-	return ctx->dialect->flavour == GTID_MYSQL ? check_server_variables(ctx, true, &variables) :
-						     0;
+	if (!r)
+		r = live_settings_read(ctx, &variables);
+	if (r)
+		return r;
+	if (live_settings_correct(ctx, &variables)) /* the watcher retries and reports that */
+		context_log_and_clear_fault(ctx, LOG_WARNING);
+	if (ctx->dialect->flavour == GTID_MARIADB && ctx->datadir_state.repl.epoch)
+		return 0;
+	scope.fatal_rules_only = true;
+	return report_setting_violations(ctx->call, &variables, &scope);
 }
 
 static int check_running_server(struct context *ctx, pid_t server)
@@ -117,7 +112,7 @@ static int check_running_server(struct context *ctx, pid_t server)
 	int r = context_connect(ctx, server);
 
 	if (!r)
-		r = check_server_variables(ctx, false, &variables);
+		r = check_server_variables(ctx, &variables);
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = log_warning_per_row(
 			ctx,
@@ -209,7 +204,8 @@ static int check_server_config(struct call *call, const struct mysql_config *con
 		r = settings_read(&options, config, &call->deadline, &call->fault);
 	if (r)
 		return r;
-	scope = make_settings_check_scope(&ctx, dialect);
+	scope = live_settings_scope(&ctx, dialect);
+	scope.checks_live_variables = false;
 	r = report_setting_violations(call, &options, &scope);
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (r)

@@ -15,8 +15,9 @@ struct context;
 int mysql_check_host(struct call *call, const void *config);
 
 /*
- * Checks a newly started MySQL server for what its option file does not show: version defaults, and
- * the plugins that promotion requires.
+ * Corrects the variables of a newly started server, and checks what its option file does not show:
+ * abbreviated and persisted options, version defaults and plugins. A MariaDB server that has already
+ * replicated is not refused, because an earlier release may have run it; its watcher reports it.
  */
 int check_settings_after_start(struct context *ctx);
 

@@ -4,12 +4,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <resolv.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/secret.h"
@@ -17,6 +19,7 @@
 #include "mysql/server/settings.h"
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
+#define RESOLV_CONF_SIZE_MAX 65536
 #define CONTEXT_DEADLINE_MARGIN_MS 300
 
 int context_read_repl_password(struct context *ctx)
@@ -194,31 +197,66 @@ bool context_is_dual_primary(const struct context *ctx)
 	return context_uses_elections(ctx) && config_dual_primary_id(&ctx->nodes, ctx->local_node);
 }
 
+/* Replaces ctx->sql only if the login succeeds. */
+static int context_log_in(struct context *ctx, struct sql_target target, pid_t server)
+{
+	AUTO_SQL struct sql_connection *sql = NULL;
+	int r;
+
+	target.socket = ctx->config->socket;
+	target.port = ctx->config->replication_port; /* the library looks 0 up in /etc/services */
+	r = sql_open(&target, &ctx->deadline, ctx->fault, &sql);
+	if (!r)
+		r = dialect_choose(sql_server_version(sql), ctx->fault, &ctx->dialect);
+	if (r)
+		return r;
+	/* The status may be the watcher's, and need not be queried again. */
+	ctx->dialect =
+		dialect_for_semisync_plugins(ctx->dialect, ctx->status.legacy_semisync_plugins);
+	if (sql_server_pid(sql) != server)
+		return context_fail(
+			ctx, -EBUSY,
+			"socket %s belongs to process %d, but the server of the data directory is process %d",
+			ctx->config->socket, sql_server_pid(sql), server);
+	sql_close(&ctx->sql);
+	ctx->sql = TAKE_PTR(sql);
+	return 0;
+}
+
+/*
+ * MariaDB's installation gives the server's user an administrative account with socket authentication,
+ * for the case that root's is lost. If that is denied too, the fault keeps the first refusal.
+ */
+static int context_log_in_as_server_user(struct context *ctx, pid_t server)
+{
+	const struct fault refusal = *ctx->fault;
+	struct server_os_user account;
+	int r;
+
+	server_os_user_lookup(ctx->config, &account);
+	r = context_log_in(ctx,
+			   (struct sql_target){.user = ctx->config->user, .os_user = account.uid},
+			   server);
+	ctx->login = r == -EACCES ? LOGIN_DENIED : LOGIN_AS_SERVER_USER;
+	if (r == -EACCES)
+		*ctx->fault = refusal;
+	else if (!r)
+		*ctx->fault = FAULT_INIT;
+	return r;
+}
+
 int context_connect(struct context *ctx, pid_t server)
 {
 	const struct sql_target target = {
-		.socket = ctx->config->socket,
-		.port = ctx->config->replication_port, /* the library looks 0 up in /etc/services */
 		.user = ctx->config->sql_option_file ? NULL : ctx->config->sql_user,
 		.option_file = ctx->config->sql_option_file,
 	};
 	int r;
 
 	sql_close(&ctx->sql);
-	r = sql_open(&target, &ctx->deadline, ctx->fault, &ctx->sql);
-	if (!r)
-		r = dialect_choose(sql_server_version(ctx->sql), ctx->fault, &ctx->dialect);
-	if (!r) /* the status may be the watcher's, and need not be queried again */
-		ctx->dialect = dialect_for_semisync_plugins(ctx->dialect,
-							    ctx->status.legacy_semisync_plugins);
-	if (!r && sql_server_pid(ctx->sql) != server)
-		r = context_fail(
-			ctx, -EBUSY,
-			"socket %s belongs to process %d, but the server of the data directory is process %d",
-			ctx->config->socket, sql_server_pid(ctx->sql), server);
-	if (r)
-		sql_close(&ctx->sql);
-	return r;
+	ctx->login = LOGIN_WORKS;
+	r = context_log_in(ctx, target, server);
+	return r == -EACCES ? context_log_in_as_server_user(ctx, server) : r;
 }
 
 /*
@@ -260,10 +298,35 @@ void context_alert_data_loss(struct context *ctx, const char *message)
 		context_log(ctx, LOG_ERR, "cannot store that alert in /var/lib/quorate");
 }
 
+static bool session_is_denied(const struct context *ctx, int result)
+{
+	return result == -EACCES ||
+	       (result == -EREMOTEIO && sql_error_number(ctx->sql) == SQL_PRIVILEGE_MISSING);
+}
+
+/* An account without privileges, or with an expired password, logs in and is denied only here. */
+static int context_query_local_status(struct context *ctx)
+{
+	int r = context_query_status(ctx, &ctx->status, ctx->dialect, ctx->sql, &ctx->deadline);
+
+	if (session_is_denied(ctx, r) && ctx->login == LOGIN_WORKS) {
+		r = context_log_in_as_server_user(ctx, sql_server_pid(ctx->sql));
+		if (!r)
+			r = context_query_status(ctx, &ctx->status, ctx->dialect, ctx->sql,
+						 &ctx->deadline);
+	}
+	if (session_is_denied(ctx, r)) {
+		ctx->login = LOGIN_DENIED;
+		r = -EACCES;
+	}
+	ctx->status.login = ctx->login;
+	return r;
+}
+
 int context_read_server_status(struct context *ctx)
 {
 	struct server_status *status = &ctx->status;
-	const int r = context_query_status(ctx, status, ctx->dialect, ctx->sql, &ctx->deadline);
+	const int r = context_query_local_status(ctx);
 
 	if (r)
 		return r;
@@ -476,14 +539,38 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	return context_save_node_state(ctx, STATE_PRIMARY);
 }
 
-static int context_connect_peer(struct context *ctx, const struct config_node *node,
-				const struct deadline *deadline, const struct dialect **ret_dialect,
+/*
+ * A server looks up a client's name before it greets it. While DNS is down, that takes one timeout per
+ * name server (see SERVER_ENV_RESOLVER). A hung server is just as silent, so each node gets that
+ * time only until it has once let it pass. The nodes are assumed to be configured alike.
+ */
+static long long name_lookup_allowance_ms(const struct context *ctx, const struct config_node *node)
+{
+	AUTO_BUF struct buf resolver = BUF_INIT;
+	long long name_servers = 0;
+
+	if (ctx->status.skips_name_resolve || !strcmp(node->address, "127.0.0.1") ||
+	    node_names_has(&ctx->silent_nodes, node->name))
+		return 0;
+	buf_adds(&resolver, "\n");
+	(void)file_read(_PATH_RESCONF, RESOLV_CONF_SIZE_MAX, &resolver);
+	for (const char *at = resolver.data; (at = strstr(at, "\nnameserver")); at++)
+		name_servers++;
+	return MIN(MAX(name_servers, 1), MAXNS) * NAME_SERVER_TIMEOUT_MS;
+}
+
+/* Logs in within `ms`, plus the allowance for DNS. *ret_deadline receives the end of that time. */
+static int context_connect_peer(struct context *ctx, const struct config_node *node, long long ms,
+				struct deadline *ret_deadline, const struct dialect **ret_dialect,
 				struct sql_connection **ret_sql)
 {
+	const struct deadline handshake = deadline_capped(&ctx->deadline, ms);
+	const struct deadline deadline =
+		deadline_capped(&ctx->deadline, ms + name_lookup_allowance_ms(ctx, node));
 	const struct sql_target target = {
 		.host = node->address,
 		.port = node->port,
-		.connect_timeout_ms = ctx->peer_connect_timeout_ms,
+		.connect_timeout_ms = ctx->peer_connect_timeout_ms ?: ms,
 		.user = ctx->config->replication_user,
 		.password = ctx->repl_password,
 		.allowed_auth_plugins = ctx->dialect ? ctx->dialect->allowed_auth_plugins :
@@ -494,10 +581,19 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		.tls_cert_file = ctx->config->ssl_cert,
 		.tls_key_file = ctx->config->ssl_key,
 	};
-	const int r = sql_open(&target, deadline, ctx->fault, ret_sql);
+	int r = sql_open(&target, &deadline, ctx->fault, ret_sql);
 	const char *warning = r == -EACCES ? secret_password_warning(ctx->repl_password) : NULL;
 	const struct fault refusal = *ctx->fault;
 
+	*ret_deadline = deadline;
+	if (r == -ETIMEDOUT)
+		(void)node_names_add(&ctx->silent_nodes, node->name);
+	else
+		node_names_remove(&ctx->silent_nodes, node->name);
+	/* Unlike a refusal, an unanswered handshake does not show that no server is running. */
+	if (r == -ECONNREFUSED && deadline_passed(&handshake))
+		r = fault_set(ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+			      "the server did not answer in time");
 	if (r == -EACCES)
 		(void)context_fail(ctx, r, "%s%s%s", refusal.reason, warning ? ": " : "",
 				   warning ? warning : "");
@@ -509,10 +605,10 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 int context_query_peer_status(struct context *ctx, const struct config_node *node, long long ms,
 			      struct server_status *ret_status)
 {
-	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
+	struct deadline deadline;
 	const struct dialect *dialect;
 	AUTO_SQL struct sql_connection *sql = NULL;
-	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
+	int r = context_connect_peer(ctx, node, ms, &deadline, &dialect, &sql);
 
 	status_release(ret_status);
 	*ret_status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
@@ -556,10 +652,10 @@ bool context_remote_primary_writable(struct context *ctx)
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,
 		       const char *statement, struct rows *rows)
 {
-	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
+	struct deadline deadline;
 	const struct dialect *dialect;
 	AUTO_SQL struct sql_connection *sql = NULL;
-	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
+	int r = context_connect_peer(ctx, node, ms, &deadline, &dialect, &sql);
 
 	if (!r)
 		r = sql_query(sql, &deadline, ctx->fault, rows, "%s", statement);

@@ -28,6 +28,9 @@ struct context {
 	char repl_password[256];	   /* of the replication user */
 	long long peer_connect_timeout_ms; /* for other nodes; see struct sql_target */
 	struct sql_connection *sql;	   /* local connection; NULL before context_connect() */
+	enum local_login login;		   /* of the last context_connect() */
+	struct node_names
+		silent_nodes; /* their server accepted a connection, but did not answer in time */
 	const struct dialect *dialect;
 	struct server_status status;	 /* from context_read_server_status() */
 	struct node_state datadir_state; /* from quorate.state */
@@ -114,6 +117,7 @@ bool context_is_dual_primary(const struct context *ctx);
 
 /*
  * Connects to the local server and verifies that the socket's owner holds the data directory lock.
+ * If the agent's account is denied, tries that of the server's user; ctx->login tells the outcome.
  * Returns the result of sql_open(), or -EBUSY for a different server. An error leaves ctx->sql NULL.
  */
 int context_connect(struct context *ctx, pid_t server);

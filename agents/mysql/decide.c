@@ -63,6 +63,14 @@ static enum role_state decide_unresponsive_state(const struct observation *o, st
 				 "no server is running on the data directory");
 	if (o->query_error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
 		return ROLE_ABSENT; /* starting or shutting down */
+	/* No restart restores an account. A server that has not finished its start is read-only. */
+	if (o->query_error == -EACCES && run_record_value(&o->ctx, "role")) {
+		const bool promoted = context_has_role(&o->ctx, "active") &&
+				      !run_record_value(&o->ctx, RECORD_IN_CRASH_RECOVERY);
+
+		(void)REPORT_FAULT(fault, "%s", login_problem_text(LOGIN_DENIED));
+		return promoted ? ROLE_ACTIVE_DEGRADED : ROLE_STANDBY_DEGRADED;
+	}
 	/* A server without a free connection is overloaded, not down. */
 	if (!o->query_timeout_tolerated &&
 	    !(o->query_error == -EUSERS && run_record_value(&o->ctx, "role")))
@@ -333,6 +341,27 @@ static struct role_state_verdict decide_replica_state(const struct observation *
 		ctx->status.repl_state_stale || ctx->status.may_vote != o->may_vote ||
 		run_record_value(ctx, RECORD_UNPROMOTABLE) || replica_catch_up_pending(ctx);
 	return decision;
+}
+
+/*
+ * Adds a problem that concerns both roles and needs the administrator. A denied login causes other
+ * problems, so it takes precedence over them; the others are reported if there is none.
+ */
+static void add_lasting_problem(const struct observation *o, struct role_state_verdict *health,
+				struct fault *fault)
+{
+	const struct server_status *status = &o->ctx.status;
+	const bool healthy = health->state == ROLE_ACTIVE || health->state == ROLE_STANDBY;
+	const char *text = *o->data_loss_alert ? o->data_loss_alert : status->setting_problem;
+
+	if (status->login == LOGIN_DENIED || (status->login && !*text))
+		text = login_problem_text((enum local_login)status->login);
+	if (!*text || health->state == ROLE_FAILED || (!healthy && status->login != LOGIN_DENIED))
+		return;
+	(void)REPORT_FAULT(fault, "%s", text);
+	if (healthy)
+		health->state = health->state == ROLE_ACTIVE ? ROLE_ACTIVE_DEGRADED :
+							       ROLE_STANDBY_DEGRADED;
 }
 
 /* The action ----------------------------------------------------------------------------------- */
@@ -630,12 +659,7 @@ struct decision decide_state_and_action(const struct observation *o, struct faul
 	} else if (!detect_instance_failure(o, problem)) {
 		health = o->ctx.status.read_only ? decide_replica_state(o, problem) :
 						   decide_primary_state(o, problem);
-		if (*o->data_loss_alert &&
-		    (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
-			(void)REPORT_FAULT(problem, "%s", o->data_loss_alert);
-			health.state = health.state == ROLE_ACTIVE ? ROLE_ACTIVE_DEGRADED :
-								     ROLE_STANDBY_DEGRADED;
-		}
+		add_lasting_problem(o, &health, problem);
 		decision = decide_next_action(o, &health);
 	}
 	decision.state = health.state;
@@ -657,6 +681,8 @@ enum promotion_score_level decide_score(const struct observation *o, enum role_s
 		return SCORE_PRIMARY;
 	if (o->storage_state >= STORAGE_FAILING) /* a promotion would fail */
 		return SCORE_UNPROMOTABLE;
+	if (o->query_error == -EACCES || status->login == LOGIN_DENIED)
+		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
 	if ((o->data_consistency != DATA_COMPLETE && o->data_consistency != DATA_UNPROVEN) ||
@@ -664,7 +690,7 @@ enum promotion_score_level decide_score(const struct observation *o, enum role_s
 	    replica_has_data_error(status, o->data_consistency))
 		return SCORE_UNPROMOTABLE;
 	if (ctx->datadir_state.may_lack_commits || o->disk_full ||
-	    o->data_consistency == DATA_UNPROVEN)
+	    o->data_consistency == DATA_UNPROVEN || *status->setting_problem)
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
@@ -692,7 +718,7 @@ enum read_eligibility decide_read_eligibility(const struct observation *o, enum 
 		return lag_exceeds_limit(ctx) || (status->has_source && status->applier_stalled) ?
 			       READABLE_DURING_GRACE :
 			       READABLE_YES;
-	if (o->query_error == -EUSERS)
+	if (o->query_error == -EUSERS || o->query_error == -EACCES)
 		return READABLE_DURING_GRACE;
 	if (state == ROLE_FAILED || !o->server_pid || o->query_error ||
 	    o->data_consistency != DATA_COMPLETE || standby_awaits_full_copy(ctx) ||

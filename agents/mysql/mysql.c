@@ -101,13 +101,30 @@ static int start_or_demote_server(struct observation *o, struct call *call,
 	return mysql_start_and_join(o, standby_adopt_running_server);
 }
 
+/*
+ * A server that has just started is read-only and does not replicate, so it can wait for the agent's
+ * account to be restored. A failure would ban the node. The first monitor that logs in finishes the start.
+ */
+static int defer_start_until_login(struct context *ctx)
+{
+	context_log_and_clear_fault(ctx, LOG_WARNING);
+	run_record_set_flag(ctx, RECORD_UNPROMOTABLE, true);
+	run_record_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, true);
+	mysql_start_watcher(ctx);
+	return 0;
+}
+
 /* A start or a demotion does not fail because of the storage; see decide_on_failed_storage(). */
 static int mysql_ensure_standby(struct call *call, const void *config)
 {
 	AUTO_OBSERVATION struct observation o = {.trigger = TRIGGER_START};
+	const pid_t previous_server = process_find(config);
 	const int r = start_or_demote_server(&o, call, config);
 	const struct fault cause = call->fault;
 
+	if (r && o.ctx.login == LOGIN_DENIED && context_uses_elections(&o.ctx) &&
+	    o.ctx.datadir_state.repl.epoch && process_find(config) != previous_server)
+		return defer_start_until_login(&o.ctx);
 	if (!context_uses_elections(&o.ctx) ||
 	    (!r && (!context_is_action(&o.ctx, "demote") || process_find(config))))
 		return r;

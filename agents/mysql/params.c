@@ -99,6 +99,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		CONFIG_PARAM(PARAM_STRING, sql_user),
+		.reloadable = true,
 		.default_value = "root",
 		.brief = "database user of the agent",
 		.help = "The agent runs as root and logs in with UNIX socket authentication, which "
@@ -106,6 +107,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		CONFIG_PARAM(PARAM_SECRET_FILE, sql_option_file),
+		.reloadable = true,
 		.brief = "option file with the agent's credentials",
 		.help = "Use this if socket authentication is unavailable. The file must be owned "
 			"by root, have mode 0600, and set user and password in its [client] "

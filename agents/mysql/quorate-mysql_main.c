@@ -15,6 +15,7 @@
 #include "command/renewal.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/roles/rollback.h"
+#include "mysql/settings_report.h"
 #include "mysql/state/store.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/watcher.h"
@@ -283,6 +284,7 @@ static const struct command *const commands[] = {
 				.min_operands = 3,
 				.max_operands = 3,
 				.run = health_test_binlog_storage},
+	&(const struct command){.name = "settings", .run = settings_report_run},
 	&(const struct command){.name = "refresh", .run = background_monitor_run},
 	NULL,
 };

@@ -10,6 +10,7 @@
 
 #include "base/inet.h"
 #include "base/line.h"
+#include "base/num.h"
 #include "cli/check/rules.h"
 #include "cli/host/host.h"
 #include "cli/text.h"
@@ -125,6 +126,39 @@ static void rule_mysql_resync_impossible(const struct resource_rule_context *che
 		check->findings,
 		"crm_resource --resource %s --delete-parameter resync   # or change the layout",
 		id);
+}
+
+/* The finding names the node on which to run the fix. */
+static void suggest_database_setting_fix(const struct resource_rule_context *check, const char *fix)
+{
+	const char *config = cib_parameter(check->cib, check->resource, "config");
+	const char *socket = cib_parameter(check->cib, check->resource, "socket");
+	const char *statement = fix ? strchr(fix, ' ') : NULL;
+	const char *client = fix && starts_with(fix, "mysql ") ? "mysql" : "mariadb";
+
+	if (statement && socket)
+		findings_add_fix(check->findings, "%s --socket=%s -e %s", client, socket,
+				 statement + 1);
+	else if (statement)
+		findings_add_fix(check->findings, "%s -e %s", client, statement + 1);
+	if (statement && starts_with(statement, " SET GLOBAL "))
+		findings_add_fix(check->findings, "editor %s   # make it permanent",
+				 config ? config : "OPTION_FILE");
+}
+
+static void rule_mysql_setting_unsafe(const struct resource_rule_context *check)
+{
+	for (size_t i = 0;; i++) {
+		char name[300], number[24];
+		const char *problem;
+
+		(void)STR_CONCAT(name, num_format(i, number), ".", check->resource->id);
+		problem = host_fact(check->input, "database-setting.", name);
+		if (!problem)
+			return;
+		findings_add(check->findings, "%s on %s", check->resource->id, problem);
+		suggest_database_setting_fix(check, host_fact(check->input, "database-fix.", name));
+	}
 }
 
 static void suggest_sysctl(struct findings *findings, const char *name, const char *value)
@@ -454,6 +488,7 @@ const struct check_rule host_rules[] = {
 	{"module-missing", .check_cluster = rule_ipvs_module_missing},
 	{"program-missing", .check_cluster = rule_backup_tool_missing},
 	{"copy-impossible", .check_resource = rule_mysql_resync_impossible},
+	{"database-setting-unsafe", .check_resource = rule_mysql_setting_unsafe},
 	{"forwarding-off", .check_resource = rule_ip_forwarding_off},
 	{"ipv6-off", .check_resource = rule_ipv6_off},
 	{"clock-unsynchronised", .check_cluster = rule_clock_unsynchronised},

@@ -206,19 +206,83 @@ static void database_read_versions(const struct cib *cib, const struct cib_primi
 		      truncate_after_version(version + strlen("Ver ")));
 }
 
-/* Sets the parameters that locate the server's files in the environment, or with NULL removes them. */
-static void export_mysql_parameters(const struct cib *cib, const struct cib_primitive *database)
+/* The parameters that locate and repair the server's files, and those that are needed to log in to the servers. */
+static const char *const mysql_file_parameters[] = {
+	"binary", "config", "datadir", "additional_parameters", "resync", "rejoin", NULL};
+static const char *const mysql_login_parameters[] = {"user",
+						     "socket",
+						     "sql_user",
+						     "sql_option_file",
+						     "node_list",
+						     "replication_user",
+						     "replication_passwd",
+						     "replication_passwd_file",
+						     "replication_port",
+						     "replication_require_ssl",
+						     "replication_master_ssl_ca",
+						     "replication_master_ssl_cert",
+						     "replication_master_ssl_key",
+						     "replication_master_ssl_verify_server_cert",
+						     NULL};
+
+/* Sets these parameters in the environment, or without a database removes them. */
+static void export_mysql_parameters(const struct cib *cib, const struct cib_primitive *database,
+				    const char *const *names)
 {
-	static const char *const variables[] = {"OCF_RESKEY_binary", "OCF_RESKEY_config",
-						"OCF_RESKEY_datadir",
-						"OCF_RESKEY_additional_parameters"};
+	for (; *names; names++) {
+		const char *value = database ? cib_parameter(cib, database, *names) : NULL;
+		char variable[96];
 
-	for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
-		const char *name = variables[i] + strlen("OCF_RESKEY_");
-		const char *value = database ? cib_parameter(cib, database, name) : NULL;
-
-		(void)(value ? setenv(variables[i], value, 1) : unsetenv(variables[i]));
+		(void)STR_CONCAT(variable, "OCF_RESKEY_", *names);
+		(void)(value ? setenv(variable, value, 1) : unsetenv(variable));
 	}
+}
+
+static void record_mysql_setting_lines(char *rest, const char *id, struct record *facts)
+{
+	char name[300] = "", number[24];
+	size_t count = 0;
+
+	for (const char *line; (line = strsep(&rest, "\n"));) {
+		const char *problem = skip_prefix(line, "problem "),
+			   *fix = skip_prefix(line, "fix ");
+
+		if (problem) {
+			(void)STR_CONCAT(name, num_format(count++, number), ".", id);
+			set_host_fact(facts, "database-setting.", name, problem);
+		} else if (fix && count) {
+			set_host_fact(facts, "database-fix.", name, fix);
+		}
+	}
+}
+
+/* Asks the agent's own code which settings of the resource's servers weaken a guarantee. */
+static void record_mysql_settings(const struct cib *cib, const struct cib_primitive *database,
+				  const char *node, const struct deadline *deadline,
+				  struct record *facts)
+{
+	const char *const call[][2] = {{"OCF_RESOURCE_INSTANCE", database->id},
+				       {"OCF_RESKEY_CRM_meta_on_node", node},
+				       {"OCF_RESKEY_CRM_meta_promotable",
+					database->promotable ? "true" : "false"}};
+	char program[DAEMON_PROGRAM_PATH_MAX];
+	const char *const argv[] = {program, "settings", NULL};
+	AUTO_BUF struct buf output = BUF_INIT;
+	int status = 0;
+
+	if (daemon_find_program("quorate-mysql", program, NULL))
+		return;
+	export_mysql_parameters(cib, database, mysql_file_parameters);
+	export_mysql_parameters(cib, database, mysql_login_parameters);
+	for (size_t i = 0; i < ARRAY_SIZE(call); i++)
+		(void)setenv(call[i][0], call[i][1], 1);
+	(void)spawn_run(argv, deadline, &output, &status);
+	for (size_t i = 0; i < ARRAY_SIZE(call); i++)
+		(void)unsetenv(call[i][0]);
+	export_mysql_parameters(cib, NULL, mysql_file_parameters);
+	export_mysql_parameters(cib, NULL, mysql_login_parameters);
+	if (output.length)
+		record_mysql_setting_lines(output.data, database->id, facts);
 }
 
 /* Asks the agent's own code whether it could install a full copy on this host. */
@@ -235,9 +299,9 @@ static void record_mysql_resync_obstacle(const struct cib *cib,
 	if (!resync || !strcasecmp(resync, "none") ||
 	    daemon_find_program("quorate-mysql", program, NULL))
 		return;
-	export_mysql_parameters(cib, database);
+	export_mysql_parameters(cib, database, mysql_file_parameters);
 	r = spawn_run(argv, deadline, &output, &status);
-	export_mysql_parameters(cib, NULL);
+	export_mysql_parameters(cib, NULL, mysql_file_parameters);
 	text = r ? NULL : (char *)text_after(output.data, FULL_COPY_ERROR_PREFIX);
 	if (text)
 		set_host_fact(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
@@ -380,6 +444,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);
 		record_mysql_resync_obstacle(cib, primitive, &deadline, facts);
+		record_mysql_settings(cib, primitive, node, &deadline, facts);
 	}
 	set_host_fact(facts, "clock", "", num_format(clock_ms(CLOCK_REALTIME), text));
 	set_host_fact(facts, "synchronised", "", adjtimex(&state) == TIME_ERROR ? "no" : "yes");

@@ -15,7 +15,8 @@ static const struct settings_check_scope maria = {.flavour = GTID_MARIADB,
 						  .uses_replication = true};
 static const struct settings_check_scope mysql = {.flavour = GTID_MYSQL, .uses_replication = true};
 
-#define GOOD "--log-bin=b --log-slave-updates --sync-binlog=1 --binlog-format=ROW "
+#define GOOD                                                                                       \
+	"--skip-name-resolve --log-bin=b --log-slave-updates --sync-binlog=1 --binlog-format=ROW "
 
 /* Expects the messages about the options to start with these words, separated by '|'. */
 static void expect(const struct settings_check_scope *scope, const char *options,
@@ -143,6 +144,63 @@ static void enumerated_settings_can_be_given_by_number(void **state)
 	       "slave_exec_mode is 1|binlog_row_image is 0");
 }
 
+static void accepts_enable_prefix_and_skip_name_resolve(void **state)
+{
+	struct settings_check_scope remote = maria;
+
+	expect(&maria, GOOD "--skip-log-slave-updates --enable-log-slave-updates", "");
+	remote.node_addr_not_loopback = true;
+	expect(&remote, GOOD "--skip-name-resolve=OFF", "skip_name_resolve is OFF");
+	expect(&remote, GOOD "--skip-name-resolve", "");
+}
+
+static void warns_about_settings_that_lock_out_other_nodes(void **state)
+{
+	struct settings_check_scope tls = maria;
+
+	expect(&maria, GOOD "--init-connect=SET NAMES utf8mb4; SET @last_update = 1", "");
+	expect(&maria, GOOD "--init-connect=SET @a=1; insert into a.b SET c=1",
+	       "init_connect is SET @a=1; insert into a.b SET c=1");
+	expect(&maria, GOOD "--require-secure-transport", "require_secure_transport is 1");
+	tls.uses_tls = true;
+	expect(&tls, GOOD "--require-secure-transport", "");
+}
+
+static void expect_corrections(const struct settings_check_scope *scope, const char *options,
+			       const char *wanted)
+{
+	AUTO_ROWS struct rows variables = ROWS_INIT;
+	AUTO_BUF struct buf made = BUF_INIT;
+
+	assert_int_equal(settings_add_options(&variables, options), 0);
+	for (const struct setting_correction *c = NULL;
+	     (c = settings_next_correction(c, &variables, scope));)
+		buf_addf(&made, "%s=%s;", c->name, c->safe_value);
+	assert_string_equal(made.data, wanted);
+}
+
+#define POOL "--thread_handling=pool-of-threads "
+
+static void corrects_only_unsafe_values(void **state)
+{
+	const struct settings_check_scope alone = {.flavour = GTID_MARIADB};
+	struct settings_check_scope dual = maria;
+
+	expect_corrections(&maria,
+			   POOL "--thread_pool_stall_limit=500 --thread_pool_max_threads=2000",
+			   "thread_pool_stall_limit=10;thread_pool_max_threads=65536;");
+	expect_corrections(&maria,
+			   POOL "--thread_pool_stall_limit=5 --thread_pool_max_threads=100000", "");
+	expect_corrections(
+		&maria, "--thread_handling=one-thread-per-connection --thread_pool_stall_limit=500",
+		"");
+	expect_corrections(&maria, "--binlog_format=MIXED --innodb_flush_log_at_trx_commit=1", "");
+	expect_corrections(&maria, "--slave_exec_mode=IDEMPOTENT", "slave_exec_mode=STRICT;");
+	expect_corrections(&alone, "--binlog_format=STATEMENT", "");
+	dual.is_dual_primary = true;
+	expect_corrections(&dual, "--slave_exec_mode=IDEMPOTENT", "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -156,6 +214,9 @@ int main(void)
 		cmocka_unit_test(accepts_synonyms_of_gtid_settings),
 		cmocka_unit_test(empty_log_bin_enables_the_binary_log),
 		cmocka_unit_test(enumerated_settings_can_be_given_by_number),
+		cmocka_unit_test(accepts_enable_prefix_and_skip_name_resolve),
+		cmocka_unit_test(warns_about_settings_that_lock_out_other_nodes),
+		cmocka_unit_test(corrects_only_unsafe_values),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

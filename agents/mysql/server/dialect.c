@@ -11,6 +11,7 @@
 static const char *const dialect_mariadb_options[] = {
 	"--skip-slave-start",
 	"--gtid-strict-mode=1",
+	"--slave-skip-errors=OFF", /* overrides an abbreviation, which no check of the options sees */
 	"--rpl-semi-sync-slave-kill-conn-timeout=1",
 	"--rpl-semi-sync-master-enabled=0",
 	NULL,

@@ -649,12 +649,14 @@ static int process_open_notify_socket(char variable[SD_NOTIFY_SOCKET_ENV_MAX])
  * its environment.
  */
 static int process_spawn(const struct buf *arguments, const char *notify_variable,
-			 const struct server_os_user *account, struct launched_server *launch)
+			 bool limits_name_lookups, const struct server_os_user *account,
+			 struct launched_server *launch)
 {
 	char *argv[PROCESS_ARGUMENTS_MAX + 1];
 	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
 		RESOURCE_ENV_VARIABLE "=";
-	const char *const envp[] = {SERVER_ENV_PATH, notify_variable, resource_variable, NULL};
+	const char *const envp[] = {SERVER_ENV_PATH, notify_variable, resource_variable,
+				    limits_name_lookups ? SERVER_ENV_RESOLVER : NULL, NULL};
 	const struct launch_options plan = {.argv = (const char *const *)argv,
 					    .envp = envp,
 					    .stdin_fd = -1,
@@ -789,6 +791,9 @@ static int process_start_as_user(const struct mysql_config *config,
 	CLEANUP(launched_server_release)
 	struct launched_server launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
 	const struct dialect *dialect = &dialect_mariadb;
+	const bool limits_name_lookups =
+		plan->uses_replication &&
+		!settings_is_on(plan->configured_options, "skip_name_resolve");
 	char notify_variable[SD_NOTIFY_SOCKET_ENV_MAX];
 	struct deadline wait;
 	int r = error_log_create_or_open(config, fault, &launch.log_fd, &launch.log_size_at_start);
@@ -809,7 +814,7 @@ static int process_start_as_user(const struct mysql_config *config,
 			"cannot create the socket for the server's readiness notification");
 	process_raise_file_limit();
 	(void)unlink(config->pid_file); /* see process_is_past_startup() */
-	r = process_spawn(&arguments, notify_variable, account, &launch);
+	r = process_spawn(&arguments, notify_variable, limits_name_lookups, account, &launch);
 	if (r)
 		return fault_set(fault, exec_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));

@@ -86,42 +86,96 @@ static const struct setting_rule setting_rules[] = {
 	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
 	 .valid_pattern = "!(IDEMPOTENT|1)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
-	 .alias = "replica_exec_mode"},
+	 .alias = "replica_exec_mode", .fix_value = "STRICT"},
+	{"replicate_rewrite_db",
+	 "a replica changes other tables than the primary; remove this option",
+	 .valid_pattern = SETTING_OFF_PATTERN},
+	{"replicate_events_marked_for_skip",
+	 "a replica omits what sessions write with skip_replication; set it to REPLICATE",
+	 .valid_pattern = "@(REPLICATE|0)"},
+	{"slave_run_triggers_for_rbr", "a replica's own triggers make it diverge; set it to NO",
+	 .valid_pattern = SETTING_OFF_PATTERN, .fix_value = "NO"},
+	{"replica_preserve_commit_order",
+	 "a replica's readers see states that the primary never had; set it to ON",
+	 .valid_pattern = SETTING_ON_PATTERN},
+	{"require_secure_transport",
+	 "the other nodes may be unable to log in; set the parameter replication_require_ssl=true",
+	 .valid_pattern = SETTING_OFF_PATTERN, .applies_to = APPLIES_TO_PLAINTEXT},
+	{"init_connect",
+	 "its writes fail on replicas, which then refuse replication_user; remove them",
+	 .valid_pattern = "!(?(*[; ])@(INSERT|REPLACE|UPDATE|DELETE) *)"},
+	{"skip_name_resolve",
+	 "every login takes seconds while DNS is down; set it to ON unless accounts have host names",
+	 .valid_pattern = SETTING_ON_PATTERN, .applies_to = APPLIES_TO_NON_LOOPBACK,
+	 .mariadb_default = "OFF", .mysql_default = "OFF", .is_advice = true},
 	{"slave_parallel_mode",
 	 "a replica can diverge when a second GTID domain appears; set it to minimal",
 	 .valid_pattern = "@(minimal|none|1|0)"},
-	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
+	{"sync_binlog",
+	 "this server can lose acknowledged commits in a power failure, and then needs a full copy; set it to 1",
 	 .valid_pattern = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0",
-	 .mysql_default = "1"},
+	 .mysql_default = "1", .fix_value = "1"},
 	{"innodb_flush_log_at_trx_commit",
-	 "this server can lose acknowledged commits in a power failure; set it to 1",
+	 "this server can lose acknowledged commits in a power failure, and then needs a full copy; set it to 1",
 	 .valid_pattern = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "1",
-	 .mysql_default = "1"},
+	 .mysql_default = "1", .fix_value = "1"},
 	{"innodb_doublewrite",
 	 "a power failure can leave torn pages that prevent recovery; set it to ON",
 	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true,
 	 .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "ON", .mysql_default = "ON"},
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
-	 .valid_pattern = "@(ROW|2)", .mariadb_default = "MIXED", .mysql_default = "ROW"},
+	 .valid_pattern = "@(ROW|2)", .mariadb_default = "MIXED", .mysql_default = "ROW",
+	 .fix_value = "ROW"},
 	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
-	 .valid_pattern = "!(MINIMAL|0)", .mariadb_default = "FULL", .mysql_default = "FULL"},
+	 .valid_pattern = "!(MINIMAL|NOBLOB|0|1)", .mariadb_default = "FULL",
+	 .mysql_default = "FULL", .fix_value = "FULL"},
 	{"binlog_expire_logs_seconds",
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
-	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb_default = "0", .mysql_default = "2592000"},
+	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb_default = "0", .mysql_default = "2592000",
+	 .fix_value = "86400"},
 	{"binlog_encryption",
 	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone",
-	 .valid_pattern = SETTING_OFF_PATTERN, .mysql_default = "OFF"},
+	 .valid_pattern = SETTING_OFF_PATTERN, .mysql_default = "OFF", .is_advice = true},
 	{"init_slave",
 	 "its writes become errant transactions, because this statement runs on replicas; remove this option",
-	 .valid_pattern = SETTING_OFF_PATTERN, .alias = "init_replica"},
+	 .valid_pattern = SETTING_OFF_PATTERN, .alias = "init_replica", .is_advice = true},
 	{"init_file",
 	 "it runs at every start and bypasses read_only, so its writes become errant transactions",
-	 .valid_pattern = SETTING_OFF_PATTERN},
+	 .valid_pattern = SETTING_OFF_PATTERN, .is_advice = true},
 	{"default_storage_engine",
 	 "tables of this engine can lose commits in a crash; set it to InnoDB",
 	 .valid_pattern = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS,
-	 .mariadb_default = "InnoDB", .mysql_default = "InnoDB"},
+	 .mariadb_default = "InnoDB", .mysql_default = "InnoDB", .fix_value = "InnoDB"},
 };
+
+#define THREAD_POOL_REASON "commits that wait for a replica would occupy all threads of the pool"
+#define EXEC_MODE_CORRECTION                                                                       \
+	"STRICT", "a replica could diverge without an error", .only_for_single_primary = true
+
+/*
+ * A waiting commit counts as a running query in the thread pool, which then adds only one thread per
+ * stall limit. The pool never has more threads than connections, so its own limit is not needed.
+ */
+static const struct setting_correction setting_corrections[] = {
+	{"thread_pool_stall_limit", "10", THREAD_POOL_REASON, "!([0-9]|10)",
+	 .only_for_thread_pool = true},
+	{"thread_pool_max_threads", "65536", THREAD_POOL_REASON, "!(65536|??????*)",
+	 .only_for_thread_pool = true},
+	{"innodb_flush_log_at_trx_commit", "2", "a crash of the server would lose commits",
+	 .unsafe_pattern = "0"},
+	{"binlog_format", "MIXED", "statements could produce different results on a replica",
+	 .unsafe_pattern = "STATEMENT"},
+	{"binlog_error_action", "ABORT_SERVER",
+	 .reason = "after a write error, commits would no longer be replicated"},
+	{"slave_exec_mode", EXEC_MODE_CORRECTION},
+	{"replica_exec_mode", EXEC_MODE_CORRECTION},
+};
+
+/* These are names of their own, not negations. */
+static bool option_name_starts_with_skip(const char *word)
+{
+	return !strncasecmp(word + 5, "networking", 10) || !strncasecmp(word + 5, "name", 4);
+}
 
 /* Adds one option of the form "--name=value", "--name" or "--skip-name". */
 static int settings_add_option(struct rows *settings, const char *word, size_t length)
@@ -135,8 +189,12 @@ static int settings_add_option(struct rows *settings, const char *word, size_t l
 		word += 6;
 		name -= 6;
 	}
+	if (!equals && name > 7 && !strncasecmp(word, "enable", 6) && strchr("-_", word[6])) {
+		word += 7;
+		name -= 7;
+	}
 	if (!equals && name > 5 && !strncasecmp(word, "skip", 4) &&
-	    strncasecmp(word + 5, "networking", 10) != 0) {
+	    !option_name_starts_with_skip(word)) {
 		word += 5;
 		name -= 5;
 		value = "0";
@@ -268,7 +326,7 @@ const char *settings_why_root_needed(const struct rows *options, const struct my
 {
 	AUTO_ROWS struct rows visible = ROWS_INIT;
 
-	if (!setting_matches(settings_get(options, "memlock"), SETTING_OFF_PATTERN))
+	if (settings_is_on(options, "memlock"))
 		return "memlock is set";
 	if (settings_get(options, "chroot"))
 		return "chroot is set";
@@ -327,6 +385,8 @@ static bool rule_applies(const struct setting_rule *rule, const struct settings_
 		return false;
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
 		return scope->uses_clone_plugin;
+	if (rule->applies_to == APPLIES_TO_PLAINTEXT && scope->uses_tls)
+		return false;
 	return scope->uses_replication &&
 	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->node_addr_not_loopback);
 }
@@ -367,6 +427,40 @@ const char *settings_get(const struct rows *settings, const char *name)
 	return settings_find_rule_value(&(struct setting_rule){.name = name}, settings,
 					&(struct settings_check_scope){.checks_live_variables =
 									       true});
+}
+
+static bool correction_is_needed(const struct setting_correction *correction,
+				 const struct rows *variables,
+				 const struct settings_check_scope *scope)
+{
+	const char *value = settings_get(variables, correction->name);
+	const char *handling = settings_get(variables, "thread_handling");
+
+	if (!value || !scope->uses_replication)
+		return false;
+	if (correction->only_for_single_primary && scope->is_dual_primary)
+		return false;
+	if (correction->only_for_thread_pool && (!handling || strcmp(handling, "pool-of-threads")))
+		return false;
+	if (correction->unsafe_pattern)
+		return setting_matches(value, correction->unsafe_pattern);
+	return strcasecmp(value, correction->safe_value) != 0;
+}
+
+const struct setting_correction *settings_next_correction(const struct setting_correction *last,
+							  const struct rows *variables,
+							  const struct settings_check_scope *scope)
+{
+	for (const struct setting_correction *next = last ? last + 1 : setting_corrections;
+	     next < setting_corrections + ARRAY_SIZE(setting_corrections); next++)
+		if (correction_is_needed(next, variables, scope))
+			return next;
+	return NULL;
+}
+
+bool settings_is_on(const struct rows *settings, const char *name)
+{
+	return !setting_matches(settings_get(settings, name), SETTING_OFF_PATTERN);
 }
 
 bool settings_event_scheduler_is_on(const struct rows *options)

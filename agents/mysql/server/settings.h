@@ -3,8 +3,9 @@
  * Checks a server's settings against the requirements for replication without data loss.
  *
  * Settings are name/value rows (struct rows): either options from the option file and command line,
- * or the variables of a running server. Names may use '-' or '_', the prefixes "skip-" and
- * "loose-", and the MariaDB or MySQL spelling.
+ * or the variables of a running server. Names may use '-' or '_', the prefixes "skip-",
+ * "enable-" and "loose-", and the MariaDB or MySQL spelling. Options give only an early answer: the
+ * server also accepts abbreviations, and statements change its variables (live_settings.h).
  *
  * Sources: mariadb.com/kb/en/replication-and-binary-log-system-variables,
  * dev.mysql.com/doc/refman/8.4.
@@ -25,6 +26,8 @@ struct settings_check_scope {
 	bool checks_live_variables; /* variables of a running server; otherwise options, with defaults */
 	bool fatal_rules_only;	    /* check only required settings and plugins */
 	bool uses_replication;	    /* the resource has more than one node */
+	bool uses_tls;		    /* replication_require_ssl */
+	bool is_dual_primary;
 	bool uses_clone_plugin;		/* resync=clone */
 	int mysql_version_for_defaults; /* MySQL's major version; 0 before MySQL 9 */
 	bool node_addr_not_loopback; /* this node's address in node_list is not a loopback address */
@@ -44,9 +47,12 @@ struct setting_rule {
 		APPLIES_TO_MYSQL_REPLICATION, /* running MySQL servers that replicate */
 		APPLIES_TO_CLONE_RESYNC,      /* running MySQL servers with resync=clone */
 		APPLIES_TO_NON_LOOPBACK,      /* servers that replicate over a network */
+		APPLIES_TO_PLAINTEXT,	      /* servers that replicate without TLS */
 	} applies_to;
-	bool must_exist; /* otherwise a missing or unknown value meets the rule */
-	bool is_fatal;	 /* otherwise a violation is a warning */
+	const char *fix_value; /* meets the rule, and SET GLOBAL can assign it; otherwise NULL */
+	bool is_advice;	       /* a violation weakens no guarantee, so quorate check omits it */
+	bool must_exist;       /* otherwise a missing or unknown value meets the rule */
+	bool is_fatal;	       /* otherwise a violation is a warning */
 };
 
 /* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */
@@ -57,6 +63,20 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 void settings_explain_violation(const struct setting_rule *rule, const struct rows *settings,
 				const struct settings_check_scope *scope, struct buf *text);
 
+/* A variable that the agent changes on a running server, because no guarantee holds with its value. */
+struct setting_correction {
+	const char *name;
+	const char *safe_value;
+	const char *reason;
+	const char *unsafe_pattern; /* as in struct setting_rule; NULL: every other value */
+	bool only_for_thread_pool, only_for_single_primary;
+};
+
+/* Returns the next correction after `last` (NULL: from the start) that the variables need, or NULL. */
+const struct setting_correction *settings_next_correction(const struct setting_correction *last,
+							  const struct rows *variables,
+							  const struct settings_check_scope *scope);
+
 /*
  * Appends options from --print-defaults or additional_parameters. Each extends from its "--" to the
  * next option. Returns 0, -ENOMEM or -E2BIG.
@@ -64,6 +84,9 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
 int settings_add_options(struct rows *settings, const char *text);
 
 #define SERVER_ENV_PATH "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
+/* By default, a login waits 10 s for each name server that does not answer. See resolv.conf(5). */
+#define SERVER_ENV_RESOLVER "RES_OPTIONS=timeout:1 attempts:1"
+#define NAME_SERVER_TIMEOUT_MS 1000
 #define SERVER_GIDS_MAX 1024
 
 /* The account that executes the server. With uid 0, the caller's identity is kept. */
@@ -100,5 +123,8 @@ const char *settings_get(const struct rows *settings, const char *name);
 
 /* Returns whether `name` is a spelling of `wanted`. */
 bool settings_name_matches(const char *name, const char *wanted);
+
+/* Returns whether a boolean setting is present and on. */
+bool settings_is_on(const struct rows *settings, const char *name);
 
 bool settings_event_scheduler_is_on(const struct rows *options);

@@ -10,7 +10,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -20,6 +23,20 @@
 #define LIBMARIADB_SONAME "libmariadb.so.3"
 #define SQL_STATEMENT_MAX 65536
 #define LIBMARIADB_CANCEL_TRIES 8 /* attempts for the library to notice the socket shutdown */
+
+/*
+ * The application's global defaults must not change what a statement means or returns, nor end it
+ * before the agent's deadline. Only MariaDB executes the first comment, and only MySQL the second.
+ */
+#define SQL_SESSION_SETUP                                                                          \
+	"SET SESSION sql_mode='', autocommit=1, completion_type='NO_CHAIN', sql_safe_updates=0, "  \
+	"sql_big_selects=1, sql_select_limit=18446744073709551615, wait_timeout=86400, "           \
+	"lock_wait_timeout=86400 /*M! , max_statement_time=0, thread_pool_priority='high' */ "     \
+	"/*!80000 , max_execution_time=0 */"
+
+#ifndef SYS_setresuid32
+#define SYS_setresuid32 SYS_setresuid
+#endif
 
 /* Result sets ---------------------------------------------------------------------------------- */
 
@@ -184,6 +201,7 @@ static int sql_set_fault(struct sql_connection *sql, struct fault *fault)
 	case 1524: /* ER_PLUGIN_IS_NOT_LOADED: MySQL picks a random plugin for an unknown user */
 	case 1820: /* ER_MUST_CHANGE_PASSWORD */
 	case 1862: /* ER_MUST_CHANGE_PASSWORD_LOGIN */
+	case 2059: /* CR_AUTH_PLUGIN_CANNOT_LOAD */
 	case 3118: /* ER_ACCOUNT_HAS_BEEN_LOCKED, MySQL */
 	case 4151: /* the same, MariaDB */
 		return fault_set(fault, FAULT_ARGS, -EACCES, "%s", message);
@@ -251,6 +269,31 @@ static int sql_init(struct sql_connection *sql, const struct sql_target *target,
 	return 0;
 }
 
+/*
+ * Opens the socket and starts the login; returns the library's status. The server identifies a local
+ * client by its effective user ID at connect(2). Unlike seteuid(3), the system call changes only this
+ * thread. It also clears the two settings that are restored here.
+ */
+static int sql_start_login(struct sql_connection *sql, const struct sql_target *target,
+			   MYSQL **ret_connected)
+{
+	const int dumpable = target->os_user ? prctl(PR_GET_DUMPABLE) : 0;
+	int status, parent_death_signal = 0;
+	const bool changed_user = target->os_user && !geteuid() &&
+				  !prctl(PR_GET_PDEATHSIG, &parent_death_signal) &&
+				  !syscall(SYS_setresuid32, -1, target->os_user, -1);
+
+	status = sql->libmariadb.mysql_real_connect_start(
+		ret_connected, sql->mysql, target->socket ? NULL : target->host, target->user,
+		target->password, NULL, (unsigned)target->port, target->socket, 0);
+	if (changed_user) {
+		(void)syscall(SYS_setresuid32, -1, 0, -1); /* the real ID is still 0 */
+		(void)prctl(PR_SET_PDEATHSIG, parent_death_signal);
+		(void)prctl(PR_SET_DUMPABLE, dumpable);
+	}
+	return status;
+}
+
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
 	     struct sql_connection **ret_sql)
 {
@@ -264,9 +307,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	r = sql_init(sql, target, fault);
 	if (r)
 		return r;
-	status = sql->libmariadb.mysql_real_connect_start(
-		&connected, sql->mysql, target->socket ? NULL : target->host, target->user,
-		target->password, NULL, (unsigned)target->port, target->socket, 0);
+	status = sql_start_login(sql, target, &connected);
 	if (target->connect_timeout_ms && status & MYSQL_WAIT_WRITE) {
 		const struct deadline handshake =
 			deadline_capped(deadline, target->connect_timeout_ms);
@@ -283,10 +324,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
 			"the server does not offer TLS, so its certificate cannot be verified");
-	/* The application's global defaults must not change what a statement means or returns. */
-	r = sql_query(
-		sql, deadline, fault, NULL,
-		"SET SESSION sql_mode='', autocommit=1, sql_big_selects=1, sql_select_limit=18446744073709551615");
+	r = sql_query(sql, deadline, fault, NULL, SQL_SESSION_SETUP);
 	if (!r)
 		*ret_sql = TAKE_PTR(sql);
 	return r;

@@ -69,6 +69,7 @@ struct sql_target {
 	long long connect_timeout_ms; /* for the TCP handshake; 0: only the deadline applies */
 	/* If NULL, taken from the option file; `user` defaults to the process's user name. */
 	const char *user, *password;
+	uid_t os_user;		 /* the user that the server sees on its socket; 0: the caller */
 	const char *option_file; /* file whose [client] section is read; NULL: none */
 	const char *
 		allowed_auth_plugins; /* allowed authentication plugins, comma-separated; NULL: any */
@@ -81,6 +82,7 @@ struct sql_target {
 #define SQL_TOO_MANY_CONNECTIONS 1040
 #define SQL_ACCESS_DENIED 1045
 #define SQL_LOCK_TIMEOUT_ERROR 1205
+#define SQL_PRIVILEGE_MISSING 1227
 #define SQL_DEADLOCK 1213
 #define SQL_UNKNOWN_VARIABLE 1193
 

@@ -138,6 +138,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	status->commits_are_durable = rows_is_true(positions, 0, "durable");
 	status->delays_redo_writes = rows_is_true(positions, 0, "delays_redo");
 	status->may_reorder_domains = rows_is_true(positions, 0, "unordered");
+	status->skips_name_resolve = rows_is_true(positions, 0, "skips_names");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
 	status_read_channel(status, dialect, channels);
 	status->semisync_source = rows_is_true(semisync, source_row, "Value");
@@ -180,6 +181,7 @@ int status_query(struct server_status *status, const struct dialect *dialect,
 	int r = sql_query(
 		sql, deadline, fault, &positions,
 		"%s, @@global.read_only AS read_only, @@global.relay_log_purge AS settled, "
+		"@@global.skip_name_resolve AS skips_names, "
 		"@@global.max_connections AS max_connections, @@global.sync_binlog = 1 AND "
 		"@@global.innodb_flush_log_at_trx_commit IN (1, 3) AS durable, "
 		"@@global.innodb_flush_log_at_trx_commit = 0 AS delays_redo",
@@ -381,6 +383,13 @@ bool status_is_reconnecting(const struct server_status *status)
 	return false;
 }
 
+const char *login_problem_text(enum local_login login)
+{
+	if (login == LOGIN_AS_SERVER_USER)
+		return "the agent's database account is denied, so it uses that of the server's user: restore the account, or set sql_option_file";
+	return "the agent's database account is denied, so no failover is possible: restore the account, or set sql_option_file";
+}
+
 /* The text form -------------------------------------------------------------------------------- */
 
 enum status_field_type {
@@ -445,6 +454,9 @@ static const struct status_field {
 	STATUS_FIELD(FIELD_TYPE_NUMBER, source_silent_ms),
 	STATUS_FIELD(FIELD_TYPE_BOOL, connection_is_silent),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, last_own_gtid_from_source),
+	STATUS_FIELD(FIELD_TYPE_BOOL, skips_name_resolve),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, login),
+	STATUS_FIELD(FIELD_TYPE_TEXT, setting_problem),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

@@ -20,6 +20,16 @@ struct sql_connection;
 #define STATUS_LAG_UNKNOWN (-1)
 #define IO_ERRNO_SOURCE_FATAL 1236 /* io_errno: the source cannot send the transactions */
 
+/* How the agent logs in to the local server. The watcher sends the numbers to the agent. */
+enum local_login {
+	LOGIN_WORKS,
+	LOGIN_AS_SERVER_USER, /* the configured account is denied */
+	LOGIN_DENIED,	      /* and so is that of the server's user */
+};
+
+/* Returns the message for a login other than LOGIN_WORKS. */
+const char *login_problem_text(enum local_login login);
+
 /*
  * `may_vote` says whether the server may vote in an election. It is the value of relay_log_purge:
  * the agent starts a server with that variable off, and turns it on when the server's position
@@ -31,6 +41,8 @@ struct server_status {
 	bool read_only;
 	bool may_vote;
 	bool max_connections_reached;
+	bool skips_name_resolve;
+	long long login;	  /* an enum local_login */
 	bool commits_are_durable; /* they survive a power failure */
 	bool delays_redo_writes;  /* so even a crash of the process loses commits */
 	bool has_source;	  /* replication is configured */
@@ -72,6 +84,7 @@ struct server_status {
 	bool applier_stalled;	       /* the applier has a backlog and makes no progress */
 	long long source_silent_ms;    /* since the last event or heartbeat from the source */
 	bool connection_is_silent; /* the server shows as `receiving` what this status shows as connecting */
+	char setting_problem[256]; /* a setting that endangers replication, and was not corrected */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */

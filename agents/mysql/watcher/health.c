@@ -452,10 +452,10 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 		else if (result != CHECK_UNKNOWN && suspect)
 			(void)node_names_add(&report->reachable_nodes, node);
 	}
-	report->can_take_over = suspect && !health_check_result(&h->storage_test) &&
-				!report->problem && s->has_status &&
-				s->poll_results.data_consistency == DATA_COMPLETE &&
-				s->status.applying;
+	report->can_take_over =
+		suspect && !health_check_result(&h->storage_test) && !report->problem &&
+		s->has_status && w->audit.login != LOGIN_DENIED &&
+		s->poll_results.data_consistency == DATA_COMPLETE && s->status.applying;
 }
 
 static void health_evaluate(struct watcher *w)

@@ -551,6 +551,8 @@ static void add_cluster_state_to_status(struct watcher *w)
 		peer_reports_max_epoch(&w->reports) > s->datadir_state.repl.epoch ||
 		(primary && !node_names_equal(&primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
+	s->status.login = w->audit.login;
+	(void)STR_CONCAT(s->status.setting_problem, w->audit.setting_problem);
 	s->status.watcher_config_hash = config_replication_hash(w->config);
 	s->poll_results.max_connections_override.needed_by_cluster =
 		cluster_needs_spare_connections(w);
@@ -597,6 +599,7 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 				 (int)w->server.pid);
 	}
 	poll_store_results(w, job);
+	audit_start_if_due(w);
 	add_cluster_state_to_status(w);
 	(void)report_startup_status(NULL); /* a server exit is detected from now on */
 	poll_answer_requests(w);

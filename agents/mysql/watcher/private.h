@@ -155,6 +155,15 @@ struct health {
 	bool crash_unreported;		/* the server has died, and the storage test is pending */
 };
 
+/* What the last audit of a server process has found. */
+struct server_audit {
+	pid_t server_pid;
+	bool running;
+	long long due_at_ms;
+	enum local_login login;
+	char setting_problem[FAULT_REASON_MAX];
+};
+
 struct background_monitor {
 	struct child *child;
 	uint64_t inputs_hash_last_tick, inputs_hash_last_run; /* from hash_monitor_inputs() */
@@ -221,6 +230,7 @@ struct watcher {
 	struct copy_jobs copy_jobs;
 	struct write_fence write_fence;
 	struct health health;
+	struct server_audit audit;
 	struct local_server server;
 	struct poll_scheduler poll_scheduler;
 
@@ -377,6 +387,11 @@ void health_reply_storage_state(struct watcher *w, struct control_request *reque
 
 void health_add_to_report(const struct watcher *w, struct peer_health *report);
 void health_add_to_status(struct watcher *w, struct server_status *status);
+
+/* audit.c: the agent's login and the server's variables ---------------------------------------- */
+
+/* Called after every poll. Updates w->audit in the background. */
+void audit_start_if_due(struct watcher *w);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
