@@ -15,7 +15,6 @@
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/secret.h"
-#include "mysql/crash_check.h"
 #include "mysql/server/settings.h"
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
@@ -323,8 +322,22 @@ static int context_query_local_status(struct context *ctx)
 	return r;
 }
 
+struct crash_check context_crash_check(const struct context *ctx)
+{
+	return (struct crash_check){.datadir = ctx->config->datadir,
+				    .call = ctx->call,
+				    .deadline = &ctx->deadline,
+				    .fault = ctx->fault,
+				    .datadir_state = &ctx->datadir_state,
+				    .watermark = &ctx->datadir_required_gtids,
+				    .dual_primary = context_is_dual_primary(ctx),
+				    .sql = ctx->sql,
+				    .status = &ctx->status};
+}
+
 int context_read_server_status(struct context *ctx)
 {
+	const struct crash_check check = context_crash_check(ctx);
 	struct server_status *status = &ctx->status;
 	const int r = context_query_local_status(ctx);
 
@@ -337,7 +350,9 @@ int context_read_server_status(struct context *ctx)
 	    !ctx->data_tainted && context_uses_elections(ctx) &&
 	    context_set_data_tainted(ctx, true))
 		context_log_and_clear_fault(ctx, LOG_ERR);
-	return context_uses_replication(ctx) ? crash_check_running_server(ctx) : 0;
+	return context_uses_replication(ctx) ?
+		       crash_check_running_server(&check, &ctx->data_unproven) :
+		       0;
 }
 
 void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])

@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "mysql/config.h"
+#include "mysql/crash_check.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
@@ -217,6 +218,9 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 
 /* Returns whether the server that `status` describes has `node` (may be NULL) as its source. */
 bool replicates_from(const struct server_status *status, const struct config_node *node);
+
+/* Returns the argument for the functions of crash_check.h, which points into the context. */
+struct crash_check context_crash_check(const struct context *ctx);
 
 /* The argument for the functions of state/store.h. */
 #define MAKE_REPL_STORE(ctx)                                                                       \

@@ -4,26 +4,41 @@
  * evaluates. Without proof that the tables match the binary log, quorate.unproven is created in the
  * data directory, which makes the data DATA_UNPROVEN (state/election.h).
  *
- * Functions return 0, or -errno with the fault of the context set.
+ * Functions return 0, or -errno with the fault set.
  */
 #pragma once
 
-struct context;
-struct mysql_config;
+#include "mysql/server/sql.h"
+#include "mysql/server/status.h"
+#include "mysql/state/node_state.h"
+#include "ocf/call.h"
 
 #define DATA_UNPROVEN_MARKER_FILE "quorate.unproven"
 
+struct crash_check {
+	const char *datadir;
+	const struct call *call;
+	const struct deadline *deadline;
+	struct fault *fault;
+	const struct node_state *datadir_state;
+	const struct gtid_watermark *watermark;
+	bool dual_primary;
+	/* Only while a server is running. The status must be current. */
+	struct sql_connection *sql;
+	const struct server_status *status;
+};
+
 /* Forgets the last server process if it has shut down cleanly. Call it only while none is running. */
-void crash_check_after_stop(const struct mysql_config *config);
+void crash_check_after_stop(const char *datadir);
 
 /* Records an unclean stop before the next server process erases its traces. */
-int crash_check_before_start(struct context *ctx);
+int crash_check_before_start(const struct crash_check *check);
 
 /*
  * Evaluates an unclean stop if the connected server is a new process, records its durability, and
- * updates ctx->data_unproven. Needs a current ctx->status. Usually it only reads files.
+ * finds out whether the marker exists. Usually it only reads files.
  */
-int crash_check_running_server(struct context *ctx);
+int crash_check_running_server(const struct crash_check *check, bool *ret_unproven);
 
-/* Accepts the data as they are. */
-int crash_check_accept_data(struct context *ctx);
+/* Removes the marker. */
+int crash_check_accept_data(const struct crash_check *check);

@@ -9,7 +9,6 @@
 #include <sys/param.h>
 
 #include "mysql/check_host.h"
-#include "mysql/crash_check.h"
 #include "mysql/decide.h"
 #include "mysql/monitor.h"
 #include "mysql/roles/roles.h"
@@ -207,7 +206,7 @@ static int mysql_stop_instance(struct call *call, const void *config)
 		log_line(&call->log, LOG_WARNING, "killing the server: it does not answer");
 	r = process_stop(config, hung, &call->deadline, &call->fault);
 	if (!r && !hung && call->promotable)
-		crash_check_after_stop(config);
+		crash_check_after_stop(((const struct mysql_config *)config)->datadir);
 	return r || !watcher_error ? r : watcher_client_stop(call);
 }
 

@@ -17,7 +17,6 @@
 #include <time.h>
 
 #include "mysql/copy/staging.h"
-#include "mysql/crash_check.h"
 #include "mysql/state/peer_report.h"
 #include "mysql/watcher_client.h"
 
@@ -503,10 +502,12 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 /* The new primary's data is authoritative from now on, so only an alert can preserve the doubt. */
 static int promote_accept_unproven_data(struct context *ctx)
 {
+	const struct crash_check check = context_crash_check(ctx);
+
 	context_alert_data_loss(
 		ctx,
 		"this node was promoted after an unclean stop that may have lost changes, because no node had proven data: check its tables");
-	return crash_check_accept_data(ctx);
+	return crash_check_accept_data(&check);
 }
 
 /* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */

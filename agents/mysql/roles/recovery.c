@@ -19,7 +19,6 @@
 #include <sys/param.h>
 
 #include "base/untrusted_dir.h"
-#include "mysql/crash_check.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "mysql/watcher_client.h"
@@ -201,6 +200,7 @@ int recovery_start_server(struct context *ctx)
 		.report_host = ctx->local_node,
 		.dual_primary_id = config_dual_primary_id(&ctx->nodes, ctx->local_node),
 		.uses_replication = context_uses_replication(ctx)};
+	const struct crash_check check = context_crash_check(ctx);
 	int r = recovery_check_space(ctx);
 
 	while (!r && other_primary_still_follows_us(ctx)) {
@@ -212,7 +212,7 @@ int recovery_start_server(struct context *ctx)
 				"cannot start: the other primary still replicates from this node; check that notify=true is set");
 	}
 	if (!r && context_uses_replication(ctx))
-		r = crash_check_before_start(ctx);
+		r = crash_check_before_start(&check);
 	if (r)
 		return r;
 	if (settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault))

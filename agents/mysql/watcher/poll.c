@@ -307,8 +307,8 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	results->row_comparison_requested = !answers_peer && row_comparison_is_requested(ctx);
 	results->longest_write_s =
 		answers_peer && !ctx->status.read_only ? sessions_oldest_write_age_s(ctx) : 0;
-	/* Writing the watermark file would delay a node that is waiting for this server's position. */
-	if (!answers_peer)
+	/* Syncing the watermark would delay a monitor, or a node that waits for this server's position. */
+	if (job->poll_options.is_periodic && !answers_peer)
 		watermark_raise_required_gtids(ctx);
 	if (limit) {
 		context_log(
@@ -351,6 +351,8 @@ static int inspect_server(struct server_job *job)
 				"the server is starting or in crash recovery, and has read %lld MB: ",
 				strtoll(io.data + 6, NULL, 10) / 1000000);
 	}
+	if (!job->server_pid && context_uses_replication(ctx))
+		crash_check_after_stop(ctx->config->datadir);
 	if (job->server_pid && job->server_pid != known)
 		job->new_server_pidfd = process_open_pidfd(ctx->config);
 	if (!r)
@@ -648,7 +650,7 @@ void poll_tick(struct watcher *w)
 {
 	struct poll_scheduler *q = &w->poll_scheduler;
 
-	q->may_start_background_monitor = true;
+	q->may_start_background_monitor = q->next_options.is_periodic = true;
 	if (!q->job) {
 		poll_start(w, SQL_POLL_TIMEOUT_MS);
 		return;

@@ -29,6 +29,7 @@ struct watcher;
 
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
+	bool is_periodic;		 /* the first poll since a tick */
 	bool disable_semisync;		 /* to release stalled commits */
 	bool read_max_remote_session_id; /* fill in that result */
 	bool read_repl_state;
