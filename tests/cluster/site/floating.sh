@@ -16,15 +16,17 @@ floating_choose()
 	((stickiness)) || usual_failovers=2 # the recipe's page: it fails back automatically
 }
 
+# The API and the metadata service are those of the emulator, on the test cluster's own network.
 floating_prepare()
 {
-	local one
+	local one api=https://192.0.2.254/$cloud_provider
 
+	[[ $cloud_provider != hetzner ]] || api+=/v1
 	for one in "${nodes[@]}"; do
 		on "$one" sh -c 'echo home >/var/www/html/index.html' || return
 	done
 	edit provider "$cloud_provider" && edit fence "fence_$cloud_provider" && edit servers '"n1:n1;n2:n2"' &&
-		edit login "(token_file=/etc/quorate/cloud.token ca_file=/etc/quorate/cloud.pem api_url=https://192.0.2.254/$cloud_provider)" &&
+		edit login "(token_file=/etc/quorate/cloud.token ca_file=/etc/quorate/cloud.pem api_url=$api)" &&
 		edit address "(ip=$floating_address interface=eth0)" && edit stickiness "$stickiness"
 }
 
