@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# settings: event_scheduler
 #
 # The mysql agent's operations of several steps, as rounds for ../interrupt.sh. Sets up a pair of real servers, with MySQL
 # if MYSQL or MYSQL_VERSION is set. With SCENE_FS, an interruption is a power loss of the node, otherwise a SIGKILL.
 #
-#	interrupt_operation NAME [RE]   NAME is one of the functions operation_NAME below
+#	interrupt_operation NAME [RE]   one of the functions operation_NAME below, at the points that match RE
 #
 # After the interruption only Pacemaker's usual actions run. The pair must become healthy without a command. Whenever a node
 # accepts writes, or is promotable and in sync, its tables must equal what the test has committed.
 
-[[ -z ${MYSQL:-}${MYSQL_VERSION:-} ]] || SCENE_OPTIONS=$'plugin-load-add=mysql_clone.so\nperformance-schema=1\n'
-SCENE_OPTIONS+=$'bind-address=0.0.0.0\nevent-scheduler=ON'
+SCENE_OPTIONS=event-scheduler=ON
 # shellcheck source-path=SCRIPTDIR source=mysql-operations.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-operations.sh"
 # shellcheck source-path=SCRIPTDIR source=mysql-pacemaker.sh

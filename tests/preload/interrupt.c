@@ -249,14 +249,15 @@ static bool entry_exists(int directory, const char *name)
 	return exists;
 }
 
-/* The creation of a temporary file is not a step, because only its rename has an effect. */
+/* Creating a log is not a step. Neither is creating a temporary file, which only a rename activates. */
 static int open_file(int directory, const char *name, int flags, va_list arguments)
 {
 	const bool has_mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE;
 	const mode_t mode = has_mode ? va_arg(arguments, mode_t) : 0;
 	const char *suffix = strrchr(name, '.');
 	const bool temporary = suffix && !strcmp(suffix, FILE_TEMP_SUFFIX);
-	const bool creates = flags & O_CREAT && !entry_exists(directory, name);
+	const bool creates = (flags & (O_CREAT | O_APPEND)) == O_CREAT &&
+			     !entry_exists(directory, name);
 
 	if ((creates || flags & O_TRUNC) && !temporary)
 		before_file_step("create", directory, name);
