@@ -10,6 +10,7 @@
 #	interrupt_begin [NODE]           in a round: the operation starts, on that node
 #	interrupt_end                    in a round: the operation has ended
 #	interrupted                      whether this round has reached its point
+#	interrupted_frozen               whether interrupt_by is due or has run, and interrupt_end has not waited for it
 #
 # POINTS=RE replaces the test's selection, SHARE=K/N runs every Nth point from the Kth, and LIST=1 only prints the points.
 # If the test sets interrupt_by to a command, the programs freeze at the point, and that command must end them.
@@ -26,6 +27,10 @@ interrupt_setup() {
 
 interrupted() {
 	[[ -e $interrupt_dir/reached ]]
+}
+
+interrupted_frozen() {
+	[[ -n ${interrupt_helper:-} ]] && interrupted
 }
 
 _interrupt_when_frozen() {
@@ -49,7 +54,7 @@ interrupt_begin() {
 
 interrupt_end() {
 	rm -f "$interrupt_dir/target"
-	interrupted && [[ -n ${interrupt_helper:-} ]] || rm -f "$interrupt_dir/points"
+	interrupted_frozen || rm -f "$interrupt_dir/points"
 	[[ -z ${interrupt_helper:-} ]] || wait "$interrupt_helper"
 	interrupt_helper=
 }

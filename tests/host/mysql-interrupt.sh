@@ -31,7 +31,7 @@ node_list() {
 }
 
 notice_power_loss() {
-	[[ -n ${interrupt_helper:-} ]] && interrupted || return 0
+	interrupted_frozen || return 0
 	interrupt_end
 	cluster_fence "$subject"
 }
@@ -81,17 +81,12 @@ claims_are_true() {
 		if is_writable "$n"; then
 			((writable += 1))
 			content_is_right "$n" || ! is_writable "$n" || { echo "db$n accepts writes with wrong content" && return 1; }
-		elif [[ -n $(primary) ]] && ! interrupted_by_power_loss; then
-			eventually 20 claim_is_true "$n" || interrupted_by_power_loss ||
+		elif [[ -n $(primary) ]] && ! interrupted_frozen; then
+			eventually 20 claim_is_true "$n" || interrupted_frozen ||
 				{ echo "db$n is promotable and in sync with wrong content" && return 1; }
 		fi
 	done
 	((writable < 2)) || { echo 'both nodes accept writes' && return 1; }
-}
-
-# The node is gone, and the cluster has not noticed yet.
-interrupted_by_power_loss() {
-	[[ -n ${interrupt_helper:-} ]] && interrupted
 }
 
 pair_is_healthy() {

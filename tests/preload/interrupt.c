@@ -304,9 +304,20 @@ int rename(const char *from, const char *to)
 	return renameat2(AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 
+/* Callers try both kinds of removal, and only the one that fits the entry has an effect. */
+static bool removal_can_succeed(int directory, const char *name, int flags)
+{
+	const int saved_errno = errno;
+	struct stat st;
+	const bool exists = !fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW);
+
+	errno = saved_errno;
+	return exists && S_ISDIR(st.st_mode) == (flags == AT_REMOVEDIR);
+}
+
 int unlinkat(int directory, const char *name, int flags)
 {
-	if (entry_exists(directory, name))
+	if (removal_can_succeed(directory, name, flags))
 		before_file_step("remove", directory, name);
 	return (int)syscall(SYS_unlinkat, directory, name, flags);
 }
