@@ -345,7 +345,7 @@ int context_read_server_status(struct context *ctx)
 		return r;
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
-	if ((status_error_taints_data(status) ||
+	if ((status_applied_but_not_binlogged(status) ||
 	     (status->has_repl_filter && (status->applying || status->receiving))) &&
 	    !ctx->data_tainted && context_uses_elections(ctx) &&
 	    context_set_data_tainted(ctx, true))

@@ -138,6 +138,19 @@ static int query_engine_position(const struct crash_check *check, int dir,
 	return r;
 }
 
+static int mark_unproven(const struct crash_check *check, int dir, const char *reason,
+			 const char *detail)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_addf(&text, "%s%s%s", reason, *detail ? ": " : "", detail);
+	log_line(&check->call->log, LOG_WARNING,
+		 "the tables may differ from the binary log, because %s", text.data);
+	buf_adds(&text, "\n");
+	return crash_check_fail(check, untrusted_dir_replace_file(dir, DATA_UNPROVEN_MARKER_FILE,
+								  text.data, text.length));
+}
+
 /* Aria's crash recovery modifies the tables too, so this runs after it. */
 static int evaluate_unclean_stop(const struct crash_check *check, int dir,
 				 const struct server_run *ended, const struct server_run *current)
@@ -145,7 +158,6 @@ static int evaluate_unclean_stop(const struct crash_check *check, int dir,
 	struct unclean_stop stop = {.rebooted = strcmp(ended->boot_id, current->boot_id) != 0,
 				    .durability = ended->durability,
 				    .configured_durability = current->durability};
-	AUTO_BUF struct buf text = BUF_INIT;
 	char table[TABLE_FILE_NAME_SIZE];
 	const char *doubt;
 	int r = query_engine_position(check, dir, &stop.engine_position);
@@ -157,13 +169,7 @@ static int evaluate_unclean_stop(const struct crash_check *check, int dir,
 	doubt = unclean_stop_doubt(&stop);
 	if (r || !doubt)
 		return crash_check_fail(check, r);
-	buf_addf(&text, "%s%s%s", doubt, *table ? ": " : "", table);
-	log_line(&check->call->log, LOG_WARNING,
-		 "the tables may differ from the binary log after an unclean stop, because %s",
-		 text.data);
-	buf_adds(&text, "\n");
-	return crash_check_fail(check, untrusted_dir_replace_file(dir, DATA_UNPROVEN_MARKER_FILE,
-								  text.data, text.length));
+	return mark_unproven(check, dir, doubt, table);
 }
 
 /* Writing the redo log at each commit costs little without a sync, and makes a process crash safe. */
@@ -255,7 +261,13 @@ int crash_check_running_server(const struct crash_check *check, bool *ret_unprov
 	    current.durability < recorded.durability)
 		r = update_recorded_run(check, dir, &current);
 	*ret_unproven = datadir_has_marker(dir, DATA_UNPROVEN_MARKER_FILE);
-	return r;
+	if (r || *ret_unproven || !status_has_corruption_error(check->status))
+		return r;
+	/* A restart erases the error. Until then, each call tries again to write the marker. */
+	*ret_unproven = true;
+	if (mark_unproven(check, dir, "a table is corrupt", check->status->last_repl_error))
+		*check->fault = FAULT_INIT;
+	return 0;
 }
 
 int crash_check_accept_data(const struct crash_check *check)

@@ -43,7 +43,7 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 	char id[DATADIR_IDENTITY_SIZE];
 
 	facts.data_tainted = ctx->data_tainted || ctx->status.has_repl_filter ||
-			     status_error_taints_data(&ctx->status);
+			     status_applied_but_not_binlogged(&ctx->status);
 	facts.data_unproven = ctx->data_unproven;
 	/* A server that has been verified since its start gets a new watermark instead. */
 	facts.watermark_damaged = mark->damaged && !ctx->status.may_vote &&

@@ -342,7 +342,7 @@ bool status_applied_but_not_binlogged(const struct server_status *status)
 	       !strncmp(status->last_repl_error, executed, sizeof(executed) - 1);
 }
 
-bool status_error_taints_data(const struct server_status *status)
+bool status_has_corruption_error(const struct server_status *status)
 {
 	static const long long corruption[] = {
 		126,  /* HA_ERR_CRASHED */
@@ -362,7 +362,7 @@ bool status_error_taints_data(const struct server_status *status)
 	for (size_t i = 0; i < ARRAY_SIZE(corruption); i++)
 		if (status->sql_errno == corruption[i])
 			return true;
-	return status_applied_but_not_binlogged(status);
+	return false;
 }
 
 bool status_may_reorder_commits(const struct server_status *status)

@@ -153,8 +153,8 @@ bool status_is_reconnecting(const struct server_status *status);
  */
 bool status_applied_but_not_binlogged(const struct server_status *status);
 
-/* Returns whether the applier's error shows that the tables differ from the position, or are corrupt. */
-bool status_error_taints_data(const struct server_status *status);
+/* Returns whether the applier has stopped at a corrupt or missing table file. */
+bool status_has_corruption_error(const struct server_status *status);
 
 /* Returns whether the applier has an error that another attempt would repeat, even on working storage. */
 bool status_has_data_error(const struct server_status *status);

@@ -171,9 +171,9 @@ const char *data_consistency_message(enum data_consistency consistency)
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",
 		[DATA_TAINTED] =
-			"the tables may differ from the primary's after filtered, skipped or unlogged transactions, an interrupted rollback or a corrupt table; rebuild this replica",
+			"the tables may differ from the primary's after filtered, skipped or unlogged transactions or an interrupted rollback; rebuild this replica",
 		[DATA_UNPROVEN] =
-			"the tables may differ from the binary log after an unclean stop (see quorate.unproven in the data directory); rebuild this replica",
+			"the tables are unproven after an unclean stop or a corruption error (see quorate.unproven in the data directory); rebuild this replica",
 	};
 
 	return messages[consistency];

@@ -69,7 +69,7 @@ enum data_consistency {
 	DATA_LACKS_TRANSACTIONS, /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
 	DATA_TAINTED, /* the tables may differ from the position (context_set_data_tainted()) */
-	/* After an unclean stop, nothing proves the tables, or else the watermark is damaged. */
+	/* Nothing proves the tables (crash_check.h), or else the watermark is damaged. */
 	DATA_UNPROVEN,
 };
 
