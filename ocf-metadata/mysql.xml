@@ -270,9 +270,9 @@ min, h. Range: 0 to 1h.</longdesc>
       <content type="string" default="20s"/>
     </parameter>
     <parameter name="commit_probe" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">While clients commit nothing, the watcher commits a transaction that changes
-no data every few seconds. Without the probe, a primary that cannot commit
-appears to be idle.</longdesc>
+      <longdesc lang="en">While clients commit nothing, the watcher commits a transaction every few
+seconds that changes no data and is not logged. Without the probe, a primary
+that cannot commit appears to be idle.</longdesc>
       <shortdesc lang="en">test commits on an idle primary</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>

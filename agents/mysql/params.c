@@ -299,8 +299,8 @@ const struct param mysql_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "test commits on an idle primary",
-		.help = "While clients commit nothing, the watcher commits a transaction that changes no "
-			"data every few seconds. Without the probe, a primary that "
+		.help = "While clients commit nothing, the watcher commits a transaction every few seconds "
+			"that changes no data and is not logged. Without the probe, a primary that "
 			"cannot commit appears to be idle.",
 	},
 	{

@@ -3,6 +3,7 @@
 #include "mysql/settings_report.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -171,6 +172,51 @@ static void report_non_transactional_tables(struct context *ctx)
 	}
 }
 
+/* The server checks the privileges for a statement when it prepares it. */
+static bool statement_is_denied(struct context *ctx, const char *statement)
+{
+	return context_execute_with_literal(ctx, "PREPARE privilege_test FROM ", statement) ==
+		       -EREMOTEIO &&
+	       dialect_is_privilege_error(sql_error_number(ctx->sql));
+}
+
+static void print_grant(struct context *ctx, const char *privileges, const char *object)
+{
+	AUTO_ROWS struct rows account = ROWS_INIT;
+	AUTO_BUF struct buf grantee = BUF_INIT;
+
+	if (context_query(
+		    ctx, &account,
+		    "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', -1) AS host, LEFT(CURRENT_USER(), "
+		    "CHAR_LENGTH(CURRENT_USER()) - LOCATE('@', REVERSE(CURRENT_USER()))) AS user"))
+		return;
+	sql_quote_identifier(&grantee, rows_get_or_empty(&account, 0, "user"));
+	buf_adds(&grantee, "@");
+	sql_quote_identifier(&grantee, rows_get_or_empty(&account, 0, "host"));
+	print_line("fix %s GRANT %s ON %s TO %s", client_program(ctx->dialect->flavour), privileges,
+		   object, grantee.data);
+}
+
+/* The agent works without these privileges, but verifies less. */
+static void report_missing_privileges(struct context *ctx)
+{
+	const struct dialect *d = ctx->dialect;
+
+	if (ctx->config->commit_probe && (statement_is_denied(ctx, d->commit_probe_insert) ||
+					  statement_is_denied(ctx, d->commit_probe_delete))) {
+		print_line(
+			"problem %s: sql_user may not run the commit probe, so nothing verifies that an idle primary can commit; grant the privileges on the primary, or set commit_probe=false",
+			ctx->local_node);
+		print_grant(ctx, "SELECT, INSERT, DELETE", d->commit_probe_table);
+	}
+	if (d->flavour == GTID_MYSQL && statement_is_denied(ctx, d->heartbeats_query)) {
+		print_line(
+			"problem %s: sql_user may not count heartbeats, so a replica that is cut off reports no lag until replica_net_timeout; grant the privilege on the primary",
+			ctx->local_node);
+		print_grant(ctx, "SELECT", "performance_schema.*");
+	}
+}
+
 /* The tables come last, because listing many of them can take all the time. */
 static void report_all_servers(struct context *ctx)
 {
@@ -190,6 +236,8 @@ static void report_all_servers(struct context *ctx)
 				ctx->local_node, node->address);
 		report_peer(ctx, node, &own);
 	}
+	if (ctx->sql && ctx->nodes.count > 1)
+		report_missing_privileges(ctx);
 	if (ctx->sql && context_uses_replication(ctx))
 		report_non_transactional_tables(ctx);
 }
