@@ -269,7 +269,8 @@ static void test_peer_report_omits_empty_health_field_and_round_trips_a_set_one(
 
 	peer_report_print(&sent, &text);
 	assert_null(strstr(text.data, "health="));
-	sent.health = (struct peer_health){PROBLEM_LOCK_WAIT, true, names("c"), names("a,d")};
+	sent.health =
+		(struct peer_health){PROBLEM_LOCK_WAIT, true, false, names("c"), names("a,d")};
 	buf_clear(&text);
 	peer_report_print(&sent, &text);
 	assert_non_null(strstr(text.data, " health=1:locked:1:c:a,d"));
@@ -279,6 +280,27 @@ static void test_peer_report_omits_empty_health_field_and_round_trips_a_set_one(
 	assert_true(node_names_equal(&read.health.reachable_nodes, &sent.health.reachable_nodes));
 	assert_true(
 		node_names_equal(&read.health.unreachable_nodes, &sent.health.unreachable_nodes));
+}
+
+static void test_idle_primary_stalls_only_if_every_in_sync_replica_reports_silence(void **state)
+{
+	AUTO_PEER_REPORT struct peer_report parsed = {.lag_s = 0};
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct scene s;
+
+	set_up(&s, "a,b,c");
+	report(&s, 'b')->health = (struct peer_health){.cannot_acknowledge = true};
+	assert_false(no_replica_would_acknowledge(&s.repl, &s.reports, "a"));
+	s.reports.count = 2; /* the watcher of c is missing */
+	assert_false(no_replica_would_acknowledge(&s.repl, &s.reports, "a"));
+	s.repl.sync_set = names("a,b");
+	assert_true(no_replica_would_acknowledge(&s.repl, &s.reports, "a"));
+	s.repl.sync_set = names("a");
+	assert_false(no_replica_would_acknowledge(&s.repl, &s.reports, "a"));
+
+	peer_report_print(report(&s, 'b'), &text);
+	assert_int_equal(peer_report_parse(&parsed, text.data, text.length), 0);
+	assert_true(parsed.health.cannot_acknowledge);
 }
 
 int main(void)
@@ -295,6 +317,8 @@ int main(void)
 		cmocka_unit_test(test_unreachable_primary_keeps_replicas_in_sync_set),
 		cmocka_unit_test(test_unreachable_primary_is_not_demoted_while_commits_succeed),
 		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),
+		cmocka_unit_test(
+			test_idle_primary_stalls_only_if_every_in_sync_replica_reports_silence),
 		cmocka_unit_test(test_health_failover_needs_all_voters_to_be_available),
 		cmocka_unit_test(test_peer_without_health_report_causes_no_failover),
 		cmocka_unit_test(

@@ -80,13 +80,15 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		buf_addf(text, " backlog=%lld longest_write=%lld", report->unapplied_transactions,
 			 report->longest_write_s);
 	if (!health->problem && !health->can_take_over && !health->reachable_nodes.count &&
-	    !health->unreachable_nodes.count)
+	    !health->unreachable_nodes.count && !health->cannot_acknowledge)
 		return;
 	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].problem_keyword,
 		 health->can_take_over);
 	node_names_print(&health->reachable_nodes, text);
 	buf_adds(text, ":");
 	node_names_print(&health->unreachable_nodes, text);
+	if (health->cannot_acknowledge)
+		buf_adds(text, ":silent");
 }
 
 /* Returns a copy of a message without its header, or NULL if it is invalid or of another version. */
@@ -134,6 +136,7 @@ static void peer_report_parse_health(struct peer_report *report, char *text)
 		if (!strcmp(parts[1], primary_problems[i].problem_keyword))
 			health.problem = (enum primary_problem)i;
 	health.can_take_over = !strcmp(parts[2], "1");
+	health.cannot_acknowledge = text && !strcmp(strsep(&text, ":"), "silent");
 	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reachable_nodes, parts[3]) &&
 	    !node_names_parse(&health.unreachable_nodes, parts[4]))
 		report->health = health;

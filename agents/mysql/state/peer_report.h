@@ -50,10 +50,11 @@ struct config_node;
 const char *primary_problem_text_with_port(long long problem, const struct config_node *primary,
 					   char text[PROBLEM_TEXT_MAX]);
 
-/* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED", and only while something is wrong. */
+/* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED[:silent]", and only while something is wrong. */
 struct peer_health {
 	enum primary_problem problem;
-	bool can_take_over; /* its storage and its applier work */
+	bool can_take_over;	 /* its storage and its applier work */
+	bool cannot_acknowledge; /* its server hangs, or has lost contact with its source */
 	struct node_names reachable_nodes,
 		unreachable_nodes; /* by a new connection from this node */
 };

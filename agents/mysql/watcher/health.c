@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -78,6 +79,7 @@ static int health_check_result(const struct health_check *check)
  * The probe must never take a GTID: after a restore, the next ones belong to the binary logs that the
  * administrator may replay at any time. So it has two steps. An unlogged commit passes the locks and
  * writes the redo log, and a test write in the directory of the binary log stands in for the log entry.
+ * The replicas' reports stand in for the acknowledgement.
  */
 
 /*
@@ -139,7 +141,7 @@ static void health_on_commit_seen(struct watcher *w)
 	w->health.no_commit_since_promotion = false;
 }
 
-void health_on_poll_done(struct watcher *w, const struct server_status *next)
+void health_on_poll_done(struct watcher *w, struct server_status *next)
 {
 	const struct server_status *last = &w->server.status;
 	const bool moved = gtid_compare(&next->executed_gtids, &last->executed_gtids) != GTID_EQUAL;
@@ -151,6 +153,10 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 		w->health.last_commit_at_ms = clock_ms(CLOCK_MONOTONIC);
 	else if (committed && !last->read_only && !next->read_only)
 		health_on_commit_seen(w);
+	/* The stall is then reported and ended before the first client has to wait for it. */
+	if (w->config->commit_probe && next->semisync_source && !next->read_only && !committed &&
+	    no_replica_would_acknowledge(&w->server.repl, &w->reports, w->local_node))
+		next->commits_awaiting_ack = MAX(next->commits_awaiting_ack, 1);
 }
 
 /* An exit code other than EXIT_FAILURE says nothing about the storage, as after a downgrade. */
@@ -433,6 +439,11 @@ void health_test_if_primary_suspect(struct watcher *w)
 	health_start_storage_test(w);
 }
 
+static bool source_is_lost(const struct server_status *status)
+{
+	return status->receiver_connecting && status->source_silent_ms >= HEARTBEAT_LATE_AFTER_MS;
+}
+
 void health_add_to_report(const struct watcher *w, struct peer_health *report)
 {
 	const struct health *h = &w->health;
@@ -452,6 +463,8 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 		else if (result != CHECK_UNKNOWN && suspect)
 			(void)node_names_add(&report->reachable_nodes, node);
 	}
+	report->cannot_acknowledge = server_is_hung(w) ||
+				     (s->has_status && source_is_lost(&s->status));
 	report->can_take_over =
 		suspect && !health_check_result(&h->storage_test) && !report->problem &&
 		s->has_status && w->audit.login != LOGIN_DENIED &&

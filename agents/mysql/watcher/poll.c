@@ -20,8 +20,6 @@
 
 #define ACK_STALL_THRESHOLD_MS 500
 #define APPLIER_STALL_THRESHOLD_MS 1500
-#define HEARTBEAT_LATE_AFTER_MS                                                                    \
-	4000 /* in addition to the heartbeat period, which the agent sets to 1 s */
 
 #define ROW_CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
 

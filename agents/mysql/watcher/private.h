@@ -27,6 +27,9 @@ struct watcher;
 #define PENDING_REQUESTS_MAX 8	 /* pending requests or queries of one kind */
 #define SQL_POLL_TIMEOUT_MS 2000 /* timeout of a background poll */
 
+/* In addition to the heartbeat period, which the agent sets to 1 s. */
+#define HEARTBEAT_LATE_AFTER_MS 4000
+
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
 	bool is_periodic;		 /* the first poll since a tick */
@@ -369,8 +372,11 @@ void health_start_commit_probe(struct watcher *w);
 /* Starts the additional checks if a report casts doubt on a primary. */
 void health_test_if_primary_suspect(struct watcher *w);
 
-/* Looks for commits between w->server.status and the next status of the same server. */
-void health_on_poll_done(struct watcher *w, const struct server_status *next);
+/*
+ * Looks for commits between w->server.status and the next status of the same server. Adds the commit
+ * probe to its waiting commits if no replica would acknowledge one.
+ */
+void health_on_poll_done(struct watcher *w, struct server_status *next);
 
 /* Reports the server's death to Pacemaker, unless a test of the storage explains it. */
 void health_on_server_exit(struct watcher *w);

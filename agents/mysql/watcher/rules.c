@@ -157,6 +157,20 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	return d;
 }
 
+bool no_replica_would_acknowledge(const struct repl_state *repl, const struct peer_reports *reports,
+				  const char *local_node)
+{
+	for (size_t i = 0; i < repl->sync_set.count; i++) {
+		const char *node = repl->sync_set.names[i];
+		const struct peer_entry *entry = peer_reports_find(reports, node);
+
+		if (strcmp(node, local_node) != 0 &&
+		    !(entry && entry->report.health.cannot_acknowledge))
+			return false;
+	}
+	return repl->sync_set.count > 1;
+}
+
 long long plan_max_connections(struct max_connections_override *o,
 			       const struct server_status *status)
 {
