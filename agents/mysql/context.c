@@ -645,6 +645,15 @@ bool context_try_query_peer_status(struct context *ctx, const struct config_node
 	return answered;
 }
 
+void context_explain_silent_node(struct context *ctx)
+{
+	if (ctx->silent_nodes.count)
+		(void)context_fail(
+			ctx, -ETIMEDOUT,
+			"the server of %s accepts connections, but does not answer in time; check its load and storage, and DNS or skip_name_resolve",
+			ctx->silent_nodes.names[0]);
+}
+
 bool context_peer_has_promotion_gtids(const struct context *ctx, const struct server_status *theirs)
 {
 	return status_has_received_position_str(theirs, ctx->repl.promotion_min_position) &&

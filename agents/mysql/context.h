@@ -199,6 +199,12 @@ int context_query_peer_status(struct context *ctx, const struct config_node *nod
 bool context_try_query_peer_status(struct context *ctx, const struct config_node *node,
 				   struct server_status *ret_status);
 
+/*
+ * Replaces the fault of an election if a server was too slow to answer. Such a server is not lost, so
+ * the message must not suggest giving up its commits.
+ */
+void context_explain_silent_node(struct context *ctx);
+
 bool context_peer_has_promotion_gtids(const struct context *ctx,
 				      const struct server_status *theirs);
 

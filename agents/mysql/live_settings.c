@@ -126,7 +126,7 @@ int live_settings_check_required(struct context *ctx, const struct rows *variabl
 
 	do
 		rule = settings_next_violation(rule, variables, &scope);
-	while (rule && !rule->is_fatal);
+	while (rule && !rule->is_fatal && !rule->degrades_node);
 	if (!rule)
 		return 0;
 	settings_explain_violation(rule, variables, &scope, &text);

@@ -403,18 +403,13 @@ static void save_repair_error(struct context *ctx)
 	*ctx->fault = FAULT_INIT;
 }
 
-/* A server that accepts connections is not lost, so the fault must not suggest giving up its commits. */
 static bool is_promotion_candidate(struct context *ctx)
 {
 	if (!ctx->repl.epoch && bootstrap_compare_with_peers(ctx) != BOOTSTRAP_MOST_ADVANCED)
 		return false;
 	if (promote_is_possible(ctx))
 		return true;
-	if (ctx->silent_nodes.count)
-		(void)context_fail(
-			ctx, -ETIMEDOUT,
-			"the server of %s accepts connections, but does not answer in time; check its load and storage, and DNS or skip_name_resolve",
-			ctx->silent_nodes.names[0]);
+	context_explain_silent_node(ctx);
 	return false;
 }
 

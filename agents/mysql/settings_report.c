@@ -20,7 +20,8 @@
 
 #define NON_TRANSACTIONAL_TABLES_QUERY                                                             \
 	"SELECT table_schema AS db, table_name AS name, engine AS engine "                         \
-	"FROM information_schema.tables WHERE engine IN ('MyISAM', 'Aria', 'MEMORY') "             \
+	"FROM information_schema.tables WHERE engine IN "                                          \
+	"('MyISAM', 'Aria', 'CSV', 'ARCHIVE', 'MEMORY') "                                          \
 	"AND table_type = 'BASE TABLE' AND table_schema NOT IN "                                   \
 	"('mysql', 'sys', 'information_schema', 'performance_schema') LIMIT 10"
 #define HOST_NAME_ACCOUNT_QUERY                                                                    \

@@ -436,8 +436,10 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
 		if (outcome != ELECTION_TOO_FEW_VOTES)
 			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
-		if (!votes->voter_timed_out || deadline_passed(&ctx->deadline))
+		if (!votes->voter_timed_out || deadline_passed(&ctx->deadline)) {
+			context_explain_silent_node(ctx);
 			return -EAGAIN;
+		}
 		*ctx->fault = FAULT_INIT;
 		(void)poll(NULL, 0, PROMOTE_POLL_INTERVAL_MS);
 	}

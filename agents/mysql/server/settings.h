@@ -50,6 +50,7 @@ struct setting_rule {
 		APPLIES_TO_PLAINTEXT,	      /* servers that replicate without TLS */
 	} applies_to;
 	const char *fix_value; /* meets the rule, and SET GLOBAL can assign it; otherwise NULL */
+	bool degrades_node;    /* like is_fatal for a running server, but no start is refused */
 	bool is_advice;	       /* a violation weakens no guarantee, so quorate check omits it */
 	bool must_exist;       /* otherwise a missing or unknown value meets the rule */
 	bool is_fatal;	       /* otherwise a violation is a warning */
