@@ -130,8 +130,9 @@ takes_an_errant_write()
 # Only the database's volume is new. The node keeps its server ID and the agent's state.
 gets_a_new_database_disk()
 {
-	on "$node" crm_standby --update on && rest && new_data_directory "$node" && on "$node" sync -f /var/lib/mysql &&
-		on "$node" crm_standby --delete || return
+	on "$node" crm_standby --update on && rest || return
+	new_data_directory "$node" &>"$work/installer" || { cat "$work/installer" && return 1; }
+	on "$node" sync -f /var/lib/mysql && on "$node" crm_standby --delete || return
 	! has_persisted_settings || eventually 120 persist_settings "$node"
 }
 
