@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the input from other nodes and from the processes that make full copies: message headers,
- * requests and progress lines.
+ * requests, progress lines, and the options that a backup may inherit.
  */
 
 #include <stdbool.h>
@@ -11,6 +11,7 @@
 
 #include "base/attr.h"
 #include "base/deadline.h"
+#include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/tls.h"
 #include "mysql/watcher/output.h"
@@ -39,6 +40,19 @@ static void try_line(const char *text)
 	demand(!buf_error(&said) && said.length);
 }
 
+/* No value can start a line of its own, and so add an option or a group. */
+static void try_options(const char *text)
+{
+	AUTO_BUF struct buf file = BUF_INIT;
+
+	backup_options_filter(text, false, &file);
+	for (const char *line = file.data; *line; line = strchr(line, '\n') + 1) {
+		demand(!strncmp(line, "loose", strlen("loose")) && strchr(line, '\n'));
+		demand(strncmp(line, "loose-tables", strlen("loose-tables")) != 0);
+		demand(strncmp(line, "loose-password", strlen("loose-password")) != 0);
+	}
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = strndup((const char *)data, size);
@@ -51,6 +65,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!text)
 		return 0;
 	try_line(text);
+	try_options(text);
 	if (!copy_parse_backup_request(text, &request))
 		demand(*request.resource && *request.joiner_node &&
 		       !strpbrk(request.joiner_node, " \n"));

@@ -21,6 +21,7 @@
 #include "host/launch.h"
 #include "host/lockfile.h"
 #include "mysql/copy/staging.h"
+#include "mysql/copy/table_files.h"
 #include "mysql/server/process.h"
 #include "ocf/agent.h"
 #include "ocf/role.h"
@@ -139,9 +140,12 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 int copy_check_installable(struct copy_process *process)
 {
 	AUTO_STAGING_DIRS struct staging staging = STAGING_INIT;
-	const int r = staging_open(&staging, &process->ocf_call, process->ctx.config);
+	const struct mysql_config *config = process->ctx.config;
+	int r = staging_open(&staging, &process->ocf_call, config);
 
-	return r ? r : staging_check_installable(&staging);
+	if (!r)
+		r = staging_check_installable(&staging);
+	return r ? r : table_files_check_copyable(config, config->datadir, process->ctx.fault);
 }
 
 int copy_process_parse_status(const char *line, struct copy_status *ret_status)
@@ -202,8 +206,10 @@ int repair_rerun_start_action(struct copy_process *process)
 		return r;
 	restart = repair_needs_restart(ctx);
 	stop = deadline_in(SERVER_SHUTDOWN_TIMEOUT_MS);
-	if (restart)
+	if (restart) {
 		run_record_set_flag(ctx, RECORD_RESYNC_REASON, false);
+		run_record_set_flag(ctx, RECORD_COPY_CONFIRMED, false);
+	}
 	run_record_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	cleanup_close(&call->lock_fd);
 	call->lock_fd = -1;
@@ -248,7 +254,7 @@ int subprocess_start(struct subprocess *child, const char *const argv[],
 		   0;
 }
 
-/* Returns the first line at the end of stderr that mentions an error, or else the last line. */
+/* Returns the first line at the end of stderr that mentions an error, or else the last but for notes. */
 static const char *subprocess_error_line(const struct subprocess *child,
 					 char tail[STDERR_TAIL_BYTES + 1])
 {
@@ -259,7 +265,7 @@ static const char *subprocess_error_line(const struct subprocess *child,
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;
-		if (*line)
+		if (*line && !strstr(line, "[Note]"))
 			found = line;
 	}
 	return found;

@@ -20,6 +20,8 @@
 
 #define MARIADB_BACKUP_PATH "/usr/bin/mariadb-backup"
 #define MBSTREAM_PATH "/usr/bin/mbstream"
+/* In the run record, from "quorate-mysql reinit" until that copy is installed. */
+#define RECORD_COPY_CONFIRMED "copy_confirmed"
 #define COPY_HANDSHAKE_TIMEOUT_MS 10000
 #define COPY_IDLE_TIMEOUT_MS 30000L	/* timeout of each message from the peer */
 #define COPY_KEEPALIVE_INTERVAL_MS 5000 /* while there is no data */

@@ -9,12 +9,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
+#include "mysql/copy/table_files.h"
 #include "mysql/copy/tls.h"
 
-#define BACKUP_OPTION_LENGTH_MAX (PATH_MAX + 20)
+#define BACKUP_OPTION_LENGTH_MAX (PATH_MAX + 40)
+#define READ_OPTIONS_TIMEOUT_MS 10000
 
 int donor_estimate_size(const struct mysql_config *config, struct fault *fault, long long *ret_size)
 {
@@ -84,6 +88,21 @@ static int make_target_dir(struct copy_process *p, const struct passwd *user, ch
 	return 0;
 }
 
+/* Writes the backup's option file next to its target directory, where only root can replace it. */
+static int write_option_file(struct copy_process *p, const struct passwd *user, const char *path)
+{
+	const struct deadline deadline = deadline_in(READ_OPTIONS_TIMEOUT_MS);
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r = backup_options_compose(p->ctx.config, &deadline, p->ctx.fault, &text);
+
+	if (r)
+		return r;
+	r = file_replace(path, text.data, text.length);
+	if (!r && user && lchown(path, user->pw_uid, user->pw_gid) < 0)
+		r = -errno;
+	return fault_set_errno(p->ctx.fault, r, "%s", path);
+}
+
 /*
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
@@ -94,7 +113,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 	const struct mysql_config *c = p->ctx.config;
 	char target[PATH_MAX], options[BACKUP_OPTION_LENGTH_MAX], socket[BACKUP_OPTION_LENGTH_MAX];
 	char data[BACKUP_OPTION_LENGTH_MAX], directory[BACKUP_OPTION_LENGTH_MAX],
-		login[BACKUP_OPTION_LENGTH_MAX];
+		login[BACKUP_OPTION_LENGTH_MAX], option_file[PATH_MAX + 8];
 	const char *const argv[] = {MARIADB_BACKUP_PATH,
 				    options,
 				    "--backup",
@@ -108,17 +127,48 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 	AUTO_SUBPROCESS struct subprocess backup = SUBPROCESS_INIT;
 	int r = make_target_dir(p, user, target);
 
-	STR_CONCAT(options,
-		   "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->option_file);
+	STR_CONCAT(option_file, target, ".cnf");
+	STR_CONCAT(options, "--defaults-file=", option_file);
 	STR_CONCAT(socket, "--socket=", c->socket);
 	STR_CONCAT(data, "--datadir=", c->datadir);
 	STR_CONCAT(directory, "--target-dir=", target);
 	STR_CONCAT(login, "--user=", user ? user->pw_name : c->sql_user);
 	if (!r)
+		r = write_option_file(p, user, option_file);
+	if (!r)
 		r = subprocess_start(&backup, argv, SUBPROCESS_PIPE_STDOUT, user, p->ctx.fault);
 	if (!r)
 		r = send_stream(p, tls, &backup);
-	return r ? r : subprocess_finish(&backup, p->ctx.fault);
+	if (!r)
+		r = subprocess_finish(&backup, p->ctx.fault);
+	file_remove(option_file);
+	return r;
+}
+
+struct table_list_sender {
+	struct tls_psk_conn *tls;
+	struct fault *fault;
+};
+
+static int send_table_file_name(const char *file, void *data)
+{
+	const struct table_list_sender *sender = data;
+
+	return tls_psk_send(sender->tls, COPY_MESSAGE_KEEPALIVE, file, strlen(file), sender->fault);
+}
+
+/* Tells the joiner which files the backup that started at that time must contain. */
+static int donor_send_table_list(struct copy_process *p, struct tls_psk_conn *tls,
+				 const struct timespec *backup_start)
+{
+	struct table_list_sender sender = {tls, p->ctx.fault};
+	const char *datadir = p->ctx.config->datadir;
+	const int r =
+		table_files_for_each_stable(datadir, backup_start, send_table_file_name, &sender);
+
+	if (p->ctx.fault->kind)
+		return r;
+	return fault_set_errno(p->ctx.fault, r, "cannot list the tables in %s", datadir);
 }
 
 /*
@@ -130,11 +180,14 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 {
 	const struct mysql_config *c = p->ctx.config;
 	const struct passwd *user = c->sql_option_file ? NULL : getpwnam(c->user);
+	struct timespec start;
 	char size[24];
-	int r;
+	int r = table_files_check_copyable(c, c->datadir, p->ctx.fault);
 
+	(void)clock_gettime(CLOCK_REALTIME_COARSE, &start);
 	p->bytes_done = p->bytes_total = 0;
-	r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
+	if (!r)
+		r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
 	(void)num_format((uint64_t)p->bytes_total, size);
 	if (!r)
 		r = tls_psk_send(tls, COPY_MESSAGE_STREAM_SIZE, size, strlen(size), p->ctx.fault);
@@ -145,6 +198,8 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 		p->ocf_call.fault = FAULT_INIT;
 		r = donor_stream_backup_as_user(p, tls, NULL);
 	}
+	if (!r)
+		r = donor_send_table_list(p, tls, &start);
 	return r ? r : tls_psk_send(tls, COPY_MESSAGE_END, NULL, 0, p->ctx.fault);
 }
 

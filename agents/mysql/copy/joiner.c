@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include <argz.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
@@ -16,6 +17,7 @@
 #include "base/num.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
+#include "mysql/copy/table_files.h"
 #include "mysql/copy/tls.h"
 #include "mysql/server/process.h"
 #include "ocf/role.h"
@@ -35,6 +37,7 @@ struct joiner {
 	int donor_fd; /* connected to the donor; -1 for CLONE, where the servers connect directly */
 	struct server_status donor_status;   /* the donor before the copy started */
 	struct server_status primary_status; /* the primary after local replication stopped */
+	struct buf required_files; /* the donor's table files, each terminated by a NUL byte */
 };
 
 static void joiner_release(struct joiner *j)
@@ -43,12 +46,14 @@ static void joiner_release(struct joiner *j)
 	cleanup_close(&j->donor_fd);
 	status_release(&j->donor_status);
 	status_release(&j->primary_status);
+	buf_release(&j->required_files);
 }
 
 #define JOINER_INIT(owner)                                                                         \
 	((struct joiner){.process = (owner),                                                       \
 			 .ctx = &(owner)->ctx,                                                     \
 			 .staging = STAGING_INIT,                                                  \
+			 .required_files = BUF_INIT,                                               \
 			 .donor_fd = -1})
 #define AUTO_JOINER CLEANUP(joiner_release)
 
@@ -191,7 +196,10 @@ static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct su
 		return context_fail(j->ctx, -EREMOTEIO, "%s: %s", j->donor->name, message);
 	case COPY_MESSAGE_KEEPALIVE:
 		copy_process_report_progress(j->process, false, "receive");
-		return 0;
+		if (*message)
+			buf_add(&j->required_files, message, strlen(message) + 1);
+		return fault_set_errno(fault, buf_error(&j->required_files),
+				       "cannot store the donor's list of tables");
 	default:
 		return context_fail(j->ctx, -EPROTO, "unexpected message from donor %s",
 				    j->donor->name);
@@ -212,6 +220,29 @@ static int joiner_prepare_backup(struct joiner *j)
 	copy_process_report_progress(j->process, true, "prepare");
 	r = subprocess_start(&prepare, argv, SUBPROCESS_NO_PIPE, NULL, j->ctx->fault);
 	return r ? r : subprocess_finish(&prepare, j->ctx->fault);
+}
+
+/* Compares the prepared copy with the donor's list of tables, which the backup tool had no part in. */
+static int joiner_verify_tables(struct joiner *j)
+{
+	const struct buf *files = &j->required_files;
+	AUTO_CLOSE int root = -1, data = -1;
+	const int r = staging_open_copy_dirs(&j->staging, &root, &data);
+
+	if (r)
+		return fault_set_errno(j->ctx->fault, r, "%s", j->staged_datadir);
+	if (!files->length)
+		context_log(
+			j->ctx, LOG_WARNING,
+			"cannot verify that the full copy contains every table: donor %s runs an earlier release of Quorate",
+			j->donor->name);
+	for (const char *file = NULL; (file = argz_next(files->data, files->length, file));)
+		if (faccessat(data, file, F_OK, AT_SYMLINK_NOFOLLOW) < 0)
+			return context_fail(
+				j->ctx, -ENODATA,
+				"the full copy is incomplete: it lacks %.100s of donor %s", file,
+				j->donor->name);
+	return table_files_check_copyable(j->ctx->config, j->staged_datadir, j->ctx->fault);
 }
 
 static int joiner_fetch_backup(struct joiner *j)
@@ -239,7 +270,9 @@ static int joiner_fetch_backup(struct joiner *j)
 	tls_psk_close(&tls);
 	if (r > 0)
 		r = subprocess_finish(&unpack, fault);
-	return r ? r : joiner_prepare_backup(j);
+	if (!r)
+		r = joiner_prepare_backup(j);
+	return r ? r : joiner_verify_tables(j);
 }
 
 /* Reads and verifies the backup's position, stored as tab-separated "FILE POSITION GTID". */
@@ -405,6 +438,19 @@ static int joiner_clone_from_donor(struct joiner *j)
 	return r;
 }
 
+/*
+ * CLONE does not say what it has left out, and the replication account cannot list the donor's tables. The
+ * local ones are the best evidence before the copy replaces them; standby.c checks again afterwards. They
+ * are outdated if this node has not replicated a conversion, so the administrator can overrule them.
+ */
+static int joiner_check_clone_is_useful(struct context *ctx)
+{
+	if (ctx->config->resync != RESYNC_CLONE_PLUGIN ||
+	    run_record_value(ctx, RECORD_COPY_CONFIRMED))
+		return 0;
+	return table_files_check_copyable(ctx->config, ctx->config->datadir, ctx->fault);
+}
+
 int joiner_receive_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
@@ -412,6 +458,8 @@ int joiner_receive_copy(struct copy_process *process)
 
 	if (!r && staging_has_complete_copy(process->ctx.config))
 		return 0;
+	if (!r)
+		r = joiner_check_clone_is_useful(&process->ctx);
 	if (!r)
 		r = connect_to_best_donor(&j);
 	if (!r)
@@ -432,9 +480,12 @@ int joiner_request_reinit(struct copy_process *process)
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	AUTO_STAGING_DIRS struct staging outside = STAGING_OUTSIDE_DATADIR_INIT;
 	struct call *call = &process->ocf_call;
+	const struct context *ctx = &process->ctx;
 	long long size = 0;
 	int r = joiner_check_preconditions(&j, true);
 
+	if (!r && ctx->status.applying) /* so its tables are the primary's */
+		r = table_files_check_copyable(ctx->config, ctx->config->datadir, &call->fault);
 	if (!r)
 		r = connect_to_best_donor(&j);
 	if (!r)
@@ -447,5 +498,7 @@ int joiner_request_reinit(struct copy_process *process)
 		r = staging_check_space(&outside, size);
 	if (!r)
 		r = role_lock_and_load_record(call);
+	if (!r)
+		r = call_store_in_record(call, RECORD_COPY_CONFIRMED, "yes");
 	return r ? r : call_store_in_record(call, RECORD_REINIT_REQUESTED, "yes");
 }

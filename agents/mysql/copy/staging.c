@@ -27,15 +27,25 @@
 #define INSTALL_PHASE_FILE "quorate.installing"
 #define CROSS_FS_TEMP_FILE "quorate.part"  /* a file that is being copied to another file system */
 #define LEGACY_SWAP_MARKER_FILE "swapping" /* an earlier release was exchanging the directories */
+#define OWNER_MARKER_PREFIX "quorate.created-v1."
 #define STAGING_NAME_MAX (NAME_MAX + 64)
 /* Spare space for crash recovery, and in case the estimate is low. */
 #define STAGING_SPARE_BYTES(size) ((size) / 20 + (64LL << 20))
 
-/* Entries of the data directory that stay in place, besides those that an option names. */
-static const char *const kept_datadir_patterns[] = {STAGING_HIDDEN_DIR, "quorate.installing*",
-						    "quorate.errant-*", "lost+found",
-						    ".snapshot*",	".zfs",
-						    "mysqld.my",	"component_keyring_*"};
+/*
+ * Entries of the data directory that stay in place, besides those that an option names, as
+ * extended patterns of fnmatch(3).
+ */
+static const char *const kept_datadir_patterns[] = {
+	/* the agent's */
+	"@(" STAGING_HIDDEN_DIR "|quorate.installing*|quorate.errant-*)",
+	/* the file system's and the package's */
+	"@(lost+found|.snapshot*|.zfs|debian-*.flag)",
+	/* this node's configuration, including SET PERSIST and generated certificates */
+	"@(mysqld-auto.cnf*|my.cnf|mysqld.my|component_keyring_*|*.pem|*.crt|*.key)",
+	/* the administrator's, which would otherwise be deleted with the previous data */
+	"@(*.sql|*.dump|*.bak|*.tar|*.tgz|*.gz|*.bz2|*.xz|*.zst|*.zip|*.sh|*.txt)",
+};
 
 /* The options that move files out of the data directory, and patterns for those files. */
 static const struct server_path_option {
@@ -125,7 +135,91 @@ static int make_directory(int dir, const char *name, const struct stat *referenc
 	return r ? r : copy_owner_and_mode(*ret_fd, reference);
 }
 
+/* Ownership ------------------------------------------------------------------------------------- */
+
+/* The marker names its directory, so a copied or renamed one is the administrator's. */
+static void owner_marker_name(const char *directory, char marker[NAME_MAX + 1])
+{
+	(void)snprintf(marker, NAME_MAX + 1, OWNER_MARKER_PREFIX "%.200s", directory);
+}
+
+static bool directory_is_marked(int dir, const char *name)
+{
+	char marker[NAME_MAX + 1];
+
+	owner_marker_name(name, marker);
+	return entry_exists(dir, marker);
+}
+
+static int mark_directory(int dir, const char *name)
+{
+	char marker[NAME_MAX + 1];
+	AUTO_CLOSE int fd = -1;
+	int r;
+
+	owner_marker_name(name, marker);
+	r = untrusted_dir_create_file(dir, marker, &fd);
+	return r == -EEXIST ? 0 : r;
+}
+
+static int remove_unless_marker(int dir, const char *name, void *data)
+{
+	const bool is_marker = !strncmp(name, OWNER_MARKER_PREFIX, strlen(OWNER_MARKER_PREFIX));
+
+	return is_marker ? 0 : untrusted_dir_remove_entry(dir, name);
+}
+
+/* Removes a marked directory. The marker goes last, so that an interrupted removal can be repeated. */
+static void remove_marked_directory(int parent, const char *name, int dir)
+{
+	if (!for_each_entry(dir, remove_unless_marker, NULL))
+		(void)untrusted_dir_remove_entry(parent, name);
+}
+
+static bool entry_is_file(int dir, const char *name)
+{
+	struct stat st;
+
+	return !fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) && S_ISREG(st.st_mode);
+}
+
+static int any_entry(int dir, const char *name, void *data)
+{
+	return 1;
+}
+
+/*
+ * Returns whether the entry is a staging directory, or can become one without loss. Those of Quorate 0.2.0
+ * have no marker, but other files that only the agent writes.
+ */
+static bool may_use_for_staging(int parent, const char *name)
+{
+	AUTO_CLOSE int dir = -1;
+
+	if (untrusted_dir_open_subdir(parent, name, &dir))
+		return !entry_exists(parent, name);
+	if (directory_is_marked(dir, name) || !for_each_entry(dir, any_entry, NULL))
+		return true;
+	return entry_is_file(dir, "wanted") || entry_is_file(dir, LEGACY_SWAP_MARKER_FILE) ||
+	       entry_is_file(dir, "data/" STAGING_COPY_INFO_FILE);
+}
+
 /* The staging directory ------------------------------------------------------------------------- */
+
+/* The substitute is kept while it exists, so that a copy is not lost when the other directory disappears. */
+static void staging_choose_copy_dir(struct staging *s)
+{
+	const char *inside = s->datadir_is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "";
+	char usual[STAGING_NAME_MAX], substitute[STAGING_NAME_MAX];
+	bool is_usual;
+
+	(void)snprintf(usual, sizeof(usual), "%s.copy", s->dir_name_prefix);
+	(void)snprintf(substitute, sizeof(substitute), "%s.quorate-copy", s->dir_name_prefix);
+	is_usual = !entry_exists(s->copy_parent_fd, substitute) &&
+		   may_use_for_staging(s->copy_parent_fd, usual);
+	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.%s", s->datadir, inside,
+		       is_usual ? "copy" : "quorate-copy");
+}
 
 static int staging_resolve_paths(struct staging *s, const struct mysql_config *config)
 {
@@ -143,13 +237,12 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 				    entry_is_mount_point(s->copy_parent_fd, basename(s->datadir));
 	(void)snprintf(s->dir_name_prefix, sizeof(s->dir_name_prefix), "%s",
 		       s->datadir_is_mount_point ? "data" : basename(s->datadir));
-	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.copy", s->datadir,
-		       s->datadir_is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
 	if (s->datadir_is_mount_point) {
 		cleanup_close(&s->copy_parent_fd);
 		(void)untrusted_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR,
 						&s->copy_parent_fd);
 	}
+	staging_choose_copy_dir(s);
 	return 0;
 }
 
@@ -198,8 +291,12 @@ bool staging_has_complete_copy(const struct mysql_config *config)
 
 void staging_discard_incomplete(const struct staging *s)
 {
-	if (s->copy_parent_fd >= 0 && !staging_install_is_pending(s))
-		(void)untrusted_dir_remove_entry(s->copy_parent_fd, basename(s->copy_dir));
+	const char *name = basename(s->copy_dir);
+	AUTO_CLOSE int root = -1;
+
+	if (!staging_install_is_pending(s) && may_use_for_staging(s->copy_parent_fd, name) &&
+	    !untrusted_dir_open_subdir(s->copy_parent_fd, name, &root))
+		remove_marked_directory(s->copy_parent_fd, name, root);
 }
 
 void staging_invalidate(const struct mysql_config *config)
@@ -210,6 +307,9 @@ void staging_invalidate(const struct mysql_config *config)
 	if (staging_resolve_paths(&s, config) || entry_exists(s.datadir_fd, INSTALL_PHASE_FILE))
 		return;
 	(void)staging_open_copy_dirs(&s, &root, &data);
+	if (root < 0 || !may_use_for_staging(s.copy_parent_fd, basename(s.copy_dir)))
+		return;
+	(void)mark_directory(root, basename(s.copy_dir)); /* Quorate 0.2.0 has not */
 	/* Remove "wanted" first: a concurrent staging_mark_complete() renames it to the other file. */
 	(void)unlinkat(root, "wanted", 0);
 	(void)unlinkat(data, STAGING_COPY_INFO_FILE, 0);
@@ -246,8 +346,10 @@ int staging_create_dirs(struct staging *s)
 		r = untrusted_dir_open_subdir(s->copy_parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
-		r = untrusted_dir_create_file(root, "wanted", &wanted);
+		r = mark_directory(root, basename(s->copy_dir));
 	}
+	if (!r)
+		r = untrusted_dir_create_file(root, "wanted", &wanted);
 	if (!r)
 		r = copy_owner_and_mode(wanted, &s->datadir_stat);
 	if (!r)
@@ -321,7 +423,7 @@ static void staging_keep_path_in_place(struct server_file_layout *layout, const 
 static bool entry_stays_in_place(const struct server_file_layout *layout, const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(kept_datadir_patterns); i++)
-		if (!fnmatch(kept_datadir_patterns[i], name, 0))
+		if (!fnmatch(kept_datadir_patterns[i], name, FNM_EXTMATCH))
 			return true;
 	return word_list_contains(layout->kept_entries.data, "/", name);
 }
@@ -410,6 +512,8 @@ static int staging_check_entry_movable(int dir, const char *name, void *data)
 	const bool kept = entry_stays_in_place(layout, name);
 	AUTO_CLOSE int fd = -1;
 
+	if (kept && strchr(name, '.')) /* not a database */
+		return 0;
 	if (kept ? untrusted_dir_open_subdir(dir, name, &fd) ||
 			    for_each_entry(fd, entry_is_table_file, NULL) <= 0 :
 		   !entry_is_mount_point(dir, name))
@@ -535,12 +639,15 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 	const struct old_data_backup *save = data;
 	const size_t length =
 		strlen(save->backup_name) - strlen(strchr(save->layout->backup_suffix, '-'));
+	AUTO_CLOSE int saved = -1;
 
 	if (strncmp(name, save->backup_name, length + 1) != 0 || !strcmp(name, save->backup_name))
 		return 0;
+	if (untrusted_dir_open_subdir(dir, name, &saved) || !directory_is_marked(saved, name))
+		return 0;
 	log_line(&save->layout->staging->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
-	(void)untrusted_dir_remove_entry(dir, name);
+	remove_marked_directory(dir, name, saved);
 	return 0;
 }
 
@@ -566,6 +673,8 @@ static int back_up_dir_or_prune_backups(const struct server_file_layout *layout,
 		return for_each_entry(parent, staging_prune_old_backup, &save);
 	r = make_directory(parent, save.backup_name, &s->datadir_stat, &saved);
 	save.backup_dir_fd = saved;
+	if (!r)
+		r = mark_directory(saved, save.backup_name);
 	if (!r)
 		r = for_each_entry(dir, back_up_old_entry, &save);
 	return r || !syncfs(dir) ? r : -errno;
@@ -726,6 +835,8 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	r = read_layout_from_options(&layout, &s);
 	if (r)
 		return r;
+	if (root >= 0)
+		(void)mark_directory(root, basename(s.copy_dir)); /* Quorate 0.2.0 has not */
 	r = staging_replace_data(&layout, root, data);
 	if (r) {
 		(void)staging_set_fault(&s, s.datadir, r);
@@ -734,7 +845,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	}
 	log_line(&call->log, LOG_WARNING,
 		 "installed a full copy; the previous data directory is saved as %.*s%s",
-		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.backup_suffix);
+		 (int)(strrchr(s.copy_dir, '.') - s.copy_dir), s.copy_dir, layout.backup_suffix);
 	staging_discard_incomplete(&s);
 	(void)staging_save_or_prune_old_data(&layout, true);
 	return 1;

@@ -11,6 +11,10 @@
  * 	LOGDIR/.quorate/RESOURCE.before-TIME/ the same for files outside the data directory
  * 	DATADIR/quorate.installing            the phase of an unfinished installation
  *
+ * Administrators give their own copies such names too. So each of these directories holds an empty
+ * file, quorate.created-v1.NAME with the directory's name, and no other directory is ever deleted. If
+ * BASE.copy belongs to someone else, the staging directory is BASE.quorate-copy.
+ *
  * A copy started before this node resumed replication may lack commits that the node has
  * acknowledged since. staging_invalidate() therefore removes `wanted` before replication starts.
  * staging_mark_complete() completes a copy by renaming `wanted` to data/quorate.copied, and that rename
@@ -44,7 +48,7 @@ struct staging {
 	bool force_outside_datadir;	    /* even then, use DATADIR.copy as a temporary place */
 	char datadir[PATH_MAX];		    /* without symbolic links */
 	char dir_name_prefix[NAME_MAX + 1]; /* the last component of BASE */
-	char copy_dir[PATH_MAX + 32];	    /* BASE.copy */
+	char copy_dir[PATH_MAX + 32];	    /* BASE.copy, or its substitute */
 };
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .copy_parent_fd = -1})

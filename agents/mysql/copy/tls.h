@@ -23,9 +23,13 @@ enum copy_message_type {
 	COPY_MESSAGE_REQUEST = 'A',	/* the request, as text */
 	COPY_MESSAGE_STREAM_SIZE = 'S', /* estimated size of the stream in bytes, as text */
 	COPY_MESSAGE_STREAM_DATA = 'B', /* a part of the stream */
-	COPY_MESSAGE_KEEPALIVE = 'W',	/* no data yet; the sender is alive */
-	COPY_MESSAGE_END = 'E',		/* the stream is complete */
-	COPY_MESSAGE_FAILED = 'F',	/* the stream is incomplete, for the reason in the text */
+	/*
+	 * The sender is alive. A payload names a file that the copy must contain (copy/table_files.h);
+	 * Quorate 0.2.0 ignores it, whereas it would reject a new type.
+	 */
+	COPY_MESSAGE_KEEPALIVE = 'W',
+	COPY_MESSAGE_END = 'E',	   /* the stream is complete */
+	COPY_MESSAGE_FAILED = 'F', /* the stream is incomplete, for the reason in the text */
 };
 
 #define TLS_PSK_MESSAGE_MAX 65536

@@ -14,6 +14,7 @@
 #include "base/untrusted_dir.h"
 #include "mysql/check_host.h"
 #include "mysql/copy/staging.h"
+#include "mysql/copy/table_files.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 
@@ -55,6 +56,19 @@ static int check_settings_and_init_gtids(struct context *ctx)
 	return !r && bootstrap_compare_with_peers(ctx) == BOOTSTRAP_DIVERGED ? -EEXIST : r;
 }
 
+/* Only the first start shows which tables CLONE has left out: the server then creates them empty. */
+static int adopt_cloned_data(struct context *ctx)
+{
+	int r = 0;
+
+	if (table_files_check_copyable(ctx->config, ctx->config->datadir, ctx->fault)) {
+		context_log_and_clear_fault(ctx, LOG_WARNING);
+		r = context_set_data_tainted(ctx, true);
+	}
+	/* The replication settings are the donor's. */
+	return r ? r : context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+}
+
 /*
  * A newly installed full copy has no binary log, so the server gets its position and binlog state
  * before it follows a primary.
@@ -78,8 +92,8 @@ static int set_gtids_from_full_copy(struct context *ctx)
 		return fault_set_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE, datadir);
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
-	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+	if (ctx->dialect->flavour == GTID_MYSQL)
+		r = adopt_cloned_data(ctx);
 	else
 		r = gtid_reset_history(ctx, history ? history : "", position ? position : "");
 	if (r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0))
