@@ -10,6 +10,7 @@
 
 readonly content_address=198.51.100.200
 readonly largest_file=50000000
+last_change=0
 content_py=() # the command line of content.py
 
 content_choose()
@@ -30,7 +31,7 @@ content_choose()
 # stopped meanwhile.
 changes()
 {
-	on "$1" env -u TMPDIR "${content_py[@]}" change "$2" "$3"
+	on "$1" env -u TMPDIR "${content_py[@]}" change "$2" "$3" && last_change=$SECONDS
 }
 
 site_configuration()
@@ -225,6 +226,7 @@ caught_up()
 content_content()
 {
 	if [[ $1 == running ]]; then
+		((SECONDS - last_change > 7)) || sleep 7 # otherwise the oracle accepts any state of a deployment
 		compare_copies 5
 	else
 		sleep 2
