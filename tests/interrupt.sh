@@ -69,11 +69,12 @@ _interrupt_round() {
 }
 
 # Prints the points of the last round. A killed process leaves the same state before and after a sync, and a power loss
-# the same before and after a change in the run directory.
+# the same before and after a change in the run directory. Three points represent the emptying of a directory.
 _interrupt_points() {
 	local redundant=' => sync '
 	[[ -z ${interrupt_by[*]} ]] || redundant=': [a-z ]* rundirN/[^ ]* => '
-	awk '!seen[$0]++' "$interrupt_dir/passed" | grep -v "$redundant"
+	awk '!seen[$0]++' "$interrupt_dir/passed" | grep -v "$redundant" |
+		awk -F / '!/: remove .* => remove / || ++removals[$1] <= 3'
 }
 
 # A point that depends on timing may not recur. Such a round does not count, and most rounds must.
