@@ -38,16 +38,16 @@ _interrupt_when_frozen() {
 		sleep 0.05
 	done
 	! interrupted || "${interrupt_by[@]}"
-	rm -f "$interrupt_dir"/{points,freeze}
+	rm -f "$interrupt_dir/points"
 }
 
 interrupt_begin() {
 	echo "${1:-}" >"$interrupt_dir/node"
 	[[ -z $interrupt_point ]] || echo "$interrupt_point" >"$interrupt_dir/target"
 	: >"$interrupt_dir/passed.new" && mv "$interrupt_dir"/passed{.new,}
-	[[ -z $interrupt_point || -z ${interrupt_by[*]} ]] || : >"$interrupt_dir/freeze"
+	[[ -z ${interrupt_by[*]} ]] || : >"$interrupt_dir/freeze"
 	ln "$interrupt_dir/passed" "$interrupt_dir/points"
-	[[ -e $interrupt_dir/freeze ]] || return 0
+	[[ -n $interrupt_point && -n ${interrupt_by[*]} ]] || return 0
 	_interrupt_when_frozen &
 	interrupt_helper=$!
 }
@@ -68,10 +68,10 @@ _interrupt_round() {
 	return "$status"
 }
 
-# Prints the points of the last round. A killed process leaves the same state before and after a sync, and a power loss
-# the same before and after a change in the run directory. Three points represent the emptying of a directory.
+# Prints the points of the last round. A power loss leaves the same state before and after a change in the run
+# directory. Three points represent the emptying of a directory.
 _interrupt_points() {
-	local redundant=' => sync '
+	local redundant='^$'
 	[[ -z ${interrupt_by[*]} ]] || redundant=': [a-z ]* rundirN/[^ ]* => '
 	awk '!seen[$0]++' "$interrupt_dir/passed" | grep -v "$redundant" |
 		awk -F / '!/: remove .* => remove / || ++removals[$1] <= 3'

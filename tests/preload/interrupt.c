@@ -13,7 +13,8 @@
  *	points	every point that is passed is appended; without this file nothing is observed
  *	node	if not empty, only processes with this OCF_RESKEY_CRM_meta_on_node are observed
  *	target	the point at which the process is killed; the file is then renamed to "reached"
- *	freeze	if it exists, the process hangs instead, and so does any other at its next step
+ *	freeze	if it exists, the process hangs instead, and so does any other at its next step, until
+ *		the test cuts the power. Only then is a sync a step
  */
 
 #undef _FORTIFY_SOURCE /* its inline wrappers would conflict with the definitions below */
@@ -145,14 +146,19 @@ static void name_point(struct observer *o, const char *step, char point[POINT_SI
 		       ++o->passes[hash % PASS_COUNTERS]);
 }
 
+static bool awaits_power_loss(const struct observer *o)
+{
+	char unused[POINT_SIZE];
+
+	return o && control_file_read(o, "freeze", unused);
+}
+
 static void interrupt(const struct observer *o)
 {
 	const int directory = control_file_open(o, ".", O_PATH);
-	char unused[POINT_SIZE];
-	const bool freeze = control_file_read(o, "freeze", unused);
 
 	(void)syscall(SYS_renameat2, directory, "target", directory, "reached", 0);
-	if (!freeze) {
+	if (!awaits_power_loss(o)) {
 		(void)kill(o->pid, SIGKILL);
 		(void)kill(getpid(), SIGKILL);
 	}
@@ -364,19 +370,22 @@ int ftruncate(int fd, off_t length)
 
 int fsync(int fd)
 {
-	before_file_step("sync", fd, "");
+	if (awaits_power_loss(*observer_slot()))
+		before_file_step("sync", fd, "");
 	return (int)syscall(SYS_fsync, fd);
 }
 
 int fdatasync(int fd)
 {
-	before_file_step("sync", fd, "");
+	if (awaits_power_loss(*observer_slot()))
+		before_file_step("sync", fd, "");
 	return (int)syscall(SYS_fdatasync, fd);
 }
 
 int syncfs(int fd)
 {
-	before_step("sync the filesystem");
+	if (awaits_power_loss(*observer_slot()))
+		before_step("sync the filesystem");
 	return (int)syscall(SYS_syncfs, fd);
 }
 
