@@ -386,8 +386,8 @@ bool status_is_reconnecting(const struct server_status *status)
 const char *login_problem_text(enum local_login login)
 {
 	if (login == LOGIN_AS_SERVER_USER)
-		return "the agent's database account is denied, so it uses that of the server's user: restore the account, or set sql_option_file";
-	return "the agent's database account is denied, so no failover is possible: restore the account, or set sql_option_file";
+		return "the database account of the agent is denied, so it uses the account of the server process: restore the account, or set sql_option_file";
+	return "the database account of the agent is denied, so no failover is possible: restore the account, or set sql_option_file";
 }
 
 /* The text form -------------------------------------------------------------------------------- */
