@@ -616,7 +616,7 @@ int decide_and_act(struct observation *o)
 		r = execute_decision(o, &decision);
 	}
 	if (o->trigger == TRIGGER_START || o->trigger == TRIGGER_MONITOR)
-		eligibility_report_impairment(&o->ctx);
+		impairment_report(&o->ctx);
 	return r;
 }
 

@@ -181,7 +181,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	}
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	context_unpublish_repl_state(ctx);
-	eligibility_withdraw_impairment(ctx);
+	impairment_withdraw(ctx);
 }
 
 static int mysql_stop_instance(struct call *call, const void *config)

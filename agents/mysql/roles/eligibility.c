@@ -13,8 +13,6 @@
 
 #include "mysql/server/process.h"
 
-#define RECORD_IMPAIRMENT_REPORTED "impaired" /* a key of the run record */
-
 /* MySQL: returns how many of the transactions with this server's UUID belong to the cluster's history. */
 static long long own_gtids_in_history(const struct context *ctx)
 {
@@ -92,47 +90,6 @@ int eligibility_require_complete_data(struct context *ctx)
 		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
 		ctx->local_node, data_consistency_message(consistency));
-}
-
-static enum impairment eligibility_impairment(const struct context *ctx)
-{
-	const enum data_consistency consistency = eligibility_data_consistency(ctx);
-	const struct server_status *status = &ctx->status;
-	const bool catches_up = status->receiving ||
-				(status->applying && replica_unapplied_count(ctx));
-
-	if (!status->read_only || !context_is_in_sync_set(ctx))
-		return IMPAIRMENT_NONE;
-	if (replica_has_data_error(status, consistency))
-		return IMPAIRMENT_UNFIT;
-	if (consistency == DATA_COMPLETE || (consistency == DATA_LACKS_TRANSACTIONS && catches_up))
-		return IMPAIRMENT_NONE;
-	return consistency == DATA_UNPROVEN ? IMPAIRMENT_UNPROVEN : IMPAIRMENT_UNFIT;
-}
-
-static void report_impairment(struct context *ctx, enum impairment impairment)
-{
-	const struct fault earlier = *ctx->fault;
-
-	if (!impairment && !run_record_value(ctx, RECORD_IMPAIRMENT_REPORTED))
-		return;
-	*ctx->fault = FAULT_INIT;
-	if (repl_store_report_impairment(MAKE_REPL_STORE(ctx), &ctx->repl, impairment))
-		context_log_and_clear_fault(ctx, LOG_WARNING);
-	else
-		run_record_set_flag(ctx, RECORD_IMPAIRMENT_REPORTED, impairment != IMPAIRMENT_NONE);
-	*ctx->fault = earlier;
-}
-
-void eligibility_report_impairment(struct context *ctx)
-{
-	if (context_uses_replication(ctx))
-		report_impairment(ctx, eligibility_impairment(ctx));
-}
-
-void eligibility_withdraw_impairment(struct context *ctx)
-{
-	report_impairment(ctx, IMPAIRMENT_NONE);
 }
 
 /* If `durable` is NULL, the previous durable position is kept. */

@@ -308,14 +308,6 @@ long long eligibility_errant_count(const struct context *ctx);
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
 int eligibility_require_complete_data(struct context *ctx);
 
-/*
- * Tell the other nodes whether this in-sync replica's data keep it from a regular promotion, so that a
- * candidate with unproven data does not wait for it. Withdraw that before the data can improve. Both
- * keep the fault, and do nothing on a node that was never impaired.
- */
-void eligibility_report_impairment(struct context *ctx);
-void eligibility_withdraw_impairment(struct context *ctx);
-
 /* Raises the watermark to the server's position if the data is verified. Needs no lock. */
 void watermark_raise_required_gtids(const struct context *ctx);
 
@@ -337,6 +329,15 @@ int watermark_mark_relay_log_lost(struct context *ctx);
  */
 int watermark_set_required_gtids(struct context *ctx, const struct server_status *required,
 				 const struct server_status *primary);
+
+/* impairment.c --------------------------------------------------------------------------------- */
+
+/*
+ * Report this node's impairment, or withdraw the report before the data can improve. Both keep the
+ * fault, and do nothing on a node that was never impaired.
+ */
+void impairment_report(struct context *ctx);
+void impairment_withdraw(struct context *ctx);
 
 /* errant.c ------------------------------------------------------------------------------------- */
 

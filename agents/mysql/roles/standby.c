@@ -414,7 +414,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	const bool was_refused = status->io_errno == IO_ERRNO_SOURCE_FATAL;
 	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
-	eligibility_withdraw_impairment(ctx);
+	impairment_withdraw(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)

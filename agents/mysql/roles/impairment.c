@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Tells the other nodes whether this in-sync replica's data keep it from a regular promotion, so that a
+ * candidate with unproven data does not wait for it (election_better_node()).
+ */
+
+#include "mysql/roles/roles.h"
+
+#define RECORD_IMPAIRMENT_REPORTED "impaired" /* a key of the run record */
+
+static enum impairment impairment_of_local_data(const struct context *ctx)
+{
+	const enum data_consistency consistency = eligibility_data_consistency(ctx);
+	const struct server_status *status = &ctx->status;
+	const bool catches_up = status->receiving ||
+				(status->applying && replica_unapplied_count(ctx));
+
+	if (!status->read_only || !context_is_in_sync_set(ctx))
+		return IMPAIRMENT_NONE;
+	if (replica_has_data_error(status, consistency))
+		return IMPAIRMENT_UNFIT;
+	if (consistency == DATA_COMPLETE || (consistency == DATA_LACKS_TRANSACTIONS && catches_up))
+		return IMPAIRMENT_NONE;
+	return consistency == DATA_UNPROVEN ? IMPAIRMENT_UNPROVEN : IMPAIRMENT_UNFIT;
+}
+
+static void impairment_publish(struct context *ctx, enum impairment impairment)
+{
+	const struct fault earlier = *ctx->fault;
+
+	if (!impairment && !run_record_value(ctx, RECORD_IMPAIRMENT_REPORTED))
+		return;
+	*ctx->fault = FAULT_INIT;
+	if (repl_store_report_impairment(MAKE_REPL_STORE(ctx), &ctx->repl, impairment))
+		context_log_and_clear_fault(ctx, LOG_WARNING);
+	else
+		run_record_set_flag(ctx, RECORD_IMPAIRMENT_REPORTED, impairment != IMPAIRMENT_NONE);
+	*ctx->fault = earlier;
+}
+
+void impairment_report(struct context *ctx)
+{
+	if (context_uses_replication(ctx))
+		impairment_publish(ctx, impairment_of_local_data(ctx));
+}
+
+void impairment_withdraw(struct context *ctx)
+{
+	impairment_publish(ctx, IMPAIRMENT_NONE);
+}
