@@ -67,19 +67,24 @@ gets_a_new_replication_password()
 	write_back
 }
 
-# back_up TEXT: runs that block of the runbook on a replica, and copies the result to the other nodes.
-back_up()
+# Copies the node's backups to the other nodes.
+share_backups()
 {
 	local one
 
-	a_replica || return
-	node=$REPLY
-	open_runbook backup-and-restore
-	on "$node" rm -rf /var/backups/quorate && follow "$node" "$1" || return
 	for one in "${nodes[@]}"; do
 		[[ $one == "$node" ]] || on "$node" tar -cSC /var/backups quorate |
 			on "$one" sh -c 'rm -rf /var/backups/quorate && tar -xC /var/backups' || return
 	done
+}
+
+# back_up TEXT: runs that block of the runbook on a replica, which becomes the event's node.
+back_up()
+{
+	a_replica || return
+	node=$REPLY
+	open_runbook backup-and-restore
+	on "$node" rm -rf /var/backups/quorate && follow "$node" "$1"
 }
 
 is_backed_up()
@@ -89,15 +94,13 @@ is_backed_up()
 	back_up "$REPLY"
 }
 
-# A restore discards later commits, so the application is stopped before the backup. A table is then dropped by mistake.
-# back_up_and_lose_a_table TEXT
-back_up_and_lose_a_table()
+# A restore discards later commits, so no client may write between the restored state and the end of the restore.
+stop_application()
 {
 	affects 'db-*'
 	touch "$work/database-paused"
 	sleep 2
-	eventually 60 servers_match stopped "$(now)" && back_up "$1" && node_of "$database_anchor" &&
-		root_sql "$REPLY" <<<'DROP TABLE app.archive'
+	eventually 60 servers_match stopped "$(now)"
 }
 
 # Waits until the replicas have applied the restore. If they never do, the oracles report it.
@@ -107,23 +110,53 @@ resume_application()
 	rm "$work/database-paused"
 }
 
-is_restored_from_a_dump()
+drop_a_table()
 {
-	back_up_and_lose_a_table mariadb-dump && node_of "$database_anchor" && follow "$REPLY" 'mariadb </var' &&
-		resume_application
+	node_of "$database_anchor" && root_sql "$REPLY" <<<'DROP TABLE app.archive'
 }
 
-is_restored_from_a_physical_backup()
+is_restored_from_a_dump()
+{
+	stop_application && back_up mariadb-dump && share_backups && drop_a_table && node_of "$database_anchor" &&
+		follow "$REPLY" 'mariadb </var' && resume_application
+}
+
+restore_whole_server()
 {
 	local one
 
-	back_up_and_lose_a_table 'mariadb-backup --prepare' && follow "$node" '--parameter-value Stopped' &&
-		follow_everywhere --copy-back && follow "$node" '--delete-parameter target-role' &&
-		follow "$node" force-election <<<lose-commits && resume_application || return
+	open_runbook backup-and-restore
+	share_backups && follow "$node" '--parameter-value Stopped' && follow_everywhere --copy-back &&
+		follow "$node" '--delete-parameter target-role' && follow "$node" force-election <<<lose-commits || return
 	for one in "${nodes[@]}"; do
 		on "$one" rm -r /var/lib/mysql.old || return
 	done
 	write_back
+}
+
+# The clients keep writing during and after the backup.
+recover_to_a_point_in_time()
+{
+	local stop
+
+	back_up 'mariadb-backup --prepare' && sleep "$pause" && stop_application && sleep 1 || return
+	stop=$(on "$node" date '+%F %T')
+	drop_a_table && open_runbook point-in-time-recovery && follow "$node" 'read -r first' && restore_whole_server &&
+		eventually 60 node_of "$database_anchor" || return
+	open_runbook point-in-time-recovery
+	node_of "$database_anchor" && follow "$REPLY" --start-position <<<"$stop"
+}
+
+is_restored_from_a_physical_backup()
+{
+	vary replay no yes
+	if [[ $REPLY == yes ]] && ((database_primaries == 1)); then
+		echo "the binary logs are replayed"
+		recover_to_a_point_in_time || return
+	else
+		stop_application && back_up 'mariadb-backup --prepare' && drop_a_table && restore_whole_server || return
+	fi
+	resume_application
 }
 
 has_its_replicas_verified()
