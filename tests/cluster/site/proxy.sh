@@ -64,8 +64,8 @@ proxy_clients()
 	[[ $ipv6 == no ]] || visitor static-remote "$proxy_outer6" /static static "$remote_client"
 }
 
-# Three monitors of nginx that time out, with their restarts, take two minutes.
+# Monitors of nginx that time out reach the migration threshold of both nodes after about four minutes.
 loses_the_backends()
 {
-	outside_fails backend 130 loses_power loses_its_web_server
+	outside_fails backend 280 loses_power loses_its_web_server
 }
