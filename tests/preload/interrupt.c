@@ -134,12 +134,21 @@ static void observer_enter_round(struct observer *o, int points)
 	(void)snprintf(o->previous_step, STEP_SIZE, "begin");
 }
 
+/* The order of a directory's entries varies, so a series of one operation on them is only counted. */
 static void name_point(struct observer *o, const char *step, char point[POINT_SIZE])
 {
-	const int length =
-		snprintf(point, POINT_SIZE, "%s: %s => %s", o->action, o->previous_step, step);
+	const int directory = (int)strcspn(step, "/");
+	const bool in_series = step[directory] && strcmp(step, o->previous_step) != 0 &&
+			       !strncmp(step, o->previous_step, (size_t)directory + 1);
 	uint32_t hash = 0;
+	int length;
 
+	if (in_series)
+		length = snprintf(point, POINT_SIZE, "%s: %.*s/ENTRY => %.*s/ENTRY", o->action,
+				  directory, step, directory, step);
+	else
+		length = snprintf(point, POINT_SIZE, "%s: %s => %s", o->action, o->previous_step,
+				  step);
 	for (const char *c = point; *c; c++)
 		hash = hash * 31 + (unsigned char)*c;
 	(void)snprintf(point + length, POINT_SIZE - (size_t)length, " #%u",
