@@ -186,6 +186,8 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 
 	(void)clock_gettime(CLOCK_REALTIME_COARSE, &start);
 	p->bytes_done = p->bytes_total = 0;
+	if (!r && p->ctx.status.read_only)
+		r = table_files_check_copyable_from_replica(c->datadir, p->ctx.fault);
 	if (!r)
 		r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
 	(void)num_format((uint64_t)p->bytes_total, size);

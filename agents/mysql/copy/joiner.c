@@ -35,7 +35,8 @@ struct joiner {
 	char staged_datadir[PATH_MAX + 64];
 	const struct config_node *donor;
 	int donor_fd; /* connected to the donor; -1 for CLONE, where the servers connect directly */
-	struct server_status donor_status;   /* the donor before the copy started */
+	struct server_status *donor_status;  /* before the copy started; one of the next two */
+	struct server_status replica_status; /* of a replica that may be the donor */
 	struct server_status primary_status; /* the primary after local replication stopped */
 	struct buf required_files; /* the donor's table files, each terminated by a NUL byte */
 };
@@ -44,7 +45,7 @@ static void joiner_release(struct joiner *j)
 {
 	staging_close(&j->staging);
 	cleanup_close(&j->donor_fd);
-	status_release(&j->donor_status);
+	status_release(&j->replica_status);
 	status_release(&j->primary_status);
 	buf_release(&j->required_files);
 }
@@ -92,14 +93,14 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 			    primary->name);
 }
 
-/* Waits for a candidate donor to reach the primary's position, and records its state. */
-static int joiner_await_and_check_donor(struct joiner *j, const struct config_node *node)
+/* Waits for a replica to reach the primary's position, and records its state. */
+static int joiner_await_and_check_replica(struct joiner *j, const struct config_node *node)
 {
 	struct context *ctx = j->ctx;
-	struct server_status *status = &j->donor_status;
+	struct server_status *status = &j->replica_status;
 	int r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 
-	if (r || node == context_remote_primary(ctx))
+	if (r)
 		return r;
 	if (status->receiving && status->applying) {
 		r = context_await_position(ctx, node, &j->primary_status.executed_gtids,
@@ -114,41 +115,47 @@ static int joiner_await_and_check_donor(struct joiner *j, const struct config_no
 	return r;
 }
 
-/* Selects and connects to a donor, preferring a replica to the primary. Returns 0 or -ENOENT. */
+static int joiner_connect(struct joiner *j, const struct config_node *node)
+{
+	struct context *ctx = j->ctx;
+	const int port = ctx->config->resync_port;
+
+	j->donor = node;
+	j->donor_status = node == context_remote_primary(ctx) ? &j->primary_status :
+								&j->replica_status;
+	j->process->peer = node->name;
+	if (ctx->config->resync != RESYNC_MARIABACKUP)
+		return 0;
+	j->donor_fd = copy_process_open_socket(node->address, port, false);
+	if (j->donor_fd >= 0)
+		return 0;
+	return fault_set_errno(ctx->fault, j->donor_fd, "cannot connect to %s, port %d", node->name,
+			       port);
+}
+
+static void log_skipped_donor(struct context *ctx)
+{
+	fault_prepend(ctx->fault, "skipping a node as the source of the full copy: ");
+	context_log_and_clear_fault(ctx, LOG_INFO);
+}
+
+/* Selects and connects to a donor, preferring a replica to the primary. */
 static int connect_to_best_donor(struct joiner *j)
 {
 	struct context *ctx = j->ctx;
+	const struct config_node *primary = context_remote_primary(ctx);
 
-	for (int primary = 0; primary < 2; primary++) {
-		for (size_t i = 0; i < ctx->nodes.count; i++) {
-			const struct config_node *node = &ctx->nodes.nodes[i];
-			int fd;
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const struct config_node *node = &ctx->nodes.nodes[i];
 
-			if (!strcmp(node->name, ctx->local_node) ||
-			    (node == context_remote_primary(ctx)) != primary)
-				continue;
-			ctx->deadline = deadline_in(DONOR_CATCH_UP_TIMEOUT_MS);
-			fd = joiner_await_and_check_donor(j, node);
-			if (!fd && ctx->config->resync == RESYNC_MARIABACKUP)
-				fd = j->donor_fd = copy_process_open_socket(
-					node->address, ctx->config->resync_port, false);
-			if (fd >= 0) {
-				j->donor = node;
-				j->process->peer = node->name;
-				return 0;
-			}
-			if (!ctx->fault->kind)
-				(void)fault_set_errno(ctx->fault, fd,
-						      "cannot connect to %s, port %d", node->name,
-						      ctx->config->resync_port);
-			context_log(ctx, LOG_INFO,
-				    "skipping a node as the source of the full copy: %s",
-				    ctx->fault->reason);
-			if (!primary)
-				*ctx->fault = FAULT_INIT;
-		}
+		if (node == primary || !strcmp(node->name, ctx->local_node))
+			continue;
+		ctx->deadline = deadline_in(DONOR_CATCH_UP_TIMEOUT_MS);
+		if (!joiner_await_and_check_replica(j, node) && !joiner_connect(j, node))
+			return 0;
+		log_skipped_donor(ctx);
 	}
-	return -ENOENT;
+	return joiner_connect(j, primary);
 }
 
 /* Unpacking the data does not require root. */
@@ -245,7 +252,7 @@ static int joiner_verify_tables(struct joiner *j)
 	return table_files_check_copyable(j->ctx->config, j->staged_datadir, j->ctx->fault);
 }
 
-static int joiner_fetch_backup(struct joiner *j)
+static int joiner_receive_stream(struct joiner *j)
 {
 	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->staged_datadir, NULL};
 	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
@@ -254,13 +261,12 @@ static int joiner_fetch_backup(struct joiner *j)
 	char request[300];
 	const struct tls_psk_options options = {.secret = j->ctx->repl_password,
 						.timeout_ms = COPY_IDLE_TIMEOUT_MS};
-	int r = joiner_drop_privileges(j);
+	int r;
 
 	(void)snprintf(request, sizeof(request), "backup %.*s %s",
 		       resource_name_length(j->process->ocf_call.instance),
 		       j->process->ocf_call.instance, j->ctx->local_node);
-	if (!r)
-		r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
+	r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
 		r = subprocess_start(&unpack, argv, SUBPROCESS_PIPE_STDIN, NULL, fault);
 	if (!r)
@@ -268,8 +274,23 @@ static int joiner_fetch_backup(struct joiner *j)
 	while (!r)
 		r = receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
-	if (r > 0)
-		r = subprocess_finish(&unpack, fault);
+	return r > 0 ? subprocess_finish(&unpack, fault) : r;
+}
+
+/* If a replica declines before it has sent anything, the primary takes its place. */
+static int joiner_fetch_backup(struct joiner *j)
+{
+	const struct config_node *primary = context_remote_primary(j->ctx);
+	int r = joiner_drop_privileges(j);
+
+	if (!r)
+		r = joiner_receive_stream(j);
+	if (r == -EREMOTEIO && !j->process->bytes_done && j->donor != primary) {
+		log_skipped_donor(j->ctx);
+		r = joiner_connect(j, primary);
+		if (!r)
+			r = joiner_receive_stream(j);
+	}
 	if (!r)
 		r = joiner_prepare_backup(j);
 	return r ? r : joiner_verify_tables(j);
@@ -295,7 +316,7 @@ static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 				    "cannot read the GTID position of the copy from %s", path);
 	gtid++;
 	gtid[strcspn(gtid, "\n")] = '\0';
-	if (gtid_parse(&set, gtid) || gtid_merge(&set, &j->donor_status.executed_gtids) ||
+	if (gtid_parse(&set, gtid) || gtid_merge(&set, &j->donor_status->executed_gtids) ||
 	    !gtid_contains(&set, &j->primary_status.executed_gtids))
 		return context_fail(
 			j->ctx, -EINVAL,
@@ -319,9 +340,9 @@ static int joiner_mark_copy_complete(struct joiner *j)
 		r = joiner_read_backup_gtids(j, &position);
 		if (r)
 			return r;
-		r = binlog_state_add_text(&j->donor_status.binlog_state, position.data);
+		r = binlog_state_add_text(&j->donor_status->binlog_state, position.data);
 	}
-	binlog_state_print_common(&j->donor_status.binlog_state, &j->donor_status.binlog_state,
+	binlog_state_print_common(&j->donor_status->binlog_state, &j->donor_status->binlog_state,
 				  &binlog_state);
 	if (!r)
 		r = staging_open_copy_dirs(&j->staging, &root, &data);

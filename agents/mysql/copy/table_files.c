@@ -135,3 +135,18 @@ int table_files_check_copyable(const struct mysql_config *config, const char *da
 		"a full copy cannot replace table %.60s, which has a DATA DIRECTORY; recreate it without one on the primary, then run quorate-mysql reinit",
 		table);
 }
+
+/*
+ * An applier commits a change of an Aria table before its GTID, and the backup's lock stops it in between.
+ * The copy then holds a change that is replicated to it again.
+ */
+int table_files_check_copyable_from_replica(const char *datadir, struct fault *fault)
+{
+	char table[TABLE_FILE_PATH_MAX];
+	const int r = for_each_table_file(datadir, "!(mysql|sys)/*.MAD", store_table_name, table);
+
+	if (r <= 0)
+		return fault_set_errno(fault, r, "cannot list the tables in %s", datadir);
+	return fault_set(fault, FAULT_ARGS, -EOPNOTSUPP,
+			 "only the primary can send a consistent copy of Aria table %.60s", table);
+}

@@ -27,3 +27,9 @@ int table_files_for_each_stable(const char *datadir, const struct timespec *sinc
  */
 int table_files_check_copyable(const struct mysql_config *config, const char *datadir,
 			       struct fault *fault);
+
+/*
+ * Checks that mariadb-backup can copy `datadir` while the server's applier runs. Returns like
+ * table_files_check_copyable().
+ */
+int table_files_check_copyable_from_replica(const char *datadir, struct fault *fault);
