@@ -312,7 +312,8 @@ static int do_apply_relay_log(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 
-	if (!replica_apply_relay_log(ctx) && !replica_publish_may_vote(ctx))
+	if (!replica_apply_relay_log(ctx) && !eligibility_compare_with_last_primary(ctx) &&
+	    !replica_publish_may_vote(ctx))
 		*ctx->fault = replication;
 	return 0;
 }
@@ -423,6 +424,8 @@ static int do_prepare_for_election(struct context *ctx)
 	r = context_read_server_status(ctx);
 	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl))
 		r = replica_apply_relay_log(ctx);
+	if (!r)
+		r = eligibility_compare_with_last_primary(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */

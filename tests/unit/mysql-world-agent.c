@@ -92,6 +92,8 @@ static struct datadir_facts agent_facts(const struct world *w, const struct node
 		.watermark_epoch = n->mark.epoch,
 		.watermark_datadir_matches = !n->mark.files || n->mark.files == n->data.files,
 		.reaches_watermark = status_has_received_position_str(&status, n->mark.position),
+		.rebooted_with_unsynced_relay_log = n->mark.predates_boot && n->mark.files &&
+						    n->data.source >= 0,
 		.data_unproven = n->data.unproven,
 		.has_errant_gtids = status.errant_count > 0};
 }
@@ -120,6 +122,7 @@ static void agent_mark(struct node *n, long long epoch, const struct history *hi
 {
 	n->mark = (struct mark){.set = true, .epoch = epoch, .files = n->data.files};
 	history_position(history, length, n->mark.position);
+	history_position(history, length, n->mark.durable);
 }
 
 /* Returns false if errant transactions keep the relay log from being applied. */
@@ -176,6 +179,22 @@ void event_stop(struct world *w, struct node *n)
 	n->state = STATE_DOWN;
 }
 
+static void agent_compare_with_last_primary(const struct world *w, struct node *n,
+					    const struct repl_state *repl)
+{
+	const struct datadir_facts facts = agent_facts(w, n, repl);
+	const struct datadir *d = &n->data;
+
+	if (!data_may_lack_relay_log_tail(&facts) || !agent_is_verified(w, n, repl))
+		return;
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (o != n && !strcmp(o->name, repl->primary) && agent_answers(n, o) &&
+		    o->state != STATE_PRIMARY && o->may_vote &&
+		    o->data.received.length <= d->applied &&
+		    history_has_prefix(&d->received, &o->data.received, o->data.received.length))
+			agent_mark(n, n->mark.epoch, &d->received, d->applied);
+}
+
 void event_refresh(struct world *w, struct node *n)
 {
 	struct repl_state repl;
@@ -186,11 +205,15 @@ void event_refresh(struct world *w, struct node *n)
 	if (!n->may_vote && n->relay_hidden &&
 	    repl_state_needs_relay_log(&repl, n->name, &n->data.known))
 		(void)agent_drain(n);
+	if (!n->relay_hidden)
+		agent_compare_with_last_primary(w, n, &repl);
 	if (n->state != STATE_PRIMARY && (n->may_vote || !n->relay_hidden || n->data.source < 0))
 		agent_publish(w, n, &repl);
 	if ((n->state == STATE_PRIMARY || node_receives(w, n)) && n->may_vote &&
-	    agent_is_verified(w, n, &repl))
+	    agent_is_verified(w, n, &repl)) {
 		agent_mark(n, n->data.known.epoch, &n->data.received, n->data.received.length);
+		history_position(&n->data.received, n->data.applied, n->mark.durable);
+	}
 }
 
 void event_freeze(struct world *w, struct node *n)
@@ -229,6 +252,19 @@ static void agent_copy_data(struct world *w, struct node *n, const struct node *
 	w->counts.full_copies++;
 }
 
+static bool agent_other_replica_has_caught_up(const struct world *w, const struct node *n,
+					      const struct node *primary,
+					      const struct repl_state *repl)
+{
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (o != n && o != primary && agent_answers(n, o) && o->may_vote &&
+		    node_names_has(&repl->sync_set, o->name) &&
+		    history_has_prefix(&o->data.received, &primary->data.received,
+				       primary->data.applied))
+			return true;
+	return false;
+}
+
 void event_follow(struct world *w, struct node *n)
 {
 	const struct node *primary;
@@ -251,6 +287,8 @@ void event_follow(struct world *w, struct node *n)
 		(void)agent_drain(n);
 	facts = agent_facts(w, n, &repl);
 	errant = agent_has_errant(w, n, primary);
+	if (agent_other_replica_has_caught_up(w, n, primary, &repl))
+		facts.rebooted_with_unsynced_relay_log = false;
 	catches_up = data_must_catch_up(&facts, errant);
 	if (errant) {
 		w->counts.rollbacks++;
@@ -355,6 +393,7 @@ void event_promote(struct world *w, struct node *n)
 		return;
 	repl = agent_read_repl_state(w, n);
 	event_freeze(w, n);
+	facts = agent_facts(w, n, &repl);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		struct election_vote *vote = &votes[voters.count];
 		AUTO_STATUS struct server_status status = {.lag_s = 0};
@@ -365,11 +404,11 @@ void event_promote(struct world *w, struct node *n)
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
 		vote->position_final = o == n || (o->may_vote && server_state_may_vote(o->state));
+		vote->may_lack_relay_log_tail = o == n && data_may_lack_relay_log_tail(&facts);
 		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received_gtids), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
 	}
-	facts = agent_facts(w, n, &repl);
 	if (agent_is_verified(w, n, &repl) || data_consistency_from_facts(&facts) == DATA_UNPROVEN)
 		outcome = election_decide(&repl, n->name, votes, voters.count, &best, &fault);
 	if (best && n->data.unproven && !agent_is_last_resort(w, n, &repl, best->node))

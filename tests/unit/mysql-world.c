@@ -205,6 +205,18 @@ void event_cut(struct world *w, struct node *n)
 	n->cut_off = true;
 }
 
+/* The relay log is not synced, so it loses any part of what was not applied. */
+static void node_lose_page_cache(struct world *w, struct node *n)
+{
+	struct datadir *d = &n->data;
+	const int lost = (int)world_random(w, (unsigned)(d->received.length - d->applied) + 1);
+
+	d->received.length -= lost;
+	w->counts.lost_relay_tails += lost > 0;
+	memcpy(n->mark.position, n->mark.durable, sizeof(n->mark.position));
+	n->mark.predates_boot = true;
+}
+
 /* One node loses power, or all of them. */
 void event_power_off(struct world *w, struct node *n)
 {
@@ -214,6 +226,7 @@ void event_power_off(struct world *w, struct node *n)
 		if (!all && o != n)
 			continue;
 		event_crash(w, o);
+		node_lose_page_cache(w, o);
 		o->off = true;
 		o->announced = (struct repl_state){.epoch = 0};
 	}

@@ -43,6 +43,8 @@ struct mark {
 	long long epoch;
 	int files; /* 0 after a clean stop */
 	char position[32];
+	char durable[32]; /* the part that survives a power failure */
+	bool predates_boot;
 };
 
 struct node {
@@ -64,7 +66,7 @@ struct node {
 struct world_counts {
 	long long acked, promotions, refusals, rollbacks, truncations, fenced, killed, returned;
 	long long releases, stale_reads, cold_promotions, unverified, local_writes, recoveries;
-	long long full_copies, last_resorts, deferrals;
+	long long full_copies, last_resorts, deferrals, lost_relay_tails;
 };
 
 struct world {

@@ -172,6 +172,7 @@ static void test_no_commit_is_lost_under_random_administrator_actions(void **sta
 	const struct world_counts counts = run_walks(true, false);
 
 	assert_true(counts.cold_promotions > 100 && counts.unverified > 100);
+	assert_true(counts.lost_relay_tails > 100);
 	assert_true(counts.local_writes > 100 && counts.rollbacks > 100);
 }
 
@@ -245,6 +246,43 @@ static void test_replaced_primary_acknowledges_no_commit(void **state)
 	serve(&w, successor);
 	assert_int_equal(w.acked_count, acked + 1);
 	check_safety(&w, 0, 0);
+}
+
+/* The node loses power just after receiving a commit, and the primary may crash before it notices. */
+static void lose_power_after_commit(struct world *w, struct node *n)
+{
+	struct node *primary = world_primary(w);
+
+	if (world_random(w, 4))
+		serve(w, primary);
+	event_commit(w, primary);
+	for (int i = 0; i < ATTEMPTS; i++)
+		event_deliver(w, n);
+	event_power_off(w, n);
+	if (world_random(w, 2))
+		event_crash(w, primary);
+}
+
+/* Relay logs are lost, but no disk. So there is a primary again once every node is back. */
+static void test_power_failures_lose_no_commit_and_need_no_command(void **state)
+{
+	static struct world w;
+
+	for (unsigned walk = 1; walk <= WALKS / 2; walk++) {
+		world_init(&w, 2 + (int)(walk % 3), walk * 2654435761U);
+		for (int step = 1; step <= WALK_STEPS; step++) {
+			take_step(&w, false);
+			check_safety(&w, walk, step);
+			if (!world_primary(&w) || world_random(&w, 30))
+				continue;
+			lose_power_after_commit(&w, &w.nodes[world_random(&w, (unsigned)w.count)]);
+			if (!recovers_without(&w, -1))
+				fail_msg("walk %u, step %d: no primary after a power failure", walk,
+					 step);
+		}
+	}
+	print_message("%lld relay logs lost their ends\n", w.counts.lost_relay_tails);
+	assert_true(w.counts.lost_relay_tails > 100);
 }
 
 static void power_off_all(struct world *w)
@@ -349,6 +387,7 @@ int main(void)
 		cmocka_unit_test(test_node_restored_from_backup_cannot_vote_after_cib_edit),
 		cmocka_unit_test(test_crashes_and_partitions_lose_no_commit),
 		cmocka_unit_test(test_no_commit_is_lost_under_random_administrator_actions),
+		cmocka_unit_test(test_power_failures_lose_no_commit_and_need_no_command),
 		cmocka_unit_test(test_unproven_tables_are_the_last_resort),
 	};
 

@@ -51,6 +51,10 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 	datadir_identity(ctx->config->datadir, id);
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
+	/* The watermark of a node that may not vote is not renewed, so this survives restarts. */
+	facts.rebooted_with_unsynced_relay_log =
+		mark->predates_boot && *mark->datadir_id && !mark->relay_log_synced &&
+		ctx->datadir_state.server_state == STATE_REPLICATING;
 	facts.watermark_datadir_matches = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
 	facts.reaches_watermark = status_has_received_position_str(&ctx->status, mark->position);
 	return facts;
@@ -78,6 +82,13 @@ bool eligibility_may_vote(const struct context *ctx)
 	    !context_is_in_sync_set(ctx))
 		return false;
 	return data_may_vote(&facts);
+}
+
+bool eligibility_may_lack_relay_log_tail(const struct context *ctx)
+{
+	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
+
+	return data_may_lack_relay_log_tail(&facts);
 }
 
 int eligibility_require_complete_data(struct context *ctx)
@@ -108,6 +119,7 @@ static int save_required_gtids(const struct context *ctx, struct gtid_watermark 
 		return -ENOMEM;
 	datadir_identity(ctx->config->datadir, id);
 	mark.datadir_id = mark.datadir_id ? mark.datadir_id : id;
+	mark.relay_log_synced = ctx->status.syncs_relay_log;
 	mark.position = position_text;
 	mark.durable_position = durable_text;
 	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
@@ -161,6 +173,23 @@ static int replace_required_gtids(struct context *ctx, struct gtid_watermark mar
 		watermark_load(&ctx->datadir_required_gtids, ctx->call->instance);
 	return fault_set_errno(ctx->fault, r,
 			       "cannot store the GTID position of this node in /var/lib/quorate");
+}
+
+int eligibility_compare_with_last_primary(struct context *ctx)
+{
+	const struct config_node *last = context_remote_primary(ctx);
+	const enum data_consistency consistency = eligibility_data_consistency(ctx);
+	const struct gtid_watermark mark = {.epoch = ctx->datadir_required_gtids.epoch,
+					    .own_gtid_count = own_gtids_in_history(ctx)};
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+
+	if (!last || !eligibility_may_lack_relay_log_tail(ctx) ||
+	    (consistency != DATA_COMPLETE && consistency != DATA_UNPROVEN))
+		return 0;
+	if (!context_try_query_peer_status(ctx, last, &theirs) || !theirs.read_only ||
+	    !theirs.may_vote || !gtid_contains(&ctx->status.executed_gtids, &theirs.received_gtids))
+		return 0;
+	return replace_required_gtids(ctx, mark, &ctx->status.executed_gtids);
 }
 
 int watermark_mark_relay_log_lost(struct context *ctx)

@@ -232,14 +232,17 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 /* Collects all votes, the local one first. A later call renews those that did not count. */
 static void votes_collect(struct context *ctx, struct votes *votes)
 {
+	struct election_vote *own;
+
 	while (votes->watcher_report_count)
 		peer_report_release(&votes->watcher_reports[--votes->watcher_report_count]);
 	votes->watcher_report_count = watcher_client_query_votes(ctx, votes->watcher_reports);
 	votes->voter_timed_out = false;
-	votes_add(ctx, votes, ctx->local_node, !ctx->status.gtids_inconsistent,
-		  &ctx->status.received_gtids)
-		->may_lack_commits = ctx->datadir_state.may_lack_commits &&
-				     ctx->datadir_state.repl.epoch >= ctx->repl.epoch;
+	own = votes_add(ctx, votes, ctx->local_node, !ctx->status.gtids_inconsistent,
+			&ctx->status.received_gtids);
+	own->may_lack_commits = ctx->datadir_state.may_lack_commits &&
+				ctx->datadir_state.repl.epoch >= ctx->repl.epoch;
+	own->may_lack_relay_log_tail = eligibility_may_lack_relay_log_tail(ctx);
 	/* A report of a final position without errant transactions saves a query to that server. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
@@ -317,6 +320,25 @@ static int require_no_better_node(struct context *ctx, const char *most_advanced
 		ctx->local_node, better);
 }
 
+/* Returns -EAGAIN, with the fault set, if a replica that is about to vote is ahead of all voters. */
+static int require_no_replica_ahead(struct context *ctx, const struct votes *votes,
+				    const struct election_vote *best)
+{
+	struct impaired_nodes impaired = {.unfit.count = 0};
+	const char *ahead;
+	int r;
+
+	if (context_is_dual_primary(ctx) ||
+	    !election_replica_ahead(&ctx->repl, votes->list, votes->count, best, &impaired.unfit))
+		return 0;
+	r = repl_store_read_impaired(MAKE_REPL_STORE(ctx), &ctx->repl, &impaired);
+	if (r)
+		return r;
+	ahead = election_replica_ahead(&ctx->repl, votes->list, votes->count, best,
+				       &impaired.unfit);
+	return ahead ? context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, ahead) : 0;
+}
+
 /* Returns whether the other of two primaries is listed first, and can be elected instead. */
 static bool other_primary_takes_precedence(struct context *ctx, const struct election_vote *other)
 {
@@ -356,6 +378,7 @@ bool promote_is_possible(struct context *ctx)
 	outcome = election_decide(&ctx->repl, ctx->local_node, votes.list, votes.count, &best,
 				  ctx->fault);
 	return (outcome == ELECTION_WON || outcome == ELECTION_BEHIND) &&
+	       !require_no_replica_ahead(ctx, &votes, best) &&
 	       !require_no_better_node(ctx, best->node);
 }
 
@@ -434,8 +457,10 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		outcome = election_decide(&ctx->repl, ctx->local_node, votes->list, votes->count,
 					  &best, ctx->fault);
 		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
+		if (outcome == ELECTION_WON || outcome == ELECTION_BEHIND)
+			return require_no_replica_ahead(ctx, votes, best);
 		if (outcome != ELECTION_TOO_FEW_VOTES)
-			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
+			return -EPERM;
 		if (!votes->voter_timed_out || deadline_passed(&ctx->deadline)) {
 			context_explain_silent_node(ctx);
 			return -EAGAIN;

@@ -301,6 +301,13 @@ int recovery_start_former_primary(struct context *ctx);
 struct datadir_facts eligibility_datadir_facts(const struct context *ctx);
 enum data_consistency eligibility_data_consistency(const struct context *ctx);
 bool eligibility_may_vote(const struct context *ctx);
+bool eligibility_may_lack_relay_log_tail(const struct context *ctx);
+
+/*
+ * Lets a node that may lack the end of its relay log vote again, if it has applied everything that
+ * the last primary votes with. Call it after the relay log is applied. Returns 0 or -errno.
+ */
+int eligibility_compare_with_last_primary(struct context *ctx);
 
 /* Returns the number of transactions that were written on this replica. */
 long long eligibility_errant_count(const struct context *ctx);

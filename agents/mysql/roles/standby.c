@@ -295,15 +295,35 @@ static int refuse_if_tables_may_differ(struct context *ctx, const struct server_
 	return r ? r : context_fail(ctx, -ESTALE, "%s", message);
 }
 
+/* Returns whether another in-sync replica would vote with everything that the primary has committed. */
+static bool other_replica_has_caught_up(struct context *ctx, const struct server_status *primary)
+{
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+
+		if (node != context_remote_primary(ctx) &&
+		    node_names_has(&ctx->repl.sync_set, node->name) &&
+		    context_try_query_peer_status(ctx, node, &theirs) && theirs.may_vote &&
+		    gtid_contains(&theirs.received_gtids, &primary->executed_gtids))
+			return true;
+	}
+	return false;
+}
+
 /* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_reconcile_history(struct context *ctx, const struct server_status *theirs)
 {
-	const struct datadir_facts facts = eligibility_datadir_facts(ctx);
+	struct datadir_facts facts = eligibility_datadir_facts(ctx);
 	const bool verified = data_consistency_from_facts(&facts) == DATA_COMPLETE;
 	const bool errant = status_has_errant(&ctx->status, theirs);
-	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.has_apply_delay);
+	bool catches_up;
 	int r = 0;
 
+	/* Otherwise a node that returns from a long outage would block failovers until it catches up. */
+	if (data_may_lack_relay_log_tail(&facts) && other_replica_has_caught_up(ctx, theirs))
+		facts.rebooted_with_unsynced_relay_log = false;
+	catches_up = data_must_catch_up(&facts, errant || ctx->status.has_apply_delay);
 	if (errant && verified && ctx->datadir_state.server_state == STATE_REPLICATING &&
 	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync_set(ctx))
 		return context_fail(
@@ -449,6 +469,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 	const enum data_consistency consistency = eligibility_data_consistency(ctx);
 
 	return !status_has_errant(&ctx->status, theirs) &&
+	       !eligibility_may_lack_relay_log_tail(ctx) &&
 	       (consistency == DATA_COMPLETE ||
 		(consistency == DATA_LACKS_TRANSACTIONS &&
 		 status_has_received_position_str(theirs, ctx->datadir_required_gtids.position)));

@@ -137,6 +137,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	status->may_vote = rows_is_true(positions, 0, "settled");
 	status->commits_are_durable = rows_is_true(positions, 0, "durable");
 	status->delays_redo_writes = rows_is_true(positions, 0, "delays_redo");
+	status->syncs_relay_log = rows_is_true(positions, 0, "syncs_relay_log");
 	status->may_reorder_domains = rows_is_true(positions, 0, "unordered");
 	status->skips_name_resolve = rows_is_true(positions, 0, "skips_names");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
@@ -182,6 +183,7 @@ int status_query(struct server_status *status, const struct dialect *dialect,
 		sql, deadline, fault, &positions,
 		"%s, @@global.read_only AS read_only, @@global.relay_log_purge AS settled, "
 		"@@global.skip_name_resolve AS skips_names, "
+		"@@global.sync_relay_log = 1 AS syncs_relay_log, "
 		"@@global.max_connections AS max_connections, @@global.sync_binlog = 1 AND "
 		"@@global.innodb_flush_log_at_trx_commit IN (1, 3) AS durable, "
 		"@@global.innodb_flush_log_at_trx_commit = 0 AS delays_redo",
@@ -457,6 +459,7 @@ static const struct status_field {
 	STATUS_FIELD(FIELD_TYPE_BOOL, skips_name_resolve),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, login),
 	STATUS_FIELD(FIELD_TYPE_TEXT, setting_problem),
+	STATUS_FIELD(FIELD_TYPE_BOOL, syncs_relay_log),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

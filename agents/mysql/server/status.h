@@ -45,6 +45,7 @@ struct server_status {
 	long long login;	  /* an enum local_login */
 	bool commits_are_durable; /* they survive a power failure */
 	bool delays_redo_writes;  /* so even a crash of the process loses commits */
+	bool syncs_relay_log;	  /* before it acknowledges a commit */
 	bool has_source;	  /* replication is configured */
 	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
 	bool receiving, receiver_connecting, applying;

@@ -25,24 +25,30 @@ static const char *election_missing_voter(const struct repl_state *repl,
 	const struct election_vote *last = find_valid_vote(repl, repl->primary, votes, count);
 	const char *missing = NULL;
 	size_t synced = 0, silent = 0;
+	bool needs_primary = false;
 
 	if (last && !last->may_lack_commits)
 		return NULL;
 	for (size_t i = 0; i < repl->ack_nodes.count; i++) {
 		const char *node = repl->ack_nodes.names[i];
+		const struct election_vote *vote = find_valid_vote(repl, node, votes, count);
 
 		if (!strcmp(node, repl->primary))
 			continue;
-		if (!find_valid_vote(repl, node, votes, count)) {
+		if (!vote) {
 			missing = node;
 			silent++;
+		} else if (vote->may_lack_relay_log_tail) {
+			needs_primary = true;
 		} else if (node_names_has(&repl->sync_set, node)) {
 			synced++;
 		}
 	}
 	if (!repl->epoch && silent <= 1)
 		return NULL;
-	return missing ? missing : synced ? NULL : repl->primary;
+	if (needs_primary)
+		return repl->primary;
+	return missing || synced ? missing : repl->primary;
 }
 
 enum election_outcome election_decide(const struct repl_state *repl, const char *candidate,
@@ -114,11 +120,21 @@ enum data_consistency data_consistency_from_facts(const struct datadir_facts *f)
 	return f->data_unproven || f->watermark_damaged ? DATA_UNPROVEN : DATA_COMPLETE;
 }
 
+bool data_may_lack_relay_log_tail(const struct datadir_facts *f)
+{
+	const struct repl_state *repl = f->cluster_repl_state;
+
+	return f->rebooted_with_unsynced_relay_log && !repl->election_forced &&
+	       repl_state_needs_relay_log(repl, f->node, f->datadir_repl_state);
+}
+
 bool data_may_vote(const struct datadir_facts *f)
 {
 	struct datadir_facts voter = *f;
 	enum data_consistency consistency;
 
+	if (data_may_lack_relay_log_tail(f))
+		return false;
 	/* An election fetches nothing from an errant voter, so only its position matters. */
 	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
 	voter.data_unproven = false; /* an election reads only the logs of a voter */
@@ -158,6 +174,18 @@ const char *election_better_node(const struct repl_state *repl, const char *cand
 			better = node;
 	}
 	return better;
+}
+
+const char *election_replica_ahead(const struct repl_state *repl, const struct election_vote *votes,
+				   size_t count, const struct election_vote *best,
+				   const struct node_names *unfit)
+{
+	for (const struct election_vote *vote = votes; vote < votes + count; vote++)
+		if (node_names_has(&repl->sync_set, vote->node) &&
+		    strcmp(vote->node, repl->primary) != 0 && !node_names_has(unfit, vote->node) &&
+		    gtid_compare(&vote->received_gtids, &best->received_gtids) == GTID_SUPERSET)
+			return vote->node;
+	return NULL;
 }
 
 const char *data_consistency_message(enum data_consistency consistency)

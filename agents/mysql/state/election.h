@@ -8,7 +8,8 @@
  * ones. The votes are therefore complete when they include either
  *
  * (a) the last primary, or
- * (b) all other members of acks, at least one of which is in sync.
+ * (b) all other members of acks, at least one of which is in sync, and none of which may have lost
+ *     the end of its relay log in a power failure.
  *
  * The candidate must be in the in-sync set, and must first catch up with the most advanced voter.
  * Before the first promotion, all configured nodes but one must vote.
@@ -36,6 +37,8 @@ struct election_vote {
 	 * commits, so its vote alone does not complete an election.
 	 */
 	bool may_lack_commits;
+	/* See data_may_lack_relay_log_tail(). Such a node votes only as the candidate. */
+	bool may_lack_relay_log_tail;
 	struct gtid_set received_gtids; /* owned */
 };
 
@@ -80,11 +83,19 @@ struct datadir_facts {
 	bool has_watermark; /* the next three fields are valid only if this is set */
 	long long watermark_epoch;
 	bool watermark_datadir_matches, reaches_watermark;
+	/* The node has rebooted since it replicated, without a clean stop or sync_relay_log=1. */
+	bool rebooted_with_unsynced_relay_log;
 	bool watermark_damaged; /* so the position that the data had reached is unknown */
 	bool has_errant_gtids, data_tainted, data_unproven;
 };
 
 enum data_consistency data_consistency_from_facts(const struct datadir_facts *facts);
+
+/*
+ * Returns whether a power failure may have removed commits that the node had acknowledged from its
+ * relay log. Its data are intact, but only the last primary can tell whether they are complete.
+ */
+bool data_may_lack_relay_log_tail(const struct datadir_facts *facts);
 
 /*
  * Returns whether the node's position may count in an election: it includes every commit that the
@@ -115,5 +126,14 @@ struct impaired_nodes {
  */
 const char *election_better_node(const struct repl_state *repl, const char *candidate,
 				 const char *most_advanced, const struct impaired_nodes *impaired);
+
+/*
+ * Returns an in-sync replica that is ahead of `best` but cannot vote yet, or NULL. That happens if the
+ * last primary has lost the end of its binary log. The election must wait for that replica, unless
+ * it is among the `unfit` nodes.
+ */
+const char *election_replica_ahead(const struct repl_state *repl, const struct election_vote *votes,
+				   size_t count, const struct election_vote *best,
+				   const struct node_names *unfit);
 
 const char *data_consistency_message(enum data_consistency consistency);

@@ -216,7 +216,7 @@ void watermark_load(struct gtid_watermark *mark, const char *instance)
 	struct record *record = &mark->string_storage;
 	const int r = statedir_read_file(instance, "watermark", &text);
 	char boot[BOOT_ID_SIZE];
-	const char *written;
+	const char *written, *synced;
 
 	watermark_release(mark);
 	mark->damaged = r != -ENOENT;
@@ -229,6 +229,8 @@ void watermark_load(struct gtid_watermark *mark, const char *instance)
 	    record_get_number(record, "epoch", 0, LLONG_MAX, &mark->epoch) ||
 	    record_get_number(record, "own", 0, LLONG_MAX, &mark->own_gtid_count))
 		return;
+	synced = record_get(record, "relay_synced");
+	mark->relay_log_synced = synced && !strcmp(synced, "1");
 	read_boot_id(boot);
 	mark->predates_boot = strcmp(written, boot) != 0;
 	mark->position = record_get(record, mark->predates_boot ? "durable" : "position");
@@ -240,6 +242,7 @@ static bool watermark_equal(const struct gtid_watermark *a, const struct gtid_wa
 	if (!a->position || !b->position)
 		return !a->position && !b->position;
 	return a->epoch == b->epoch && a->own_gtid_count == b->own_gtid_count &&
+	       a->relay_log_synced == b->relay_log_synced &&
 	       !strcmp(a->datadir_id, b->datadir_id) && !strcmp(a->position, b->position) &&
 	       !strcmp(a->durable_position, b->durable_position);
 }
@@ -265,6 +268,8 @@ int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermar
 	buf_addf(&text, "epoch=%lld\nown=%lld\nfiles=%s\nboot=%s\nposition=%s\ndurable=%s\n",
 		 mark->epoch, mark->own_gtid_count, mark->datadir_id, boot, mark->position,
 		 mark->durable_position);
+	if (mark->relay_log_synced)
+		buf_adds(&text, "relay_synced=1\n");
 	return statedir_write_file(instance, "watermark", &text);
 }
 

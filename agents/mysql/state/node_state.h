@@ -79,7 +79,8 @@ void read_boot_id(char id[BOOT_ID_SIZE]);
  * contains the position is then accepted. Otherwise it is a lower bound, and the directory must also
  * consist of the same files.
  *
- * Its file consists of key=value lines, with the keys epoch, own, files, boot, position and durable.
+ * Its file consists of key=value lines, with the keys epoch, own, files, boot, position, durable
+ * and, optionally, relay_synced.
  */
 struct gtid_watermark {
 	long long epoch; /* the epoch in which the node last replicated or was the primary */
@@ -89,6 +90,7 @@ struct gtid_watermark {
 	const char *datadir_id;
 	const char *position;	      /* NULL if there is no watermark */
 	const char *durable_position; /* the part of `position` that survives a power failure */
+	bool relay_log_synced;	      /* the server was running with sync_relay_log=1 */
 	bool predates_boot;
 	bool damaged; /* the file exists but is unreadable, and `position` is NULL */
 	struct record string_storage; /* owns the strings of a loaded watermark */
