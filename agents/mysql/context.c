@@ -15,6 +15,7 @@
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/secret.h"
+#include "mysql/server/buried_errant.h"
 #include "mysql/server/settings.h"
 
 #define DEFAULT_RELAY_APPLY_TIMEOUT_MS 1000
@@ -335,6 +336,26 @@ struct crash_check context_crash_check(const struct context *ctx)
 				    .status = &ctx->status};
 }
 
+bool context_has_buried_errant(const struct context *ctx, const struct server_status *primary)
+{
+	const struct repl_state *repl = &ctx->repl;
+	const bool floor_is_known = repl->revision && !repl->promotion_min_transactions;
+
+	return floor_is_known && repl->epoch == ctx->datadir_state.repl.epoch &&
+	       ctx->datadir_state.server_state == STATE_REPLICATING &&
+	       replica_has_buried_errant(&ctx->status, primary, repl->promotion_min_position);
+}
+
+/* A restart erases the applier's error and removes a filter, but not their effect. */
+static bool status_shows_differing_tables(const struct context *ctx)
+{
+	const struct server_status *status = &ctx->status;
+	const bool filters = status->has_repl_filter && (status->applying || status->receiving);
+
+	return filters || status_applied_but_not_binlogged(status) ||
+	       context_has_buried_errant(ctx, NULL);
+}
+
 int context_read_server_status(struct context *ctx)
 {
 	const struct crash_check check = context_crash_check(ctx);
@@ -344,11 +365,8 @@ int context_read_server_status(struct context *ctx)
 	if (r)
 		return r;
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
-	/* A restart erases the applier's error and removes the filter, but not their effect. */
-	if ((status_applied_but_not_binlogged(status) ||
-	     (status->has_repl_filter && (status->applying || status->receiving))) &&
-	    !ctx->data_tainted && context_uses_elections(ctx) &&
-	    context_set_data_tainted(ctx, true))
+	if (status_shows_differing_tables(ctx) && !ctx->data_tainted &&
+	    context_uses_elections(ctx) && context_set_data_tainted(ctx, true))
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	return context_uses_replication(ctx) ?
 		       crash_check_running_server(&check, &ctx->data_unproven) :

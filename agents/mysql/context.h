@@ -137,6 +137,9 @@ void context_alert_data_loss(struct context *ctx, const char *message);
 /* Reads the local server's state into ctx->status, and marks the data if that state requires it. */
 int context_read_server_status(struct context *ctx);
 
+/* Applies replica_has_buried_errant() to ctx->status, if this node follows the primary of ctx->repl. */
+bool context_has_buried_errant(const struct context *ctx, const struct server_status *primary);
+
 /* Resolves a path as the server does: from the data directory, and with ".index" as the default extension. */
 void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX]);
 

@@ -283,12 +283,13 @@ static int drain_and_stop_replication(struct context *ctx)
  */
 static int refuse_if_tables_may_differ(struct context *ctx, const struct server_status *theirs)
 {
+	const bool buried = !ctx->data_tainted && context_has_buried_errant(ctx, theirs);
+	int r = buried ? context_set_data_tainted(ctx, true) : 0;
 	const bool tainted = eligibility_data_consistency(ctx) == DATA_TAINTED;
 	const char *message = data_consistency_message(tainted ? DATA_TAINTED : DATA_UNPROVEN);
-	int r = 0;
 
-	if (!tainted && !ctx->data_unproven)
-		return 0;
+	if (r || (!tainted && !ctx->data_unproven))
+		return r;
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
 		r = errant_scan_and_save(ctx, theirs);

@@ -344,6 +344,12 @@ bool status_applied_but_not_binlogged(const struct server_status *status)
 	       !strncmp(status->last_repl_error, executed, sizeof(executed) - 1);
 }
 
+bool status_commit_has_failed(const struct server_status *status)
+{
+	return status->sql_errno == SQL_GTID_OUT_OF_ORDER ||
+	       status->sql_errno == SQL_PRIOR_COMMIT_FAILED;
+}
+
 bool status_has_corruption_error(const struct server_status *status)
 {
 	static const long long corruption[] = {

@@ -154,6 +154,9 @@ bool status_is_reconnecting(const struct server_status *status);
  */
 bool status_applied_but_not_binlogged(const struct server_status *status);
 
+/* Returns whether MariaDB's applier has stopped at a GTID conflict, or at another applier's failure. */
+bool status_commit_has_failed(const struct server_status *status);
+
 /* Returns whether the applier has stopped at a corrupt or missing table file. */
 bool status_has_corruption_error(const struct server_status *status);
 
