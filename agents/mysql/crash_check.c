@@ -164,8 +164,8 @@ static int evaluate_unclean_stop(const struct crash_check *check, int dir,
 
 	if (r)
 		return r;
-	r = find_written_nontransactional_table(dir, ended->started_at_ms, table);
-	stop.nontransactional_table_written = *table;
+	r = find_unprotected_table_file(dir, ended->started_at_ms, table);
+	stop.unprotected_file_written = *table;
 	doubt = unclean_stop_doubt(&stop);
 	if (r || !doubt)
 		return crash_check_fail(check, r);

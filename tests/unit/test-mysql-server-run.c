@@ -48,7 +48,7 @@ static void test_durability_must_cover_the_failure(void **state)
 		stop.rebooted = true;
 		assert_int_equal(!unclean_stop_doubt(&stop), cases[i].proven_after_reboot);
 		stop.rebooted = false;
-		stop.nontransactional_table_written = true;
+		stop.unprotected_file_written = true;
 		assert_non_null(unclean_stop_doubt(&stop));
 	}
 }
@@ -109,9 +109,10 @@ static void create_file(int dir, const char *path, time_t modified)
 
 static void test_only_written_user_tables_count(void **state)
 {
-	static const char *const directories[] = {"app", "mysql", ".hidden"};
-	static const char *const harmless[] = {"app/t.ibd", "app/#sql-1.MAI", "mysql/db.MAD",
-					       ".hidden/t.MYD", "t.MYD"};
+	static const char *const directories[] = {"app", "mysql", "sys", ".hidden"};
+	static const char *const harmless[] = {"app/t.ibd",    "app/#sql-1.MAI",
+					       "mysql/db.MAD", ".hidden/t.MYD",
+					       "t.MYD",	       "sys/sys_config.MAD"};
 	const struct scratch *scratch = *state;
 	char name[TABLE_FILE_NAME_SIZE];
 	AUTO_CLOSE int dir = -1;
@@ -122,11 +123,28 @@ static void test_only_written_user_tables_count(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(harmless); i++)
 		create_file(dir, harmless[i], STARTED_AT_S + 1);
 	create_file(dir, "app/old.MYI", STARTED_AT_S - 1);
-	assert_int_equal(find_written_nontransactional_table(dir, STARTED_AT_S * 1000LL, name), 0);
+	assert_int_equal(find_unprotected_table_file(dir, STARTED_AT_S * 1000LL, name), 0);
 	assert_string_equal(name, "");
 	assert_int_equal(symlinkat(".hidden", dir, "linked"), 0);
-	assert_int_equal(find_written_nontransactional_table(dir, STARTED_AT_S * 1000LL, name), 0);
+	assert_int_equal(find_unprotected_table_file(dir, STARTED_AT_S * 1000LL, name), 0);
 	assert_string_equal(name, "linked/t.MYD");
+}
+
+static void test_only_new_and_empty_definitions_count(void **state)
+{
+	struct scratch *scratch = *state;
+	char name[TABLE_FILE_NAME_SIZE];
+	AUTO_CLOSE int dir = -1;
+
+	assert_int_equal(untrusted_dir_open(scratch->directory, &dir), 0);
+	assert_int_equal(mkdirat(dir, "app", 0700), 0);
+	scratch_write(scratch, "app/t.frm", "definition");
+	create_file(dir, "app/db.opt", STARTED_AT_S - 1);
+	assert_int_equal(find_unprotected_table_file(dir, STARTED_AT_S * 1000LL, name), 0);
+	assert_string_equal(name, "");
+	create_file(dir, "app/t.par", STARTED_AT_S + 1);
+	assert_int_equal(find_unprotected_table_file(dir, STARTED_AT_S * 1000LL, name), 0);
+	assert_string_equal(name, "app/t.par");
 }
 
 /*
@@ -171,6 +189,7 @@ int main(void)
 		cmocka_unit_test(test_engine_position_is_compared_by_domain),
 		TEST(test_truncated_record_proves_nothing),
 		TEST(test_only_written_user_tables_count),
+		TEST(test_only_new_and_empty_definitions_count),
 		cmocka_unit_test(test_unproven_node_is_the_last_resort),
 	};
 

@@ -17,6 +17,8 @@
 #define SERVER_RUN_BYTES_MAX 16384U
 /* The data and index files of MyISAM, Aria, CSV and ARCHIVE, without those of temporary tables. */
 #define NONTRANSACTIONAL_FILE_PATTERN "[!#]*.@(MYD|MYI|MAD|MAI|CSV|ARZ)"
+/* MariaDB does not sync these, so a power failure can leave them empty. No valid one is. */
+#define DEFINITION_FILE_PATTERN "@(db.opt|[!#]*.@(frm|par|TRG|TRN|isl))"
 
 /* The record ----------------------------------------------------------------------------------- */
 
@@ -86,8 +88,22 @@ static int open_directory_stream(int dir, const char *name, DIR **ret_stream)
 	return 0;
 }
 
-static int find_written_table_in_database(int dir, const char *database, long long since_ms,
-					  char name[TABLE_FILE_NAME_SIZE])
+static bool is_unprotected_file(int dir, const char *name, long long since_ms)
+{
+	const bool is_definition = !fnmatch(DEFINITION_FILE_PATTERN, name, FNM_EXTMATCH);
+	struct stat st;
+
+	if (!is_definition && fnmatch(NONTRANSACTIONAL_FILE_PATTERN, name, FNM_EXTMATCH))
+		return false;
+	if (fstatat(dir, name, &st, 0) < 0)
+		return !is_definition; /* a starting server may remove definitions */
+	if (is_definition && st.st_size)
+		return false;
+	return st.st_mtim.tv_sec * 1000LL + st.st_mtim.tv_nsec / NS_PER_MS >= since_ms;
+}
+
+static int find_unprotected_file_in_database(int dir, const char *database, long long since_ms,
+					     char name[TABLE_FILE_NAME_SIZE])
 {
 	AUTO_DIR DIR *tables = NULL;
 	const int r = open_directory_stream(dir, database, &tables);
@@ -95,28 +111,22 @@ static int find_written_table_in_database(int dir, const char *database, long lo
 	if (!tables)
 		return r == -ENOTDIR || r == -ENOENT ? 0 : r;
 	for (const struct dirent *entry; !*name && (entry = readdir(tables));) {
-		struct stat st;
-
-		if (fnmatch(NONTRANSACTIONAL_FILE_PATTERN, entry->d_name, FNM_EXTMATCH))
-			continue;
-		if (fstatat(dirfd(tables), entry->d_name, &st, 0) < 0 ||
-		    st.st_mtim.tv_sec * 1000LL + st.st_mtim.tv_nsec / NS_PER_MS >= since_ms)
+		if (is_unprotected_file(dirfd(tables), entry->d_name, since_ms))
 			(void)snprintf(name, TABLE_FILE_NAME_SIZE, "%s/%s", database,
 				       entry->d_name);
 	}
 	return 0;
 }
 
-int find_written_nontransactional_table(int dir, long long since_ms,
-					char name[TABLE_FILE_NAME_SIZE])
+int find_unprotected_table_file(int dir, long long since_ms, char name[TABLE_FILE_NAME_SIZE])
 {
 	AUTO_DIR DIR *databases = NULL;
 	int r = open_directory_stream(dir, ".", &databases);
 
 	*name = '\0';
 	for (const struct dirent *entry; databases && !r && !*name && (entry = readdir(databases));)
-		if (*entry->d_name != '.' && strcmp(entry->d_name, "mysql") != 0)
-			r = find_written_table_in_database(dir, entry->d_name, since_ms, name);
+		if (fnmatch("@(.*|mysql|sys|performance_schema)", entry->d_name, FNM_EXTMATCH))
+			r = find_unprotected_file_in_database(dir, entry->d_name, since_ms, name);
 	return r;
 }
 
@@ -142,8 +152,8 @@ const char *unclean_stop_doubt(const struct unclean_stop *stop)
 {
 	enum durability durability = stop->durability;
 
-	if (stop->nontransactional_table_written)
-		return "a non-transactional table was written";
+	if (stop->unprotected_file_written)
+		return "a non-transactional table was written, or a definition is empty";
 	if (stop->engine_position == ENGINE_POSITION_BEHIND)
 		return "InnoDB lacks transactions of the binary log";
 	if (stop->engine_position == ENGINE_POSITION_EQUAL)

@@ -44,11 +44,11 @@ int server_run_load(struct server_run *run, int dir);
 int server_run_save(const struct server_run *run, int dir);
 
 /*
- * Looks for a table of an engine other than InnoDB whose files were modified since that time, except
- * in the system schema. Returns 0 or -errno; `name` is one such file, or empty.
+ * Looks for a file that crash recovery does not restore, and that was modified since that time: of a table
+ * of an engine other than InnoDB, or an empty definition. System schemas are ignored.
+ * Returns 0 or -errno; `name` is one such file, or empty.
  */
-int find_written_nontransactional_table(int dir, long long since_ms,
-					char name[TABLE_FILE_NAME_SIZE]);
+int find_unprotected_table_file(int dir, long long since_ms, char name[TABLE_FILE_NAME_SIZE]);
 
 /* How the position that InnoDB has committed compares with that of the binary log. */
 enum engine_position {
@@ -67,7 +67,7 @@ struct unclean_stop {
 	enum durability durability;	       /* of the run that has ended */
 	enum durability configured_durability; /* of the restarted server */
 	enum engine_position engine_position;
-	bool nontransactional_table_written;
+	bool unprotected_file_written;
 };
 
 /* Returns why the tables may differ from the binary log after that stop, or NULL if they cannot. */
