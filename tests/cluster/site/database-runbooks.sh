@@ -141,10 +141,12 @@ recover_to_a_point_in_time()
 
 	back_up 'mariadb-backup --prepare' && sleep "$pause" && stop_application && sleep 1 || return
 	stop=$(on "$node" date '+%F %T')
-	drop_a_table && open_runbook point-in-time-recovery && follow "$node" 'read -r first' && restore_whole_server &&
-		eventually 60 node_of "$database_anchor" || return
+	share_backups && drop_a_table && node_of "$database_anchor" || return
+	node=$REPLY
 	open_runbook point-in-time-recovery
-	node_of "$database_anchor" && follow "$REPLY" --start-position <<<"$stop"
+	follow "$node" '>/dev/null' && restore_whole_server && eventually 60 node_of "$database_anchor" || return
+	open_runbook point-in-time-recovery
+	node_of "$database_anchor" && follow "$REPLY" 'gtid" --stop-datetime' <<<"$stop"
 }
 
 is_restored_from_a_physical_backup()
