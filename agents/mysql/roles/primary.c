@@ -51,6 +51,23 @@ static bool peer_is_semisync_client(const struct context *ctx, const struct serv
 }
 
 /*
+ * Loading a dump of another MySQL server adds its GTIDs without logging the data. A connected replica
+ * notices nothing. It gets no automatic copy, because the load may still be running.
+ */
+static bool lacks_unlogged_transactions(struct context *ctx, const char *node,
+					const struct server_status *theirs)
+{
+	if (!theirs->receiving || gtid_contains(&theirs->received_gtids, &ctx->status.purged_gtids))
+		return false;
+	if (node_names_has(&ctx->repl.sync_set, node))
+		context_log(
+			ctx, LOG_WARNING,
+			"%s lacks transactions that are in no binary log, as after loading a dump that sets gtid_purged; run quorate-mysql reinit there when the load has ended",
+			node);
+	return true;
+}
+
+/*
  * Returns whether the replica is writable, filters or cannot replicate, or has errant transactions.
  * ctx->status must be newer than `theirs`, or replicated transactions would appear errant.
  */
@@ -154,7 +171,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
 		node_names_remove(&seen->possible_semisync_nodes, node->name);
-	if (is_unfit_for_sync_set(ctx, node->name, &theirs))
+	if (lacks_unlogged_transactions(ctx, node->name, &theirs) ||
+	    is_unfit_for_sync_set(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->errant_or_broken, node->name);
 	if (!peer_is_semisync_client(ctx, &theirs))
 		return 0;

@@ -79,43 +79,44 @@ const struct dialect dialect_mariadb = {
 	.read_position_column = "Read_Master_Log_Pos",
 };
 
-#define DIALECT_MYSQL(source, replica)                                                                        \
-	.semisync_source_prefix = "rpl_semi_sync_" source,                                                    \
-	.semisync_replica_prefix = "rpl_semi_sync_" replica, .flavour = GTID_MYSQL,                           \
-	.allowed_auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                                      \
-	.position_query =                                                                                     \
-		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
-	.scheduler_events_query =                                                                             \
-		"SELECT event_schema AS db, event_name AS name, definer, status, "                            \
-		"character_set_client AS charset, collation_connection AS collation_name "                    \
-		"FROM information_schema.events ORDER BY 1, 2",                                               \
-	.replica_status_query = "SHOW REPLICA STATUS" FOR_DEFAULT_CHANNEL,                                    \
-	.all_channels_status_query = "SHOW REPLICA STATUS",                                                   \
-	.connected_replicas_query = "SHOW REPLICAS",                                                          \
-	.start_replica = "START REPLICA" FOR_DEFAULT_CHANNEL,                                                 \
-	.start_sql_thread = "START REPLICA SQL_THREAD" FOR_DEFAULT_CHANNEL,                                   \
-	.start_io_thread = "START REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                     \
-	.stop_io_thread = "STOP REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                       \
-	.stop_replica = "STOP REPLICA" FOR_DEFAULT_CHANNEL,                                                   \
-	.reset_replica_all = "RESET REPLICA ALL" FOR_DEFAULT_CHANNEL,                                         \
-	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
-	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
-	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.commit_probe_insert =                                                                                \
-		"INSERT INTO mysql.time_zone_leap_second (Transition_time, Correction) VALUES (0, 0)",        \
-	.commit_probe_delete =                                                                                \
-		"DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 0",                          \
-	.commit_probe_table = "mysql.time_zone_leap_second",                                                  \
-	.heartbeats_query =                                                                                   \
-		"SELECT count_received_heartbeats AS Slave_received_heartbeats, "                             \
-		"heartbeat_interval AS Slave_heartbeat_period "                                               \
-		"FROM performance_schema.replication_connection_status JOIN "                                 \
-		"performance_schema.replication_connection_configuration USING (channel_name) "               \
-		"WHERE channel_name = ''",                                                                    \
-	.io_state_column = "Replica_IO_State", .read_position_column = "Read_Source_Log_Pos",                 \
-	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                            \
-	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                       \
-	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
+#define DIALECT_MYSQL(source, replica)                                                                         \
+	.semisync_source_prefix = "rpl_semi_sync_" source,                                                     \
+	.semisync_replica_prefix = "rpl_semi_sync_" replica, .flavour = GTID_MYSQL,                            \
+	.allowed_auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                                       \
+	.position_query =                                                                                      \
+		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity, " \
+		"@@global.gtid_purged AS purged",                                                              \
+	.scheduler_events_query =                                                                              \
+		"SELECT event_schema AS db, event_name AS name, definer, status, "                             \
+		"character_set_client AS charset, collation_connection AS collation_name "                     \
+		"FROM information_schema.events ORDER BY 1, 2",                                                \
+	.replica_status_query = "SHOW REPLICA STATUS" FOR_DEFAULT_CHANNEL,                                     \
+	.all_channels_status_query = "SHOW REPLICA STATUS",                                                    \
+	.connected_replicas_query = "SHOW REPLICAS",                                                           \
+	.start_replica = "START REPLICA" FOR_DEFAULT_CHANNEL,                                                  \
+	.start_sql_thread = "START REPLICA SQL_THREAD" FOR_DEFAULT_CHANNEL,                                    \
+	.start_io_thread = "START REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                      \
+	.stop_io_thread = "STOP REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                        \
+	.stop_replica = "STOP REPLICA" FOR_DEFAULT_CHANNEL,                                                    \
+	.reset_replica_all = "RESET REPLICA ALL" FOR_DEFAULT_CHANNEL,                                          \
+	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                    \
+	.disable_writes = "SET GLOBAL super_read_only=1",                                                      \
+	.enable_writes = "SET GLOBAL read_only=0",                                                             \
+	.commit_probe_insert =                                                                                 \
+		"INSERT INTO mysql.time_zone_leap_second (Transition_time, Correction) VALUES (0, 0)",         \
+	.commit_probe_delete =                                                                                 \
+		"DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 0",                           \
+	.commit_probe_table = "mysql.time_zone_leap_second",                                                   \
+	.heartbeats_query =                                                                                    \
+		"SELECT count_received_heartbeats AS Slave_received_heartbeats, "                              \
+		"heartbeat_interval AS Slave_heartbeat_period "                                                \
+		"FROM performance_schema.replication_connection_status JOIN "                                  \
+		"performance_schema.replication_connection_configuration USING (channel_name) "                \
+		"WHERE channel_name = ''",                                                                     \
+	.io_state_column = "Replica_IO_State", .read_position_column = "Read_Source_Log_Pos",                  \
+	.max_semisync_timeout = "4294967295", .source_host_column = "Source_Host",                             \
+	.source_port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                        \
+	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                    \
 	.received_gtids_column = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"),

@@ -34,6 +34,7 @@ void status_release(struct server_status *status)
 	gtid_release(&status->received_gtids);
 	gtid_release(&status->slave_pos);
 	gtid_release(&status->gtids_from_source);
+	gtid_release(&status->purged_gtids);
 	binlog_state_release(&status->binlog_state);
 }
 
@@ -129,7 +130,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 
 	*status = (struct server_status){.lag_s = STATUS_LAG_UNKNOWN};
 	status->executed_gtids = status->received_gtids = status->slave_pos =
-		status->gtids_from_source = GTID_SET_INIT(dialect->flavour);
+		status->gtids_from_source = status->purged_gtids = GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
 	(void)STR_CONCAT(status->server_id_or_uuid, rows_get_or_empty(positions, 0, "identity"));
@@ -156,6 +157,8 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		r = status_merge_gtids(status, &status->executed_gtids, applied);
 	if (!r)
 		r = status_merge_gtids(status, &status->slave_pos, applied);
+	if (!r)
+		r = gtid_parse(&status->purged_gtids, rows_get_or_empty(positions, 0, "purged"));
 	if (!r)
 		r = gtid_merge(&status->received_gtids, &status->executed_gtids);
 	if (!r)

@@ -74,8 +74,10 @@ struct server_status {
 	struct gtid_set received_gtids;	   /* executed, or in the relay log */
 	struct gtid_set slave_pos;	   /* MariaDB: committed by the applier */
 	struct gtid_set gtids_from_source; /* applied, or in the relay log */
-	struct binlog_state binlog_state;  /* MariaDB: the last GTID of each server ID */
-	bool gtids_inconsistent;	   /* the server's positions contradict each other */
+	struct gtid_set
+		purged_gtids; /* MySQL: executed, but in no binary log; not in the text form */
+	struct binlog_state binlog_state; /* MariaDB: the last GTID of each server ID */
+	bool gtids_inconsistent;	  /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
 	long long watcher_config_hash; /* config_replication_hash() of the watcher's parameters */
