@@ -468,17 +468,15 @@ static void test_queued_events_use_new_path_of_renamed_directory(void **state)
 /* A directory that has become a link is not followed. */
 static void test_directory_watcher_does_not_follow_symlinks(void **state)
 {
-	AUTO_CHANGES struct changes found = CHANGES_INIT(0);
 	struct watch *w = *state;
 
 	watch_open(w, NULL);
 	make_directory(w, "a");
 	make_directory(w, "a/b");
 	assert_int_equal(symlink("a", scratch_path(w->scratch, "link")), 0);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "link", 0, &found), -ELOOP);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "link/b", 0, &found), -ELOOP);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "a/b", 0, &found), 0);
-	assert_false(changes_has_any(&found));
+	assert_int_equal(dir_watcher_start_listing(w->tree, "link", 0, true), -ELOOP);
+	assert_int_equal(dir_watcher_start_listing(w->tree, "link/b", 0, true), -ELOOP);
+	assert_int_equal(dir_watcher_start_listing(w->tree, "a/b", 0, true), 0);
 }
 
 #define OF_KIND(kind, test)                                                                        \

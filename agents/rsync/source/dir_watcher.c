@@ -18,10 +18,10 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/slice.h"
 #include "rsync/state/trusted_path.h"
 
 #define DIR_WATCHER_READ_BYTES 16384 /* bytes read per step: at least 50 events */
-#define DIR_WATCHER_DIRS_PER_STEP 256
 
 /* Opens the watched directory. Returns false if its path now leads elsewhere. */
 static bool dir_watcher_open_root(struct dir_watcher *watcher)
@@ -38,6 +38,7 @@ static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes 
 {
 	watcher->status.overflows++;
 	watcher->status.scanning = true;
+	watcher->top_dir_listed = false;
 	changes_require_full_sync(changes);
 	path_times_release(&watcher->top_level_entries.first_baseline_by_name);
 	watcher->top_level_entries = (struct top_level_entries){.count = 0};
@@ -99,6 +100,7 @@ struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
 	int wd, parent_wd, first_child_wd, next_sibling_wd, previous_sibling_wd;
 	bool needs_listing;
+	bool needs_unwatching;	     /* it was dropped, but the kernel may still watch it */
 	bool add_entries_to_changes; /* when it is listed, its entries are reported as changes */
 };
 
@@ -128,6 +130,48 @@ static struct watched_dir *inotify_find_dir(const struct dir_watcher *watcher, i
 		       NULL;
 }
 
+static uint64_t inotify_hash_name(int parent, const char *name)
+{
+	return hash_update(hash_text(name), &parent, sizeof(parent));
+}
+
+static struct watched_dir *inotify_find_child(const struct dir_watcher *watcher, int parent,
+					      const char *name)
+{
+	const struct hash_index *index = &watcher->dirs_by_name;
+
+	for (size_t i = hash_index_first(index, inotify_hash_name(parent, name));
+	     i < watcher->dir_count; i = hash_index_next(index, i)) {
+		struct watched_dir *w = &watcher->dirs[i];
+
+		if (w->name && w->parent_wd == parent && !strcmp(w->name, name))
+			return w;
+	}
+	return NULL;
+}
+
+static void inotify_index_dir(struct dir_watcher *watcher, size_t at)
+{
+	const struct watched_dir *w = &watcher->dirs[at];
+
+	if (w->name)
+		hash_index_add(&watcher->dirs_by_name, inotify_hash_name(w->parent_wd, w->name),
+			       at);
+}
+
+static void inotify_rebuild_index(struct dir_watcher *watcher)
+{
+	hash_index_allocate(&watcher->dirs_by_name, watcher->dir_capacity);
+	for (size_t i = 0; i < watcher->dir_count; i++)
+		inotify_index_dir(watcher, i);
+}
+
+static void inotify_queue_dir(struct dir_watcher *watcher, const struct watched_dir *w)
+{
+	if (w < watcher->dirs + watcher->next_dir_to_list)
+		watcher->next_dir_to_list = (size_t)(w - watcher->dirs);
+}
+
 /* Appends the directory's relative path and a slash; nothing for the top directory. */
 static void inotify_append_path(const struct dir_watcher *watcher, const struct watched_dir *w,
 				struct buf *path)
@@ -139,44 +183,53 @@ static void inotify_append_path(const struct dir_watcher *watcher, const struct 
 	buf_adds(path, "/");
 }
 
-/* Forgets a directory and everything below it, and removes their watches if `watched` is set. */
-static void inotify_drop_subtree(struct dir_watcher *watcher, struct watched_dir *w, bool watched)
+/*
+ * Forgets a directory and everything below it. Their watches are removed in later steps, unless they
+ * have been found under a new name by then.
+ */
+static void inotify_drop_subtree(struct dir_watcher *watcher, struct watched_dir *w)
 {
 	struct watched_dir *other;
 
 	while ((other = inotify_find_dir(watcher, w->first_child_wd)))
-		inotify_drop_subtree(watcher, other, watched);
+		inotify_drop_subtree(watcher, other);
 	if ((other = inotify_find_dir(watcher, w->previous_sibling_wd)))
 		other->next_sibling_wd = w->next_sibling_wd;
 	else if ((other = inotify_find_dir(watcher, w->parent_wd)))
 		other->first_child_wd = w->next_sibling_wd;
 	if ((other = inotify_find_dir(watcher, w->next_sibling_wd)))
 		other->previous_sibling_wd = w->previous_sibling_wd;
-	if (watched)
-		(void)inotify_rm_watch(watcher->notify_fd, w->wd);
+	if (watcher->listing.wd == w->wd)
+		walk_release(&watcher->listing.walk);
+	hash_index_remove(&watcher->dirs_by_name, inotify_hash_name(w->parent_wd, w->name),
+			  (size_t)(w - watcher->dirs));
 	watcher->status.watches--;
 	watcher->status.memory_bytes -= strlen(w->name) + 1;
 	free(w->name);
-	*w = (struct watched_dir){.wd = w->wd};
+	*w = (struct watched_dir){.wd = w->wd, .needs_unwatching = true};
+	inotify_queue_dir(watcher, w);
 }
 
-/* Removes the dropped directories from the array, and resizes it to hold half as many again. */
+/* Removes the unwatched directories from the array, and resizes it to hold half as many again. */
 static int inotify_resize_dirs(struct dir_watcher *watcher)
 {
-	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->dir_count;
+	const size_t count = watcher->dir_count;
 	struct watched_dir *dirs;
+	size_t capacity;
 
 	watcher->dir_count = watcher->next_dir_to_list = 0;
 	for (size_t i = 0; i < count; i++)
-		if (watcher->dirs[i].name)
+		if (watcher->dirs[i].name || watcher->dirs[i].needs_unwatching)
 			watcher->dirs[watcher->dir_count++] = watcher->dirs[i];
+	capacity = watcher->dir_count * 3 / 2 + 64;
 	dirs = reallocarray(watcher->dirs, capacity, sizeof(*dirs));
-	if (!dirs)
-		return -ENOMEM;
-	watcher->dirs = dirs;
-	watcher->status.memory_bytes += (capacity - watcher->dir_capacity) * sizeof(*dirs);
-	watcher->dir_capacity = capacity;
-	return 0;
+	if (dirs) {
+		watcher->dirs = dirs;
+		watcher->status.memory_bytes += (capacity - watcher->dir_capacity) * sizeof(*dirs);
+		watcher->dir_capacity = capacity;
+	}
+	inotify_rebuild_index(watcher);
+	return dirs ? 0 : -ENOMEM;
 }
 
 static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int parent,
@@ -184,15 +237,22 @@ static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int p
 {
 	AUTO_FREE char *copy = strdup(name);
 	struct watched_dir *w, *above, *next;
+	bool shifts;
 	size_t at;
 
 	if (!copy || (watcher->dir_count == watcher->dir_capacity && inotify_resize_dirs(watcher)))
 		return NULL;
 	at = inotify_index_of_wd(watcher, wd);
 	w = &watcher->dirs[at];
-	if (at == watcher->dir_count || w->wd != wd)
+	shifts = at < watcher->dir_count &&
+		 w->wd != wd; /* only after the descriptors have wrapped around */
+	if (at == watcher->dir_count || shifts)
 		memmove(w + 1, w, (watcher->dir_count++ - at) * sizeof(*w));
 	*w = (struct watched_dir){.name = TAKE_PTR(copy), .wd = wd, .parent_wd = parent};
+	if (shifts)
+		inotify_rebuild_index(watcher);
+	else
+		inotify_index_dir(watcher, at);
 	if ((above = inotify_find_dir(watcher, parent))) {
 		w->next_sibling_wd = above->first_child_wd;
 		above->first_child_wd = wd;
@@ -236,7 +296,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		     above = inotify_find_dir(watcher, above->parent_wd))
 			if (above == w)
 				return;
-		inotify_drop_subtree(watcher, w, false);
+		inotify_drop_subtree(watcher, w);
 		w = NULL;
 	}
 	if (!w && !(w = inotify_insert_dir(watcher, parent, name, wd))) {
@@ -245,17 +305,15 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	}
 	w->add_entries_to_changes = report || (w->needs_listing && w->add_entries_to_changes);
 	w->needs_listing = true;
-	if (w < watcher->dirs + watcher->next_dir_to_list)
-		watcher->next_dir_to_list = (size_t)(w - watcher->dirs);
+	inotify_queue_dir(watcher, w);
 }
 
 static void inotify_free_dirs(struct dir_watcher *watcher)
 {
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
-	free(TAKE_PTR(watcher->dirs));
-	watcher->dir_count = watcher->dir_capacity = watcher->next_dir_to_list = 0;
-	watcher->status.watches = watcher->status.memory_bytes = 0;
+	free(watcher->dirs);
+	hash_index_release(&watcher->dirs_by_name);
 }
 
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
@@ -286,8 +344,7 @@ static void inotify_restart(struct dir_watcher *watcher, struct changes *changes
 	dir_watcher_on_overflow(watcher, changes);
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		if (watcher->dirs[i].name)
-			(void)inotify_rm_watch(watcher->notify_fd, watcher->dirs[i].wd);
-	inotify_free_dirs(watcher);
+			inotify_drop_subtree(watcher, &watcher->dirs[i]);
 	(void)inotify_start_scan(watcher);
 }
 
@@ -314,6 +371,7 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	const bool directory = event->mask & IN_ISDIR;
 	const bool gone = event->mask & (IN_DELETE | IN_MOVED_FROM);
 	AUTO_BUF struct buf path = BUF_INIT;
+	struct watched_dir *moved;
 
 	inotify_append_path(watcher, parent, &path);
 	buf_adds(&path, event->name);
@@ -332,12 +390,9 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	if (!(event->mask & IN_MOVED_FROM))
 		return;
 	/* A directory that was moved away would keep its watch under the old name. */
-	for (struct watched_dir *w = inotify_find_dir(watcher, parent->first_child_wd);
-	     directory && w; w = inotify_find_dir(watcher, w->next_sibling_wd))
-		if (!strcmp(w->name, event->name)) {
-			inotify_drop_subtree(watcher, w, true);
-			break;
-		}
+	moved = directory ? inotify_find_child(watcher, event->wd, event->name) : NULL;
+	if (moved)
+		inotify_drop_subtree(watcher, moved);
 	inotify_recheck_moved_name(watcher, event->wd, path.data, changes);
 }
 
@@ -353,43 +408,47 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 		at += (ssize_t)(sizeof(*event) + event->len);
 		if (event->mask & IN_Q_OVERFLOW) {
 			inotify_restart(watcher, changes);
-			break; /* later events refer to watches that have been removed */
+			break; /* later events refer to directories that have been dropped */
 		}
 		if (w && !w->parent_wd &&
 		    event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
 			return DIR_WATCHER_ROOT_LOST;
 		if (w && event->mask & IN_IGNORED)
-			inotify_drop_subtree(watcher, w, false);
+			inotify_drop_subtree(watcher, w);
 		else if (w && event->len)
 			inotify_on_entry_event(watcher, event, w, changes);
 	}
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int inotify_scan_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
+/* Unwatches the next queued directory, or starts listing it. Returns false if none is queued. */
+static bool inotify_take_queued_dir(struct dir_watcher *watcher)
 {
-	for (size_t done = 0;
-	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->next_dir_to_list < watcher->dir_count;) {
-		struct watched_dir *w = &watcher->dirs[watcher->next_dir_to_list++];
-		AUTO_BUF struct buf path = BUF_INIT;
-		int r;
+	AUTO_BUF struct buf path = BUF_INIT;
+	struct watched_dir *w;
+	int r;
 
-		if (!w->needs_listing)
-			continue;
-		w->needs_listing = false;
-		done++;
-		inotify_append_path(watcher, inotify_find_dir(watcher, w->parent_wd), &path);
-		buf_adds(&path, w->name);
-		r = buf_error(&path) ?
-			    -ENOMEM :
-			    dir_watcher_list_directory(watcher, path.data, w->wd,
-						       w->add_entries_to_changes ? changes : NULL);
-		if (r == -ENOMEM)
-			watcher->status.watch_error = ENOMEM;
-		if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
-			inotify_drop_subtree(watcher, w, true);
+	do {
+		if (watcher->next_dir_to_list == watcher->dir_count)
+			return false;
+		w = &watcher->dirs[watcher->next_dir_to_list++];
+	} while (!w->needs_listing && !w->needs_unwatching);
+	if (w->needs_unwatching) {
+		(void)inotify_rm_watch(watcher->notify_fd, w->wd);
+		w->needs_unwatching = false;
+		return true;
 	}
-	return watcher->next_dir_to_list < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
+	w->needs_listing = false;
+	inotify_append_path(watcher, inotify_find_dir(watcher, w->parent_wd), &path);
+	buf_adds(&path, w->name);
+	r = buf_error(&path) ?
+		    -ENOMEM :
+		    dir_watcher_start_listing(watcher, path.data, w->wd, w->add_entries_to_changes);
+	if (r == -ENOMEM)
+		watcher->status.watch_error = ENOMEM;
+	if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
+		inotify_drop_subtree(watcher, w);
+	return true;
 }
 
 /* fanotify ------------------------------------------------------------------------------------- */
@@ -512,30 +571,70 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int fanotify_scan_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
+/* Starts listing the next queued directory. Returns false if none is queued. */
+static bool fanotify_take_queued_dir(struct dir_watcher *watcher, struct changes *changes)
 {
 	struct buf *pending = &watcher->pending_dirs;
+	const char *last;
 
-	if (watcher->status.scanning)
-		(void)dir_watcher_list_directory(watcher, "", 0, NULL);
-	for (size_t i = 0; i < DIR_WATCHER_DIRS_PER_STEP && pending->length; i++) {
-		char *last = memrchr(pending->data, '\0', pending->length);
-		AUTO_FREE char *path = strdup(last + 1);
-
-		pending->length = (size_t)(last - pending->data);
-		if (!path || dir_watcher_list_directory(watcher, path, 0, changes) == -ENOMEM)
-			changes_require_full_sync(changes);
+	if (!watcher->top_dir_listed) {
+		watcher->top_dir_listed = true;
+		(void)dir_watcher_start_listing(watcher, "", 0, false);
+		return true;
 	}
-	return pending->length ? DIR_WATCHER_MORE_WORK : 0;
+	if (!pending->length)
+		return false;
+	last = memrchr(pending->data, '\0', pending->length);
+	if (dir_watcher_start_listing(watcher, last + 1, 0, true) == -ENOMEM)
+		changes_require_full_sync(changes);
+	pending->length = (size_t)(last - pending->data);
+	return true;
+}
+
+/* Listing -------------------------------------------------------------------------------------- */
+
+static void dir_watcher_list_next_entry(struct dir_watcher *watcher, struct changes *changes)
+{
+	struct dir_listing *listing = &watcher->listing;
+	const struct fs_entry *e = &listing->walk.entry;
+
+	if (!walk_next(&listing->walk)) {
+		if (listing->walk.error == -ENOMEM && watcher->uses_fanotify)
+			changes_require_full_sync(changes);
+		else if (listing->walk.error == -ENOMEM)
+			watcher->status.watch_error = ENOMEM;
+		walk_release(&listing->walk);
+		return;
+	}
+	listing->walk.descend = false;
+	if (listing->walk.excluded)
+		return;
+	top_level_entry_add(watcher, e->path);
+	if (listing->reports_entries)
+		changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
+			    e->path);
+	if (entry_is_directory(e) && !watcher->uses_fanotify)
+		inotify_watch(watcher, listing->wd, e->path, listing->reports_entries);
+	else if (entry_is_directory(e) && listing->reports_entries)
+		fanotify_queue_directory(&watcher->pending_dirs, e->path, changes);
+}
+
+static int dir_watcher_scan_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
+{
+	for (struct slice slice = slice_start(); slice_take_step(&slice);)
+		if (watcher->listing.walk.dir_stream)
+			dir_watcher_list_next_entry(watcher, changes);
+		else if (watcher->uses_fanotify ? !fanotify_take_queued_dir(watcher, changes) :
+						  !inotify_take_queued_dir(watcher))
+			return 0;
+	return DIR_WATCHER_MORE_WORK;
 }
 
 /* Entry points --------------------------------------------------------------------------------- */
 
-int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, int wd,
-			       struct changes *changes)
+int dir_watcher_start_listing(struct dir_watcher *watcher, const char *path, int wd, bool report)
 {
-	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-	const struct fs_entry *e = &walk.entry;
+	struct dir_listing *listing = &watcher->listing;
 	AUTO_CLOSE int directory = -1;
 	struct stat st;
 	int r = -ENOENT;
@@ -547,20 +646,12 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
 	if (fstat(directory, &st) < 0 || st.st_dev != watcher->root_stat.st_dev)
 		return -EXDEV;
-	walk_start_single_dir(&walk, TAKE_FD(directory), path, watcher->filter);
-	for (; walk_next(&walk); walk.descend = false) {
-		if (walk.excluded)
-			continue;
-		top_level_entry_add(watcher, e->path);
-		if (changes)
-			changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
-				    e->path);
-		if (entry_is_directory(e) && !watcher->uses_fanotify)
-			inotify_watch(watcher, wd, e->path, changes != NULL);
-		else if (entry_is_directory(e) && changes)
-			fanotify_queue_directory(&watcher->pending_dirs, e->path, changes);
-	}
-	return walk.error;
+	walk_start_single_dir(&listing->walk, TAKE_FD(directory), path, watcher->filter);
+	/* readdir() buffers names, and top_level_entries must not get one whose deletion was just handled. */
+	listing->walk.skip_file_stat = *path != '\0';
+	listing->wd = wd;
+	listing->reports_entries = report;
+	return listing->walk.error;
 }
 
 int dir_watcher_open(const char *directory, const struct filter *filter, bool fanotify,
@@ -573,6 +664,7 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 		return -ENOMEM;
 	*watcher = (struct dir_watcher){.uses_fanotify = fanotify,
 					.pending_dirs = BUF_INIT,
+					.listing.walk = DIR_WALK_INIT,
 					.filter = filter,
 					.directory = trusted_path_resolve(directory),
 					.status.scanning = true,
@@ -597,6 +689,7 @@ void dir_watcher_close(struct dir_watcher **watcher)
 	if (!w)
 		return;
 	inotify_free_dirs(w);
+	walk_release(&w->listing.walk);
 	buf_release(&w->pending_dirs);
 	cleanup_close(&w->top_dir_fd);
 	cleanup_close(&w->notify_fd);
@@ -614,8 +707,7 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 		r = watcher->uses_fanotify ? fanotify_read_events(watcher, changes) :
 					     inotify_read_events(watcher, changes);
 	if (!r)
-		r = watcher->uses_fanotify ? fanotify_scan_queued_dirs(watcher, changes) :
-					     inotify_scan_queued_dirs(watcher, changes);
+		r = dir_watcher_scan_queued_dirs(watcher, changes);
 	if (!r && watcher->status.scanning) { /* changes made before the scan caused no event */
 		changes_require_full_sync(changes);
 		dir_watcher_set_baseline(watcher);
@@ -631,6 +723,7 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	const struct top_level_entries *e = &watcher->top_level_entries;
 	struct dir_watcher_status status = watcher->status;
 
+	status.memory_bytes += 2 * watcher->dirs_by_name.capacity * sizeof(uint32_t);
 	/* A single file does not count, because editors replace files that way. */
 	status.content_replaced = !e->overflowed && !e->surviving_entry_count &&
 				  e->deleted_count_dirs_twice > 1;

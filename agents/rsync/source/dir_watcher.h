@@ -16,6 +16,8 @@
 #include <sys/stat.h>
 
 #include "base/buf.h"
+#include "base/hash.h"
+#include "rsync/state/entry.h"
 #include "rsync/state/path_times.h"
 
 struct changes;
@@ -43,6 +45,13 @@ struct top_level_entries {
 	bool overflowed;		 /* `first_baseline_by_name` has overflowed */
 };
 
+/* The directory that is being listed, over several steps if it is large. */
+struct dir_listing {
+	struct dir_walk walk; /* walk.dir_stream is NULL if there is none */
+	int wd;		      /* its inotify watch */
+	bool reports_entries;
+};
+
 struct dir_watcher {
 	bool uses_fanotify;
 	const struct filter *filter;
@@ -52,11 +61,15 @@ struct dir_watcher {
 	int notify_fd; /* call dir_watcher_step() when it is readable */
 	struct dir_watcher_status status;
 	struct top_level_entries top_level_entries;
+	struct dir_listing listing;
 
 	/* inotify: sorted by wd; the kernel assigns them in increasing order */
 	struct watched_dir *dirs;
 	size_t dir_count, dir_capacity;
-	size_t next_dir_to_list; /* no directory before this index is queued */
+	struct hash_index dirs_by_name; /* by parent and name */
+	size_t next_dir_to_list;	/* no directory before this index is queued */
+
+	bool top_dir_listed;	 /* fanotify: in the current scan */
 	struct buf pending_dirs; /* fanotify: moved-in directories to list, each after a NUL */
 };
 
@@ -74,7 +87,7 @@ enum dir_watcher_outcome {
 };
 
 /*
- * Processes at most 256 directories or 16 KiB of events. Returns 0 if there is nothing to do until `notify_fd`
+ * Processes 16 KiB of events, and one slice of listing. Returns 0 if there is nothing to do until `notify_fd`
  * is readable, or one of the values above. After a scan the set is marked as full, since changes may have
  * been missed.
  */
@@ -92,8 +105,7 @@ void top_level_entry_add(struct dir_watcher *watcher, const char *path);
 void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool directory);
 
 /*
- * Lists one directory ("" for the top), and queues its subdirectories. Unless `changes` is NULL, its
- * entries are added to them. `wd` is its inotify watch. Returns 0 or -errno.
+ * Starts listing one directory ("" for the top), which queues its subdirectories. With `report`, its
+ * entries are added to the changes. `wd` is its inotify watch. Returns 0 or -errno.
  */
-int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, int wd,
-			       struct changes *changes);
+int dir_watcher_start_listing(struct dir_watcher *watcher, const char *path, int wd, bool report);

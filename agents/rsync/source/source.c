@@ -25,6 +25,7 @@
 #include "rsync/state/path_times.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/replaced.h"
+#include "rsync/state/slice.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/unreplicated_scan.h"
 
@@ -238,7 +239,7 @@ static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 
 static void tracker_scan_step(void *data)
 {
-	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
+	struct slice slice = slice_start();
 	struct file_tracker *t = data;
 
 	if (t->receipts_fd < 0) {
@@ -247,8 +248,8 @@ static void tracker_scan_step(void *data)
 	}
 	while (walk_next_replicated(&t->walk)) {
 		tracker_scan_entry(t, &t->walk.entry);
-		if (deadline_passed(&slice)) {
-			loop_timer_set(&t->scan_step_timer, 1);
+		if (!slice_take_step(&slice)) {
+			loop_timer_set(&t->scan_step_timer, 0);
 			return;
 		}
 	}
@@ -598,13 +599,13 @@ static void source_read_watcher(void *data)
  */
 static void source_open_files_scan_step(void *data)
 {
-	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
+	struct slice slice = slice_start();
 	struct source *s = data;
 
 	while (walk_next_replicated(&s->open_files_scan)) {
 		if (entry_is_open_for_writing(&s->open_files_scan.entry))
 			changes_add(&s->open_files, CHANGE_FILE, s->open_files_scan.entry.path);
-		if (deadline_passed(&slice)) {
+		if (!slice_take_step(&slice)) {
 			loop_timer_set(&s->open_files_scan_timer, 0);
 			return;
 		}

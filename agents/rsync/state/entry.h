@@ -73,11 +73,9 @@ bool path_is_within(const char *path, const char *above);
 
 /*
  * An iterator over everything below a directory, parents before their children. It yields one entry
- * per call, so that a caller can return to the event loop in between. Symbolic links are not
- * followed; mounts and excluded directories are yielded but not entered.
+ * per call, so that a caller can return to the event loop in between (rsync/state/slice.h).
+ * Symbolic links are not followed; mounts and excluded directories are yielded but not entered.
  */
-
-#define WALK_TIME_SLICE_MS 20 /* time for file operations between two turns of the event loop */
 
 struct dir_walk {
 	struct fs_entry entry; /* the current entry; valid until the next walk_next() */

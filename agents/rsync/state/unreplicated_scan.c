@@ -12,6 +12,7 @@
 #include "rsync/config.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/slice.h"
 #include "rsync/state/trusted_path.h"
 
 #define SCAN_INTERVAL_MAX_MS 3600000
@@ -85,10 +86,11 @@ static void unreplicated_scan_reset(struct unreplicated_scan *s)
 	s->unreplicated_count = 0;
 }
 
+/* Only the time limits a slice here: most entries need no system call, and "sync" awaits no second slice. */
 static void unreplicated_scan_step(void *data)
 {
 	struct unreplicated_scan *s = data;
-	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
+	const struct deadline slice = deadline_in(SLICE_TIME_MS);
 	const long long started = clock_ns(CLOCK_MONOTONIC);
 	bool more = true;
 
@@ -108,7 +110,7 @@ static void unreplicated_scan_step(void *data)
 	}
 	s->elapsed_ns += clock_ns(CLOCK_MONOTONIC) - started;
 	if (more) {
-		loop_timer_set(&s->step_timer, WALK_TIME_SLICE_MS);
+		loop_timer_set(&s->step_timer, SLICE_TIME_MS);
 		return;
 	}
 	if (s->unreplicated_count > UNREPLICATED_LISTED_MAX)
@@ -130,7 +132,7 @@ void unreplicated_scan_run_if_due(struct unreplicated_scan *s)
 
 void unreplicated_scan_run_if_small_dir(struct unreplicated_scan *s)
 {
-	if (s->top_fd < 0 && s->elapsed_ns < WALK_TIME_SLICE_MS * NS_PER_MS)
+	if (s->top_fd < 0 && s->elapsed_ns < SLICE_TIME_MS * NS_PER_MS)
 		unreplicated_scan_step(s);
 }
 

@@ -18,6 +18,7 @@
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
+#include "rsync/state/slice.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/large_files.h"
@@ -236,27 +237,6 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 	return PASS_REVALIDATE_RECEIPTS;
 }
 
-/* Adds unverified files to `differences` for a checksum comparison, unless open for writing. */
-static void pass_queue_unverified_files(struct sync_pass *p)
-{
-	struct pass_history *history = p->ctx->pass_history;
-	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
-	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
-
-	changes_move(&files, &history->content_unverified_files);
-	for (size_t i = 0; i < files.count; i++) {
-		const char *path = files.items[i].path;
-		const bool equal = path_matches_source(p, path);
-
-		if (equal && (entry_open(p->installer.top_fd, path, &e) || !entry_is_file(&e) ||
-			      receipts_has(p->installer.receipts_fd, &e)))
-			continue;
-		changes_add(&history->content_unverified_files, CHANGE_FILE, path);
-		if (equal && !entry_is_open_for_writing(&e))
-			changes_add(&p->differing_paths, CHANGE_FILE, path);
-	}
-}
-
 /* Comparison ----------------------------------------------------------------------------------- */
 
 static void pass_add_difference(const struct rsync_output_item *item, void *data)
@@ -389,8 +369,11 @@ static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 	const struct fs_entry *e = &p->walk.entry;
 	enum checksum_reason reason;
 
-	if (!walk_next_replicated(&p->walk))
+	if (p->checksum_files.count == PULL_CHUNK_PATHS)
 		return PASS_COMPARE_CHECKSUMS;
+	if (!walk_next_replicated(&p->walk))
+		return changes_has_any(&p->checksum_files) ? PASS_COMPARE_CHECKSUMS :
+							     PASS_MERGE_ANNOUNCED_PATHS;
 	reason = entry_is_file(e) ? checksum_reason(p, e) : CHECKSUM_NOT_NEEDED;
 	if (reason == CHECKSUM_NOT_NEEDED || !path_matches_source(p, e->path) ||
 	    changes_find(p->options.announced_paths, e->path))
@@ -427,9 +410,15 @@ static enum pass_step pass_compare_checksums(struct sync_pass *p)
 
 	if (p->checksum_files.needs_full_sync)
 		record_failure(p, OUTCOME_FAILED, "out of memory");
-	if (p->checksum_files.count)
+	else
 		pass_start_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
-	return PASS_MERGE_ANNOUNCED_PATHS;
+	return PASS_END_CHECKSUM_CHUNK;
+}
+
+static enum pass_step pass_end_checksum_chunk(struct sync_pass *p)
+{
+	changes_clear(&p->checksum_files);
+	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
 /* Requests an arbitrary path, since rsync sends the top directory's attributes with any path. */
@@ -449,17 +438,38 @@ static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 	const char *path;
 
-	if (p->announced_path_index == p->options.announced_paths->count) {
-		pass_queue_unverified_files(p);
-		if (p->top_dir_differs)
-			pass_request_top_dir_attributes(p);
-		return PASS_SELECT_PATHS;
-	}
+	if (p->announced_path_index == p->options.announced_paths->count)
+		return PASS_MERGE_UNVERIFIED_FILES;
 	path = p->options.announced_paths->items[p->announced_path_index++].path;
 	if (path_matches_source(p, path) && !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
 		changes_add(&p->differing_paths, CHANGE_FILE, path);
 	return PASS_MERGE_ANNOUNCED_PATHS;
+}
+
+/* Adds an unverified file to the differences for a checksum comparison, unless it is open for writing. */
+static enum pass_step pass_merge_unverified_files(struct sync_pass *p)
+{
+	struct changes *unverified = &p->ctx->pass_history->content_unverified_files;
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+	const char *path;
+	bool equal;
+
+	if (p->unverified_file_index >= unverified->count) {
+		changes_move(unverified, &p->still_unverified_files);
+		if (p->top_dir_differs)
+			pass_request_top_dir_attributes(p);
+		return PASS_SELECT_PATHS;
+	}
+	path = unverified->items[p->unverified_file_index++].path;
+	equal = path_matches_source(p, path);
+	if (equal && (entry_open(p->installer.top_fd, path, &e) || !entry_is_file(&e) ||
+		      receipts_has(p->installer.receipts_fd, &e)))
+		return PASS_MERGE_UNVERIFIED_FILES;
+	changes_add(&p->still_unverified_files, CHANGE_FILE, path);
+	if (equal && !entry_is_open_for_writing(&e))
+		changes_add(&p->differing_paths, CHANGE_FILE, path);
+	return PASS_MERGE_UNVERIFIED_FILES;
 }
 
 /* Snapshots ------------------------------------------------------------------------------------ */
@@ -595,12 +605,12 @@ static enum pass_step pass_prune_snapshots(struct sync_pass *p)
 
 static void pass_on_files_staged(void *data)
 {
-	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
+	struct slice slice = slice_start();
 	struct sync_pass *p = data;
 	bool more = !p->stopping && !p->transfer.skipped_large_files.count;
 
 	p->transfer.pull_results_usable = p->transfer.pull_had_errors = false;
-	while (more && !deadline_passed(&slice))
+	while (more && slice_take_step(&slice))
 		more = transfer_install(p) == PASS_INSTALL;
 }
 
@@ -678,7 +688,7 @@ static bool pass_can_continue(const struct sync_pass *p)
 	       (p->step == PASS_INSTALL || outcome_has_usable_results(p->result.outcome));
 }
 
-/* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
+/* Runs steps until one waits for a child or the slice ends. Each step returns the next one. */
 static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct sync_pass *) = {
@@ -687,7 +697,9 @@ static void pass_run(void *data)
 		[PASS_LIST_REPLACED_ON_SOURCE] = pass_list_replaced_on_source,
 		[PASS_CHOOSE_CHECKSUM_FILES] = pass_choose_checksum_files,
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
+		[PASS_END_CHECKSUM_CHUNK] = pass_end_checksum_chunk,
 		[PASS_MERGE_ANNOUNCED_PATHS] = pass_merge_announced_paths,
+		[PASS_MERGE_UNVERIFIED_FILES] = pass_merge_unverified_files,
 		[PASS_SELECT_PATHS] = transfer_select_paths,
 		[PASS_REMOVE_UNFINISHED_SNAPSHOT] = pass_remove_unfinished_snapshot,
 		[PASS_COPY_SNAPSHOT] = pass_copy_snapshot,
@@ -701,11 +713,11 @@ static void pass_run(void *data)
 		[PASS_SAVE_SNAPSHOT_CONFLICTS] = pass_save_snapshot_conflicts,
 		[PASS_PRUNE_SNAPSHOTS] = pass_prune_snapshots,
 	};
-	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
+	struct slice slice = slice_start();
 	struct sync_pass *p = data;
 
 	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
-		if (!pass_can_continue(p) || deadline_passed(&slice)) {
+		if (!pass_can_continue(p) || !slice_take_step(&slice)) {
 			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->call_done_timer,
 				       0);
 			return;
@@ -729,6 +741,7 @@ void pass_kill(struct sync_pass **pass)
 	installer_close(&p->installer);
 	changes_clear(&p->differing_paths);
 	changes_clear(&p->checksum_files);
+	changes_clear(&p->still_unverified_files);
 	walk_release(&p->walk);
 	changes_clear(&p->replaced_on_source.paths);
 	buf_release(&p->snapshot_to_prune);

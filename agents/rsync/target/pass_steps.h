@@ -134,9 +134,11 @@ enum pass_step {
 	PASS_SCAN_DIFFERENCES, /* lists the differences by size and time */
 	PASS_REVALIDATE_RECEIPTS,
 	PASS_LIST_REPLACED_ON_SOURCE,
-	PASS_CHOOSE_CHECKSUM_FILES,
+	PASS_CHOOSE_CHECKSUM_FILES, /* this step and the next two repeat for each chunk of files */
 	PASS_COMPARE_CHECKSUMS,
+	PASS_END_CHECKSUM_CHUNK,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
+	PASS_MERGE_UNVERIFIED_FILES,
 	PASS_SELECT_PATHS,
 	PASS_REMOVE_UNFINISHED_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
 	PASS_COPY_SNAPSHOT,		 /* creates the new snapshot */
@@ -167,9 +169,11 @@ struct sync_pass {
 	int64_t pre_upgrade_synced_until_ns;
 	struct buf directory; /* path of the directory that it works on */
 
-	struct changes differing_paths; /* found by a comparison */
-	struct changes checksum_files;
-	struct dir_walk walk; /* for revalidation, then to find the sample */
+	struct changes differing_paths;	       /* found by a comparison */
+	struct changes checksum_files;	       /* the current chunk */
+	struct changes still_unverified_files; /* replaces history.content_unverified_files */
+	size_t unverified_file_index;	       /* position in the latter */
+	struct dir_walk walk;		       /* for revalidation, then to find the sample */
 	struct replaced_files
 		replaced_on_source; /* only if options.changes_missed_since_s is set */
 	unsigned source_scan_polls;

@@ -397,6 +397,7 @@ static uint64_t add_checksum_batch_to_list(struct pull *pull)
 	const int top_fd = pull->options.kind == PULL_FETCH_PATHS ? pull->options.staging_fd :
 								    pull->rsync_cwd_fd;
 	uint64_t bytes = 0;
+	size_t files = 0;
 
 	for (; pull->needs_checksum_run && pull->next_checksum_index < pull->options.paths->count;
 	     pull->next_checksum_index++) {
@@ -412,7 +413,8 @@ static uint64_t add_checksum_batch_to_list(struct pull *pull)
 								 .path = path,
 								 .over_max_size = true},
 				     pull);
-		} else if (bytes && bytes + e.st.stx_size > CHECKSUM_CHUNK_BYTES) {
+		} else if (files++ == PULL_CHUNK_PATHS ||
+			   (bytes && bytes + e.st.stx_size > CHECKSUM_CHUNK_BYTES)) {
 			break;
 		} else {
 			bytes += e.st.stx_size;

@@ -18,6 +18,9 @@ struct daemon_context;
 struct fault;
 struct pull;
 
+/* The limit for a list of paths. rsync checks each received name against the whole list, in quadratic time. */
+#define PULL_CHUNK_PATHS 2500
+
 enum pull_kind {
 	PULL_FETCH_PATHS,	/* transfers the listed paths */
 	PULL_SCAN_DIFFERENCES,	/* dry run of the whole directory, with deletions */
