@@ -194,7 +194,8 @@ const struct param rsync_params[] = {
 		.brief = "conflict store",
 		.help = "Where a target saves local files before it overwrites or deletes them, in "
 			"subdirectories named after the time and generation. The default is "
-			".quorate/conflicts in the replicated directory. Keep it on the same mount:"
+			".quorate/conflicts in the replicated directory or, with mode=snapshot, "
+			"DIRECTORY.snapshots/.conflicts. Keep it on the same mount:"
 			" otherwise files are copied, and later writes to an open file are not "
 			"saved.",
 	},
@@ -482,8 +483,6 @@ static const char *config_combination_error(const struct rsync_config *c)
 		return "network must include a prefix length, as in 10.0.0.0/24";
 	if (c->lag_fail && c->lag_fail < c->lag_degraded)
 		return "lag_fail must not be shorter than lag_degraded";
-	if (c->mode == CONFIG_MODE_SNAPSHOT && c->conflict_dir == NULL)
-		return "mode=snapshot needs conflict_dir: a path outside the replicated directory";
 	if (c->mode == CONFIG_MODE_SNAPSHOT && c->require_mountpoint)
 		return "mountpoint=yes cannot be combined with mode=snapshot, which makes the directory a symbolic link";
 	return NULL;

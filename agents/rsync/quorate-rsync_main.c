@@ -29,8 +29,10 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/entry.h"
+#include "rsync/state/filter.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/target/snapshot.h"
 
 #define CLI_PROGRAM "quorate-rsync"
 #define CLI_REQUEST_TIMEOUT_MS 86400000LL /* the initial synchronization may take hours */
@@ -360,6 +362,48 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 		   COMMAND_OK;
 }
 
+/* The check reads the whole snapshot, so it runs here instead of in the daemon's event loop. */
+static int cli_run_rollback(const struct command_line *line)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_CONFIG struct rsync_config *config = NULL;
+	AUTO_FILTER struct filter filter = FILTER_INIT;
+	struct fault fault = FAULT_INIT;
+	struct local_daemon daemon;
+	int r = lookup_one_daemon(line, line->operands[0], &daemon);
+
+	if (r)
+		return r;
+	r = record_load(&record, daemon.run_base_path);
+	if (!r)
+		r = config_read(&record, &config, &fault);
+	if (!r)
+		r = filter_load_from_config(config, &filter, &fault);
+	if (!r && config->mode == CONFIG_MODE_SNAPSHOT) {
+		r = cli_require_source_role(&daemon, &fault);
+		if (r == -EINVAL) /* the daemon explains why a target cannot roll back */
+			return send_request(line);
+		/* A directory that has replaced the link becomes the current snapshot. */
+		if (!r && !access(config->directory, F_OK))
+			r = snapshot_init_layout(config->directory, &fault);
+		if (!r)
+			r = snapshot_check_rollback(config->directory, &filter, &fault);
+	}
+	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
+		   send_request(line);
+}
+
+/* Runs "check-path PATH" for "quorate check". Prints the reason and fails if a link in the path is refused. */
+static int cli_run_check_path(const struct command_line *line)
+{
+	struct fault fault = FAULT_INIT;
+	AUTO_CLOSE int directory = -1;
+
+	if (trusted_path_open(line->operands[0], &directory, &fault) != -ELOOP)
+		return COMMAND_OK;
+	return command_fail(line, "%s", fault.reason);
+}
+
 /* The commands --------------------------------------------------------------------------------- */
 
 /* A command whose only operand is the resource. */
@@ -412,7 +456,7 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("accept", send_request,
 			 "declare the local directory valid although the guard rejects it",
 			 ignored_options),
-	RESOURCE_COMMAND("rollback", send_request,
+	RESOURCE_COMMAND("rollback", cli_run_rollback,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 ignored_options),
 	RESOURCE_COMMAND("conflicts", cli_run_conflicts_or_restore,
@@ -424,6 +468,11 @@ static const struct command *const commands[] = {
 				.min_operands = 1,
 				.max_operands = 1,
 				.run = run_daemon},
+	&(const struct command){.name = "check-path",
+				.operand_usage = "PATH",
+				.min_operands = 1,
+				.max_operands = 1,
+				.run = cli_run_check_path},
 	NULL,
 };
 

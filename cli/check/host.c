@@ -128,6 +128,19 @@ static void rule_mysql_resync_impossible(const struct resource_rule_context *che
 		id);
 }
 
+static void rule_rsync_link_untrusted(const struct resource_rule_context *check)
+{
+	const char *id = check->resource->id;
+	const char *reason = host_fact(check->input, "refused-link.", id);
+	const char *directory = cib_parameter(check->cib, check->resource, "directory");
+
+	if (!reason || !directory)
+		return;
+	findings_add(check->findings, "%s: %s cannot replicate: %s", host_node_name(check->input),
+		     id, reason);
+	findings_add_fix(check->findings, "namei -l %s   # check where each link leads", directory);
+}
+
 /* The finding names the node on which to run the fix. */
 static void suggest_database_setting_fix(const struct resource_rule_context *check, const char *fix)
 {
@@ -488,6 +501,7 @@ const struct check_rule host_rules[] = {
 	{"module-missing", .check_cluster = rule_ipvs_module_missing},
 	{"program-missing", .check_cluster = rule_backup_tool_missing},
 	{"copy-impossible", .check_resource = rule_mysql_resync_impossible},
+	{"rsync-link-untrusted", .check_resource = rule_rsync_link_untrusted},
 	{"database-setting-unsafe", .check_resource = rule_mysql_setting_unsafe},
 	{"forwarding-off", .check_resource = rule_ip_forwarding_off},
 	{"ipv6-off", .check_resource = rule_ipv6_off},

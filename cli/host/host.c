@@ -307,6 +307,37 @@ static void record_mysql_resync_obstacle(const struct cib *cib,
 		set_host_fact(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
 }
 
+/* Asks the agent's own code whether it refuses a symbolic link in one of the resource's paths. */
+static void record_rsync_refused_link(const struct cib *cib, const struct cib_primitive *resource,
+				      const struct deadline *deadline, struct record *facts)
+{
+	static const struct {
+		const char *parameter, *suffix;
+	} paths[] = {{"directory", ""}, {"directory", ".snapshots"}, {"conflict_dir", ""}};
+	char program[DAEMON_PROGRAM_PATH_MAX];
+
+	if (daemon_find_program("quorate-rsync", program, NULL))
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(paths); i++) {
+		const char *value = cib_parameter(cib, resource, paths[i].parameter);
+		AUTO_BUF struct buf path = BUF_INIT, output = BUF_INIT;
+		char *text;
+		int status;
+
+		if (!value || *value != '/')
+			continue;
+		buf_addf(&path, "%s%s", value, paths[i].suffix);
+		if (spawn_run((const char *const[]){program, "check-path", path.data, NULL},
+			      deadline, &output, &status))
+			continue;
+		text = strstr(output.data, "refusing symbolic link ");
+		if (text) {
+			set_host_fact(facts, "refused-link.", resource->id, strsep(&text, "\n"));
+			return;
+		}
+	}
+}
+
 const char *const secret_file_parameters[] = {
 	"token_file",
 	"serviceaccount",
@@ -440,6 +471,8 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 		read_needrestart_units(&deadline, facts);
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
+		if (resource_has_agent(primitive, "ocf:quorate:rsync"))
+			record_rsync_refused_link(cib, primitive, &deadline, facts);
 		if (!resource_has_agent(primitive, "ocf:quorate:mysql"))
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);

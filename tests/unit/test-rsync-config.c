@@ -58,7 +58,6 @@ static void test_invalid_rsync_parameters_are_refused(void **state)
 		{"transport=ssh\nparam.secrets_file=/etc/s", "secrets_file"},
 		{"transport=tls", "tls_certificate_file"},
 		{"secrets_file=/etc/s\nparam.tls_ca_file=/etc/ca", "tls_"},
-		{"secrets_file=/etc/s\nparam.mode=snapshot", "conflict_dir"},
 		{"secrets_file=/etc/s\nparam.exclude=a*** b", "exclude: 'a***': "},
 		{"secrets_file=/etc/s\nparam.hooks=make", "hooks"},
 		{"secrets_file=/etc/s\nparam.hooks=a b => make", "hooks"},

@@ -73,6 +73,28 @@ static void test_creates_and_switches_directory_snapshots(void **state)
 	assert_string_equal(current(scratch, "www"), "000000013.000000003");
 }
 
+static void test_directory_that_replaces_the_link_becomes_newest_snapshot(void **state)
+{
+	struct scratch *scratch = *state;
+	AUTO_FREE char *www = strdup(scratch_path(scratch, "www"));
+
+	assert_int_equal(snapshot_init_layout(www, NULL), 0);
+	scratch_write(scratch, "www/f", "0");
+	make_new(scratch, "1");
+	assert_int_equal(snapshot_switch(www, 12, NULL), 0);
+	assert_int_equal(unlink(www), 0);
+	assert_int_equal(mkdir(www, 0755), 0);
+	scratch_write(scratch, "www/deployed", "2");
+	/* As after a crash before the exchange. */
+	assert_int_equal(symlink("x", scratch_path(scratch, "www.snapshots/000000012.000000002")),
+			 0);
+	assert_int_equal(snapshot_init_layout(www, NULL), 0);
+	assert_string_equal(current(scratch, "www"), "000000012.000000002");
+	assert_int_equal(access(scratch_path(scratch, "www/deployed"), F_OK), 0);
+	assert_int_equal(snapshot_roll_back(www, NULL), 0);
+	assert_string_equal(current(scratch, "www"), "000000012.000000001");
+}
+
 static void test_snapshot_setup_creates_missing_directory(void **state)
 {
 	struct scratch *scratch = *state;
@@ -96,6 +118,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_creates_and_switches_directory_snapshots,
 						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_directory_that_replaces_the_link_becomes_newest_snapshot,
+			scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_snapshot_setup_creates_missing_directory,
 						scratch_setup, scratch_teardown),
 	};

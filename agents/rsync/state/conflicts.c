@@ -20,8 +20,27 @@
 #define CONFLICTS_DATE_FORMAT "%Y%m%d-%H%M%S"
 #define CONFLICTS_SET_NAME_GLOB "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
+/* Inside the directory, the store would be copied into each snapshot, and revert with a rollback. */
+static int open_store_beside_snapshots(const char *directory, bool create, int *ret_fd,
+				       struct fault *fault)
+{
+	AUTO_BUF struct buf path = BUF_INIT;
+	AUTO_CLOSE int snapshots = -1;
+	int r;
+
+	buf_addf(&path, "%s" SNAPSHOTS_DIR_SUFFIX, directory);
+	r = buf_error(&path) ? -ENOMEM : trusted_path_open(path.data, &snapshots, fault);
+	if (r)
+		return r;
+	r = create ? private_dir_make_subdir(snapshots, SNAPSHOT_CONFLICTS_NAME, ret_fd) :
+		     untrusted_dir_open_subdir(snapshots, SNAPSHOT_CONFLICTS_NAME, ret_fd);
+	return fault_set_errno(fault, r, "cannot open %s/" SNAPSHOT_CONFLICTS_NAME, path.data);
+}
+
 int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd, struct fault *fault)
 {
+	if (!config->conflict_dir && config->mode == CONFIG_MODE_SNAPSHOT)
+		return open_store_beside_snapshots(config->directory, create, ret_fd, fault);
 	if (!config->conflict_dir)
 		return private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_fd, fault);
 	return create ? trusted_path_mkdirs(config->conflict_dir, ret_fd, fault) :
@@ -140,15 +159,18 @@ void conflicts_find_newest_set(const struct rsync_config *config, char path[CONF
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
 	const char *base = config->conflict_dir ? config->conflict_dir : config->directory;
-	const char *below = config->conflict_dir ? "" :
-						   CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME "/";
+	const char *below = "/" CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME;
 	AUTO_CLOSE int store = -1;
 
 	*path = '\0';
+	if (config->conflict_dir)
+		below = "";
+	else if (config->mode == CONFIG_MODE_SNAPSHOT)
+		below = SNAPSHOTS_DIR_SUFFIX "/" SNAPSHOT_CONFLICTS_NAME;
 	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
 	for (int i = sets.count - 1; i >= 0 && !*path; i--)
 		if (!conflict_set_is_legacy(sets.items[i]->d_name))
-			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s", base, below,
+			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s%s/%.95s", base, below,
 				       sets.items[i]->d_name);
 }

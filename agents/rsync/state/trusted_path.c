@@ -20,11 +20,19 @@
 
 #define TRUSTED_PATH_SYMLINKS_MAX 40 /* the kernel's limit for one path */
 
+/* A link that another user may have placed. The directory at the end of the path decides on it. */
+struct doubtful_link {
+	char name[NAME_MAX + 1]; /* "" if there is none */
+	uid_t owner;
+};
+
 struct path_resolution {
 	int dir_fd;		    /* the directory reached so far */
 	bool replaceable_by_others; /* another user can replace one of the components so far */
 	unsigned links_followed;
-	char refused_link[NAME_MAX + 1];
+	struct doubtful_link doubtful;
+	bool hidden_from_link_owner; /* its owner may be unable to enter a directory after that link */
+	bool refused;
 };
 
 static bool is_privileged_user(uid_t user)
@@ -40,11 +48,47 @@ static bool is_replaceable_by_others(const struct stat *parent, const struct sta
 	       !(parent->st_mode & S_ISVTX && is_privileged_user(entry->stx_uid));
 }
 
-/* A rename updates the ctime. The margin allows for "ln -sfn", which renames a new link. */
-static bool symlink_was_never_renamed(const struct statx *link)
+/*
+ * A rename updates the link's ctime and its directory's modification time. chgrp and chown update only
+ * the former, and only the directory's owner can set the latter back. The margin allows for "ln -sfn",
+ * which renames a new link.
+ */
+static bool symlink_was_never_renamed(const struct statx *link, const struct stat *parent)
 {
-	return link->stx_ctime.tv_sec - 1 <=
-	       (link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
+	const int64_t created =
+		(link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
+
+	return link->stx_ctime.tv_sec - 1 <= created ||
+	       (is_privileged_user(parent->st_uid) && parent->st_mtime - 1 <= created);
+}
+
+/* Returns whether the users who can write to `parent` can also write to `destination`. */
+static bool has_same_writers(const struct stat *parent, const struct stat *destination)
+{
+	if (!is_privileged_user(parent->st_uid) && destination->st_uid == parent->st_uid)
+		return true;
+	return is_privileged_user(parent->st_uid) && !(parent->st_mode & S_IWOTH) &&
+	       destination->st_gid == parent->st_gid && destination->st_mode & S_IWGRP;
+}
+
+static bool is_replicated_directory(int directory)
+{
+	struct stat st;
+
+	return !fstatat(directory, CONFIG_PRIVATE_DIR, &st, AT_SYMLINK_NOFOLLOW) &&
+	       S_ISDIR(st.st_mode) && is_privileged_user(st.st_uid);
+}
+
+/* Returns whether the path ends in a directory to which the doubtful link gives nobody new access. */
+static bool destination_is_harmless(const struct path_resolution *at)
+{
+	struct stat destination;
+
+	if (fstat(at->dir_fd, &destination) < 0)
+		return false;
+	if (!is_privileged_user(at->doubtful.owner))
+		return destination.st_uid == at->doubtful.owner && !at->hidden_from_link_owner;
+	return is_replicated_directory(at->dir_fd);
 }
 
 static bool is_snapshot_link(const char *name, const char *text)
@@ -60,29 +104,44 @@ static bool is_snapshot_link(const char *name, const char *text)
 
 static int trusted_path_walk(struct path_resolution *at, const char *path);
 
+/* Returns false if the path has two doubtful links, and one destination cannot decide on both. */
+static bool note_doubtful_link(struct path_resolution *at, const char *name, uid_t owner)
+{
+	const bool same_user = !is_privileged_user(owner) && owner == at->doubtful.owner;
+
+	if (*at->doubtful.name)
+		return same_user;
+	at->doubtful = (struct doubtful_link){.owner = owner};
+	(void)snprintf(at->doubtful.name, sizeof(at->doubtful.name), "%s", name);
+	return true;
+}
+
 static int trusted_path_follow_link(struct path_resolution *at, const char *name, int link,
 				    const struct statx *st, const struct stat *parent)
 {
+	const bool placed_by_root =
+		is_privileged_user(st->stx_uid) &&
+		(!is_replaceable_by_others(parent, st) || symlink_was_never_renamed(st, parent));
+	const bool trusted = !at->replaceable_by_others || placed_by_root;
 	char text[PATH_MAX + 1] = "";
 	struct stat reached;
-	bool trusted;
 	int r;
 
 	if (readlinkat(link, "", text, PATH_MAX) < 0)
 		return -errno;
 	if (++at->links_followed > TRUSTED_PATH_SYMLINKS_MAX)
 		return -ELOOP;
-	trusted = !at->replaceable_by_others || is_snapshot_link(name, text);
-	if (trusted || is_privileged_user(st->stx_uid)) {
+	if (trusted || is_snapshot_link(name, text))
+		return trusted_path_walk(at, text);
+	if (is_privileged_user(st->stx_uid)) {
 		r = trusted_path_walk(at, text);
-		if (r || trusted || !is_replaceable_by_others(parent, st) ||
-		    symlink_was_never_renamed(st) ||
-		    (parent->st_uid && !fstat(at->dir_fd, &reached) &&
-		     reached.st_uid == parent->st_uid))
+		if (r || (!fstat(at->dir_fd, &reached) && has_same_writers(parent, &reached)))
 			return r;
+		at->refused = !note_doubtful_link(at, name, st->stx_uid);
+		return at->refused ? -ELOOP : 0;
 	}
-	(void)snprintf(at->refused_link, sizeof(at->refused_link), "%s", name);
-	return -ELOOP;
+	at->refused = !note_doubtful_link(at, name, st->stx_uid);
+	return at->refused ? -ELOOP : trusted_path_walk(at, text);
 }
 
 /* The component is inspected through its descriptor, so that it cannot change after the check. */
@@ -100,6 +159,9 @@ static int trusted_path_open_component(struct path_resolution *at, const char *n
 		return -errno;
 	at->replaceable_by_others = at->replaceable_by_others ||
 				    is_replaceable_by_others(&parent, &st);
+	if (*at->doubtful.name && parent.st_uid != at->doubtful.owner &&
+	    !(parent.st_mode & S_IXOTH))
+		at->hidden_from_link_owner = true;
 	if (S_ISLNK(st.stx_mode))
 		return trusted_path_follow_link(at, name, fd, &st, &parent);
 	cleanup_close(&at->dir_fd);
@@ -133,15 +195,21 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 	if (*ret_dir >= 0)
 		return 0;
 	r = *path ? trusted_path_walk(&at, path) : -ENOENT;
+	/* A missing destination of root's link is reported as such: it may have been unmounted. */
+	if (*at.doubtful.name && !at.refused)
+		at.refused = r ? !is_privileged_user(at.doubtful.owner) :
+				 !destination_is_harmless(&at);
+	if (at.refused)
+		r = -ELOOP;
 	*ret_dir = r ? -1 : openat(at.dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (!r && *ret_dir < 0)
 		r = -errno;
 	cleanup_close(&at.dir_fd);
-	if (*at.refused_link)
+	if (at.refused)
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"refusing symbolic link %.40s in %.100s: a user other than root may have placed it; remove it, or recreate it as root",
-			at.refused_link, path);
+			at.doubtful.name, path);
 	return fault_set_errno(fault, r, "cannot open %s", path);
 }
 

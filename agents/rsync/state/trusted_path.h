@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Resolves the configured paths: the replicated directory, its snapshots and conflict_dir. Their
- * parents may belong to the web server's user, so a symbolic link is followed only if no
- * unprivileged user can have placed it:
+ * parents may belong to the web server's user, so a symbolic link is followed only if it gives that
+ * user no new access:
  *
  * - only root can change the directories that lead to it; or
- * - root owns it. If another user can rename it, it must be unchanged since its creation, or lead
- *   to a directory of that user; or
+ * - root owns it. If another user can rename it, its times must show that nobody has, or it must lead
+ *   to a directory that this user can write to, or to one that is already replicated; or
+ * - the path ends in a directory that the link's owner owns and can reach; or
  * - it is the link of mode=snapshot, which grants no more than renaming the snapshot would.
  *
  * Everything below the result is accessed by descriptor (rsync/state/entry.h). The functions that
@@ -17,6 +18,7 @@
 struct fault;
 
 #define SNAPSHOTS_DIR_SUFFIX ".snapshots"
+#define SNAPSHOT_CONFLICTS_NAME ".conflicts" /* the default conflict store in that directory */
 
 /* Opens a directory for reading. */
 int trusted_path_open(const char *path, int *ret_dir, struct fault *fault);

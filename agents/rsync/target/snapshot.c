@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,6 +21,7 @@
 #include "rsync/config.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/guard.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/install.h"
@@ -51,7 +53,7 @@ static int snapshot_has_valid_name(const struct dirent *entry)
 {
 	const char *name = entry->d_name;
 
-	return strlen(name) >= 2 * SNAPSHOT_NUMBER_DIGITS + 1 &&
+	return entry->d_type != DT_LNK && strlen(name) >= 2 * SNAPSHOT_NUMBER_DIGITS + 1 &&
 	       name[SNAPSHOT_NUMBER_DIGITS] == '.' && !name[strspn(name, "0123456789.")];
 }
 
@@ -100,36 +102,6 @@ static int snapshot_set_link(const struct snapshots *s, const char *name)
 	return 0;
 }
 
-int snapshot_init_layout(const char *directory, struct fault *fault)
-{
-	static const char first[] = "000000000.000000000";
-	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
-	AUTO_CLOSE int private_dir = -1, content = -1;
-	struct stat st;
-	int r = snapshots_load(directory, &s, fault);
-
-	if (r)
-		return r;
-	if (fstatat(s.link_dir_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0)
-		r = errno != ENOENT || (mkdirat(s.store_fd, first, 0755) < 0 && errno != EEXIST) ?
-			    -errno :
-			    0;
-	else if (S_ISLNK(st.st_mode))
-		return 0;
-	else if (!S_ISDIR(st.st_mode))
-		r = -ENOTDIR;
-	else if (renameat(s.link_dir_fd, s.link_name, s.store_fd, first) < 0)
-		r = -errno;
-	if (!r && !untrusted_dir_open_subdir(s.store_fd, first, &content))
-		selinux_copy_label(s.store_fd, content, NULL); /* the link inherits it */
-	if (!r)
-		r = snapshot_set_link(&s, first);
-	/* Inside the snapshots, the trash of mode=live would be copied forever. */
-	if (!r && !private_dir_open(directory, "", &private_dir, NULL))
-		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
-	return fault_set_errno(fault, r, "cannot convert %s to a snapshot", directory);
-}
-
 int snapshot_path(const char *directory, const char *name, struct buf *path)
 {
 	buf_addf(path, "%s" SNAPSHOTS_DIR_SUFFIX "/%s", directory, name);
@@ -148,6 +120,81 @@ static long long next_number(const struct snapshots *s)
 	return next;
 }
 
+static void format_next_name(const struct snapshots *s, uint64_t generation,
+			     char name[SNAPSHOT_NAME_MAX])
+{
+	(void)snprintf(name, SNAPSHOT_NAME_MAX, "%0*llu.%0*lld", SNAPSHOT_NUMBER_DIGITS,
+		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS, next_number(s));
+}
+
+static uint64_t snapshot_generation(const struct snapshots *s, int index)
+{
+	return strtoull(s->entries[index]->d_name, NULL, 10);
+}
+
+/* Exchanges the real directory with a link to its new place, so that it is never missing. */
+static int move_directory_into_store(const struct snapshots *s, const char *name)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (snapshot_path(s->link_name, name, &text))
+		return -ENOMEM;
+	(void)unlinkat(s->store_fd, name, 0); /* the link of an interrupted attempt */
+	if (symlinkat(text.data, s->store_fd, name) < 0)
+		return -errno;
+	if (!renameat2(s->store_fd, name, s->link_dir_fd, s->link_name, RENAME_EXCHANGE))
+		return 0;
+	(void)unlinkat(s->store_fd, name, 0);
+	/* NFS and older ZFS cannot exchange. */
+	return renameat(s->link_dir_fd, s->link_name, s->store_fd, name) < 0 ? -errno : 0;
+}
+
+/* Makes a real directory the newest snapshot. It is the first one, or a deployment has replaced the link. */
+static int adopt_directory(const struct snapshots *s, const char *directory,
+			   char name[SNAPSHOT_NAME_MAX])
+{
+	const struct rsync_config config = {.directory = directory};
+	struct directory_state dir = {.generation = 0};
+
+	if (s->count) {
+		(void)guard_inspect_directory(&config, NULL, &dir, NULL);
+		format_next_name(s, MAX(dir.generation, snapshot_generation(s, s->count - 1)),
+				 name);
+	}
+	return move_directory_into_store(s, name);
+}
+
+int snapshot_init_layout(const char *directory, struct fault *fault)
+{
+	char name[SNAPSHOT_NAME_MAX] = "000000000.000000000";
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	AUTO_CLOSE int private_dir = -1, content = -1;
+	struct stat st;
+	int r = snapshots_load(directory, &s, fault);
+
+	if (r)
+		return r;
+	if (fstatat(s.link_dir_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
+		if (errno != ENOENT || (mkdirat(s.store_fd, name, 0755) < 0 && errno != EEXIST))
+			r = -errno;
+	} else if (S_ISLNK(st.st_mode)) {
+		return 0;
+	} else {
+		r = S_ISDIR(st.st_mode) ? adopt_directory(&s, directory, name) : -ENOTDIR;
+	}
+	if (!r && !untrusted_dir_open_subdir(s.store_fd, name, &content))
+		selinux_copy_label(s.store_fd, content, NULL); /* the link inherits it */
+	if (!r)
+		r = snapshot_set_link(&s, name);
+	/* Inside the snapshots, the stores of mode=live would be copied forever. */
+	if (!r && !private_dir_open(directory, "", &private_dir, NULL)) {
+		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
+		(void)renameat(private_dir, CONFLICTS_SUBDIR_NAME, s.store_fd,
+			       SNAPSHOT_CONFLICTS_NAME);
+	}
+	return fault_set_errno(fault, r, "cannot convert %s to a snapshot", directory);
+}
+
 int snapshot_switch(const char *directory, uint64_t generation, struct fault *fault)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
@@ -156,8 +203,7 @@ int snapshot_switch(const char *directory, uint64_t generation, struct fault *fa
 
 	if (r)
 		return r;
-	(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_NUMBER_DIGITS,
-		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS, next_number(&s));
+	format_next_name(&s, generation, name);
 	r = renameat(s.store_fd, SNAPSHOT_UNFINISHED_NAME, s.store_fd, name) < 0 ?
 		    -errno :
 		    snapshot_set_link(&s, name);
@@ -191,11 +237,71 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 			       "cannot switch the current snapshot of %s", directory);
 }
 
+static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)
+{
+	AUTO_FS_ENTRY struct fs_entry counterpart = FS_ENTRY_INIT;
+
+	return e->st.stx_nlink > 1 && !entry_open(top_fd, e->path, &counterpart) &&
+	       entry_same_inode(e, &counterpart);
+}
+
+/*
+ * Returns whether a file of an old snapshot was changed after `generation`, in which that snapshot was
+ * superseded. A source issues a new receipt for each change. An open file has none yet, and that of a
+ * version which only old snapshots contain may have expired.
+ */
+static bool file_changed_in_place(int receipts, const struct fs_entry *e, uint64_t generation,
+				  int current_fd)
+{
+	struct sync_position stamp;
+
+	if (receipts_get_entry_position(receipts, e, &stamp))
+		return stamp.generation > generation;
+	/* rsync dates a file before its creation, and a write afterwards. */
+	return snapshot_shares_inode(current_fd, e) ||
+	       (e->st.stx_mask & STATX_BTIME &&
+		statx_time_ns(e->st.stx_mtime) > statx_time_ns(e->st.stx_btime));
+}
+
+int snapshot_check_rollback(const char *directory, const struct filter *filter, struct fault *fault)
+{
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	AUTO_BUF struct buf path = BUF_INIT, example = BUF_INIT;
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+	AUTO_CLOSE int current = -1, previous = -1, receipts = -1;
+	size_t changed = 0;
+	int r = snapshots_load(directory, &s, fault);
+
+	if (r || s.current_index < 1)
+		return r;
+	r = snapshot_path(directory, s.entries[s.current_index - 1]->d_name, &path);
+	if (!r)
+		r = trusted_path_open(directory, &current, fault);
+	if (!r)
+		r = trusted_path_open(path.data, &previous, fault);
+	if (r)
+		return r;
+	receipts = receipts_open(path.data, false);
+	for (walk_start(&walk, previous, "", filter); walk_next_replicated(&walk);)
+		if (entry_is_file(&walk.entry) &&
+		    file_changed_in_place(receipts, &walk.entry,
+					  snapshot_generation(&s, s.current_index), current) &&
+		    !changed++)
+			buf_adds(&example, walk.entry.path);
+	if (changed)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"cannot roll back: %zu files, such as %.80s, were changed in place, and thus also in the previous snapshot; restore them from a target's snapshots or trash",
+			changed, example.data);
+	return fault_set_errno(fault, walk.error, "cannot read %s", path.data);
+}
+
 void snapshot_walk_release(struct snapshot_walk *s)
 {
 	walk_release(&s->walk);
 	cleanup_close(&s->snapshot_fd);
 	cleanup_close(&s->next_snapshot_fd);
+	cleanup_close(&s->receipts_fd);
 	*s = SNAPSHOT_WALK_INIT;
 }
 
@@ -329,6 +435,7 @@ void snapshot_conflict_scan_start(struct snapshot_walk *s, struct installer *in,
 	else if (entry_open(s->snapshot_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) !=
 		 -ENOENT)
 		walk_start(&s->walk, s->snapshot_fd, "", NULL);
+	s->receipts_fd = receipts_open(snapshot, false);
 	s->conflict_min_btime_ns = r ? 0 : get_conflict_min_btime_ns(s, snapshot);
 }
 
@@ -348,14 +455,6 @@ static void link_excluded_into_current(const struct snapshot_walk *s, const stru
 		(void)install_save_snapshot_conflict(s->installer, old);
 }
 
-static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)
-{
-	AUTO_FS_ENTRY struct fs_entry counterpart = FS_ENTRY_INIT;
-
-	return e->st.stx_nlink > 1 && !entry_open(top_fd, e->path, &counterpart) &&
-	       entry_same_inode(e, &counterpart);
-}
-
 static void save_conflict_trash_if_pruning(const struct snapshot_walk *s, struct fs_entry *old)
 {
 	struct installer *in = s->installer;
@@ -366,7 +465,8 @@ static void save_conflict_trash_if_pruning(const struct snapshot_walk *s, struct
 	}
 	if (snapshot_shares_inode(in->top_fd, old))
 		return;
-	if (statx_time_ns(old->st.stx_btime) >= s->conflict_min_btime_ns)
+	if (statx_time_ns(old->st.stx_btime) >= s->conflict_min_btime_ns &&
+	    !receipts_has(s->receipts_fd, old))
 		(void)install_save_snapshot_conflict(in, old);
 	/*
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated

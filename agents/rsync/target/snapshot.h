@@ -19,8 +19,9 @@
 #include "rsync/state/entry.h"
 
 struct fault;
+struct filter;
 
-/* Turns the directory into a link to a first snapshot, which takes over any existing content. */
+/* Turns a missing or real directory into a link to a snapshot, which takes over any existing content. */
 int snapshot_init_layout(const char *directory, struct fault *fault);
 
 #define SNAPSHOT_UNFINISHED_NAME "new"
@@ -37,12 +38,21 @@ int snapshot_switch(const char *directory, uint64_t generation, struct fault *fa
 /* Appends the path of the oldest snapshot if there are more than `keep` old ones. 0 or -errno. */
 int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *path);
 
+/*
+ * Checks that the previous snapshot, if there is one, still has its content: a program on the source that
+ * overwrites a file also changes it in all snapshots that share it. Reads the whole snapshot. Returns 0,
+ * or -errno with the fault set.
+ */
+int snapshot_check_rollback(const char *directory, const struct filter *filter,
+			    struct fault *fault);
+
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
 
 /* A walk through a snapshot, either to copy it or to save its local files. */
 struct snapshot_walk {
 	int snapshot_fd, next_snapshot_fd; /* the former is -1 if no walk is running */
+	int receipts_fd; /* the snapshot's own, which differ if a deployment has replaced the directory */
 	struct dir_walk walk;
 	bool all_entries_linked; /* the copy has all entries, and its directories now get their attributes */
 	struct installer *installer; /* of the current snapshot; receives the errors */
@@ -50,7 +60,8 @@ struct snapshot_walk {
 	int64_t conflict_min_btime_ns; /* files created before this time are skipped; 0 skips none */
 };
 
-#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.snapshot_fd = -1, .next_snapshot_fd = -1})
+#define SNAPSHOT_WALK_INIT                                                                         \
+	((struct snapshot_walk){.snapshot_fd = -1, .next_snapshot_fd = -1, .receipts_fd = -1})
 
 /*
  * Copies one more entry of the current snapshot to SNAPSHOT_UNFINISHED_NAME, which must not exist before the first
