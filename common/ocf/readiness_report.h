@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * How well a node could serve a resource, and its text in the node attribute RESOURCE-unready:
+ * "LEVEL: reason" or "LEVEL (N problems): reason". A ready node has no such attribute. These functions
+ * perform no I/O; ocf/readiness.h acts on the result.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/fault.h"
+
+#define UNREADY_ATTRIBUTE_SUFFIX "-unready"
+#define READINESS_TEXT_MAX FAULT_REASON_MAX
+
+/* From best to worst. */
+enum readiness_level {
+	READINESS_READY,
+	READINESS_IMPAIRED, /* would serve only some clients */
+	READINESS_ISOLATED, /* nothing shows that it reaches its network */
+	READINESS_UNABLE,   /* would not start, or would serve nobody */
+};
+
+/* A zeroed struct means ready. */
+struct readiness {
+	enum readiness_level level;
+	unsigned int problem_count;    /* of that level */
+	char reason[FAULT_REASON_MAX]; /* the first of them */
+};
+
+/* Adds a problem. Only those of the worst level count. */
+void readiness_add_problem(struct readiness *readiness, enum readiness_level level,
+			   const char *format, ...) PRINTF_LIKE(3, 4);
+
+/* Returns whether `a` has a better level than `b`, or fewer problems of the same level. */
+bool readiness_is_better(const struct readiness *a, const struct readiness *b);
+
+/* Formats the attribute's value, which is empty for a ready node. Returns text. */
+const char *readiness_format(const struct readiness *readiness, char text[READINESS_TEXT_MAX]);
+
+/*
+ * Parses the attribute's value. NULL or an empty text means ready. Any text that this release does not
+ * understand means READINESS_UNABLE, and becomes the reason.
+ */
+struct readiness readiness_parse(const char *text);
