@@ -151,6 +151,18 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 	return NULL;
 }
 
+const char *cib_resource_node_attr(const struct cib *cib, const char *node, const char *resource,
+				   const char *suffix)
+{
+	const xmlNode *state = xml_find_child(cib->status, "node_state", "uname", node);
+	AUTO_BUF struct buf name = BUF_INIT;
+	const char *value;
+
+	buf_addf(&name, "%s%s", resource, suffix);
+	value = cib_own_instance_attr(cib, xml_child(state, "transient_attributes"), name.data);
+	return value && *value ? value : NULL;
+}
+
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name)
 {
 	return cib_find_own_nvpair(cib, cib_section(cib, "crm_config"), "cluster_property_set",
@@ -277,10 +289,16 @@ bool op_has_promoted_role(const xmlNode *op)
 	return role_is_promoted(xml_get_attr(op, "role"));
 }
 
+bool op_has_stopped_role(const xmlNode *op)
+{
+	return !strcasecmp(xml_attr_or_empty(op, "role"), "Stopped");
+}
+
 bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
-	       op_has_promoted_role(a) == op_has_promoted_role(b);
+	       op_has_promoted_role(a) == op_has_promoted_role(b) &&
+	       op_has_stopped_role(a) == op_has_stopped_role(b);
 }
 
 static bool template_op_is_overridden(const xmlNode *own, const xmlNode *inherited)
@@ -305,6 +323,31 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_primit
 	while (op && template_op_is_overridden(own, op))
 		op = xml_next_sibling(op, "op");
 	return op;
+}
+
+static bool is_idle_monitor(const struct cib_primitive *resource, const xmlNode *op)
+{
+	if (!xml_attr_equals(op, "name", "monitor") ||
+	    !cib_parse_bool(xml_get_attr(op, "enabled"), true))
+		return false;
+	if (resource->promotable)
+		return !op_has_promoted_role(op) && !op_has_stopped_role(op);
+	/* Pacemaker does not monitor the stopped instances of an anonymous clone. */
+	return !resource->clone && op_has_stopped_role(op);
+}
+
+long long cib_idle_monitor_interval_ms(const struct cib *cib, const struct cib_primitive *resource)
+{
+	long long shortest = 0;
+
+	CIB_EACH_OPERATION(op, cib, resource) {
+		const long long interval = duration_parse_ms(xml_get_attr(op, "interval"));
+
+		if (is_idle_monitor(resource, op) && interval > 0 &&
+		    (!shortest || interval < shortest))
+			shortest = interval;
+	}
+	return shortest;
 }
 
 const struct cib_primitive *cib_find_primitive(const struct cib *cib, const char *id)

@@ -103,6 +103,10 @@ bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *n
 const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *node,
 					    const char *name);
 
+/* Returns the transient node attribute named RESOURCE followed by the suffix; NULL if it is absent or empty. */
+const char *cib_resource_node_attr(const struct cib *cib, const char *node, const char *resource,
+				   const char *suffix);
+
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
 	for (const struct cib_primitive *(primitive) = (cib)->primitives;                          \
 	     (primitive) && (primitive) < (cib)->primitives + (cib)->primitive_count;              \
@@ -116,8 +120,15 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_primitive *resource,
 				  const xmlNode *after);
 
-/* These take an <op>, or an <action> of an agent's metadata. Roles other than Promoted count as equal. */
+/*
+ * Returns the shortest interval at which the resource is monitored on a node where it does not serve: in
+ * the role Stopped, or Unpromoted if it is promotable. Returns 0 if there is no such monitor.
+ */
+long long cib_idle_monitor_interval_ms(const struct cib *cib, const struct cib_primitive *resource);
+
+/* These take an <op>, or an <action> of an agent's metadata. Started, Unpromoted and no role count as equal. */
 bool op_has_promoted_role(const xmlNode *op);
+bool op_has_stopped_role(const xmlNode *op);
 bool ops_have_same_name_and_role(const xmlNode *a, const xmlNode *b);
 
 /* Returns the target of the element's id-ref, or the element itself if it is not a reference. */

@@ -123,6 +123,8 @@ int schedule_simulate(const struct buf *cib, const struct deadline *deadline, st
 				 &schedule.actions);
 	xml_resource_index_build(xml_child(root, "allocations"), "node_weight", "id",
 				 &schedule.scores);
+	xml_resource_index_build(xml_child(root, "cluster_status"), "resource", "id",
+				 &schedule.instances);
 	schedule_find_deadlocked(&schedule);
 	*ret_schedule = schedule;
 	schedule = SCHEDULE_INIT;
@@ -134,9 +136,18 @@ void schedule_release(struct scheduler_result *schedule)
 	free(schedule->deadlocked_resources);
 	xml_resource_index_release(&schedule->actions);
 	xml_resource_index_release(&schedule->scores);
+	xml_resource_index_release(&schedule->instances);
 	xml_release(&schedule->simulate_output);
 	xml_release(&schedule->transition_graph);
 	*schedule = SCHEDULE_INIT;
+}
+
+static bool action_activates(const xmlNode *action, bool promoted)
+{
+	const char *role = xml_attr_or(action, "next-role", xml_get_attr(action, "role"));
+
+	return !xml_attr_is_true(action, "blocked") && !xml_attr_equals(action, "action", "stop") &&
+	       (!promoted || role_is_promoted(role));
 }
 
 const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *schedule,
@@ -144,16 +155,41 @@ const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *sch
 {
 	const xmlNode *action;
 
+	for (size_t at = 0; (action = xml_resource_index_next(&schedule->actions, resource, &at));)
+		if (action_activates(action, promoted))
+			break;
+	return action;
+}
+
+bool schedule_serves_before(const struct scheduler_result *schedule, const char *resource,
+			    const char *node, bool promoted)
+{
+	const xmlNode *instance;
+
+	for (size_t at = 0;
+	     (instance = xml_resource_index_next(&schedule->instances, resource, &at));)
+		if (xml_find_child(instance, "node", "name", node) &&
+		    !xml_attr_is_true(instance, "failed") &&
+		    (!promoted || role_is_promoted(xml_get_attr(instance, "role"))))
+			return true;
+	return false;
+}
+
+bool schedule_serves_after(const struct scheduler_result *schedule, const char *resource,
+			   const char *node, bool promoted)
+{
+	bool is_affected = false;
+	const xmlNode *action;
+
 	for (size_t at = 0;
 	     (action = xml_resource_index_next(&schedule->actions, resource, &at));) {
-		const char *role = xml_attr_or(action, "next-role", xml_get_attr(action, "role"));
+		const bool ends_here = !strcmp(schedule_action_node(action), node);
 
-		if (!xml_attr_is_true(action, "blocked") &&
-		    !xml_attr_equals(action, "action", "stop") &&
-		    (!promoted || role_is_promoted(role)))
-			return action;
+		if (ends_here && action_activates(action, promoted))
+			return !schedule_is_deadlocked(schedule, resource);
+		is_affected |= ends_here || xml_attr_equals(action, "source", node);
 	}
-	return NULL;
+	return !is_affected && schedule_serves_before(schedule, resource, node, promoted);
 }
 
 const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,

@@ -15,6 +15,7 @@ struct deadline;
 struct scheduler_result {
 	xmlDoc *simulate_output, *transition_graph;
 	struct xml_resource_index actions, scores; /* <rsc_action> and <node_weight> */
+	struct xml_resource_index instances;	   /* <resource>, before the transition */
 	const char **deadlocked_resources;	   /* their start or promotion never runs; owned */
 	size_t deadlocked_count;
 };
@@ -31,6 +32,12 @@ void schedule_release(struct scheduler_result *schedule);
 /* Returns an action that is not blocked and leaves the resource running, or promoted; or NULL. */
 const xmlNode *schedule_find_start_or_promote(const struct scheduler_result *schedule,
 					      const char *resource, bool promoted);
+
+/* Return whether the resource is running, or promoted, on the node before and after the transition. */
+bool schedule_serves_before(const struct scheduler_result *schedule, const char *resource,
+			    const char *node, bool promoted);
+bool schedule_serves_after(const struct scheduler_result *schedule, const char *resource,
+			   const char *node, bool promoted);
 
 /* Returns one of the resource's blocked actions, or NULL. */
 const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,

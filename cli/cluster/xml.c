@@ -145,6 +145,12 @@ const xmlNode *xml_add_child(const xmlNode *parent, const char *element, const c
 	return child;
 }
 
+void xml_remove(const xmlNode *node)
+{
+	xmlUnlinkNode((xmlNode *)node);
+	xmlFreeNode((xmlNode *)node);
+}
+
 bool is_instance_of(const char *id, const char *resource)
 {
 	const size_t length = strlen(resource);

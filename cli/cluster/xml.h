@@ -65,6 +65,9 @@ void xml_set_attr(const xmlNode *node, const char *name, const char *value);
 const xmlNode *xml_add_child(const xmlNode *parent, const char *element, const char *name,
 			     const char *value);
 
+/* Deletes the element, which may be NULL, with its descendants. */
+void xml_remove(const xmlNode *node);
+
 /* Returns whether the id names that resource or one of its instances ("db:1"). */
 bool is_instance_of(const char *id, const char *resource);
 

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/takeover/takeover.h"
+
+#include <stdarg.h>
+
+#include "cli/memory.h"
+#include "cli/takeover/scenario.h"
+#include "cli/text.h"
+
+/* Returns NULL if the node may be available; the scheduler has the last word. */
+static const char *describe_unavailable_node(const struct cib *cib, const char *node)
+{
+	const xmlNode *state = xml_find_child(cib->status, "node_state", "uname", node);
+
+	/* Pacemaker 2.1.7 and later store the time at which the controller joined, or 0. */
+	if (!state || word_is_in(xml_attr_or_empty(state, "crmd"), "offline 0"))
+		return "it is offline";
+	if (cib_node_attr_nvpair_if_true(cib, node, "maintenance"))
+		return "it is in maintenance";
+	if (cib_node_attr_nvpair_if_true(cib, node, "standby"))
+		return "it is in standby";
+	return NULL;
+}
+
+static struct takeover_node *takeover_find_node(const struct takeover *takeover, const char *name)
+{
+	for (size_t i = 0; i < takeover->node_count; i++)
+		if (!strcmp(takeover->nodes[i].name, name))
+			return &takeover->nodes[i];
+	return NULL;
+}
+
+static void takeover_add_node(struct takeover *takeover, const struct cib *cib, const char *name)
+{
+	const char *obstacle;
+
+	if (!name || !strcmp(name, takeover->from) || takeover_find_node(takeover, name))
+		return;
+	ARRAY_PUSH(takeover->nodes, takeover->node_count, (struct takeover_node){.name = name});
+	obstacle = describe_unavailable_node(cib, name);
+	if (obstacle)
+		takeover_exclude(takeover, name, "%s", obstacle);
+}
+
+struct takeover takeover_make(const struct cib *cib, const struct cib_primitive *primitive,
+			      const char *from)
+{
+	struct takeover takeover = {.primitive = primitive, .from = from};
+
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		takeover_add_node(&takeover, cib, xml_get_attr(node, "uname"));
+	/* A remote node need not be listed in the configuration. */
+	XML_EACH(state, cib->status, "node_state")
+		takeover_add_node(&takeover, cib, xml_get_attr(state, "uname"));
+	return takeover;
+}
+
+void takeover_release(struct takeover *takeover)
+{
+	for (size_t i = 0; i < takeover->node_count; i++)
+		free(takeover->nodes[i].obstacle);
+	free(takeover->nodes);
+	*takeover = (struct takeover){.nodes = NULL};
+}
+
+void takeover_exclude(struct takeover *takeover, const char *node, const char *format, ...)
+{
+	struct takeover_node *entry = takeover_find_node(takeover, node);
+	va_list arguments;
+
+	if (!entry || entry->verdict != TAKEOVER_UNDECIDED)
+		return;
+	entry->verdict = TAKEOVER_EXCLUDED;
+	va_start(arguments, format);
+	entry->obstacle = xvasprintf(format, arguments);
+	va_end(arguments);
+}
+
+size_t takeover_count(const struct takeover *takeover, enum takeover_verdict verdict)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < takeover->node_count; i++)
+		count += takeover->nodes[i].verdict == verdict;
+	return count;
+}
+
+static void prepare_scenario(struct scenario *scenario, const struct takeover *takeover)
+{
+	const struct cib_primitive *primitive = takeover->primitive;
+
+	scenario_ban(scenario, primitive, takeover->from);
+	for (size_t i = 0; i < takeover->node_count; i++) {
+		const char *node = takeover->nodes[i].name;
+
+		if (takeover->nodes[i].verdict != TAKEOVER_UNDECIDED)
+			scenario_ban(scenario, primitive, node);
+		else if (cib_resource_node_attr(scenario->original, node, primitive->id,
+						"-unready"))
+			scenario_clear_failures(scenario, primitive->id, node);
+	}
+}
+
+static bool schedule_hands_over(const struct scheduler_result *schedule,
+				const struct cib_primitive *primitive, const char *node)
+{
+	/* The other instances of a clone without roles take nothing over. */
+	if (primitive->clone && !primitive->promotable &&
+	    schedule_serves_before(schedule, primitive->id, node, false))
+		return false;
+	return schedule_serves_after(schedule, primitive->id, node, primitive->promotable);
+}
+
+/* Accepts the node that the scheduler chose, and bans it so that the next simulation reveals another. */
+static void record_placement(struct scenario *scenario, const struct scheduler_result *schedule,
+			     struct takeover *takeover)
+{
+	bool is_placed = false;
+
+	for (size_t i = 0; i < takeover->node_count; i++) {
+		struct takeover_node *node = &takeover->nodes[i];
+
+		if (node->verdict != TAKEOVER_UNDECIDED ||
+		    !schedule_hands_over(schedule, takeover->primitive, node->name))
+			continue;
+		node->verdict = TAKEOVER_POSSIBLE;
+		scenario_ban(scenario, takeover->primitive, node->name);
+		is_placed = true;
+	}
+	for (size_t i = 0; !is_placed && i < takeover->node_count; i++)
+		if (takeover->nodes[i].verdict == TAKEOVER_UNDECIDED)
+			takeover->nodes[i].verdict = TAKEOVER_NOT_PLACED;
+}
+
+static bool any_node_is_undecided(const struct takeover *takeovers, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (takeover_count(&takeovers[i], TAKEOVER_UNDECIDED))
+			return true;
+	return false;
+}
+
+int takeover_decide(const struct cib *cib, struct takeover *takeovers, size_t count,
+		    enum takeover_cause cause, const struct deadline *deadline, struct fault *fault)
+{
+	AUTO_SCENARIO struct scenario scenario = {.document = NULL};
+
+	if (!any_node_is_undecided(takeovers, count))
+		return 0;
+	scenario = scenario_make(cib);
+	if (cause == TAKEOVER_AFTER_NODE_LOSS)
+		scenario_set_node_attr(&scenario, takeovers->from, "standby", "on");
+	for (size_t i = 0; i < count; i++)
+		prepare_scenario(&scenario, &takeovers[i]);
+	while (any_node_is_undecided(takeovers, count)) {
+		AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
+		const int r = scenario_simulate(&scenario, deadline, fault, &schedule);
+
+		if (r)
+			return r;
+		for (size_t i = 0; i < count; i++)
+			record_placement(&scenario, &schedule, &takeovers[i]);
+	}
+	return 0;
+}
