@@ -116,6 +116,7 @@ MAN_PAGES := $(AGENTS:%=ocf-metadata/ocf_quorate_%.7) $(FENCE_NAMES:%=ocf-metada
 	$(sort $(wildcard agents/*/*.8 cli/*.8))
 BUILT_PAGES := $(addprefix $(B)/man/,$(notdir $(MAN_PAGES)))
 EXAMPLES := $(wildcard agents/*/examples/*)
+SCRIPTS := $(wildcard libexec/*)
 UNITS := $(wildcard cli/metrics/*.service cli/metrics/*.timer)
 ALERT_RULES := cli/metrics/quorate-alerts.yml
 # The role is installed with a copy of the recipes' scripts, since /usr/share/doc is optional.
@@ -299,7 +300,7 @@ install: all $(BUILT_PAGES) ## install into DESTDIR=, PREFIX=/usr and OCFDIR=/us
 	$(call install_to,644,$(DTDDIR),ocf-metadata/resource-agent.dtd)
 	$(call install_to,755,$(SBINDIR),$(FENCES:%=$(B)/fence/%))
 	$(Q)$(foreach f,$(FENCES),$(foreach n,$($f_ALSO),ln -sf $f $(DESTDIR)$(SBINDIR)/$n; )):
-	$(call install_to,755,$(LIBEXECDIR),$(DAEMONS:%=$(B)/libexec/%))
+	$(call install_to,755,$(LIBEXECDIR),$(DAEMONS:%=$(B)/libexec/%) $(SCRIPTS))
 	$(Q)$(foreach t,$(TOOLS),ln -sf ../libexec/quorate/$t $(DESTDIR)$(SBINDIR)/$t; ):
 	$(call install_to,644,$(MANDIR)/man7,$(filter %.7,$(BUILT_PAGES)))
 	$(call install_to,644,$(MANDIR)/man8,$(filter %.8,$(BUILT_PAGES)))
@@ -314,7 +315,7 @@ uninstall: ## remove the installed files
 	$(Q)rm -f $(ANSIBLE_FILES:%=$(DESTDIR)$(ANSIBLEDIR)/%)
 	$(Q)find $(DESTDIR)$(dir $(ANSIBLEDIR)) -type d -empty -delete 2>/dev/null || :
 	$(Q)rm -f $(DESTDIR)$(TMPFILESDIR)/quorate.conf $(DESTDIR)$(DTDDIR)/resource-agent.dtd $(AGENTS:%=$(DESTDIR)$(AGENTDIR)/%) \
-		$(FENCE_NAMES:%=$(DESTDIR)$(SBINDIR)/%) $(DAEMONS:%=$(DESTDIR)$(LIBEXECDIR)/%) \
+		$(FENCE_NAMES:%=$(DESTDIR)$(SBINDIR)/%) $(DAEMONS:%=$(DESTDIR)$(LIBEXECDIR)/%) $(SCRIPTS:libexec/%=$(DESTDIR)$(LIBEXECDIR)/%) \
 		$(TOOLS:%=$(DESTDIR)$(SBINDIR)/%) $(DESTDIR)$(NEEDRESTARTDIR)/quorate.conf $(DESTDIR)$(FIREWALLDDIR)/quorate.xml \
 		$(foreach m,$(notdir $(MAN_PAGES)),$(DESTDIR)$(MANDIR)/man$(subst .,,$(suffix $m))/$m) \
 		$(addprefix $(DESTDIR)$(EXAMPLEDIR)/,$(notdir $(EXAMPLES) $(ALERT_RULES))) \

@@ -36,6 +36,7 @@ Recommends:     libmariadb.so.3()(64bit)
 Recommends:     libpcre2-8.so.0()(64bit)
 Recommends:     libssl.so.3()(64bit)
 Recommends:     ca-certificates
+Recommends:     (iproute or iproute2)
 Recommends:     pacemaker
 Recommends:     rsync
 Recommends:     (mariadb-backup if mariadb-server)

@@ -53,6 +53,11 @@ def facts(cib):
         yield "order " + " ".join(attributes(element, ["first", "first-action", "then", "then-action", "kind"]))
     for element in cib.iter("rsc_location"):
         yield "place " + " ".join(attributes(element, ["rsc", "node", "score"]))
+        for rule in element.iter("rule"):
+            terms = (" ".join(attributes(e, ["attribute", "operation", "value"])) for e in rule.iter("expression"))
+            yield f"rule {element.get('rsc')} {rule.get('score')}: {(' ' + rule.get('boolean-op', 'and') + ' ').join(terms)}"
+    for element in cib.iter("alert"):
+        yield " ".join(["alert"] + attributes(element, ["id", "path"]) + pairs(element, "instance_attributes"))
 
 
 print("\n".join(sorted(set(facts(xml.parse(sys.argv[1]).getroot())))))

@@ -28,8 +28,9 @@ primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secre
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
 clone site-clone site meta promotable=true interleave=true
 
-primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
-	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+primitive nginx ocf:heartbeat:nginx params external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
+	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
+alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx
 clone nginx-clone nginx meta interleave=true
 
 primitive address ocf:quorate:vip params ip=${address@Q} kill_connections=true \

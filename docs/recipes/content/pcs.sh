@@ -28,8 +28,9 @@ pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_
 	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted
 pcs -f new.cib resource promotable site meta interleave=true
 
-pcs -f new.cib resource create nginx ocf:heartbeat:nginx status10url=http://localhost/ status10regex=. \
-	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+pcs -f new.cib resource create nginx ocf:heartbeat:nginx external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
+	op start timeout=40s stop timeout=60s monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
+pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options resource=nginx
 pcs -f new.cib resource clone nginx meta interleave=true
 
 pcs -f new.cib resource create address ocf:quorate:vip ip="$address" kill_connections=true \

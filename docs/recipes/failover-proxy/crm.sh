@@ -23,8 +23,9 @@ rsc_defaults resource-stickiness=${stickiness@Q} migration-threshold=3 failure-t
 
 primitive addresses ocf:quorate:vip params ip=${outer@Q}" "${inner@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s
-primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
-	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+primitive nginx ocf:heartbeat:nginx params external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
+	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
+alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx
 group proxy addresses nginx meta priority=10
 location proxy-home proxy 50: $home
 END

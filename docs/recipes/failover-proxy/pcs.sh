@@ -24,8 +24,9 @@ pcs -f new.cib resource defaults update \
 
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$outer $inner" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s
-pcs -f new.cib resource create nginx ocf:heartbeat:nginx status10url=http://localhost/ status10regex=. \
-	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+pcs -f new.cib resource create nginx ocf:heartbeat:nginx external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
+	op start timeout=40s stop timeout=60s monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
+pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options resource=nginx
 pcs -f new.cib resource group add proxy addresses nginx
 pcs -f new.cib resource meta proxy priority=10
 pcs -f new.cib constraint location proxy prefers "$home=50"
