@@ -99,6 +99,8 @@ void config_free(struct rsync_config **config);
 struct hook {
 	char *pattern; /* see rsync/state/filter.h */
 	char *command;
+	bool change_expected;		   /* a matching path is about to change */
+	bool recorded;			   /* it is listed in the file of unfinished hooks */
 	bool run_due;			   /* a changed path has matched */
 	char error[FAULT_REASON_MAX + 16]; /* of its last run, or "" */
 };

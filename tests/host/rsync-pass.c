@@ -15,7 +15,8 @@
  *
  * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
  * replaces 127.0.0.1 as the source's address; generation, known, files, since and gone set the
- * fields of struct pass_options; and peer sets that of struct daemon_context. A source prints "ready" when
+ * fields of struct pass_options; and peer sets that of struct daemon_context. unfinished_hooks names the
+ * file of struct hook_runner, and power_lost=1 declares all files unflushed. A source prints "ready" when
  * the module is served. A pass prints its result in one line and runs its hooks.
  */
 
@@ -38,6 +39,7 @@
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
 #include "rsync/state/lineage.h"
+#include "rsync/state/receipts.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -52,6 +54,7 @@ struct here {
 	struct log log;
 	long long generation, known, files, since, gone, refilled;
 	struct pass_history history;
+	struct receipt_context receipts;
 	struct hook_runner hooks;
 	struct loop_timer poll; /* waits for the hooks to finish */
 	struct pass_options options;
@@ -257,6 +260,17 @@ static int take_word(struct here *here, char *word, struct fault *fault)
 		here->ctx.tls_verify_option = value;
 		return 0;
 	}
+	if (!strcmp(word, "unfinished_hooks")) {
+		(void)snprintf(here->hooks.unfinished_path, sizeof(here->hooks.unfinished_path),
+			       "%s", value);
+		return 0;
+	}
+	if (!strcmp(word, "power_lost")) {
+		here->receipts.unclean_shutdown = !strcmp(value, "1");
+		here->receipts.source_lineage.position = (struct sync_position){7, 1, 1};
+		here->ctx.receipt_context = &here->receipts;
+		return 0;
+	}
 	if (!strcmp(word, "generation"))
 		return num_parse(value, 1, INT64_MAX, &here->generation);
 	if (!strcmp(word, "known"))
@@ -289,6 +303,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 		r = filter_load_from_config(here->config, &here->filter, fault);
 	if (!r)
 		r = hook_list_read(here->config->hooks, &here->hooks.list, fault);
+	hooks_load_unfinished(&here->hooks);
 	here->ctx.hooks = &here->hooks;
 	here->ctx.config = here->config;
 	here->ctx.filter = &here->filter;

@@ -16,11 +16,24 @@
 #include "daemon/loop.h"
 #include "ocf/call.h"
 #include "rsync/config.h"
+#include "rsync/state/state_file.h"
 
 static bool configs_have_same_hooks(const struct rsync_config *a, const struct rsync_config *b)
 {
 	return a && a->hook_timeout == b->hook_timeout &&
 	       !strcmp(a->hooks ? a->hooks : "", b->hooks ? b->hooks : "");
+}
+
+/* Their file is next to the state file. */
+static void instance_load_unfinished_hooks(struct instance *i, const char *directory)
+{
+	char path[STATE_FILE_PATH_MAX];
+
+	if (state_file_path(strrchr(i->run_record_path, '/') + 1, directory, path))
+		return;
+	(void)snprintf(i->hooks.unfinished_path, sizeof(i->hooks.unfinished_path), "%s.hooks",
+		       path);
+	hooks_load_unfinished(&i->hooks);
 }
 
 int instance_read_parameters(struct instance *i, struct fault *fault)
@@ -43,6 +56,7 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 		hooks_release(&i->hooks);
 		i->hooks.list = hooks;
 		hooks = HOOK_LIST_INIT;
+		instance_load_unfinished_hooks(i, config->directory);
 	}
 	config_free(&i->config);
 	record_release(&i->run_record);

@@ -2,19 +2,28 @@
 
 #include "rsync/target/hooks.h"
 
+#include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
+#include "base/hash.h"
 #include "base/line.h"
 #include "base/log.h"
+#include "base/untrusted_dir.h"
 #include "daemon/child.h"
 #include "host/spawn.h"
+#include "ocf/record.h"
 #include "rsync/state/daemon_context.h"
+#include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
 
 #define HOOK_OUTPUT_MAX 4096 /* bytes kept from the end of a command's output */
 #define HOOK_ERROR_LINE_MAX 120
+#define HOOK_KEY_MAX 24
+#define UNFINISHED_HOOKS_VERSION "1"
 
 void hooks_release(struct hook_runner *hooks)
 {
@@ -22,6 +31,93 @@ void hooks_release(struct hook_runner *hooks)
 	hook_list_release(&hooks->list);
 	buf_release(&hooks->output);
 	*hooks->error = '\0';
+}
+
+/* The key identifies a hook whatever its position in the parameter. */
+static const char *hook_key(const struct hook *hook, char key[HOOK_KEY_MAX])
+{
+	(void)snprintf(key, HOOK_KEY_MAX, "%016" PRIx64,
+		       hash_update(hash_text(hook->command), hook->pattern, strlen(hook->pattern)));
+	return key;
+}
+
+static int write_file_durably(const char *path, const struct buf *text)
+{
+	AUTO_FREE char *parent = entry_parent_path(path);
+	AUTO_CLOSE int directory = -1;
+	int r = parent && !buf_error(text) ? untrusted_dir_open(parent, &directory) : -ENOMEM;
+
+	if (!r)
+		r = untrusted_dir_replace_file(directory, basename(path), text->data, text->length);
+	return r;
+}
+
+/* Rewrites the file if the set of unfinished hooks has changed. A failure must not stop replication. */
+static void hooks_save_unfinished(struct hook_runner *hooks)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	bool changed = false, any = false;
+	char key[HOOK_KEY_MAX];
+
+	buf_adds(&text, RECORD_VERSION_KEY "=" UNFINISHED_HOOKS_VERSION "\n");
+	for (size_t i = 0; i < hooks->list.count; i++) {
+		struct hook *hook = &hooks->list.items[i];
+		const bool running = hooks->child && hooks->running_index == i;
+		const bool unfinished = hook->change_expected || hook->run_due || running;
+
+		changed = changed || hook->recorded != unfinished;
+		any = any || unfinished;
+		hook->recorded = unfinished;
+		if (unfinished)
+			buf_addf(&text, "%s=due\n", hook_key(hook, key));
+	}
+	if (!changed || !*hooks->unfinished_path)
+		return;
+	if (any)
+		(void)write_file_durably(hooks->unfinished_path, &text);
+	else
+		file_remove(hooks->unfinished_path);
+}
+
+void hooks_load_unfinished(struct hook_runner *hooks)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	char key[HOOK_KEY_MAX];
+	bool any = false;
+
+	if (record_load(&record, hooks->unfinished_path))
+		return;
+	for (size_t i = 0; i < hooks->list.count; i++) {
+		struct hook *hook = &hooks->list.items[i];
+
+		if (record_get(&record, hook_key(hook, key)))
+			any = hook->run_due = hook->recorded = true;
+	}
+	if (!any) /* the listed hooks are no longer configured */
+		file_remove(hooks->unfinished_path);
+}
+
+void hooks_expect_change(struct hook_runner *hooks, const char *path)
+{
+	bool unrecorded = false;
+
+	for (size_t i = 0; hooks && i < hooks->list.count; i++) {
+		struct hook *hook = &hooks->list.items[i];
+
+		if (!hook->change_expected && filter_pattern_covers_path(hook->pattern, path)) {
+			hook->change_expected = true;
+			unrecorded = unrecorded || !hook->recorded;
+		}
+	}
+	if (unrecorded)
+		hooks_save_unfinished(hooks);
+}
+
+void hooks_end_pass(struct hook_runner *hooks)
+{
+	for (size_t i = 0; i < hooks->list.count; i++)
+		hooks->list.items[i].change_expected = false;
+	hooks_save_unfinished(hooks);
 }
 
 void hooks_mark_due_for_path(struct hook_runner *hooks, const char *path)
@@ -129,6 +225,7 @@ static void hooks_run_next(struct hook_runner *hooks)
 		}
 		hooks->running_index += !hooks->child;
 	}
+	hooks_save_unfinished(hooks);
 	*hooks->error = '\0';
 	for (size_t i = 0; i < hooks->list.count && !*hooks->error; i++)
 		memcpy(hooks->error, hooks->list.items[i].error, sizeof(hooks->error));

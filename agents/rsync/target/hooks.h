@@ -6,9 +6,13 @@
  * them runs once after the pass. Hooks run one at a time, in the configured order, with /bin/sh -c in the
  * replicated directory. Paths noted meanwhile apply to the next round. A hook that fails or times out is
  * reported until it succeeds, and runs again when another path matches.
+ *
+ * A hook is listed in a file from before a matching path changes until its command has ended, since no
+ * later pass would find that change again. After a restart, the listed hooks are due.
  */
 #pragma once
 
+#include <limits.h>
 #include <stdbool.h>
 
 #include "base/buf.h"
@@ -18,7 +22,8 @@
 /* Zero is the initial value. The owner fills `list`. */
 struct hook_runner {
 	struct hook_list list;
-	size_t running_index; /* in `list` */
+	char unfinished_path[PATH_MAX]; /* the file of unfinished hooks, or "" to keep none */
+	size_t running_index;		/* in `list` */
 	struct child *child;
 	struct buf output;
 	const struct daemon_context *ctx;
@@ -26,6 +31,15 @@ struct hook_runner {
 };
 
 void hooks_release(struct hook_runner *hooks); /* kills the running hook */
+
+/* Makes the hooks due that the file lists. Call it after `list` or `unfinished_path` has changed. */
+void hooks_load_unfinished(struct hook_runner *hooks);
+
+/* Call before a path may change, and hooks_mark_due_for_path() if it has. `hooks` may be NULL. */
+void hooks_expect_change(struct hook_runner *hooks, const char *path);
+
+/* Call after a pass. Removes the hooks from the file whose paths have not changed after all. */
+void hooks_end_pass(struct hook_runner *hooks);
 
 void hooks_mark_due_for_path(struct hook_runner *hooks, const char *path);
 /* true from a matching hooks_mark_due_for_path() until the hooks have ended */

@@ -17,6 +17,7 @@
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/history.h"
+#include "rsync/state/inode_receipt.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
@@ -114,6 +115,7 @@ struct staged_basis stage_basis_file(const struct installer *in, const struct fs
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT;
 
+	hooks_expect_change(in->ctx->hooks, path); /* rsync updates the attributes in place */
 	if (entry_open_creating_parents(in->staging_fd, path, in->top_fd, &staged) != -ENOENT ||
 	    linkat(basis->parent_fd, basis->name, staged.parent_fd, staged.name, 0) < 0)
 		return (struct staged_basis){.inode = 0};
@@ -231,6 +233,8 @@ void installer_close(struct installer *in)
 
 	if (!ctx)
 		return;
+	if (ctx->hooks)
+		hooks_end_pass(ctx->hooks);
 	if (in->conflicts_saved > LOGGED_CONFLICTS_MAX)
 		log_line(ctx->log, LOG_WARNING,
 			 "saved %zu more local files as conflicts; see quorate-rsync conflicts",
@@ -383,6 +387,7 @@ static int back_up_children(struct installer *in, const char *path, enum dir_rep
 	while (r >= 0 && walk_next(&walk)) {
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
+		hooks_expect_change(in->ctx->hooks, walk.entry.path);
 		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
 			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_FACTOR_ON_OVERWRITE);
 		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
@@ -527,12 +532,15 @@ int install_entry(struct installer *in, const char *path)
 		return 0;
 	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
 		return 0;
+	hooks_expect_change(in->ctx->hooks, path);
 	if (!r && is_same_special_file(&staged, &live))
 		return install_update_special_file(in, &staged, &live);
 	if (!in->ctx->config->xattrs && selinux_has_label(live.parent_fd))
 		install_set_selinux_label(&staged, &live, !r);
 	arriving = staged;
 	receipts_add(in->receipts_fd, &arriving);
+	if (in->ctx->receipt_context)
+		inode_receipt_set(&arriving, &in->ctx->receipt_context->source_lineage.position);
 	if (!r)
 		r = replace_live_entry(in, &staged, &live);
 	else if (r == -ENOENT && live.parent_fd >= 0)
@@ -612,6 +620,7 @@ static int install_create_directory(struct installer *in, const char *path)
 	int r = open_live_entry(in, path, &live);
 	const bool missing = r == -ENOENT && live.parent_fd >= 0;
 
+	hooks_expect_change(in->ctx->hooks, path);
 	if (missing)
 		r = mkdirat(live.parent_fd, live.name, 0700) < 0 ? -errno : entry_stat(&live);
 	if (r || !entry_is_directory(&live))
@@ -711,6 +720,7 @@ int installer_remove_path(struct installer *in, const char *path, bool renamed)
 	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
 	    S_ISSOCK(live.st.stx_mode))
 		return 0;
+	hooks_expect_change(in->ctx->hooks, path);
 	if (!r)
 		r = entry_is_directory(&live) ? remove_live_directory(in, &live) :
 						remove_live_file(in, &live, renamed);

@@ -23,6 +23,7 @@
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/inode_receipt.h"
 #include "rsync/state/replaced.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
@@ -197,7 +198,9 @@ static void pull_add_attribute_args(const struct rsync_config *config, struct bu
 	if (config->acls)
 		ARGV_ADD(argv, "--acls");
 	if (config->xattrs)
-		ARGV_ADD(argv, "--xattrs");
+		/* A rule for attributes replaces the default one, which is for system.*. */
+		ARGV_ADD(argv, "--xattrs", "--filter=-x system.*",
+			 "--filter=-x " INODE_RECEIPT_XATTR);
 	/* With hard links, an incremental dry run can stall until rsync's timeout. */
 	if (config->hard_links)
 		ARGV_ADD(argv, "--hard-links", "--no-inc-recursive");

@@ -22,6 +22,7 @@
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
+#include "rsync/state/inode_receipt.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/install.h"
@@ -455,6 +456,18 @@ static void link_excluded_into_current(const struct snapshot_walk *s, const stru
 		(void)install_save_snapshot_conflict(s->installer, old);
 }
 
+/* A power loss may have discarded the receipt of a version that only old snapshots contain. */
+static bool old_file_is_copy(const struct snapshot_walk *s, const struct fs_entry *old)
+{
+	const struct receipt_context *context = s->installer->ctx->receipt_context;
+	struct sync_position stamp;
+
+	if (receipts_has(s->receipts_fd, old))
+		return true;
+	return context && inode_receipt_get(old, &stamp) &&
+	       position_same_generation(&stamp, &context->source_lineage.position);
+}
+
 static void save_conflict_trash_if_pruning(const struct snapshot_walk *s, struct fs_entry *old)
 {
 	struct installer *in = s->installer;
@@ -466,7 +479,7 @@ static void save_conflict_trash_if_pruning(const struct snapshot_walk *s, struct
 	if (snapshot_shares_inode(in->top_fd, old))
 		return;
 	if (statx_time_ns(old->st.stx_btime) >= s->conflict_min_btime_ns &&
-	    !receipts_has(s->receipts_fd, old))
+	    !old_file_is_copy(s, old))
 		(void)install_save_snapshot_conflict(in, old);
 	/*
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
