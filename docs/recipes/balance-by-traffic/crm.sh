@@ -7,6 +7,7 @@ set -e
 export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+: "${sync_interface:=}" "${sync_id:=1}"
 vip=${address%/*}
 realservers=${servers//=/ masq }
 
@@ -25,11 +26,13 @@ rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 primitive balancer ocf:quorate:ipvs params vip=${vip@Q} port=${port@Q} realservers=${realservers@Q} \
 	balance=bytraffic check=http ip_forward=1 \
+	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
 	op monitor interval=10s timeout=20s op monitor interval=11s timeout=20s role=Promoted
 clone balancer-clone balancer meta promotable=true interleave=true
 primitive addresses ocf:quorate:vip params ip=${address@Q}" "${gateway@Q} \
-	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s meta priority=10
+	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s \
+	op monitor interval=500ms timeout=20s role=Stopped meta priority=10
 colocation addresses-with-balancer inf: addresses balancer-clone:Promoted
 order balancer-before-addresses Mandatory: balancer-clone:promote addresses:start
 END

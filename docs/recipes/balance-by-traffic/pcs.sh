@@ -6,6 +6,7 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+: "${sync_interface:=}" "${sync_id:=1}"
 
 # Edit a copy of the configuration, and push only the difference.
 work=$(mktemp -d)
@@ -23,11 +24,13 @@ pcs -f new.cib resource defaults update resource-stickiness=100 migration-thresh
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \
 	realservers="${servers//=/ masq }" balance=bytraffic check=http ip_forward=1 \
+	${sync_interface:+"sync_interface=$sync_interface" "sync_id=$sync_id"} \
 	op start timeout=60s stop timeout=30s promote timeout=60s demote timeout=30s \
 	monitor interval=10s timeout=20s monitor interval=11s timeout=20s role=Promoted
 pcs -f new.cib resource promotable balancer meta interleave=true
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$address $gateway" \
-	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s meta priority=10
+	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s \
+	monitor interval=500ms timeout=20s role=Stopped meta priority=10
 pcs -f new.cib constraint colocation add addresses with Promoted balancer-clone
 pcs -f new.cib constraint order promote balancer-clone then start addresses
 

@@ -5,6 +5,7 @@ quorate_known_recipes:
   balance-by-traffic:
     needs: []
     required: [address, gateway, servers]
+    derived: {sync_interface: cluster_interface}
   cloud-pair:
     needs: [nginx]
     required: [provider, address]
@@ -27,6 +28,7 @@ quorate_known_recipes:
   load-balancer:
     needs: [balancer]
     required: [address, gateway, servers, sorry]
+    derived: {sync_interface: cluster_interface}
   web-cluster:
     needs: [nginx, content, database]
     required: [address, visitors, host, database]
