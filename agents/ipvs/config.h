@@ -2,6 +2,7 @@
 /* The parsed parameters of an ipvs resource. params.c defines and describes them. */
 #pragma once
 
+#include <errno.h>
 #include <stdbool.h>
 
 #include "base/inet.h"
@@ -49,6 +50,9 @@ struct ipvs_config {
 	long long drain_limit; /* milliseconds */
 	long ip_forward, expire_nodest_conn, expire_quiescent_template, conn_reuse_mode;
 };
+
+/* The daemon's answer to a reload that would serve less. It keeps the running configuration. */
+#define RELOAD_REFUSED (-EDOM)
 
 extern const struct param ipvs_params[];
 

@@ -371,5 +371,8 @@ int lb_config_from_params(const struct ipvs_config *config, struct lb_config *re
 		if (!r)
 			r = reader_finish_config(&reader);
 	}
-	return r ? r : apply_common_params(config, &reader);
+	if (!r)
+		r = apply_common_params(config, &reader);
+	lb_config_seal(ret_lb_config);
+	return r;
 }

@@ -39,6 +39,7 @@ struct health_inputs {
 	const char *unresponsive_service; /* a service that failed the test request, or NULL */
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
 	const char *client_cert_error;	  /* why the client certificate is unusable, or NULL */
+	const char *config_warning;	  /* such as a refused reload, or NULL */
 	long down_server_count, server_count;
 	bool is_probe_action;  /* a Pacemaker probe must not start a daemon */
 	bool resource_started; /* the resource's run record shows that it was started */

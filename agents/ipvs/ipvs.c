@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "balancer/lb_config.h"
+#include "balancer/reader.h"
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -162,6 +163,8 @@ static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
 			health->unresolved_name = line + 9;
 		else if (!strncmp(line, "certificate ", 12))
 			health->client_cert_error = line + 12;
+		else if (!strncmp(line, "config ", 7))
+			health->config_warning = line + 7;
 	}
 	return r;
 }
@@ -367,9 +370,17 @@ static struct role_state_verdict ipvs_decide_state(const void *config, const voi
 {
 	const struct health_inputs *health =
 		&((const struct ipvs_observation *)observation)->health;
+	struct role_state_verdict verdict = {.state = health_decide_role_state(health, fault),
+					     .needs_repair = health_needs_repair(health)};
 
-	return (struct role_state_verdict){.state = health_decide_role_state(health, fault),
-					   .needs_repair = health_needs_repair(health)};
+	if (health->config_warning &&
+	    (verdict.state == ROLE_ACTIVE || verdict.state == ROLE_STANDBY)) {
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", health->config_warning);
+		verdict.state = health->role_is_active ? ROLE_ACTIVE_DEGRADED :
+							 ROLE_STANDBY_DEGRADED;
+		verdict.warning_only = true;
+	}
+	return verdict;
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
@@ -535,6 +546,12 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 	if (!r)
 		r = control_query(paths.daemon_ctl.socket_path, "reload", &call->deadline, &answer,
 				  &call->fault);
+	/* After a failure, Pacemaker would restart the resource with the refused configuration. */
+	if (r == RELOAD_REFUSED) {
+		log_line(&call->log, LOG_WARNING, "reload refused: %s", call->fault.reason);
+		call->fault = FAULT_INIT;
+		r = 0;
+	}
 	return r ? r : ipvs_set_role(call, config, recorded_role_is_active(call));
 }
 
@@ -637,6 +654,8 @@ static int ipvs_check_config(struct call *call, const struct ipvs_config *config
 
 	for (size_t i = 0; !r && i < lb_config.warning_count; i++)
 		log_line(&call->log, LOG_INFO, "%s", lb_config.warnings[i]);
+	if (!r && !strcmp(call->action, "validate-all"))
+		r = lb_config_require_balance(&lb_config, &call->fault);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
 		for (size_t n = 0; n < lb_config.services[i].server_count; n++)
 			if (find_and_check_client_cert(call, &lb_config.services[i].servers[n]))

@@ -9,6 +9,7 @@
 
 #include "balancer/formats.h"
 #include "balancer/lb_config.h"
+#include "balancer/reader.h"
 #include "balancer/source.h"
 #include "base/buf.h"
 #include "base/deadline.h"
@@ -219,6 +220,7 @@ static int tool_print_table(const struct command_line *line)
 			     (difference && tool_any_daemon_running(line));
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
+	struct fault fault = FAULT_INIT;
 	struct local_daemon daemon;
 	int r;
 
@@ -230,10 +232,15 @@ static int tool_print_table(const struct command_line *line)
 	if (r)
 		return r;
 	if (difference)
-		return tool_print_diff(line, running ? &daemon : NULL, &lb_config);
-	r = preview_table(&lb_config, checks, &text);
-	return r ? command_fail(line, "cannot print the table: %s", strerror(-r)) :
-		   command_print(line, &text);
+		r = tool_print_diff(line, running ? &daemon : NULL, &lb_config);
+	else if ((r = preview_table(&lb_config, checks, &text)))
+		r = command_fail(line, "cannot print the table: %s", strerror(-r));
+	else
+		r = command_print(line, &text);
+	/* The table is still of use, because a start would create it. */
+	if (!r && lb_config_require_balance(&lb_config, &fault))
+		return command_fail(line, "%s", fault.reason);
+	return r;
 }
 
 static const struct command *const commands[] = {

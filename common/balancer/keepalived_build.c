@@ -173,7 +173,7 @@ static bool server_family_is_allowed(const struct lb_service *service, bool warn
 	    server->ipvs.address.family == service->ipvs.key.family)
 		return true;
 	if (warn)
-		reader_warn(
+		reader_warn_omission(
 			at,
 			"%s is ignored: its address family differs from the service's, which requires lb_kind TUN",
 			inet_text_no_prefix(&server->ipvs.address, text));
@@ -318,7 +318,7 @@ static void apply_non_fwmark_defaults(struct virtual_server *virtual, const stru
 	if (!addresses)
 		return;
 	if (!s->key.protocol) {
-		reader_warn(
+		reader_warn_omission(
 			&virtual->defined_at,
 			"virtual_server has no protocol: using UDP, as keepalived does; write protocol TCP for a TCP service");
 		s->key.protocol = IPPROTO_UDP;
@@ -341,8 +341,9 @@ static const struct virtual_server_group *find_server_group(const struct keepali
 	for (size_t i = 0; i < p->server_group_count; i++)
 		if (!strcmp(p->server_groups[i].name, virtual->group_name))
 			return &p->server_groups[i];
-	reader_warn(&virtual->defined_at, "virtual_server is ignored: group %.60s is not defined",
-		    virtual->group_name);
+	reader_warn_omission(&virtual->defined_at,
+			     "virtual_server is ignored: group %.60s is not defined",
+			     virtual->group_name);
 	return NULL;
 }
 

@@ -44,6 +44,9 @@ struct lexer {
 	size_t variable_count;
 	const char *local_host_name; /* short host name, which @ conditions are compared with */
 	bool warned_about_host_conditions;
+	size_t open_braces; /* counted across includes, as keepalived does */
+	struct config_reader outermost_open_brace;
+	bool found_unmatched_close;
 };
 
 /* Definitions ($NAME=TEXT), references ($NAME, ${NAME}) and conditions (@HOST TEXT) ------------ */
@@ -177,13 +180,15 @@ static void warn_unexpanded_variables(const struct lexer *lexer, const char *lin
 		if (!length || length > 60)
 			continue;
 		if (find_variable(lexer, name, (size_t)length))
-			reader_warn(lexer->reader,
-				    "$%.*s is not expanded in this position: write ${%.*s}", length,
-				    name, length, name);
+			reader_warn_omission(
+				lexer->reader,
+				"$%.*s is not expanded in this position: write ${%.*s}", length,
+				name, length, name);
 		else
-			reader_warn(lexer->reader,
-				    "$%.*s is not expanded: it is not defined before this line",
-				    length, name);
+			reader_warn_omission(
+				lexer->reader,
+				"$%.*s is not expanded: it is not defined before this line", length,
+				name);
 	}
 }
 
@@ -340,7 +345,7 @@ static int warn_missing_include(struct lexer *lexer, const char *path, const cha
 	struct keepalived_lines *lines = lexer->lines;
 	const size_t warning = lb_config->warning_count;
 
-	reader_warn(lexer->reader, "cannot include '%.160s': %s", path, reason);
+	reader_warn_omission(lexer->reader, "cannot include '%.160s': %s", path, reason);
 	if (lb_config->warning_count == warning)
 		return -ENOMEM;
 	return pool_append_string(lb_config, &lines->missing_include_warnings,
@@ -372,12 +377,12 @@ static int include_file(struct lexer *lexer, const char *path)
 		return warn_missing_include(lexer, path, strerror(errno));
 	/* keepalived skips these two kinds of file silently. */
 	if (!S_ISREG(st->st_mode)) {
-		reader_warn(lexer->reader, "%.200s is not included: it is not a regular file",
-			    path);
+		reader_warn_omission(lexer->reader,
+				     "%.200s is not included: it is not a regular file", path);
 		return 0;
 	}
 	if (st->st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) {
-		reader_warn(
+		reader_warn_omission(
 			lexer->reader,
 			"%.200s is not included, because keepalived skips executable files: run chmod a-x to include it",
 			path);
@@ -397,6 +402,10 @@ static int include_file(struct lexer *lexer, const char *path)
 	if (!lexer->reader->file_path)
 		return -ENOMEM;
 	r = add_autoreload_path(lexer, lexer->reader->file_path);
+	if (!text.length)
+		reader_add_mistake(&before, MISTAKE_OMISSION,
+				   pool_format(before.lb_config, "included file %s is empty",
+					       path));
 	if (!r)
 		r = lex_file_text(lexer, text.data);
 	if (r)
@@ -493,8 +502,9 @@ static int lex_words(struct lexer *lexer, const char *text, size_t length)
 		const size_t size = strcspn(begin, *at == '"' ? "\"" : " \t\f\v\"");
 
 		if (*at == '"' && !begin[size]) {
-			reader_warn(lexer->reader,
-				    "the rest of the line is ignored: a closing \" is missing");
+			reader_warn_omission(
+				lexer->reader,
+				"the rest of the line is ignored: a closing \" is missing");
 			break;
 		}
 		at = begin + size + (*at == '"');
@@ -506,11 +516,25 @@ static int lex_words(struct lexer *lexer, const char *text, size_t length)
 	return line.word_count ? lexer_append_line(lexer, line) : 0;
 }
 
+static void count_brace(struct lexer *lexer, char brace)
+{
+	if (brace == '{') {
+		if (!lexer->open_braces++)
+			lexer->outermost_open_brace = *lexer->reader;
+	} else if (lexer->open_braces) {
+		lexer->open_braces--;
+	} else if (!lexer->found_unmatched_close) {
+		lexer->found_unmatched_close = true;
+		reader_add_mistake(lexer->reader, MISTAKE_UNBALANCED, "this } has no matching {");
+	}
+}
+
 static int lex_brace(struct lexer *lexer, char brace)
 {
 	struct keepalived_lines *lines = lexer->lines;
 	struct keepalived_line *last = lines->count ? &lines->items[lines->count - 1] : NULL;
 
+	count_brace(lexer, brace);
 	if (brace == '}')
 		return lexer_append_line(lexer, (struct keepalived_line){.closes_block = true});
 	if (last && !last->closes_block && !last->opens_block)
@@ -761,6 +785,10 @@ int keepalived_lines_read(struct config_reader *reader, const char *text,
 	r = add_autoreload_path(&lexer, reader->file_path);
 	if (!r)
 		r = lex_file_text(&lexer, text);
+	if (lexer.open_braces)
+		reader_add_mistake(
+			&lexer.outermost_open_brace, MISTAKE_UNBALANCED,
+			"this block is not closed: a } is missing, or the file is cut off");
 	return r == -E2BIG ? -EINVAL : r;
 }
 

@@ -276,9 +276,14 @@ const struct keepalived_line *parser_next_line(struct keepalived_parser *p)
 static void skip_block(struct keepalived_parser *p)
 {
 	const struct keepalived_line *line;
+	const struct config_reader begin = *p->reader;
+	int depth = 1;
 
-	for (int depth = 1; depth && (line = parser_next_line(p));)
-		depth += line->opens_block ? 1 : line->closes_block ? -1 : 0;
+	while (depth && (line = parser_next_line(p)))
+		depth += line->opens_block - line->closes_block;
+	if (depth)
+		reader_warn(&begin,
+			    "a } is missing: the rest of the file is ignored with this block");
 }
 
 static const struct keyword_def *find_keyword(const struct block_type *type, const char *name)
@@ -346,13 +351,15 @@ static int skip_unknown_keyword(struct keepalived_parser *p, const struct keepal
 	while (*type && !find_keyword(*type, word))
 		type++;
 	if (similar)
-		reader_warn(p->reader, "ignoring unknown keyword '%.60s': did you mean %s?", word,
-			    similar);
+		reader_warn_omission(p->reader,
+				     "ignoring unknown keyword '%.60s': did you mean %s?", word,
+				     similar);
 	else if (*type && (*type)->name)
-		reader_warn(p->reader, "ignoring misplaced keyword '%.60s': it belongs in %s", word,
-			    (*type)->name);
+		reader_warn_omission(p->reader,
+				     "ignoring misplaced keyword '%.60s': it belongs in %s", word,
+				     (*type)->name);
 	else
-		reader_warn(p->reader, "ignoring unknown keyword '%.60s'", word);
+		reader_warn_omission(p->reader, "ignoring unknown keyword '%.60s'", word);
 	return skip_silently(p, line);
 }
 
@@ -415,9 +422,10 @@ int parse_block_body(struct keepalived_parser *p, const struct block_type *type)
 		r = parse_line(p, line);
 		if (line->opens_block && p->next_line_index == next) {
 			if (!r)
-				reader_warn(p->reader,
-					    "ignoring the block after %s, which does not take one",
-					    line->words[0]);
+				reader_warn_omission(
+					p->reader,
+					"ignoring the block after %s, which does not take one",
+					line->words[0]);
 			skip_block(p);
 		}
 		r = reader_continue_after_error(p->reader, r);
@@ -442,7 +450,7 @@ int parse_block(struct keepalived_parser *p, const struct block_type *type,
 		reader_warn(p->reader, "a { is missing after %s", line->words[0]);
 		return parse_block_body(p, type);
 	}
-	reader_warn(p->reader, "%s is not followed by a block", line->words[0]);
+	reader_warn_omission(p->reader, "%s is not followed by a block", line->words[0]);
 	return 0;
 }
 

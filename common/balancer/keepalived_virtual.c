@@ -133,15 +133,15 @@ static bool parse_server_address(struct keepalived_parser *p, const struct keepa
 	const char *text = line->words[1];
 
 	if (!parse_lenient_port(p, line->words[2], &server->ipvs.port)) {
-		reader_warn(p->reader, "%s is ignored: '%.40s' is not a valid port", line->words[0],
-			    line->words[2]);
+		reader_warn_omission(p->reader, "%s is ignored: '%.40s' is not a valid port",
+				     line->words[0], line->words[2]);
 		return false;
 	}
 	if (parse_lenient_address(text, &server->ipvs.address))
 		return true;
 	if (!host_name_is_valid(text)) {
-		reader_warn(p->reader, "%s is ignored: '%.60s' is not a valid address",
-			    line->words[0], text);
+		reader_warn_omission(p->reader, "%s is ignored: '%.60s' is not a valid address",
+				     line->words[0], text);
 		return false;
 	}
 	reader_warn(
@@ -222,7 +222,8 @@ static int set_protocol(struct keepalived_parser *p, const char *value)
 	if (protocol)
 		p->virtual_server->config.ipvs.key.protocol = protocol;
 	else
-		reader_warn(p->reader, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
+		reader_warn_omission(p->reader, "protocol must be TCP, UDP or SCTP, not '%.40s'",
+				     value);
 	return 0;
 }
 
@@ -389,7 +390,7 @@ static bool parse_virtual_server_args(struct keepalived_parser *p,
 			"virtual_server is ignored: '%.60s%s%.20s' is not a valid address and port",
 			first, *value ? " " : "", value);
 		p->bad_service_position = *p->reader;
-		reader_warn(p->reader, "%s", p->bad_service_reason);
+		reader_warn_omission(p->reader, "%s", p->bad_service_reason);
 		return false;
 	}
 	key->family = p->virtual_server->family = key->address.family;
@@ -499,7 +500,7 @@ static int parse_group_entry(struct keepalived_parser *p, struct virtual_server_
 				parse_range_end(suffix + 1, &key.address, &last) :
 				parse_prefix_to_last_address(suffix + 1, &key.address, &last);
 	if (!valid || memcmp(key.address.bytes, last.bytes, sizeof(last.bytes)) > 0) {
-		reader_warn(
+		reader_warn_omission(
 			p->reader,
 			"'%.60s%s%.10s' is ignored: it must be ADDRESS PORT, ADDRESS-END PORT, NET/LENGTH PORT or fwmark N",
 			text, line->words[1] ? " " : "", line->words[1] ?: "");
@@ -528,8 +529,9 @@ int read_server_group(struct keepalived_parser *p, const struct keepalived_line 
 	if (!group)
 		return -ENOMEM;
 	if (!line->opens_block)
-		reader_warn(p->reader, "virtual_server_group %.40s is not followed by a block",
-			    group->name);
+		reader_warn_omission(p->reader,
+				     "virtual_server_group %.40s is not followed by a block",
+				     group->name);
 	while (!r && line->opens_block) {
 		const struct keepalived_line *entry = parser_next_line(p);
 

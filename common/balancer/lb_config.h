@@ -22,8 +22,9 @@ struct lb_server {
 	const char *host_name; /* NULL if configured by address */
 	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
-	struct ipvs_server ipvs;  /* address, port, forwarding, weight, thresholds, tunnel */
-	bool quiescent;		  /* when down, stay in the table with weight 0 */
+	bool duplicates_other_server; /* it is `unresolved` only because another one has its address */
+	struct ipvs_server ipvs;      /* address, port, forwarding, weight, thresholds, tunnel */
+	bool quiescent;		      /* when down, stay in the table with weight 0 */
 	bool needs_rise_at_start; /* needs check->rise successful checks before it is first used */
 	/* health checks, all of which must succeed; without any, the server is always up */
 	struct lb_check **checks;
@@ -68,6 +69,18 @@ struct config_file_position {
 	int line;
 };
 
+/* Mistakes that a start tolerates, as the original programs do, but a reload may not. */
+enum mistake_kind {
+	MISTAKE_UNBALANCED, /* the braces do not match */
+	MISTAKE_OMISSION,   /* a part of the file is ignored or may be missing */
+};
+
+struct config_mistake {
+	enum mistake_kind kind;
+	struct config_file_position position;
+	const char *text; /* without the position, which changes with every edit */
+};
+
 /* An index for finding items by key in a list that is still growing. */
 struct lb_config_index {
 	struct hash_index hash_table;
@@ -93,18 +106,30 @@ struct lb_config {
 	bool ignores_cluster_quorum; /* keep the services when cluster quorum is lost */
 	const char **warnings;	     /* warnings about settings that have no effect */
 	size_t warning_count;
+	struct config_mistake *mistakes;
+	size_t mistake_count;
 	const char **errors; /* "FILE:LINE: ..." for each error in a file */
 	size_t error_count;
 	struct config_file_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *server_index_source;	    /* the list that server_index covers */
 	struct pool_chunk *memory_pool;			    /* see balancer/pool.h */
-	bool out_of_memory; /* an allocation from the pool has failed */
+	struct pool_chunk *shared_pool; /* its older part, which lb_config_copy() shares */
+	bool out_of_memory;		/* an allocation from the pool has failed */
 	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */
 	const char *maintenance_directory;
 };
 
 #define LB_CONFIG_INIT ((struct lb_config){.services = NULL})
+
+/* Marks the end of parsing. Memory that is allocated later is not shared with copies. */
+void lb_config_seal(struct lb_config *lb_config);
+
+/*
+ * Copies a sealed configuration, so that its servers can get other addresses. Everything else is
+ * shared and must not change. The two can be released in any order. Returns 0 or -ENOMEM.
+ */
+int lb_config_copy(const struct lb_config *from, struct lb_config *ret_copy);
 
 void lb_config_release(struct lb_config *lb_config);
 #define AUTO_LB_CONFIG CLEANUP(lb_config_release)

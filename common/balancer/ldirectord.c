@@ -602,6 +602,18 @@ static int read_nested_config(struct config_reader *at, const struct option_valu
 			    nested->text, file_error_text(error, NESTED_CONFIG_SIZE_MAX, reason));
 }
 
+/* The format has no closing token, so only an unfinished last line shows that a file was cut off. */
+static void note_unfinished_last_line(const struct config_reader *at, const char *text)
+{
+	struct config_reader last = *at;
+
+	if (*text && strchr("\r\n", text[strlen(text) - 1]))
+		return;
+	last.line = *text ? at->line - 1 : 1;
+	reader_add_mistake(&last, MISTAKE_OMISSION,
+			   "the file does not end with a line break, so it may be cut off");
+}
+
 static int parse_file(struct config_reader *at, const char *text)
 {
 	struct ldirectord_parser p = {.reader = at};
@@ -612,6 +624,7 @@ static int parse_file(struct config_reader *at, const char *text)
 	r = run_parser_pass(&p, PARSER_PASS_GLOBALS, text);
 	if (!r)
 		r = run_parser_pass(&p, PARSER_PASS_SERVICES, text);
+	note_unfinished_last_line(at, text);
 	/* ldirectord starts a separate process for each execute= file. Here their services are merged. */
 	for (size_t i = 0; !r && i < p.nested_config_count; i++) {
 		AUTO_BUF struct buf contents = BUF_INIT;
@@ -621,6 +634,12 @@ static int parse_file(struct config_reader *at, const char *text)
 		r = reader_continue_after_error(at, r ? r : parse_file(&file, contents.data));
 	}
 	return r;
+}
+
+static bool is_last_service_of_file(const struct lb_config *lb_config, size_t i)
+{
+	return i + 1 == lb_config->service_count ||
+	       lb_config->services[i + 1].definition_file != lb_config->services[i].definition_file;
 }
 
 /*
@@ -649,6 +668,10 @@ static void drop_empty_services(const struct config_reader *at)
 		line.file_path = service->definition_file;
 		line.line = service->definition_line;
 		reader_warn(&line, "the service is ignored: it has no real servers");
+		if (is_last_service_of_file(lb_config, i))
+			reader_add_mistake(
+				&line, MISTAKE_OMISSION,
+				"the last service has no real servers, so the file may be cut off");
 	}
 	lb_config->service_count = kept;
 }

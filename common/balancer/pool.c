@@ -12,6 +12,7 @@
 
 struct pool_chunk {
 	struct pool_chunk *next;
+	size_t other_users; /* configurations beyond the first that share the list from here on */
 	max_align_t bytes[];
 };
 
@@ -124,9 +125,49 @@ const char *const *pool_split_shell_words(struct lb_config *lb_config, const cha
 	return words;
 }
 
+void lb_config_seal(struct lb_config *lb_config)
+{
+	lb_config->shared_pool = lb_config->memory_pool;
+}
+
+static void *copy_array(struct lb_config *lb_config, const void *items, size_t count, size_t size)
+{
+	return count ? pool_memdup(lb_config, items, count * size) : NULL;
+}
+
+int lb_config_copy(const struct lb_config *from, struct lb_config *ret_copy)
+{
+	struct lb_config copy = *from;
+
+	copy.memory_pool = from->shared_pool;
+	if (copy.memory_pool)
+		copy.memory_pool->other_users++;
+	copy.service_index = copy.server_index = (struct lb_config_index){.count = 0};
+	copy.server_index_source = NULL;
+	copy.services =
+		copy_array(&copy, from->services, from->service_count, sizeof(*from->services));
+	for (size_t i = 0; copy.services && i < copy.service_count; i++) {
+		struct lb_service *s = &copy.services[i];
+
+		s->servers = copy_array(&copy, s->servers, s->server_count, sizeof(*s->servers));
+		s->fallbacks =
+			copy_array(&copy, s->fallbacks, s->fallback_count, sizeof(*s->fallbacks));
+	}
+	if (copy.out_of_memory) {
+		lb_config_release(&copy);
+		return -ENOMEM;
+	}
+	*ret_copy = copy;
+	return 0;
+}
+
 void lb_config_release(struct lb_config *lb_config)
 {
 	for (struct pool_chunk *chunk = lb_config->memory_pool, *next; chunk; chunk = next) {
+		if (chunk->other_users) {
+			chunk->other_users--;
+			break;
+		}
 		next = chunk->next;
 		free(chunk);
 	}

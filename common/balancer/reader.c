@@ -73,6 +73,48 @@ void reader_warn(const struct config_reader *reader, const char *format, ...)
 			     &reader->lb_config->warning_count);
 }
 
+void reader_add_mistake(const struct config_reader *reader, enum mistake_kind kind,
+			const char *text)
+{
+	struct lb_config *lb_config = reader->lb_config;
+	const struct config_mistake mistake = {
+		kind, {reader->file_path, reader->line}, pool_strdup(lb_config, text)};
+
+	if (mistake.text &&
+	    (kind == MISTAKE_UNBALANCED || lb_config->mistake_count < READER_ERRORS_MAX))
+		(void)POOL_PUSH(lb_config, lb_config->mistakes, lb_config->mistake_count, mistake);
+}
+
+void reader_warn_omission(const struct config_reader *reader, const char *format, ...)
+{
+	char text[FAULT_REASON_MAX];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	reader_warn(reader, "%s", text);
+	reader_add_mistake(reader, MISTAKE_OMISSION, text);
+}
+
+const struct config_mistake *lb_config_find_imbalance(const struct lb_config *lb_config)
+{
+	for (size_t i = 0; i < lb_config->mistake_count; i++)
+		if (lb_config->mistakes[i].kind == MISTAKE_UNBALANCED)
+			return &lb_config->mistakes[i];
+	return NULL;
+}
+
+int lb_config_require_balance(const struct lb_config *lb_config, struct fault *fault)
+{
+	const struct config_mistake *mistake = lb_config_find_imbalance(lb_config);
+
+	if (!mistake)
+		return 0;
+	return fault_set(fault, FAULT_ARGS, -EINVAL, "%s:%d: %s", mistake->position.file_path,
+			 mistake->position.line, mistake->text);
+}
+
 int reader_continue_after_error(const struct config_reader *reader, int r)
 {
 	const size_t errors = reader->lb_config->error_count;

@@ -38,6 +38,20 @@ int reader_continue_after_error(const struct config_reader *reader, int r);
 /* Adds a warning to the configuration: a setting has no effect, or perhaps not the intended one. */
 void reader_warn(const struct config_reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
 
+/* Like reader_warn(), for input that is ignored because it is wrong. Also records a MISTAKE_OMISSION. */
+void reader_warn_omission(const struct config_reader *reader, const char *format, ...)
+	PRINTF_LIKE(2, 3);
+
+/* Records a mistake without a warning. */
+void reader_add_mistake(const struct config_reader *reader, enum mistake_kind kind,
+			const char *text);
+
+/* Returns the mistake that describes unbalanced braces, or NULL. */
+const struct config_mistake *lb_config_find_imbalance(const struct lb_config *lb_config);
+
+/* Returns 0, or -EINVAL with the fault set if the braces are unbalanced. Only a start tolerates that. */
+int lb_config_require_balance(const struct lb_config *lb_config, struct fault *fault);
+
 /* Parsers for single values. `name` is the setting's name, for the error message. */
 int reader_parse_number(const struct config_reader *reader, const char *name, const char *text,
 			long min, long max, long *ret_value);

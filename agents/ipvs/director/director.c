@@ -20,14 +20,17 @@
 #include "ipvs/config.h"
 #include "ipvs/director/overrides.h"
 #include "ipvs/director/ranking.h"
+#include "ipvs/director/reload_guard.h"
 #include "ipvs/director/traffic.h"
 #include "ipvs/director/wanted_table.h"
 #include "ipvs/shared_state.h"
+#include "lvs/ipvs_text.h"
 #include "ocf/agent.h"
 
 #define DIRECTOR_STATE_DIRECTORY "/var/lib/quorate"
 #define DIRECTOR_KERNEL_TIMEOUT_MS 5000
 #define DIRECTOR_TICK_INTERVAL_MS 1000
+#define ADDRESS_UPDATE_RETRY_TICKS 10
 #define INITIAL_CHECKS_MARGIN_MS 500 /* extra time to wait for the first round of health checks */
 
 /* Server states and the desired table --------------------------------------------------------- */
@@ -187,8 +190,10 @@ static bool director_read_maintenancedir(struct director *d)
 /* Reports the end of a start or reload. `fault` is NULL if it succeeded. A failed start is fatal. */
 static void report_start_or_reload_result(struct director *d, const struct fault *fault)
 {
+	const int error = fault == &d->reload_refusal ? RELOAD_REFUSED : -EINVAL;
+
 	if (d->reload_request)
-		control_send_answer(TAKE_PTR(d->reload_request), fault ? -EINVAL : 0,
+		control_send_answer(TAKE_PTR(d->reload_request), fault ? error : 0,
 				    fault ? fault->reason : "");
 	if (d->start_succeeded)
 		return;
@@ -205,6 +210,9 @@ static void director_on_config_error(struct director *d, const struct fault *fau
 	if (d->start_succeeded)
 		log_line(&d->log, LOG_ERR, "reload failed, keeping the previous configuration: %s",
 			 fault->reason);
+	d->pending_config_is_new = false;
+	if (d->active_generation) /* keep following the names of the running configuration */
+		resolver_use_names_of(&d->resolver, &d->active_generation->lb_config);
 	report_start_or_reload_result(d, fault);
 }
 
@@ -249,26 +257,65 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	return r ? r : table_manager_open(&d->table, d->owned_services_path, &d->log, fault);
 }
 
+/* Fails if d->next_generation must not replace the configuration, or the daemon, that is running. */
+static int guard_running_config(struct director *d, struct fault *fault)
+{
+	const struct deadline deadline = deadline_in(DIRECTOR_KERNEL_TIMEOUT_MS);
+	AUTO_IPVS_TABLE struct ipvs_table served = IPVS_TABLE_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	(void)generation_read_all_results(d->next_generation);
+	if (d->active_generation)
+		return reload_guard_check(d->active_generation, d->next_generation, fault);
+	/* Any daemon is better than none, or than one that hangs. */
+	if (d->lock_fd >= 0 ||
+	    control_query(d->daemon_ctl.socket_path, "table", &deadline, &text, NULL) ||
+	    ipvs_table_parse(text.data, &served))
+		return 0;
+	return renewal_guard_check(&served, d->next_generation, fault);
+}
+
+/* Returns whether d->next_generation may take effect. If not, discards it and reports why. */
+static bool director_admit_next_config(struct director *d)
+{
+	struct fault fault = FAULT_INIT;
+	int r = 0;
+
+	if (d->pending_config_is_new && guard_running_config(d, &fault)) {
+		d->reload_refusal = fault;
+		generation_free(&d->next_generation);
+		director_on_config_error(d, &d->reload_refusal);
+		return false;
+	}
+	if (!d->active_generation)
+		r = director_replace_old_daemon(d, &fault);
+	if (!r)
+		r = table_claim_configured_services(&d->table, &d->next_generation->lb_config,
+						    &fault);
+	if (r) {
+		generation_free(&d->next_generation);
+		director_on_config_error(d, &fault);
+	}
+	return !r;
+}
+
 /* Activates d->next_generation once its first health checks have ended or timed out. */
 static void director_activate_next_config(struct director *d)
 {
 	struct config_generation *g = d->next_generation;
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
-	const bool reloaded = d->active_generation != NULL;
+	const bool reloaded = d->active_generation != NULL, is_new = d->pending_config_is_new;
 	size_t changes = 0;
 	int r = 0;
 
 	loop_timer_clear(&d->pending_config_timer);
-	if (!reloaded)
-		r = director_replace_old_daemon(d, &fault);
-	if (!r)
-		r = table_claim_configured_services(&d->table, &g->lb_config, &fault);
-	if (r) {
-		generation_free(&d->next_generation);
-		director_on_config_error(d, &fault);
+	if (!director_admit_next_config(d))
 		return;
-	}
+	if (is_new)
+		d->reload_refusal = FAULT_INIT;
+	d->pending_config_is_new = d->addresses_outdated = false;
+	resolver_use_names_of(&d->resolver, &g->lb_config);
 	generation_replace(&d->active_generation, TAKE_PTR(d->next_generation));
 	(void)director_read_maintenancedir(d);
 	if (!reloaded)
@@ -286,7 +333,7 @@ static void director_activate_next_config(struct director *d)
 			"loaded %zu virtual services with %zu real servers; made %zu changes to the IPVS table",
 			g->lb_config.service_count, g->probe_plan.server_count, changes);
 	report_start_or_reload_result(d, r ? &fault : NULL);
-	if (!r && g->lb_config.after_reload_command && reloaded)
+	if (!r && g->lb_config.after_reload_command && reloaded && is_new)
 		notify_program_start(&d->notifier, g->lb_config.after_reload_command, NULL);
 }
 
@@ -382,8 +429,34 @@ int director_reload(struct director *d, struct fault *fault)
 		d->config_stat_hash = director_hash_file_stats(lb_config.autoreload_paths);
 	lb_config_release(&d->config_awaiting_dns);
 	d->config_awaiting_dns = lb_config;
-	d->has_config_awaiting_dns = true;
-	return director_prepare_next_config(d, true, fault);
+	d->has_config_awaiting_dns = d->pending_config_is_new = true;
+	generation_free(&d->next_generation); /* superseded */
+	r = director_prepare_next_config(d, true, fault);
+	d->pending_config_is_new = !r;
+	return r;
+}
+
+/*
+ * Gives the servers of the latest configuration the current addresses of their names. Reads no
+ * file, because an administrator may be editing it.
+ */
+static void director_update_addresses(struct director *d)
+{
+	const struct config_generation *latest = d->next_generation ?: d->active_generation;
+	struct fault fault = FAULT_INIT;
+	int r = 0;
+
+	if (!d->has_config_awaiting_dns && !latest) /* the start has failed */
+		return;
+	if (!d->has_config_awaiting_dns &&
+	    lb_config_copy(&latest->lb_config, &d->config_awaiting_dns))
+		r = fault_no_memory(&fault);
+	if (!r)
+		r = director_prepare_next_config(d, d->has_config_awaiting_dns, &fault);
+	if (!r)
+		return;
+	generation_free(&d->next_generation);
+	director_on_config_error(d, &fault);
 }
 
 /* Reloads after a file change. An invalid file is logged once and has no effect. */
@@ -439,6 +512,9 @@ static void director_on_tick(void *data)
 	generation_restart_hung_prober(d->active_generation);
 	director_drain_and_rebalance(d);
 	director_autoreload(d);
+	if (d->addresses_outdated && !d->next_generation && !d->has_config_awaiting_dns &&
+	    d->tick_count % ADDRESS_UPDATE_RETRY_TICKS == 0)
+		director_update_addresses(d);
 	if (director_read_maintenancedir(d) || !d->table.kernel_matches_desired ||
 	    any_server_in_slow_start(d->active_generation))
 		(void)director_apply_table(d, &fault, NULL);
@@ -452,14 +528,9 @@ static void director_on_tick(void *data)
 static void on_name_resolved(void *data)
 {
 	struct director *d = data;
-	struct fault fault = FAULT_INIT;
 
-	if (d->has_config_awaiting_dns) {
-		if (director_prepare_next_config(d, true, &fault))
-			director_on_config_error(d, &fault);
-	} else if (director_reload(d, &fault)) {
-		log_line(&d->log, LOG_ERR, "%s", fault.reason);
-	}
+	d->addresses_outdated = true;
+	director_update_addresses(d);
 }
 
 static void on_cluster_changed(void *data)

@@ -48,7 +48,11 @@ struct director {
 	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
 	struct config_generation *active_generation; /* in effect; NULL during the start */
 	struct control_request *reload_request; /* answered when `next_generation` takes effect */
-	uint64_t config_stat_hash;		/* for autoreload */
+	bool pending_config_is_new; /* it was read again, and is not a copy with new addresses */
+	bool addresses_outdated;    /* `active_generation` lacks the new address of a name */
+	struct fault
+		reload_refusal; /* why the last reload was refused (ipvs/director/reload_guard.h) */
+	uint64_t config_stat_hash; /* for autoreload */
 	struct loop_timer pending_config_timer, tick_timer;
 	unsigned int tick_count;
 
@@ -92,13 +96,15 @@ void director_broadcast_health_report(struct director *d, struct buf *report);
  *	monitor		"services N"; "below", "few" or "fallback" and the service, for each service
  *			below its quorum; "nameless NAME" for each unresolved server;
  *			"certificate REASON" if the client certificate is unusable;
+ *			"config REASON" after a refused reload, or for unbalanced braces;
  *			"dead N TOTAL"; "cut REASON" without cluster quorum
  *	through		"through SERVICE: CODE REASON" for each failed test request, then "asked N"
  *			(ipvs/director/service_probe.h)
  *	preferred	"yes" if this director should be the active one (ipvs/director/ranking.h),
  *			otherwise "no"
  *	repair		rereads and corrects the kernel's table; the number of changes
- *	reload		rereads the configuration; replies when it is in effect
+ *	reload		rereads the configuration; replies when it is in effect, or with
+ *			RELOAD_REFUSED (ipvs/config.h) if it would serve less
  *	drain SERVER [SECONDS], maint SERVER, undrain SERVER	see ipvs/director/overrides.h
  */
 void director_answer_request(struct control_request *request, const char *line, void *director);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "balancer/reader.h"
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/num.h"
@@ -100,6 +101,7 @@ static void answer_monitor(const struct director *d, struct control_request *req
 	};
 	const struct config_generation *g = d->active_generation;
 	AUTO_BUF struct buf text = BUF_INIT;
+	struct fault imbalance = FAULT_INIT;
 	size_t dead = 0, all = 0;
 	char name[IPVS_KEY_TEXT_MAX];
 
@@ -124,6 +126,10 @@ static void answer_monitor(const struct director *d, struct control_request *req
 	}
 	if (g->probe_plan.client_cert_fault.kind)
 		buf_addf(&text, "certificate %s\n", g->probe_plan.client_cert_fault.reason);
+	if (d->reload_refusal.kind)
+		buf_addf(&text, "config reload refused: %s\n", d->reload_refusal.reason);
+	else if (lb_config_require_balance(&g->lb_config, &imbalance))
+		buf_addf(&text, "config %s\n", imbalance.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_required_quorum(d))
 		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);

@@ -150,7 +150,9 @@ static bool fill_addresses(struct resolver *resolver, struct lb_server *servers,
 		item->in_config = true;
 		item->for_maintenancedir = false;
 		complete &= item->lookup_done;
-		if (!item->resolved || is_duplicate_server(servers, count, i, &item->address))
+		server->duplicates_other_server =
+			item->resolved && is_duplicate_server(servers, count, i, &item->address);
+		if (!item->resolved || server->duplicates_other_server)
 			continue;
 		server->ipvs.address = item->address;
 		server->unresolved = false;
@@ -172,13 +174,38 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 {
 	bool complete = true;
 
-	for (struct resolver_entry *item = resolver->entries; item; item = item->next)
-		item->in_config = false;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 
 		complete &= fill_addresses(resolver, service->servers, service->server_count);
 		complete &= fill_addresses(resolver, service->fallbacks, service->fallback_count);
+	}
+	return complete;
+}
+
+static void mark_names_as_used(struct resolver *resolver, const struct lb_server *servers,
+			       size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		const char *name = servers[i].host_name;
+		struct resolver_entry *item =
+			name ? find_or_add_entry(resolver, name, servers[i].ipvs.address.family) :
+			       NULL;
+
+		if (item)
+			item->in_config = true;
+	}
+}
+
+void resolver_use_names_of(struct resolver *resolver, const struct lb_config *lb_config)
+{
+	for (struct resolver_entry *item = resolver->entries; item; item = item->next)
+		item->in_config = false;
+	for (size_t i = 0; i < lb_config->service_count; i++) {
+		const struct lb_service *service = &lb_config->services[i];
+
+		mark_names_as_used(resolver, service->servers, service->server_count);
+		mark_names_as_used(resolver, service->fallbacks, service->fallback_count);
 	}
 	for (struct resolver_entry **link = &resolver->entries; *link;) {
 		if ((*link)->in_config || (*link)->for_maintenancedir)
@@ -186,7 +213,6 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 		else
 			resolver_remove_name(link);
 	}
-	return complete;
 }
 
 bool resolver_get_and_watch(struct resolver *resolver, const char *host, int family,

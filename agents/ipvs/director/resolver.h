@@ -33,11 +33,13 @@ void resolver_release(struct resolver *resolver);
 
 /*
  * Fills in the addresses of the servers that are configured by name, and from now on refreshes
- * these names instead of those of the previous configuration. A server stays unresolved if its name
- * has no address, or duplicates another server of the service. Returns whether every lookup has
- * completed at least once.
+ * these names. A server stays unresolved if its name has no address, or duplicates another server of
+ * the service. Returns whether every lookup has completed at least once.
  */
 bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_config);
+
+/* Stops refreshing the names of servers that this configuration, which is in effect, lacks. */
+void resolver_use_names_of(struct resolver *resolver, const struct lb_config *lb_config);
 
 /*
  * Gets the address of a name that is not a configured server, and refreshes it from now on. Returns

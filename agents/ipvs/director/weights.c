@@ -42,6 +42,15 @@ static void combine_check_results(const struct planned_server *server,
 	       deciding ? sizeof(state->check_reason) : 1);
 }
 
+struct server_state server_state_from_checks(const struct planned_server *server,
+					     const struct check_result *results)
+{
+	struct server_state state = {.effective_weight = -1};
+
+	combine_check_results(server, results, &state);
+	return state;
+}
+
 void server_state_update_reason(const struct planned_server *server,
 				const struct check_result *results, struct server_state *state)
 {

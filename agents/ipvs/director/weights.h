@@ -38,6 +38,10 @@ enum server_change {
 	SERVER_STATE_CHANGED = 1 << 1,	/* it went up or down, or got its first result */
 };
 
+/* Returns the state that the checks alone give the server, without history, overrides and membership. */
+struct server_state server_state_from_checks(const struct planned_server *server,
+					     const struct check_result *results);
+
 /*
  * Updates state->check_outcome and state->check_reason from the latest results. Changes nothing if
  * those results would also mark the server up or down.
