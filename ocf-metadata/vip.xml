@@ -12,7 +12,8 @@ resource only needs its agent name changed. In addition, it can move routes,
 rules and source addresses together with the addresses, reset the connections
 of waiting clients, and run as a promotable clone on LVS-DR real servers. The
 monitor detects a wrong interface, prefix length or label, a failed duplicate
-address detection and a lost carrier.</longdesc>
+address detection, a lost carrier or route, and a switch port that no longer
+forwards.</longdesc>
   <shortdesc lang="en">virtual IPv4 and IPv6 addresses</shortdesc>
   <parameters>
     <parameter name="ip" unique-group="address" unique="1" required="1" reloadable="0">
@@ -183,9 +184,19 @@ addresses.</longdesc>
       <content type="string"/>
     </parameter>
     <parameter name="check_link_status" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">Fail start and monitor operations if the interface has no carrier. The monitor
-also checks its parent device, such as the one under a VLAN.</longdesc>
-      <shortdesc lang="en">fail if the interface has no carrier</shortdesc>
+      <longdesc lang="en">Check the carrier of the interface and of its parent device, such as the one
+under a VLAN, and the routes that the addresses depend on. A start fails
+without a carrier. In a cluster, the monitor fails only if another node may be
+better.</longdesc>
+      <shortdesc lang="en">leave a node whose network is unusable</shortdesc>
+      <content type="boolean" default="true"/>
+    </parameter>
+    <parameter name="check_neighbors" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">In a cluster, check that the gateway or another neighbor answers ARP or
+neighbor discovery on the interface. If none does, the monitor reports a
+warning. It fails only if a monitor for the Stopped or Unpromoted role reports
+that another node is better. Requires check_link_status.</longdesc>
+      <shortdesc lang="en">detect a switch port that does not forward</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>
     <parameter name="proto" unique="0" required="0" reloadable="0">

@@ -706,7 +706,16 @@ static int ipvs_check_ready_to_start(struct call *call, const void *config)
 		r = daemon_find_program(IPVS_DAEMON, program, &call->fault);
 	if (!r)
 		r = spawn_run(argv, &call->deadline, NULL, &status);
-	return !r && status ? -EINVAL : r;
+	if (!r && status)
+		return fault_set(&call->fault, FAULT_GENERIC, -EINVAL,
+				 "the configuration is invalid on this node");
+	return r;
+}
+
+static int ipvs_check_readiness(struct call *call, const void *config,
+				enum readiness_occasion occasion, struct readiness *readiness)
+{
+	return occasion == READINESS_IN_RECOVERY ? ipvs_check_ready_to_start(call, config) : 0;
 }
 
 static const struct role_ops ipvs_role_ops = {
@@ -720,7 +729,7 @@ static const struct role_ops ipvs_role_ops = {
 	.stop_instance = ipvs_stop_instance,
 	.reload = ipvs_reload,
 	.promotion_score = ipvs_promotion_score,
-	.check_ready_to_serve = ipvs_check_ready_to_start,
+	.check_readiness = ipvs_check_readiness,
 };
 
 static const struct action ipvs_actions[] = {

@@ -10,6 +10,9 @@
 struct call;
 struct vip_config;
 
+/* Run record key: the start cut its conflict probe short, so the next monitor must complete it. */
+#define RECORD_KEY_CONFLICT_PROBE_DUE "conflict-probe-due-v1"
+
 /* Probes for conflicts, adds the addresses, routes and rules, and announces the addresses. */
 int start_addresses(struct call *call, const struct vip_config *config);
 
@@ -22,11 +25,12 @@ int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *co
 /* Repeats the announcements of addresses that are already active. */
 int reannounce_addrs(struct call *call, const struct vip_config *config);
 
-/*
- * Checks, without waiting or changing anything, whether the network would allow a start. Returns 0,
- * READY_BUT_IMPAIRED (ocf/role.h) or -errno.
- */
-int start_check_network_ready(struct call *call, const void *config);
+/* Stores the interface that a start would select for each address, without waiting or changing anything. */
+int start_select_link_indexes(struct call *call, const struct vip_config *config,
+			      int *ret_ifindexes);
+
+/* Runs the conflict probe of a start, and changes nothing. */
+int start_check_addresses_unused(struct call *call, const struct vip_config *config);
 
 /* Remembers the default routes that a later start on this node needs. Call it only in a cluster's probe. */
 void save_routes_required_by_start(struct call *call, const struct vip_config *config);

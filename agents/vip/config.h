@@ -37,6 +37,7 @@ struct vip_config {
 	bool flush_routes;
 	const char *network_namespace;
 	bool check_link_status;
+	bool check_neighbors;
 	const char *proto;
 	long table;  /* PARAM_UNSET: the main table */
 	long metric; /* PARAM_UNSET: any metric */
@@ -70,6 +71,9 @@ int vip_route_protocol(const struct vip_config *config);
 
 /* Returns whether one of the resource's addresses is in the list, not counting standby addresses on lo. */
 bool vip_has_active_address(const struct vip_config *config, const struct addr_list *addrs);
+
+/* Returns whether a start checks that no other host uses this address. */
+bool vip_probes_at_start(const struct vip_config *config, const struct inet *address);
 
 /* Returns whether `routes`, `rules` or `src` is set. */
 bool vip_has_routing(const struct vip_config *config);

@@ -168,7 +168,7 @@ static enum role_state health_of_address(const struct vip_config *config,
 	const int expected = present ? health_expected_link(config, input, i) : 0;
 	const struct addr *addr = present ? health_find_addr(input, address, expected) : NULL;
 	const struct link *link;
-	enum role_state state, link_state;
+	enum role_state state;
 	int prefix = vip_prefix_length(config, address);
 
 	if (!addr)
@@ -181,8 +181,8 @@ static enum role_state health_of_address(const struct vip_config *config,
 		state = health_of_addr_attributes(config, addr, link, prefix, fault);
 	if (state == ROLE_FAILED)
 		return state;
-	link_state = health_of_link(config, input->links, link, fault);
-	return link_state == ROLE_FAILED ? link_state : state;
+	return link && !link_is_up(link) ? health_of_link(config, input->links, link, fault) :
+					   state;
 }
 
 /*

@@ -25,7 +25,8 @@ struct health_input {
  *
  * Returns ROLE_ACTIVE if all are correct, ROLE_ABSENT if none is present, and ROLE_STANDBY if they are
  * standby addresses on lo. Returns ROLE_FAILED if an address is missing, misplaced, misconfigured or
- * unusable, or if its interface is down. Returns ROLE_ACTIVE_DEGRADED if an address expires or is deprecated
+ * unusable, or if its interface is down; a lost carrier is a matter of readiness (vip/readiness.h).
+ * Returns ROLE_ACTIVE_DEGRADED if an address expires or is deprecated
  * contrary to the configuration.
  */
 enum role_state health_of_resource(const struct vip_config *config,

@@ -208,9 +208,21 @@ const struct param vip_params[] = {
 		CONFIG_PARAM(PARAM_BOOLEAN, check_link_status),
 		.default_value = "true",
 		.reloadable = true,
-		.brief = "fail if the interface has no carrier",
-		.help = "Fail start and monitor operations if the interface has no carrier. The "
-			"monitor also checks its parent device, such as the one under a VLAN.",
+		.brief = "leave a node whose network is unusable",
+		.help = "Check the carrier of the interface and of its parent device, such as the one "
+			"under a VLAN, and the routes that the addresses depend on. A start fails "
+			"without a carrier. In a cluster, the monitor fails only if another node may be "
+			"better.",
+	},
+	{
+		CONFIG_PARAM(PARAM_BOOLEAN, check_neighbors),
+		.default_value = "true",
+		.reloadable = true,
+		.brief = "detect a switch port that does not forward",
+		.help = "In a cluster, check that the gateway or another neighbor answers ARP or "
+			"neighbor discovery on the interface. If none does, the monitor reports a "
+			"warning. It fails only if a monitor for the Stopped or Unpromoted role "
+			"reports that another node is better. Requires check_link_status.",
 	},
 	{
 		CONFIG_PARAM(PARAM_STRING, proto),
@@ -376,6 +388,11 @@ bool vip_has_active_address(const struct vip_config *config, const struct addr_l
 				return true;
 	}
 	return false;
+}
+
+bool vip_probes_at_start(const struct vip_config *config, const struct inet *address)
+{
+	return address->family == AF_INET ? config->run_arping : !config->nodad;
 }
 
 bool vip_has_routing(const struct vip_config *config)

@@ -5,10 +5,12 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "base/line.h"
 #include "ocf/call.h"
+#include "ocf/readiness_report.h"
 #include "vip/config.h"
 #include "vip/other_resource.h"
 #include "vip/placement.h"
@@ -21,17 +23,44 @@
 #define PREREQ_ROUTES_MAX 8 /* each costs the monitor one request */
 #define ROUTES_FILE_PATH_MAX 520
 #define NEXT_START_ROUTES_FILE_SUFFIX ".lost"
-#define IGNORED_ROUTES_FILE_SUFFIX ".waived"
+#define LEGACY_ROUTES_FILE_SUFFIX ".waived"
 
-/* Leaves *routes empty if the file is missing or has another version. */
+/* Adds the routes of a file, unless it is missing or has another version. */
 static void load_routes_file(const struct call *call, const char *suffix, struct record *routes)
 {
+	AUTO_RECORD struct record file = RECORD_INIT;
 	char path[ROUTES_FILE_PATH_MAX];
 
 	(void)STR_CONCAT(path, call->record_path, suffix);
-	if (record_load(routes, path) ||
-	    !record_has_file_format(routes, PREREQ_ROUTES_FORMAT_VERSION))
-		record_release(routes);
+	if (record_load(&file, path) ||
+	    !record_has_file_format(&file, PREREQ_ROUTES_FORMAT_VERSION))
+		return;
+	for (size_t i = 0; i < file.count; i++)
+		(void)record_set(routes, file.entries[i].key, file.entries[i].value);
+}
+
+/* Loads the listed routes in order to change them. */
+static void load_listed_routes(const struct call *call, struct record *routes)
+{
+	load_routes_file(call, LEGACY_ROUTES_FILE_SUFFIX, routes);
+	load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, routes);
+}
+
+/* Returns 0 or -errno. */
+static int save_listed_routes(const struct call *call, struct record *routes)
+{
+	char path[ROUTES_FILE_PATH_MAX];
+	int r = record_set(routes, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION);
+
+	(void)STR_CONCAT(path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
+	if (!r && routes->count == 1)
+		(void)unlink(path);
+	else if (!r)
+		r = file_ensure_directory(call_run_directory()) ?: record_save(routes, path);
+	(void)STR_CONCAT(path, call->record_path, LEGACY_ROUTES_FILE_SUFFIX);
+	if (!r)
+		(void)unlink(path);
+	return r;
 }
 
 /*
@@ -103,14 +132,6 @@ static const char *next_missing_route(const struct record *record, struct net_sn
 	return NULL;
 }
 
-static int set_route_lost_fault(struct call *call, const struct inet *network, const char *link)
-{
-	char text[INET_TEXT_MAX];
-
-	return fault_set(&call->fault, FAULT_GENERIC, PREREQ_ROUTE_LOST,
-			 "%s has lost its route to %s", link, inet_text(network, text));
-}
-
 /* Returns whether the network is the subnet of one of the addresses, which therefore keeps its route. */
 static bool network_is_vip_subnet(const struct vip_config *config, const struct inet *network)
 {
@@ -165,7 +186,7 @@ static bool route_uses_link(struct net_snapshot *snapshot, const struct route *r
 
 /* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
 static bool record_prereq_route(struct call *call, struct net_snapshot *snapshot,
-				const struct addr *addr, int bits)
+				const struct addr *addr, int bits, struct record *routes)
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
@@ -175,11 +196,11 @@ static bool record_prereq_route(struct call *call, struct net_snapshot *snapshot
 	if (!link || (bits && link->vrf_index))
 		return false;
 	(void)STR_CONCAT(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
-	return !record_get(&call->run_record, key) &&
+	return !record_get(routes, key) &&
 	       find_default_or_subnet_route(snapshot, &network, link, &route) &&
 	       route.to.prefix == bits && route_uses_link(snapshot, &route, link->index) &&
 	       !stop_could_remove_route(call, snapshot->config, &route) &&
-	       !record_set(&call->run_record, key, link->name);
+	       !record_set(routes, key, link->name);
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
@@ -234,12 +255,13 @@ void prereq_routes_record_current(struct call *call, struct net_snapshot *snapsh
 			first = wanted_addr_next_on_link(wanted, first);
 		if (first != i || count >= PREREQ_ROUTES_MAX)
 			continue;
-		count += record_prereq_route(call, snapshot, addr, 0);
+		count += record_prereq_route(call, snapshot, addr, 0, &call->run_record);
 		if (snapshot->config->noprefixroute)
 			continue;
 		provider = find_addr_providing_subnet(snapshot, addr);
 		if (addr->inet.family == AF_INET)
-			count += record_prereq_route(call, snapshot, addr, provider->inet.prefix);
+			count += record_prereq_route(call, snapshot, addr, provider->inet.prefix,
+						     &call->run_record);
 		else if (provider != addr)
 			record_ipv6_subnet_route(call, snapshot, provider);
 	}
@@ -248,26 +270,17 @@ void prereq_routes_record_current(struct call *call, struct net_snapshot *snapsh
 void prereq_routes_record_at_start(struct call *call, struct net_snapshot *snapshot,
 				   const struct wanted_addr_list *wanted)
 {
-	const struct fault fault = call->fault;
-	char path[ROUTES_FILE_PATH_MAX];
-
-	if (prereq_routes_verify_for_start(call, snapshot->config, snapshot))
-		prereq_routes_ignore_lost(call, true);
-	call->fault = fault;
-	(void)STR_CONCAT(path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
-	file_remove(path);
-	prereq_routes_record_current(call, snapshot, wanted);
-}
-
-int prereq_routes_verify_recorded(struct call *call, struct net_snapshot *snapshot)
-{
+	AUTO_RECORD struct record listed = RECORD_INIT;
+	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
-	const char *name = NULL;
-	size_t next = 0;
+	const char *name;
 
-	if (snapshot->config->check_link_status)
-		name = next_missing_route(&call->run_record, snapshot, &next, &network);
-	return name ? set_route_lost_fault(call, &network, name) : 0;
+	load_listed_routes(call, &listed);
+	for (size_t next = 0; (name = next_missing_route(&listed, snapshot, &next, &network));)
+		(void)record_set(&lost, listed.entries[next - 1].key, name);
+	if (listed.count)
+		(void)save_listed_routes(call, &lost);
+	prereq_routes_record_current(call, snapshot, wanted);
 }
 
 /*
@@ -284,10 +297,9 @@ static bool route_needed_for_start(const struct call *call, const struct vip_con
 void prereq_routes_save_for_next_start(struct call *call, struct net_snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
-	char path[ROUTES_FILE_PATH_MAX];
 	struct inet network;
 
-	load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &lost);
+	load_listed_routes(call, &lost);
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_kv_pair *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
@@ -299,10 +311,8 @@ void prereq_routes_save_for_next_start(struct call *call, struct net_snapshot *s
 		     route_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
-	(void)STR_CONCAT(path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
-	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, PREREQ_ROUTES_FORMAT_VERSION) &&
-	    !file_ensure_directory(call_run_directory()))
-		(void)record_save(&lost, path);
+	if (lost.count)
+		(void)save_listed_routes(call, &lost);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
 	record_remove_by_prefix(&call->run_record, NEXT_START_ONLY_KEY_PREFIX);
 }
@@ -325,52 +335,76 @@ static bool start_creates_subnet_route(const struct vip_config *config,
 	return network_is_vip_subnet(config, network);
 }
 
-int prereq_routes_verify_for_start(struct call *call, const struct vip_config *config,
-				   struct net_snapshot *snapshot)
+void prereq_routes_learn_defaults(struct call *call, struct net_snapshot *snapshot,
+				  const int *ifindexes)
+{
+	const struct inet_list *ip = &snapshot->config->ip;
+	AUTO_RECORD struct record listed = RECORD_INIT;
+	bool learned = false;
+
+	if (!snapshot->config->check_link_status)
+		return;
+	load_listed_routes(call, &listed);
+	for (size_t i = 0; i < ip->count; i++) {
+		const struct addr addr = {.inet = ip->items[i], .ifindex = ifindexes[i]};
+
+		if (!i || ifindexes[i] != ifindexes[i - 1] ||
+		    addr.inet.family != ip->items[i - 1].family)
+			learned |= record_prereq_route(call, snapshot, &addr, 0, &listed);
+	}
+	if (learned)
+		(void)save_listed_routes(call, &listed);
+}
+
+/*
+ * Moves the routes that a running instance has lost from the run record to the file, so that deleting the
+ * file is enough to forget them.
+ */
+static void list_lost_routes(struct call *call, struct net_snapshot *snapshot,
+			     struct record *listed)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
 	const char *name;
-	int r = 0;
 
-	if (config->check_link_status)
-		load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &lost);
-	for (size_t next = 0; (name = next_missing_route(&lost, snapshot, &next, &network));) {
+	for (size_t i = 0; (name = next_missing_route(&call->run_record, snapshot, &i, &network));)
+		(void)record_set(&lost, call->run_record.entries[i - 1].key, name);
+	if (!lost.count)
+		return;
+	load_listed_routes(call, listed);
+	for (size_t i = 0; i < lost.count; i++)
+		(void)record_set(listed, lost.entries[i].key, lost.entries[i].value);
+	if (save_listed_routes(call, listed))
+		return;
+	for (size_t i = 0; i < lost.count; i++)
+		(void)call_store_in_record(call, lost.entries[i].key, NULL);
+}
+
+void prereq_routes_check(struct call *call, struct net_snapshot *snapshot,
+			 struct readiness *readiness)
+{
+	const struct vip_config *config = snapshot->config;
+	AUTO_RECORD struct record listed = RECORD_INIT;
+	char text[INET_TEXT_MAX];
+	struct inet network;
+	const char *name;
+
+	if (!config->check_link_status)
+		return;
+	load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &listed);
+	list_lost_routes(call, snapshot, &listed);
+	for (size_t next = 0; (name = next_missing_route(&listed, snapshot, &next, &network));) {
 		const struct link *link = net_snapshot_link_by_name(snapshot, name);
 		const bool down = link && !link_is_up(link);
 
 		if (down && !network.prefix)
-			return fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
-					 "%s is down, and has lost its default route", name);
+			readiness_add_problem(readiness, READINESS_UNABLE,
+					      "%s is down, and has lost its default route", name);
 		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
-		if (down ? call_local_node_name() != NULL :
-			   !start_creates_subnet_route(config, snapshot, &network))
-			r = set_route_lost_fault(call, &network, name);
+		else if (down ? call_local_node_name() != NULL :
+				!start_creates_subnet_route(config, snapshot, &network))
+			readiness_add_problem(readiness, READINESS_IMPAIRED,
+					      "%s has lost its route to %s", name,
+					      inet_text(&network, text));
 	}
-	return r;
-}
-
-void prereq_routes_ignore_lost(struct call *call, bool ignore)
-{
-	char required_path[ROUTES_FILE_PATH_MAX], ignored_path[ROUTES_FILE_PATH_MAX];
-
-	(void)STR_CONCAT(required_path, call->record_path, NEXT_START_ROUTES_FILE_SUFFIX);
-	(void)STR_CONCAT(ignored_path, call->record_path, IGNORED_ROUTES_FILE_SUFFIX);
-	(void)(ignore ? rename(required_path, ignored_path) : rename(ignored_path, required_path));
-}
-
-bool prereq_routes_ignored_still_lost(struct call *call, const struct vip_config *config)
-{
-	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	AUTO_RECORD struct record ignored = RECORD_INIT;
-	struct inet network;
-
-	if (config->check_link_status)
-		load_routes_file(call, IGNORED_ROUTES_FILE_SUFFIX, &ignored);
-	if (!ignored.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
-		return false;
-	for (size_t next = 0; next_missing_route(&ignored, &snapshot, &next, &network);)
-		if (!network_is_vip_subnet(config, &network))
-			return true;
-	return false;
 }

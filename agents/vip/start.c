@@ -14,6 +14,7 @@
 #include "neighbor/probe.h"
 #include "net/addr.h"
 #include "ocf/call.h"
+#include "ocf/cluster_query.h"
 #include "vip/announcements.h"
 #include "vip/config.h"
 #include "vip/health.h"
@@ -28,6 +29,7 @@
 #define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
 #define NETWORK_WAIT_FILE_EXPIRY_MS 15000
+#define RECENT_RELEASE_S 30 /* covers the other steps of a move */
 
 struct start_context {
 	struct call *call;
@@ -172,57 +174,48 @@ static const struct addr *find_existing_addr(const struct start_context *start,
 	return addr_list_find_next(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
 }
 
-/*
- * Applies the monitor's check to the interfaces. Returns 0, READY_BUT_IMPAIRED if an interface must be brought
- * up, or -ENETDOWN.
- */
-static int start_check_links(struct start_context *start)
+/* Brings up the interfaces. Returns 0, or -errno, also if one that is already up is unusable. */
+static int start_set_links_up(struct start_context *start)
 {
 	struct net_snapshot *snapshot = &start->snapshot;
-	struct fault fault = FAULT_INIT;
+	struct fault *fault = &start->call->fault;
 	int r = 0;
 
-	for (size_t i = 0; i < start->wanted_addrs.count; i++) {
+	for (size_t i = 0; !r && i < start->wanted_addrs.count; i++) {
 		const struct link *link;
 
 		if (wanted_addr_first_on_link(&start->wanted_addrs, i) != i)
 			continue;
 		link = net_snapshot_load_link_and_parent(snapshot,
 							 start->wanted_addrs.items[i].ifindex);
-		if (health_of_link(start->config, &snapshot->links, link, &fault) == ROLE_ACTIVE)
-			continue;
-		if (link_is_up(link)) {
-			start->call->fault = fault;
-			return -ENETDOWN;
-		}
-		r = READY_BUT_IMPAIRED;
+		if (link && !link_is_up(link))
+			r = link_bring_up(&snapshot->netlink, link, fault);
+		else if (health_of_link(start->config, &snapshot->links, link, fault) !=
+			 ROLE_ACTIVE)
+			r = -ENETDOWN;
 	}
 	return r;
 }
 
-/* Fails unless the network is usable, and brings up the interfaces. Returns 0 or -errno. */
-static int check_network_and_set_links_up(struct start_context *start)
+/*
+ * Returns whether a node has just stopped or demoted the resource, which has no failure anywhere. The
+ * addresses were then the cluster's a moment ago, and a conflict is unlikely.
+ */
+static bool released_by_cluster_node(const struct deadline *end, void *data)
 {
-	struct call *call = start->call;
-	int r = start_check_links(start);
+	const struct call *call = data;
+	const int length = resource_name_length(call->instance);
 
-	if (r >= 0)
-		r = prereq_routes_verify_for_start(call, start->config, &start->snapshot);
-	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
-	if (r == PREREQ_ROUTE_LOST && !call->promotable)
-		return -ENETUNREACH;
-	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
-		const struct link *link =
-			net_snapshot_link(&start->snapshot, start->wanted_addrs.items[i].ifindex);
-
-		if (link && wanted_addr_first_on_link(&start->wanted_addrs, i) == i &&
-		    !link_is_up(link))
-			r = link_bring_up(&start->snapshot.netlink, link, &call->fault);
-	}
-	return r < 0 ? r : 0;
+	return cluster_query_matches(
+		call, end,
+		"/cib/status[not(.//lrm_resource[@id='%.*s']/*[contains(@id,'_last_failure_')])]"
+		"//lrm_resource[@id='%.*s']/*[(@operation='stop' or @operation='demote')"
+		" and @rc-code='0' and @last-rc-change>%lld]",
+		length, call->instance, length, call->instance,
+		clock_sec(CLOCK_REALTIME) - RECENT_RELEASE_S);
 }
 
-/* Fails if another host uses one of the addresses that are to be added. Returns 0 or -errno. */
+/* Fails if another host uses one of the addresses that are to be added. Returns 0, PROBE_SHORTENED or -errno. */
 static int start_check_addr_conflicts(struct start_context *start)
 {
 	const struct vip_config *config = start->config;
@@ -236,10 +229,9 @@ static int start_check_addr_conflicts(struct start_context *start)
 	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted_addrs.count; i++) {
 		const struct addr *wanted = &start->wanted_addrs.items[i];
 		const struct addr *existing = find_existing_addr(start, wanted);
-		const bool enabled = wanted->inet.family == AF_INET ? config->run_arping :
-								      !config->nodad;
 
-		if (!enabled || (existing && wanted_addr_matches(wanted, existing)))
+		if (!vip_probes_at_start(config, &wanted->inet) ||
+		    (existing && wanted_addr_matches(wanted, existing)))
 			continue;
 		/* The probe needs all local hardware addresses, to ignore replies from this host. */
 		if (!probe->local_links) {
@@ -253,8 +245,8 @@ static int start_check_addr_conflicts(struct start_context *start)
 	}
 	if (!r)
 		r = probe_run(probe, config->conflict_wait, &start->call->deadline, fault);
-	if (r || !probe->first_conflict)
-		return r < 0 ? r : 0;
+	if (r < 0 || !probe->first_conflict)
+		return r == PROBE_SKIPPED ? 0 : r;
 	owner = &probe->first_conflict->first_claim;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE, "%s is in use on %s: %s answers for it",
 			 inet_text_no_prefix(&owner->claimed_ip, address),
@@ -392,9 +384,16 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	int r = start_init_and_select_links(&start, call, config);
 
 	if (!r)
-		r = check_network_and_set_links_up(&start);
+		r = start_set_links_up(&start);
+	if (call_local_node_name())
+		start.conflict_probe.shortcut =
+			(struct probe_shortcut){released_by_cluster_node, call};
 	if (!r)
 		r = start_check_addr_conflicts(&start);
+	(void)record_set(&call->run_record, RECORD_KEY_CONFLICT_PROBE_DUE,
+			 r == PROBE_SHORTENED ? "yes" : NULL);
+	if (r >= 0)
+		r = call_enter_namespace(call, config);
 	if (!r)
 		r = start_record_addr_placements(&start);
 	if (r)
@@ -412,21 +411,29 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	return r;
 }
 
-int start_check_network_ready(struct call *call, const void *config)
+int start_select_link_indexes(struct call *call, const struct vip_config *config,
+			      int *ret_ifindexes)
 {
 	AUTO_START_CONTEXT struct start_context start = START_CONTEXT_INIT(call, config);
-	int r = start_select_links(&start), lost;
+	void *cache = TAKE_PTR(call->agent_cache); /* the caller may be using it */
+	const int r = start_select_links(&start);
 
+	call->agent_cache = cache;
+	for (size_t i = 0; !r && i < start.wanted_addrs.count; i++)
+		ret_ifindexes[i] = start.wanted_addrs.items[i].ifindex;
+	return r;
+}
+
+int start_check_addresses_unused(struct call *call, const struct vip_config *config)
+{
+	AUTO_START_CONTEXT struct start_context start = START_CONTEXT_INIT(call, config);
+	int r = start_select_links(&start);
+
+	/* Another node may be making the same check. */
+	start.conflict_probe.assigned_locally = true;
 	if (!r)
-		r = start_check_links(&start);
-	if (r < 0)
-		return r;
-	lost = prereq_routes_verify_for_start(call, config, &start.snapshot);
-	if (lost < 0)
-		return lost;
-	if (r || lost || prereq_routes_verify_recorded(call, &start.snapshot))
-		return READY_BUT_IMPAIRED;
-	return prereq_routes_ignored_still_lost(call, config) ? READY_BUT_IMPAIRED : 0;
+		r = start_check_addr_conflicts(&start);
+	return r == -EADDRINUSE ? r : 0;
 }
 
 void save_routes_required_by_start(struct call *call, const struct vip_config *config)

@@ -29,8 +29,8 @@
 #include "vip/addresses.h"
 #include "vip/config.h"
 #include "vip/health.h"
-#include "vip/prereq_routes.h"
 #include "vip/placement.h"
+#include "vip/readiness.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
 #include "vip/snapshot.h"
@@ -176,6 +176,8 @@ static int monitor_check_addr_conflicts(struct call *call, const struct vip_conf
 
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct inet *address = &config->ip.items[i];
+		const bool enabled = call->check_level >= CONFLICT_PROBE_CHECK_LEVEL ||
+				     vip_probes_at_start(config, address);
 		const struct addr *a = NULL;
 
 		while (!r && (a = addr_list_find_next(&snapshot->addrs, address, 0, a))) {
@@ -183,7 +185,7 @@ static int monitor_check_addr_conflicts(struct call *call, const struct vip_conf
 			const struct inet *source = link ? locals[link - snapshot->links.items] :
 							   NULL;
 
-			if (a->ifindex != LOOPBACK_LINK_INDEX &&
+			if (enabled && a->ifindex != LOOPBACK_LINK_INDEX &&
 			    (address->family == AF_INET || source))
 				r = probe_add_target(&probe, link, address, source, &call->fault);
 		}
@@ -220,12 +222,42 @@ static bool present_addrs_need_start(const struct vip_config *config,
 	return false;
 }
 
-/*
- * Observes and evaluates the resource. Returns 0 with *ret_state set, or -errno with the call's fault
- * set. Appends the interfaces that differ from the run record to `changed`, unless that is NULL.
- */
+struct vip_observation {
+	enum role_state state;
+	/* The remaining members are filled in only by a monitor. */
+	struct readiness readiness; /* of an active instance */
+	struct link_list links_to_reannounce;
+	enum vipd_health vipd_health; /* checked only with tickle_ack */
+	struct fault vipd_fault;
+	bool vipd_restart_failed; /* vipd_fault explains why */
+};
+
+/* A monitor's further checks of an active instance. Returns 0, 1 with the fault set if it has failed, or -errno. */
+static int monitor_active_instance(struct call *call, struct net_snapshot *snapshot,
+				   struct vip_observation *observed)
+{
+	const struct vip_config *config = snapshot->config;
+	const bool probe_due = record_get(&call->run_record, RECORD_KEY_CONFLICT_PROBE_DUE);
+	int r = vip_check_serving(call, snapshot, &observed->readiness);
+
+	/* Without a carrier, the absence of an answer would prove nothing. */
+	if (!r && observed->readiness.level != READINESS_UNABLE && config->conflict_wait &&
+	    (probe_due || call->check_level >= CONFLICT_PROBE_CHECK_LEVEL)) {
+		r = monitor_check_addr_conflicts(call, config, snapshot);
+		if (!r && probe_due)
+			(void)call_store_in_record(call, RECORD_KEY_CONFLICT_PROBE_DUE, NULL);
+	}
+	link_list_release(&observed->links_to_reannounce);
+	for (size_t i = 0; i < snapshot->links.count; i++)
+		if (placement_link_changed(&call->run_record, &snapshot->links.items[i]))
+			(void)link_list_add(&observed->links_to_reannounce,
+					    &snapshot->links.items[i]);
+	return r;
+}
+
+/* Observes and evaluates the resource. Returns 0, or -errno with the call's fault set. */
 static int observe_role_state(struct call *call, const struct vip_config *config,
-			      enum role_state *ret_state, struct link_list *changed)
+			      struct vip_observation *observed)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot own = NET_SNAPSHOT_INIT;
 	/* start_select_and_cache_links() leaves a snapshot of the same configuration. */
@@ -259,27 +291,12 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 		r = routing_verify(call, snapshot);
 	if (!r && IS_ACTIVE(state))
 		r = ipv6_addrlabel_verify(call, snapshot);
-	if (!r && IS_ACTIVE(state))
-		r = prereq_routes_verify_recorded(call, snapshot);
-	if (!r && IS_ACTIVE(state) && prereq_routes_verify_for_start(call, config, snapshot))
-		r = PREREQ_ROUTE_LOST;
-	if (!r && IS_ACTIVE(state) && !strcmp(call->action, "monitor") &&
-	    call->check_level >= CONFLICT_PROBE_CHECK_LEVEL && config->conflict_wait)
-		r = monitor_check_addr_conflicts(call, config, snapshot);
-	for (size_t i = 0; changed && i < snapshot->links.count; i++)
-		if (placement_link_changed(&call->run_record, &snapshot->links.items[i]))
-			(void)link_list_add(changed, &snapshot->links.items[i]);
-	*ret_state = r > 0 ? ROLE_FAILED : state;
+	observed->readiness = (struct readiness){.level = READINESS_READY};
+	if (!r && IS_ACTIVE(state) && !strcmp(call->action, "monitor"))
+		r = monitor_active_instance(call, snapshot, observed);
+	observed->state = r > 0 ? ROLE_FAILED : state;
 	return r < 0 ? r : 0;
 }
-
-struct vip_observation {
-	enum role_state state;
-	struct link_list links_to_reannounce;
-	enum vipd_health vipd_health; /* checked only by a monitor, and only with tickle_ack */
-	struct fault vipd_fault;
-	bool vipd_restart_failed; /* vipd_fault explains why */
-};
 
 /* Returns whether this is a monitor of a working instance that should have a connection tracker. */
 static bool should_monitor_vipd(const struct call *call, const struct vip_config *config,
@@ -301,8 +318,7 @@ static void vip_release_observation(void *observation)
 static int vip_observe(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *observed = observation;
-	const int r =
-		observe_role_state(call, config, &observed->state, &observed->links_to_reannounce);
+	const int r = observe_role_state(call, config, observed);
 
 	if (r)
 		return r;
@@ -324,6 +340,8 @@ static struct role_state_verdict vip_decide_state(const void *config, const void
 	struct role_state_verdict decision = {.state = observed->state,
 					      .needs_repair = observed->vipd_health == VIPD_DOWN};
 
+	if (observed->readiness.level != READINESS_READY)
+		decision.readiness = &observed->readiness;
 	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_ACTIVE_DEGRADED)
 		return decision;
 	*fault = observed->vipd_fault;
@@ -393,52 +411,29 @@ static int vip_announce_or_save_routes(struct call *call, const void *config,
 
 	if (state == ROLE_ABSENT && call->is_probe && call_local_node_name())
 		save_routes_required_by_start(call, c);
-	if (!IS_ACTIVE(state))
+	if (!IS_ACTIVE(state) || observed->readiness.level == READINESS_UNABLE)
 		return 0;
 	reannounce_addrs_on_link_change(call, c, &observed->links_to_reannounce);
 	return call->is_probe || !c->arp_count_refresh ? 0 : monitor_refresh_arp(call, c);
 }
 
-/* Returns whether the interfaces that start selected are usable, and have their routes. */
-static bool links_and_routes_usable(struct call *call, const struct vip_config *config)
-{
-	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	bool usable = !netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL);
-
-	for (size_t i = 0; usable && i < config->ip.count; i++) {
-		const struct addr_placement placement =
-			placement_of_address(&call->run_record, &config->ip.items[i]);
-		const struct link *link = net_snapshot_link_by_name(&snapshot, placement.link_name);
-
-		link = link ? net_snapshot_load_link_and_parent(&snapshot, link->index) : NULL;
-		usable = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
-	}
-	return usable && !prereq_routes_verify_for_start(call, config, &snapshot);
-}
-
 /*
- * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the network is
- * usable; otherwise 1, because it may be usable again before the next monitor. An instance that has failed
- * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it. An instance
- * that lacks an ignored route (vip/prereq_routes.h) gets at most 1, also while it is active.
+ * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the node is ready;
+ * otherwise 1, because it may be ready again before the next monitor. An instance that has failed gets
+ * -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it.
  */
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
-	const struct fault fault = call->fault;
-	const bool impaired = prereq_routes_ignored_still_lost(call, config);
-	bool failed;
-	int readiness;
+	const bool failed = state == ROLE_FAILED || failure_cleanup_pending(call);
+	enum readiness_level level;
 
 	if (IS_ACTIVE(state))
-		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
-	failed = state == ROLE_FAILED || failure_cleanup_pending(call);
-	if (!failed && !impaired && links_and_routes_usable(call, config))
+		return PROMOTION_SCORE_ACTIVE;
+	level = vip_readiness_without_waiting(call, config);
+	if (level == READINESS_READY)
 		return PROMOTION_SCORE_STANDBY;
-	readiness = start_check_network_ready(call, config);
-	call->fault = fault;
-	if (!readiness)
-		return PROMOTION_SCORE_STANDBY;
-	return readiness < 0 && failed ? PROMOTION_SCORE_NEVER : PROMOTION_SCORE_LAST_RESORT;
+	return level == READINESS_UNABLE && failed ? PROMOTION_SCORE_NEVER :
+						     PROMOTION_SCORE_LAST_RESORT;
 }
 
 /*
@@ -448,10 +443,11 @@ static int vip_promotion_score(struct call *call, const void *config, enum role_
  */
 static int vip_check_addr_owner(struct call *call, const void *config, struct fault *fault)
 {
-	enum role_state state = ROLE_ABSENT;
+	struct vip_observation observed = {.state = ROLE_ABSENT};
 	struct fault conflict = FAULT_INIT;
 	const bool taken = placement_check_no_other_owner(call, config, &conflict) &&
-			   !observe_role_state(call, config, &state, NULL) && state != ROLE_ABSENT;
+			   !observe_role_state(call, config, &observed) &&
+			   observed.state != ROLE_ABSENT;
 
 	call->fault = FAULT_INIT;
 	return taken ? fault_set(fault, conflict.kind, -EADDRINUSE, "%s", conflict.reason) : 0;
@@ -568,8 +564,7 @@ static const struct role_ops vip_role_ops = {
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
 	.obeys_start_gates = true,
-	.check_ready_to_serve = start_check_network_ready,
-	.allow_serving_impaired = prereq_routes_ignore_lost,
+	.check_readiness = vip_check_readiness,
 };
 
 static const struct action vip_actions[] = {
@@ -598,7 +593,8 @@ const struct agent agent = {
 		"rules and source addresses together with the addresses, reset the "
 		"connections of waiting clients, and run as a promotable clone on LVS-DR real "
 		"servers. The monitor detects a wrong interface, prefix length or label, a "
-		"failed duplicate address detection and a lost carrier.",
+		"failed duplicate address detection, a lost carrier or route, and a switch port "
+		"that no longer forwards.",
 	.example_params = "ip=192.0.2.10 nic=eth0",
 	.params = vip_params,
 	.actions = vip_actions,

@@ -18,6 +18,7 @@
 #include "base/hash.h"
 
 #define PACKETS_PER_READ_MAX 64 /* packets read between two checks of the deadline */
+#define REACHABILITY_ROUNDS 3
 #define MULTICAST_GROUPS_MAX 32 /* above this many groups, enable all-multicast mode instead */
 
 /*
@@ -63,14 +64,15 @@ static int probe_open(struct conflict_probe *probe, struct fault *fault)
 void probe_build_packet(const struct link *link, const struct inet *address,
 			const struct inet *source, struct packet *ret_packet)
 {
+	const struct inet *sender = source && source->family == address->family ? source : NULL;
 	const struct inet group = packet_solicited_node_group(address);
 	const struct ndp_message solicitation = {.type = ND_NEIGHBOR_SOLICIT,
-						 .source = source,
+						 .source = sender,
 						 .destination = &group,
 						 .target = address};
 
 	if (address->family == AF_INET)
-		packet_build_arp(link, ARPOP_REQUEST, NULL, address, ret_packet);
+		packet_build_arp(link, ARPOP_REQUEST, sender, address, ret_packet);
 	else
 		packet_build_ndp(link, &solicitation, ret_packet);
 }
@@ -104,18 +106,17 @@ static void probe_build_hash_indexes(struct conflict_probe *probe)
  * interfaces. A separate socket per interface would be slow, because each close waits for an RCU
  * grace period.
  */
-static int probe_bind(struct conflict_probe *probe)
+static int probe_bind(struct conflict_probe *probe, const struct link *first)
 {
-	const struct probe_target *first = probe->targets;
 	struct sockaddr_ll local = {
 		.sll_family = AF_PACKET,
 		.sll_protocol = htons(ETH_P_ALL),
-		.sll_ifindex = first->link->index,
+		.sll_ifindex = first->index,
 	};
 
-	probe->io_error_link = first->link;
+	probe->io_error_link = first;
 	for (size_t i = 1; probe->io_error_link && i < probe->target_count; i++)
-		if (first[i].link->index != first->link->index) {
+		if (probe->targets[i].link->index != first->index) {
 			local.sll_ifindex = 0;
 			probe->io_error_link = NULL;
 		}
@@ -182,7 +183,7 @@ static int probe_send(struct conflict_probe *probe, const struct deadline *deadl
 
 		if (target->first_claim.mac_length || !link_uses_arp_or_ndp(target->link))
 			continue;
-		probe_build_packet(target->link, target->address, target->ipv6_source, &packet);
+		probe_build_packet(target->link, target->address, target->source, &packet);
 		packet_batch_add(&batch, &packet);
 	}
 	if (packet_batch_flush(&batch))
@@ -211,6 +212,11 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 
 	if ((claim->is_probe && probe->assigned_locally) || sender_is_local(probe, claim))
 		return;
+	if (probe->filter) {
+		if (!claim->is_probe && probe->filter->accepts(claim, probe->filter->data))
+			probe->unanswered_target_count = 0;
+		return;
+	}
 	for (; i < probe->target_count; i = hash_index_next(&probe->targets_by_address, i)) {
 		struct probe_target *target = &probe->targets[i];
 
@@ -256,16 +262,24 @@ static int probe_receive(struct conflict_probe *probe)
 	return 0;
 }
 
+/* Listens until every answer has arrived, or until the end. Returns 0 or -errno. */
+static int probe_listen(struct conflict_probe *probe, const struct deadline *end)
+{
+	int error;
+
+	while (!(error = probe_receive(probe)) && probe->unanswered_target_count &&
+	       !deadline_passed(end))
+		(void)deadline_poll_fd(end, probe->fd, POLLIN);
+	return error;
+}
+
 /* Probes the addresses that have no owner yet, and listens until the round ends. Returns 0 or -errno. */
 static int probe_run_round(struct conflict_probe *probe, const struct deadline *end,
 			   const struct deadline *deadline)
 {
-	int error = probe_send(probe, deadline);
+	const int error = probe_send(probe, deadline);
 
-	while (!error && !(error = probe_receive(probe)) && probe->unanswered_target_count &&
-	       !deadline_passed(end))
-		(void)deadline_poll_fd(end, probe->fd, POLLIN);
-	return error;
+	return error ? error : probe_listen(probe, end);
 }
 
 int probe_add_target(struct conflict_probe *probe, const struct link *link,
@@ -276,7 +290,7 @@ int probe_add_target(struct conflict_probe *probe, const struct link *link,
 	if (!ARRAY_APPEND(probe->targets, probe->target_count))
 		return fault_no_memory(fault);
 	probe->targets[probe->target_count - 1] =
-		(struct probe_target){link, address, .ipv6_source = source};
+		(struct probe_target){link, address, .source = source};
 	return 0;
 }
 
@@ -285,22 +299,50 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 {
 	int error = probe->target_count ? probe_open(probe, fault) : PROBE_SKIPPED;
 	struct deadline half, end;
+	bool shortened = false;
 
 	if (error)
 		return error;
 	probe_build_hash_indexes(probe);
 	if (!probe->unanswered_target_count)
 		return PROBE_SKIPPED;
-	error = probe_bind(probe);
+	error = probe_bind(probe, probe->targets[0].link);
 	if (!error && !probe->assigned_locally)
 		error = probe_join_solicited_node_groups(probe);
 	half = deadline_capped(deadline, milliseconds / 2);
 	end = deadline_capped(deadline, milliseconds);
 	if (!error)
-		error = probe_run_round(probe, &half, deadline);
-	if (!error && probe->unanswered_target_count)
+		error = probe_send(probe, deadline);
+	if (!error && probe->shortcut.applies)
+		shortened = probe->shortcut.applies(&end, probe->shortcut.data);
+	if (!error)
+		error = shortened ? probe_receive(probe) : probe_listen(probe, &half);
+	if (!error && !shortened && probe->unanswered_target_count)
 		error = probe_run_round(probe, &end, deadline);
-	return error ? packet_set_fault(probe->io_error_link, fault, "probe addresses", error) : 0;
+	if (error)
+		return packet_set_fault(probe->io_error_link, fault, "probe addresses", error);
+	return shortened ? PROBE_SHORTENED : 0;
+}
+
+int probe_until_accepted(struct conflict_probe *probe, const struct link *link,
+			 const struct claim_filter *filter, long long milliseconds,
+			 const struct deadline *deadline)
+{
+	int error = probe_open(probe, NULL);
+
+	probe_build_hash_indexes(probe);
+	probe->filter = filter;
+	probe->unanswered_target_count = 1; /* any answer will do */
+	if (!error)
+		error = probe_bind(probe, link);
+	for (int i = 0; !error && probe->unanswered_target_count && i < REACHABILITY_ROUNDS; i++) {
+		const struct deadline end =
+			deadline_capped(deadline, milliseconds / REACHABILITY_ROUNDS);
+
+		error = probe_run_round(probe, &end, deadline);
+	}
+	probe->filter = NULL;
+	return error;
 }
 
 void probe_close(struct conflict_probe *probe)

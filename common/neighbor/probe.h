@@ -12,6 +12,8 @@
  * to :: is multicast and would direct all neighbors to the other host. Other hosts' probes are ignored
  * in this case, because this host answers them.
  *
+ * The same probes, with a source address, show whether any neighbor is reachable.
+ *
  * Packets from this host's own hardware addresses are ignored. Check the carrier first: without one,
  * the absence of a reply proves nothing.
  */
@@ -30,14 +32,26 @@ struct fault;
 struct probe_target {
 	const struct link *link;	  /* an item of the probe's list of local interfaces */
 	const struct inet *address;	  /* must be unique per interface */
-	const struct inet *ipv6_source;	  /* IPv6 source address of the probe, or NULL for :: */
+	const struct inet *source;	  /* of the probe; NULL or another family: 0.0.0.0 or :: */
 	struct address_claim first_claim; /* the first claim received; zeroed if there was none */
 };
 
-/* One conflict check. The caller sets `local_links` and `assigned_locally`. */
+struct claim_filter {
+	bool (*accepts)(const struct address_claim *claim, void *data);
+	void *data;
+};
+
+/* Decides, while the first probes are under way, whether their replies so far are enough. */
+struct probe_shortcut {
+	bool (*applies)(const struct deadline *end, void *data);
+	void *data;
+};
+
+/* One conflict check. The caller sets the first three members. */
 struct conflict_probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
 	bool assigned_locally;
+	struct probe_shortcut shortcut; /* optional */
 
 	int fd; /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *targets; /* may use different interfaces */
@@ -46,12 +60,14 @@ struct conflict_probe {
 	size_t unanswered_target_count; /* addresses without an owner, except on interfaces without ARP */
 	struct hash_index targets_by_address; /* and by interface */
 	struct hash_index links_by_mac;
-	const struct link *io_error_link; /* the interface that caused an error, if known */
+	const struct claim_filter *filter; /* see probe_until_accepted() */
+	const struct link *io_error_link;  /* the interface that caused an error, if known */
 };
 
 #define CONFLICT_PROBE_INIT ((struct conflict_probe){.fd = -1})
 
-#define PROBE_SKIPPED 1 /* all interfaces are loopback, NOARP or lack an address */
+#define PROBE_SKIPPED 1	  /* all interfaces are loopback, NOARP or lack an address */
+#define PROBE_SHORTENED 2 /* the shortcut applied, so a slow host may have been missed */
 
 /* Adds an address to the check, unless link is NULL. Returns 0, or -ENOMEM with the fault set. */
 int probe_add_target(struct conflict_probe *probe, const struct link *link,
@@ -60,13 +76,21 @@ int probe_add_target(struct conflict_probe *probe, const struct link *link,
 /*
  * Probes all addresses concurrently, and repeats unanswered probes after half of the time. Listens
  * until that time or the deadline has passed, or every address has an owner. Returns 0, PROBE_SKIPPED,
- * or -errno (-ENETDOWN if an interface is down) with the fault set.
+ * PROBE_SHORTENED, or -errno (-ENETDOWN if an interface is down) with the fault set.
  */
 int probe_run(struct conflict_probe *probe, long long milliseconds, const struct deadline *deadline,
 	      struct fault *fault);
+
+/*
+ * Probes the addresses, of which there may be none, three times on one interface. Listens until the filter
+ * accepts a claim of another host, or the time or the deadline has passed. Returns 0 or -errno.
+ */
+int probe_until_accepted(struct conflict_probe *probe, const struct link *link,
+			 const struct claim_filter *filter, long long milliseconds,
+			 const struct deadline *deadline);
 void probe_close(struct conflict_probe *probe);
 
-/* Builds the probe for one address, without I/O. A NULL source means ::. */
+/* Builds the probe for one address, without I/O. `source` is as in struct probe_target. */
 void probe_build_packet(const struct link *link, const struct inet *address,
 			const struct inet *source, struct packet *ret_packet);
 

@@ -25,9 +25,10 @@ struct param;
 struct call {
 	const struct agent *agent;
 	const char *action;
-	char instance[256]; /* OCF_RESOURCE_INSTANCE or the unique parameters; may be truncated */
-	bool is_probe;	    /* a monitor without an interval */
-	bool promotable;    /* an instance of a promotable clone */
+	char instance[256];   /* OCF_RESOURCE_INSTANCE or the unique parameters; may be truncated */
+	bool is_probe;	      /* a monitor without an interval */
+	bool expects_stopped; /* a recurring monitor with role=Stopped */
+	bool promotable;      /* an instance of a promotable clone */
 	int check_level;
 	long long timeout_ms;
 	struct deadline deadline; /* the action's timeout, less a safety margin */

@@ -17,6 +17,7 @@
 #include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "host/launch.h"
+#include "host/lockfile.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
@@ -31,7 +32,7 @@
 /* Appended to the resource's name. The attribute holds the time at which a fault ended. */
 #define NODE_RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 
-#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_ready_to_serve */
+#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_readiness */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
 #define PAUSE_TO_CHECK_DURATION_RATIO 50    /* the pause is this many times as long as the call */
 #define PACEMAKER_RECHECK_DELAY_MS 1000	    /* before a query that confirms the previous one */
@@ -41,7 +42,8 @@
 	30000		      /* limit of a query, and for Pacemaker to count the failure */
 #define YIELD_TO_PEER_MS 8000 /* longer than another node waits between two retries */
 #define YIELD_TO_PEER_TOTAL_MAX_MS 600000 /* after this time, a node no longer yields */
-#define HARD_ERROR_RETRY_DELAY_MS 600000  /* between retries after hard errors of unknown cause */
+#define LAST_RESORT_DELAY_MS 15000 /* for a better node to take a resource that runs nowhere */
+#define HARD_ERROR_RETRY_DELAY_MS 600000 /* between retries after hard errors of unknown cause */
 
 struct failure_cleaner {
 	struct call *call;
@@ -53,10 +55,13 @@ struct failure_cleaner {
 	struct deadline
 		hard_error_retry_at; /* earlier, only the end of an outage clears failures */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	/* as last read */
-	unsigned long long peer_failure_timestamp_sum, peer_ready_again_generation;
-	bool allowed_as_last_resort;
-	bool recovery_sent_to_peers; /* the other nodes know that this node has recovered */
+	struct deadline last_resort_at;
+	unsigned long long peer_failure_timestamp_sum; /* as last read */
+	bool peer_failed_later;
+	bool retry_was_futile;
+	bool has_published;
+	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready, if has_published */
+	bool recovery_sent_to_peers;	    /* the other nodes know that this node has recovered */
 	bool readiness_check_failed; /* the node has not been ready at some time since the last cleanup */
 	bool ran_nowhere_at_last_query;
 };
@@ -106,9 +111,8 @@ static bool fail_count_attr_may_exist(const struct call *call)
 	return node_attribute_get(name, &call->deadline, NULL, &count) || count.length;
 }
 
-/* Returns the sum of the other nodes' values of the attribute PREFIX RESOURCE SUFFIX. */
-static unsigned long long sum_peer_attribute(const struct failure_cleaner *cleaner,
-					     const char *prefix, const char *suffix)
+/* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
+static unsigned long long sum_peer_failure_timestamps(const struct failure_cleaner *cleaner)
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64];
@@ -118,7 +122,10 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *clean
 	unsigned long long sum = 0;
 	int status;
 
-	(void)STR_CONCAT(name, prefix, call->instance, suffix);
+	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
+	if (strcmp(call->action, "start") != 0 || call_get_meta("clone_max"))
+		return 0;
+	(void)STR_CONCAT(name, "last-failure-", call->instance, "#start_0");
 	(void)spawn_run(argv, &call->deadline, &output, &status);
 	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
 		if (strcmp(node, cleaner->node) != 0)
@@ -126,42 +133,17 @@ static unsigned long long sum_peer_attribute(const struct failure_cleaner *clean
 	return sum;
 }
 
-/* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
-static unsigned long long sum_peer_failure_timestamps(const struct failure_cleaner *cleaner)
-{
-	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
-	if (strcmp(cleaner->call->action, "start") != 0 || call_get_meta("clone_max"))
-		return 0;
-	return sum_peer_attribute(cleaner, "last-failure-", "#start_0");
-}
-
-/* Tells a node that serves as the last resort that this one is ready again. */
+/* Tells a node of release 0.2.0 that serves as the last resort that this one is ready again. */
 static void announce_node_recovered(struct failure_cleaner *cleaner)
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (cleaner->recovery_sent_to_peers || !call->agent->role_ops->allow_serving_impaired)
+	if (cleaner->recovery_sent_to_peers)
 		return;
 	(void)STR_CONCAT(name, call->instance, NODE_RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
 	cleaner->recovery_sent_to_peers = !node_attribute_set_private(name, text, &call->deadline);
-}
-
-/* Returns whether another node has announced its recovery since the previous call. */
-static bool peer_announced_recovery(struct failure_cleaner *cleaner)
-{
-	const unsigned long long previous = cleaner->peer_ready_again_generation;
-
-	cleaner->peer_ready_again_generation =
-		sum_peer_attribute(cleaner, "", NODE_RECOVERED_ATTRIBUTE_SUFFIX);
-	return cleaner->peer_ready_again_generation > previous;
-}
-
-static void allow_node_as_last_resort(struct failure_cleaner *cleaner, bool allowed)
-{
-	cleaner->allowed_as_last_resort = allowed;
-	cleaner->call->agent->role_ops->allow_serving_impaired(cleaner->call, allowed);
 }
 
 /*
@@ -172,8 +154,10 @@ static bool cleaner_yields_retry_to_peer(struct failure_cleaner *cleaner)
 {
 	const unsigned long long peer_failures = sum_peer_failure_timestamps(cleaner);
 
-	if (peer_failures != cleaner->peer_failure_timestamp_sum)
+	if (peer_failures != cleaner->peer_failure_timestamp_sum) {
 		cleaner->yield_to_peer_until = deadline_in(YIELD_TO_PEER_MS);
+		cleaner->peer_failed_later = true;
+	}
 	cleaner->peer_failure_timestamp_sum = peer_failures;
 	return !deadline_passed(&cleaner->yield_to_peer_until) &&
 	       !deadline_passed(&cleaner->total_yield_deadline);
@@ -203,103 +187,165 @@ static bool resource_has_serving_instance(const struct call *call, const char *l
 	return strstr(located, " is running on");
 }
 
-/* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
-static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner, int readiness)
+/* Checks the readiness with the current run record. */
+static struct readiness cleaner_check_readiness(struct call *call, enum readiness_occasion occasion)
+{
+	struct readiness readiness;
+
+	call->deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS);
+	call_load_state_file(call);
+	readiness = readiness_check(call, call->config, occasion);
+	call_leave_namespace(call);
+	return readiness;
+}
+
+/*
+ * Returns whether to postpone a retry, because it would fail again and only fill the log. When that ends, the
+ * node that failed last goes first.
+ */
+static bool cleaner_postpones_retry(struct failure_cleaner *cleaner)
+{
+	const bool was_futile = cleaner->retry_was_futile;
+
+	cleaner->retry_was_futile =
+		cleaner_check_readiness(cleaner->call, READINESS_BEFORE_RETRY).level ==
+		READINESS_UNABLE;
+	if (cleaner->retry_was_futile || !was_futile || !cleaner->peer_failed_later)
+		return cleaner->retry_was_futile;
+	cleaner->next_pacemaker_query = deadline_in(YIELD_TO_PEER_MS);
+	return true;
+}
+
+/* Clears the failures of a resource that runs on no node, unless another node should go first. */
+static void cleaner_retry(struct failure_cleaner *cleaner, const struct readiness *readiness)
+{
+	struct call *call = cleaner->call;
+	char path[RECOVERY_FILE_PATH_MAX];
+
+	if (readiness->level != READINESS_READY && readiness_better_node_exists(call, readiness)) {
+		if (!deadline_passed(&cleaner->last_resort_at))
+			return;
+		readiness_allow_last_resort(call);
+	}
+	if (cleaner->is_hard_error)
+		create_recovery_file(action_marker_file_path(call, call->action, "-retried", path));
+	cleaner_clear_failures(cleaner, "no other node provides the service");
+}
+
+/* Retries if the resource runs on no node. Returns whether the resource still exists. */
+static bool cleaner_retry_if_unserved(struct failure_cleaner *cleaner,
+				      const struct readiness *readiness, bool ran_nowhere)
 {
 	struct call *call = cleaner->call;
 	AUTO_BUF struct buf located = BUF_INIT;
+	const int r = run_crm_resource(cleaner, false, &located);
+
+	if (r || readiness->level == READINESS_UNABLE ||
+	    !deadline_passed(&cleaner->hard_error_retry_at) ||
+	    resource_has_serving_instance(call, located.data) ||
+	    (readiness->level != READINESS_READY && !fail_count_attr_may_exist(call)))
+		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
+	if (cleaner_postpones_retry(cleaner))
+		return true;
+	cleaner->ran_nowhere_at_last_query = true;
+	cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
+	/* A resource that is moving also runs on no node for a moment. */
+	if (ran_nowhere)
+		cleaner_retry(cleaner, readiness);
+	else
+		cleaner->last_resort_at = deadline_in(LAST_RESORT_DELAY_MS);
+	return true;
+}
+
+/* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
+static bool cleaner_clear_failures_if_due(struct failure_cleaner *cleaner,
+					  const struct readiness *readiness)
+{
+	const bool ready = readiness->level == READINESS_READY;
 	const bool ran_nowhere = cleaner->ran_nowhere_at_last_query;
-	char path[RECOVERY_FILE_PATH_MAX];
-	int r;
 
 	cleaner->ran_nowhere_at_last_query = false;
-	cleaner->next_pacemaker_query = deadline_in(
-		readiness < 0 ? PACEMAKER_POLL_NODE_CANNOT_SERVE_MS : PACEMAKER_POLL_INTERVAL_MS);
+	cleaner->next_pacemaker_query = deadline_in(readiness->level == READINESS_UNABLE ?
+							    PACEMAKER_POLL_NODE_CANNOT_SERVE_MS :
+							    PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != cleaner->attrd_pid)
 		return false;
-	if (cleaner->allowed_as_last_resort &&
-	    (readiness ? peer_announced_recovery(cleaner) : cleaner->readiness_check_failed))
-		allow_node_as_last_resort(cleaner, false);
-	if (!readiness && !fail_count_attr_may_exist(call)) {
+	if (ready && !fail_count_attr_may_exist(cleaner->call)) {
 		if (cleaner->readiness_check_failed)
 			announce_node_recovered(cleaner);
 		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
 		return !deadline_passed(&cleaner->fail_count_wait_deadline);
 	}
-	if (!readiness && cleaner->readiness_check_failed) {
+	if (ready && cleaner->readiness_check_failed) {
 		cleaner_clear_failures(cleaner, "the fault has ended");
 		announce_node_recovered(cleaner);
 		return true;
 	}
-	if (!readiness && cleaner_yields_retry_to_peer(cleaner))
+	if (ready && cleaner_yields_retry_to_peer(cleaner))
 		return true;
-	r = run_crm_resource(cleaner, false, &located);
-	if (r || readiness < 0 || !deadline_passed(&cleaner->hard_error_retry_at) ||
-	    resource_has_serving_instance(call, located.data) ||
-	    (readiness && !fail_count_attr_may_exist(call)))
-		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
-	/* A resource that is moving also runs on no node for a moment. */
-	if (!ran_nowhere) {
-		cleaner->ran_nowhere_at_last_query = true;
-		cleaner->next_pacemaker_query = deadline_in(PACEMAKER_RECHECK_DELAY_MS);
-		return true;
-	}
-	if (readiness && call->agent->role_ops->allow_serving_impaired) {
-		(void)peer_announced_recovery(cleaner);
-		allow_node_as_last_resort(cleaner, true);
-	}
-	if (cleaner->is_hard_error)
-		create_recovery_file(action_marker_file_path(call, call->action, "-retried", path));
-	cleaner_clear_failures(cleaner, "no other node provides the service");
-	return true;
+	return cleaner_retry_if_unserved(cleaner, readiness, ran_nowhere);
 }
 
-/* Calls role_ops.check_ready_to_serve with the current run record, in the resource's network namespace. */
-static int check_node_can_serve(struct call *call)
+/* Publishes a change of the readiness, unless the instance serves or an action is running. */
+static void cleaner_publish_readiness(struct failure_cleaner *cleaner,
+				      const struct readiness *readiness)
 {
-	int r;
+	const struct deadline no_wait = deadline_in(0);
+	struct call *call = cleaner->call;
+	char text[READINESS_TEXT_MAX];
+	AUTO_CLOSE int lock = -1;
 
-	call->deadline = deadline_in(FAILURE_CLEANER_STEP_TIMEOUT_MS);
-	call->fault = FAULT_INIT;
+	(void)readiness_format(readiness, text);
+	if (cleaner->has_published && !strcmp(text, cleaner->published) &&
+	    readiness_is_published(call) == (*text != '\0'))
+		return;
+	if (lockfile_take(call->lock_path, &no_wait, &lock))
+		return;
 	call_load_state_file(call);
-	r = call_enter_namespace(call, call->config);
-	if (!r)
-		r = call->agent->role_ops->check_ready_to_serve(call, call->config);
-	call_leave_namespace(call);
-	return r;
+	cleaner->has_published = strcmp(record_get(&call->run_record, "role") ?: "", "active") != 0;
+	if (cleaner->has_published)
+		readiness_publish(call, readiness);
+	(void)STR_CONCAT(cleaner->published, text);
 }
 
 static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 {
+	enum readiness_level previous = READINESS_READY;
 	struct stat st;
-	int previous = 0;
 
 	while (!fstat(cleaner->failure_marker_fd, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
-		const int readiness = check_node_can_serve(cleaner->call);
+		const struct readiness readiness =
+			cleaner_check_readiness(cleaner->call, READINESS_IN_RECOVERY);
+		const bool ready = readiness.level == READINESS_READY;
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
-		const long long runtime_ns =
-			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
+		const long long runtime_ns = !ready && readiness.level == previous ?
+						     clock_ns(CLOCK_MONOTONIC) - start_time :
+						     0;
 		const long long pause = MAX(runtime_ns * PAUSE_TO_CHECK_DURATION_RATIO / NS_PER_MS,
 					    READINESS_POLL_INTERVAL_MS);
 
+		cleaner_publish_readiness(cleaner, &readiness);
 		/* A new result must hold for two polls, since a network comes up in steps. */
-		if (readiness != previous)
-			cleaner->next_pacemaker_query =
-				deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
-							READINESS_POLL_INTERVAL_MS);
-		previous = readiness;
-		cleaner->readiness_check_failed = cleaner->readiness_check_failed || readiness;
-		cleaner->recovery_sent_to_peers = cleaner->recovery_sent_to_peers && !readiness;
+		if (readiness.level != previous)
+			cleaner->next_pacemaker_query = deadline_in(
+				readiness.level < previous ? READINESS_POLL_INTERVAL_MS :
+							     PACEMAKER_POLL_INTERVAL_MS);
+		previous = readiness.level;
+		cleaner->readiness_check_failed = cleaner->readiness_check_failed || !ready;
+		cleaner->recovery_sent_to_peers = cleaner->recovery_sent_to_peers && ready;
 		if ((started && !cleaner->readiness_check_failed) ||
 		    (deadline_passed(&cleaner->next_pacemaker_query) &&
-		     !cleaner_clear_failures_if_due(cleaner, readiness)))
+		     !cleaner_clear_failures_if_due(cleaner, &readiness)))
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(cleaner->failure_marker_fd, &st) && st.st_nlink)
-		(void)unlink(cleaner->call->failure_marker_path);
+	if (fstat(cleaner->failure_marker_fd, &st) || !st.st_nlink)
+		return;
+	/* Nothing would withdraw the attribute of a resource that has been deleted. */
+	cleaner_publish_readiness(cleaner, &(struct readiness){.level = READINESS_READY});
+	(void)unlink(cleaner->call->failure_marker_path);
 }
 
 static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
@@ -345,8 +391,8 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 /* Returns whether Pacemaker runs this action, and the agent can recover. */
 static bool failure_cleanup_applies(const struct call *call)
 {
-	return call->agent->role_ops && call->agent->role_ops->check_ready_to_serve &&
-	       call->config && call_local_node_name();
+	return call->agent->role_ops && call->agent->role_ops->check_readiness && call->config &&
+	       call_local_node_name();
 }
 
 void failure_cleaner_on_action_start(const struct call *call)
@@ -361,7 +407,8 @@ void failure_cleaner_on_action_start(const struct call *call)
 void failure_cleaner_on_action_exit(struct call *call, int code)
 {
 	const bool start = !strcmp(call->action, "start"), stop = !strcmp(call->action, "stop");
-	const bool monitor = !strcmp(call->action, "monitor") && !call->is_probe;
+	const bool monitor = !strcmp(call->action, "monitor") && !call->is_probe &&
+			     !call->expects_stopped;
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
 	char path[RECOVERY_FILE_PATH_MAX];
 

@@ -4,20 +4,21 @@
  *
  * Pacemaker bans a resource from a node after a failed start or at the migration-threshold, and then runs
  * nothing there that could notice the end of the fault. A failed action of an agent with
- * role_ops.check_ready_to_serve therefore leaves a process, the failure cleaner, that polls that
- * callback and clears the resource's failures on this node:
+ * role_ops.check_readiness therefore leaves a process, the failure cleaner, that polls that
+ * callback, publishes its result (ocf/readiness.h), and clears the resource's failures on this node:
  *
  *	- as soon as the node is ready, if it was not ready before;
  *	- otherwise only while the resource runs on no node, so that a working service is never moved to a
- *	  node where it has failed for an unknown reason. After a failed start, the node that failed last retries.
+ *	  node where it has failed for an unknown reason. After a failed start, the node that failed last retries,
+ *	  unless the callback shows that this would fail again. A node with a problem lets better ones go first.
  *
  * That includes hard errors (exit codes 2 to 6), such as a missing file, unless the parameters themselves
  * are invalid. If the callback does not detect the cause of one, the action is retried once, because the
  * cause may have just ended, and then every ten minutes. AGENT-RESOURCE.recovery.ACTION-retried records
  * the first retry.
  *
- * An impaired node serves as the last resort until another node announces, in the private attribute
- * RESOURCE-recovered-v1, that it is ready again.
+ * The end of a fault is also announced in the private attribute RESOURCE-recovered-v1, for which an impaired
+ * node of release 0.2.0 waits.
  *
  * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
  * file is deleted or replaced, so a resource has at most one.

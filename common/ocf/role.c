@@ -324,8 +324,11 @@ static int start_or_promote(struct call *call, enum role_state before)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	if (!role_is_serving(state) && call->agent->role_ops->obeys_start_gates)
+	r = readiness_admit(call);
+	if (!r && !role_is_serving(state) && call->agent->role_ops->obeys_start_gates)
 		r = deferred_start_wait_or_defer(call);
+	if (!r)
+		r = call_enter_namespace(call, call->config);
 	if (!r)
 		r = record_role_and_params(call, ROLE_ACTIVE);
 	if (r || role_is_serving(state))
@@ -554,7 +557,8 @@ int role_stop(struct call *call)
 	call->fault = FAULT_INIT;
 	(void)role_publish_degraded(call, NULL);
 	role_publish_score(call, NULL, ROLE_ABSENT);
-	attribute_cache_unlink(call);
+	if (!readiness_is_published(call)) /* the cache is needed to withdraw that */
+		attribute_cache_unlink(call);
 	call_delete_state_file(call);
 	return 0;
 }
@@ -609,6 +613,7 @@ static int role_report_monitor_result(struct call *call, const void *config,
 				      const struct role_assessment *check)
 {
 	const enum role_state state = check->role_state_verdict.state;
+	const bool is_standby = state == ROLE_STANDBY || state == ROLE_STANDBY_DEGRADED;
 	const bool problem = state == ROLE_ACTIVE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
 	const bool warning_only = problem && (check->role_state_verdict.warning_only ||
 					      (state == ROLE_STANDBY_DEGRADED && call->promotable &&
@@ -620,6 +625,8 @@ static int role_report_monitor_result(struct call *call, const void *config,
 
 	if (r)
 		return r;
+	if (is_standby || (state == ROLE_ABSENT && (call->is_probe || call->expects_stopped)))
+		readiness_report_idle(call, config);
 	if (state != ROLE_ABSENT)
 		role_publish_score(call, config, state);
 	if (role_publish_degraded(call, published ? call->fault.reason : NULL) && warning_only)
@@ -696,7 +703,45 @@ static int monitor_deferred_start(struct call *call)
 	return role_exit_code(call, ROLE_ACTIVE);
 }
 
-int role_monitor(struct call *call)
+struct monitor_recheck {
+	struct call *call;
+	const void *config;
+	struct role_assessment *check;
+	int error;
+};
+
+static const struct readiness *observe_readiness_again(void *data)
+{
+	struct monitor_recheck *recheck = data;
+	const struct role_state_verdict *verdict = &recheck->check->role_state_verdict;
+
+	recheck->error = call_enter_namespace(recheck->call, recheck->config);
+	if (!recheck->error)
+		recheck->error = assess_role_state(recheck->call, recheck->config, recheck->check);
+	return recheck->error || !role_is_serving(verdict->state) ? NULL : verdict->readiness;
+}
+
+/* Turns the problems of a serving instance into a failure or a warning. Returns 0 or -errno. */
+static int role_apply_readiness(struct call *call, const void *config,
+				struct role_assessment *check)
+{
+	struct role_state_verdict *verdict = &check->role_state_verdict;
+	struct monitor_recheck recheck = {.call = call, .config = config, .check = check};
+	const bool gives_way = readiness_should_give_way(
+		call, verdict->readiness,
+		&(struct readiness_recheck){observe_readiness_again, &recheck});
+
+	if (recheck.error || !verdict->readiness || !role_is_serving(verdict->state))
+		return recheck.error;
+	if (gives_way || verdict->state == ROLE_ACTIVE) {
+		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", verdict->readiness->reason);
+		verdict->state = gives_way ? ROLE_FAILED : ROLE_ACTIVE_DEGRADED;
+		verdict->warning_only = true;
+	}
+	return call_enter_namespace(call, config);
+}
+
+static int monitor_instance(struct call *call)
 {
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
 	const void *config;
@@ -711,18 +756,40 @@ int role_monitor(struct call *call)
 	if (r)
 		return r;
 	r = call_enter_namespace(call, config);
-	if (r == -ENOENT) /* its network namespace no longer exists */
+	if (r == -ENOENT && !call->expects_stopped) /* its network namespace no longer exists */
 		return role_exit_code(call, ROLE_ABSENT);
 	if (!r)
 		r = assess_role_state(call, config, &check);
 	if (!r && check.role_state_verdict.needs_repair && check.ops->repair)
 		r = role_repair(call, config, &check);
+	if (!r && role_is_serving(check.role_state_verdict.state))
+		r = role_apply_readiness(call, config, &check);
 	if (r)
 		return r;
 	if (check.role_state_verdict.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
 	    !check.ops->unpromoted_visible_on_host)
 		check.role_state_verdict.state = ROLE_STANDBY;
 	return role_report_monitor_result(call, config, &check);
+}
+
+/*
+ * A monitor with role=Stopped must not fail merely because it cannot check: Pacemaker would conclude that
+ * the resource runs twice, and stop it everywhere.
+ */
+int role_monitor(struct call *call)
+{
+	const int r = monitor_instance(call);
+	struct readiness readiness = {.level = READINESS_READY};
+
+	if (!call->expects_stopped || recorded_role(call) != ROLE_ABSENT ||
+	    (r >= 0 && r != OCF_NOT_RUNNING))
+		return r;
+	if (r < 0 && call->agent->role_ops->check_readiness) {
+		readiness_add_problem(&readiness, READINESS_UNABLE, "%s", call->fault.reason);
+		readiness_publish(call, &readiness);
+	}
+	call->fault = FAULT_INIT;
+	return OCF_NOT_RUNNING;
 }
 
 int role_reload(struct call *call)

@@ -16,12 +16,15 @@
  *		observe, decide_state	another operation may have finished in between
  *		repair			if the repair is still needed
  *		observe, decide_state
+ *	if the instance serves with a problem: compare with the other nodes (ocf/readiness.h)
  *	publish_state
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stddef.h>
+
+#include "ocf/readiness.h"
 
 struct call;
 struct fault;
@@ -44,9 +47,13 @@ struct role_state_verdict {
 	 * RESOURCE-degraded, and the monitor exits with 0 or 8 instead of 190 or 191.
 	 */
 	bool warning_only;
-};
 
-#define READY_BUT_IMPAIRED 1 /* the node should serve only if no other node does */
+	/*
+	 * The problems of a serving instance that another node may not have; NULL if there are none. It
+	 * points into the observation. The monitor fails if a better node exists, and is degraded otherwise.
+	 */
+	const struct readiness *readiness;
+};
 
 struct role_ops {
 	/*
@@ -125,16 +132,12 @@ struct role_ops {
 	bool obeys_start_gates;
 
 	/*
-	 * Checks whether this node could serve now, and changes nothing. Returns 0, READY_BUT_IMPAIRED or
-	 * -errno. If set, transient failures are cleared automatically (ocf/recovery.h).
+	 * Adds the problems that this node would have in serving, and changes nothing about the service.
+	 * Returns 0, or -errno with the call's fault set, which means READINESS_UNABLE. If set, the result
+	 * is published (ocf/readiness.h), and transient failures are cleared (ocf/recovery.h). May be NULL.
 	 */
-	int (*check_ready_to_serve)(struct call *call, const void *config);
-
-	/*
-	 * Allows an impaired node to serve, because no other node does, or withdraws that permission, so
-	 * that its next monitor fails. `check_ready_to_serve` reports the impairment in both cases. May be NULL.
-	 */
-	void (*allow_serving_impaired)(struct call *call, bool allowed);
+	int (*check_readiness)(struct call *call, const void *config,
+			       enum readiness_occasion occasion, struct readiness *readiness);
 };
 
 int role_start(struct call *call);

@@ -10,9 +10,8 @@
 
 #include "base/file.h"
 #include "daemon/daemon_ctl.h"
-#include "daemon/ready.h"
-#include "host/spawn.h"
 #include "ocf/call.h"
+#include "ocf/cluster_query.h"
 #include "ocf/siblings.h"
 
 #define GATE_SUFFIX ".gate"
@@ -52,53 +51,15 @@ bool start_gate_any_registered(void)
 	return for_each_file_with_prefix(call_run_directory(), "", is_gate_file, NULL) != 0;
 }
 
-/* Returns the environment without the parameters, which may be secret; or NULL. Free only the array. */
-static const char **environment_without_params(void)
-{
-	size_t count = 0, kept = 0;
-	const char **list;
-
-	while (environ[count])
-		count++;
-	list = calloc(count + 1, sizeof(*list));
-	for (size_t i = 0; list && i < count; i++)
-		if (strncmp(environ[i], "OCF_RESKEY_", strlen("OCF_RESKEY_")) != 0)
-			list[kept++] = environ[i];
-	return list;
-}
-
-/* Appends the primitives that the instance follows. Returns 0, START_GATE_EXIT_UNMANAGED, or -errno with the fault set. */
-static int query_followed(const struct call *call, const struct deadline *deadline,
-			  struct buf *output, struct fault *fault)
-{
-	char program[DAEMON_PROGRAM_PATH_MAX], resource[sizeof(call->instance)];
-	const char *const argv[] = {program, START_GATE_FOLLOWS_COMMAND, "--", resource, NULL};
-	AUTO_FREE const char **environment = environment_without_params();
-	const struct spawn_options options = {.argv = argv,
-					      .envp = environment,
-					      .stdin_fd = -1,
-					      .stdout_fd = -1,
-					      .die_with_parent = true};
-	int status = 0, r = environment ? daemon_find_program("quorate", program, fault) :
-					  fault_no_memory(fault);
-
-	if (r)
-		return r;
-	(void)snprintf(resource, sizeof(resource), "%.*s", resource_name_length(call->instance),
-		       call->instance);
-	r = spawn_run_with_options(&options, deadline, output, &status);
-	if (!r && spawn_exit_code(status) == START_GATE_EXIT_UNMANAGED)
-		return START_GATE_EXIT_UNMANAGED;
-	return spawn_check_exit_status("quorate", r ?: buf_error(output), status, output, fault);
-}
-
 /* Updates wait->followed. After a failure, the previous result remains in effect. */
 static void look_up_followed(const struct call *call, struct gate_wait *wait,
 			     const struct deadline *deadline)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	int r = query_followed(call, deadline, &output, &fault);
+	const struct quorate_query query = {.command = START_GATE_FOLLOWS_COMMAND,
+					    .expected_status = START_GATE_EXIT_UNMANAGED};
+	int r = cluster_query_quorate(call, &query, deadline, &output, &fault);
 
 	if (r == START_GATE_EXIT_UNMANAGED && wait->managed)
 		r = fault_set(&fault, FAULT_GENERIC, -ENOTCONN,

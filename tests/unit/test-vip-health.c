@@ -231,7 +231,18 @@ static void test_unexpectedly_deprecated_address_is_degraded(void **state)
 	expect(&scene, not, ROLE_FAILED, "eth0 is down");
 }
 
-static void test_monitor_fails_without_carrier(void **state)
+static void expect_link(const struct scene *scene, const struct vip_config *config, int index,
+			enum role_state state, const char *reason)
+{
+	struct fault fault = FAULT_INIT;
+
+	assert_int_equal(health_of_link(config, &scene->links, link_list_find(&scene->links, index),
+					&fault),
+			 state);
+	assert_string_equal(fault.reason, reason);
+}
+
+static void test_link_is_unusable_without_carrier(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10"));
 	AUTO_VIP struct vip_config *any =
@@ -241,24 +252,27 @@ static void test_monitor_fails_without_carrier(void **state)
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(4, "192.0.2.10/24", "eth0.7"));
 	scene.link_items[1].flags &= ~(unsigned int)(IFF_LOWER_UP | IFF_RUNNING);
-	expect(&scene, config, ROLE_FAILED,
-	       "eth0.7 has no carrier: its parent device eth0 has no carrier");
+	expect_link(&scene, config, 4, ROLE_FAILED,
+		    "eth0.7 has no carrier: its parent device eth0 has no carrier");
 	scene.link_items[1].flags &= ~(unsigned int)IFF_UP;
-	expect(&scene, config, ROLE_FAILED,
-	       "eth0.7 has no carrier: its parent device eth0 is down");
-	expect(&scene, any, ROLE_ACTIVE, "");
+	expect_link(&scene, config, 4, ROLE_FAILED,
+		    "eth0.7 has no carrier: its parent device eth0 is down");
+	expect_link(&scene, any, 4, ROLE_ACTIVE, "");
 	scene.link_items[1] = vip_link(2, "eth0");
 	scene.link_items[3].flags &= ~(unsigned int)(IFF_LOWER_UP | IFF_RUNNING);
-	expect(&scene, config, ROLE_FAILED, "eth0.7 has no carrier");
-	expect(&scene, any, ROLE_ACTIVE, "");
+	expect_link(&scene, config, 4, ROLE_FAILED, "eth0.7 has no carrier");
+	expect_link(&scene, any, 4, ROLE_ACTIVE, "");
+	/* The address itself is intact. Whether it moves depends on the other nodes. */
+	expect(&scene, config, ROLE_ACTIVE, "");
 	scene.link_items[3].flags &= ~(unsigned int)IFF_UP;
 	expect(&scene, config, ROLE_FAILED, "eth0.7 is down");
 	expect(&scene, any, ROLE_FAILED, "eth0.7 is down");
 	scene.link_items[3].parent_index = 77;
 	scene.link_items[3].flags |= IFF_UP | IFF_LOWER_UP | IFF_RUNNING;
-	expect(&scene, config, ROLE_ACTIVE, "");
+	expect_link(&scene, config, 4, ROLE_ACTIVE, "");
 	/* A link that has since been removed is not evaluated. */
 	scene.links.count = 3;
+	expect_link(&scene, config, 4, ROLE_ACTIVE, "");
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
 
@@ -273,6 +287,7 @@ static void test_monitor_needs_no_carrier_on_loopback(void **state)
 	scene.view.lo_addr_is_standby = true;
 	scene.link_items[0].flags = IFF_UP | IFF_LOOPBACK;
 	expect(&scene, config, ROLE_ACTIVE, "");
+	expect_link(&scene, config, 1, ROLE_ACTIVE, "");
 }
 
 /* A real server's address on the loopback interface does not count as active. */
@@ -308,7 +323,7 @@ int main(void)
 		cmocka_unit_test(test_monitor_expects_interface_chosen_at_start),
 		cmocka_unit_test(test_monitor_fails_for_wrong_prefix_or_label),
 		cmocka_unit_test(test_unexpectedly_deprecated_address_is_degraded),
-		cmocka_unit_test(test_monitor_fails_without_carrier),
+		cmocka_unit_test(test_link_is_unusable_without_carrier),
 		cmocka_unit_test(test_monitor_needs_no_carrier_on_loopback),
 		cmocka_unit_test(test_lvs_standby_must_hold_addresses_on_loopback),
 		cmocka_unit_test(test_monitor_expects_prefix_chosen_at_start),

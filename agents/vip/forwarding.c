@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "vip/forwarding.h"
+
+#include <linux/if_addr.h>
+#include <linux/neighbour.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/line.h"
+#include "base/num.h"
+#include "neighbor/probe.h"
+#include "net/neighbor_table.h"
+#include "ocf/call.h"
+#include "vip/config.h"
+#include "vip/snapshot.h"
+
+#define SILENT_FILE_SUFFIX ".silent-"
+#define SILENT_FILE_PATH_MAX (RUN_FILE_PATH_MAX + sizeof(SILENT_FILE_SUFFIX) + LINK_NAME_MAX)
+
+#define CHECK_INTERVAL_MIN_MS 500
+#define CHECK_INTERVAL_MAX_MS 20000 /* keeps evidence younger than NEIGHBOR_INITIAL_AGE_MS */
+#define MONITOR_DELAY_MS 200	    /* by which a monitor may be late */
+#define PROBE_DURATION_MS 600
+#define WITNESSES_MAX 16
+
+/* The hosts whose answer would prove that the interface forwards. */
+struct witnesses {
+	const struct forwarding_check *check;
+	struct inet addresses[WITNESSES_MAX];
+	size_t count;
+	struct inet gateway;  /* family 0: none */
+	struct inet answered; /* likewise */
+};
+
+/* Returns the time since the previous check, as far as it is known. */
+static long long check_interval_ms(const struct call *call)
+{
+	const char *text = call_get_meta("interval");
+	long long interval_ms = 0;
+
+	if (text)
+		(void)num_parse(text, 0, LLONG_MAX, &interval_ms);
+	return MIN(MAX(interval_ms, CHECK_INTERVAL_MIN_MS), CHECK_INTERVAL_MAX_MS);
+}
+
+/* Returns whether the entry is another host that the kernel probes, and that exists or did a moment ago. */
+static bool neighbor_should_answer(const struct forwarding_check *check,
+				   const struct neighbor *neighbor)
+{
+	return !neighbor->is_static &&
+	       (neighbor_has_hardware_address(neighbor) ||
+		neighbor->confirmed_age_ms < NEIGHBOR_INITIAL_AGE_MS) &&
+	       !addr_list_find_next(&check->snapshot->addrs, &neighbor->address, 0, NULL);
+}
+
+static const struct neighbor *most_recently_confirmed(const struct forwarding_check *check,
+						      const struct neighbor_list *neighbors)
+{
+	const struct neighbor *best = NULL;
+
+	for (size_t i = 0; i < neighbors->count; i++) {
+		const struct neighbor *neighbor = &neighbors->items[i];
+
+		if ((!best || neighbor->confirmed_age_ms < best->confirmed_age_ms) &&
+		    neighbor_should_answer(check, neighbor))
+			best = neighbor;
+	}
+	return best;
+}
+
+/*
+ * Returns the interface's address from which to probe a host, or NULL. IPv4 needs one in the host's subnet,
+ * and IPv6 uses the link-local one.
+ */
+static const struct inet *probe_source(const struct forwarding_check *check,
+				       const struct inet *host)
+{
+	const struct addr_list *addrs = &check->snapshot->addrs;
+
+	for (size_t i = 0; i < addrs->count; i++) {
+		const struct addr *addr = &addrs->items[i];
+
+		if (addr->ifindex != check->link->index || addr->inet.family != host->family ||
+		    (addr->flags & IFA_F_TENTATIVE))
+			continue;
+		if (host->family == AF_INET6 ? inet_is_ipv6_link_local(&addr->inet) :
+					       inet_in_net(host, &addr->inet, addr->inet.prefix))
+			return &addr->inet;
+	}
+	return NULL;
+}
+
+/*
+ * A probe without a source address announces the intention to use the target, and would make a node that is
+ * starting that address report a conflict. Only an IPv4 gateway is probed in that way.
+ */
+static void witnesses_add(struct witnesses *witnesses, const struct inet *host)
+{
+	const bool is_ipv4_gateway = host->family == AF_INET &&
+				     inet_same_address(host, &witnesses->gateway);
+
+	for (size_t i = 0; i < witnesses->count; i++)
+		if (inet_same_address(&witnesses->addresses[i], host))
+			return;
+	if (witnesses->count < WITNESSES_MAX &&
+	    (is_ipv4_gateway || probe_source(witnesses->check, host)))
+		witnesses->addresses[witnesses->count++] = *host;
+}
+
+static int compare_confirmed_age(const void *a, const void *b)
+{
+	const long long first = ((const struct neighbor *)a)->confirmed_age_ms;
+	const long long second = ((const struct neighbor *)b)->confirmed_age_ms;
+
+	return (first > second) - (first < second);
+}
+
+static void witnesses_collect(struct witnesses *witnesses, struct neighbor_list *neighbors,
+			      bool was_silent)
+{
+	const struct forwarding_check *check = witnesses->check;
+	const struct inet anywhere = inet_subnet(check->virtual_ip, 0);
+	struct route route;
+
+	if (!route_lookup_with_oif(&check->snapshot->netlink, &anywhere, check->link->index,
+				   &route) &&
+	    route.gateway.family && route.ifindex == check->link->index) {
+		witnesses->gateway = route.gateway;
+		witnesses_add(witnesses, &route.gateway);
+	}
+	if (check->served_elsewhere)
+		witnesses_add(witnesses, check->virtual_ip);
+	if (neighbors->count > 1)
+		qsort(neighbors->items, neighbors->count, sizeof(*neighbors->items),
+		      compare_confirmed_age);
+	for (size_t i = 0; i < neighbors->count; i++) {
+		const struct neighbor *neighbor = &neighbors->items[i];
+
+		if (neighbor_should_answer(check, neighbor) ||
+		    (was_silent && neighbor->state == NUD_FAILED))
+			witnesses_add(witnesses, &neighbor->address);
+	}
+}
+
+/* Accepts a packet of a witness, or of any host in the right subnet: another VLAN has hosts too. */
+static bool claim_proves_forwarding(const struct address_claim *claim, void *data)
+{
+	struct witnesses *witnesses = data;
+	const struct inet *host = &claim->claimed_ip, *virtual_ip = witnesses->check->virtual_ip;
+	const int prefix = vip_prefix_length(witnesses->check->snapshot->config, virtual_ip);
+	bool proves = (host->family == AF_INET && probe_source(witnesses->check, host)) ||
+		      (prefix != INET_NO_PREFIX && inet_in_net(host, virtual_ip, prefix));
+
+	for (size_t i = 0; !proves && i < witnesses->count; i++)
+		proves = inet_same_address(&witnesses->addresses[i], host);
+	if (proves)
+		witnesses->answered = *host;
+	return proves;
+}
+
+/* Probes the witnesses and listens. Returns 0, also if nobody answers, or -errno. */
+static int witnesses_probe(struct witnesses *witnesses)
+{
+	const struct forwarding_check *check = witnesses->check;
+	AUTO_CONFLICT_PROBE struct conflict_probe probe = CONFLICT_PROBE_INIT;
+	int r = 0;
+
+	probe.local_links = &check->snapshot->links;
+	for (size_t i = 0; !r && i < witnesses->count; i++)
+		r = probe_add_target(&probe, check->link, &witnesses->addresses[i],
+				     probe_source(check, &witnesses->addresses[i]), NULL);
+	if (!r)
+		r = probe_until_accepted(&probe, check->link,
+					 &(struct claim_filter){claim_proves_forwarding, witnesses},
+					 PROBE_DURATION_MS, &check->call->deadline);
+	return r;
+}
+
+/* Lets the kernel confirm a host that has answered, so that the next check need not send probes. */
+static void hand_witness_to_kernel(const struct forwarding_check *check,
+				   const struct neighbor_list *neighbors, const struct inet *host)
+{
+	const struct neighbor unknown = {.address = *host, .ifindex = check->link->index};
+
+	if (probe_source(check, host) &&
+	    !addr_list_find_next(&check->snapshot->addrs, host, 0, NULL))
+		(void)neighbor_request_probe(&check->snapshot->netlink,
+					     neighbor_list_find(neighbors, host) ?: &unknown);
+}
+
+static bool silent_when_probed(const struct forwarding_check *check,
+			       struct neighbor_list *neighbors, bool was_silent)
+{
+	struct witnesses witnesses = {.check = check};
+
+	witnesses_collect(&witnesses, neighbors, was_silent);
+	if ((!witnesses.count && !was_silent) || witnesses_probe(&witnesses))
+		return false;
+	if (witnesses.answered.family)
+		hand_witness_to_kernel(check, neighbors, &witnesses.answered);
+	return !witnesses.answered.family;
+}
+
+bool forwarding_is_silent(const struct forwarding_check *check)
+{
+	const long long interval_ms = check_interval_ms(check->call);
+	AUTO_NEIGHBOR_LIST struct neighbor_list neighbors = NEIGHBOR_LIST_INIT;
+	char path[SILENT_FILE_PATH_MAX];
+	const struct neighbor *latest;
+	bool was_silent, silent;
+
+	if (!link_uses_arp_or_ndp(check->link))
+		return false;
+	(void)STR_CONCAT(path, check->call->record_path, SILENT_FILE_SUFFIX, check->link->name);
+	was_silent = !access(path, F_OK);
+	if ((!was_silent && !check->may_wait) ||
+	    neighbor_list(&check->snapshot->netlink, check->link->index, NULL, &neighbors))
+		return false;
+	/* Resources on one interface share a probe, so the evidence may be half an interval older. */
+	latest = most_recently_confirmed(check, &neighbors);
+	if (latest && latest->confirmed_age_ms > interval_ms / 2)
+		(void)neighbor_request_probe(&check->snapshot->netlink, latest);
+	if (latest && latest->confirmed_age_ms <= interval_ms * 3 / 2 + MONITOR_DELAY_MS)
+		silent = false;
+	else
+		silent = !check->may_wait || silent_when_probed(check, &neighbors, was_silent);
+	if (silent && !was_silent && !file_ensure_directory(call_run_directory()))
+		(void)file_create_exclusive(path, "", 0);
+	if (!silent && was_silent)
+		(void)unlink(path);
+	return silent;
+}

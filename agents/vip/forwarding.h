@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Finds out whether an interface that has a carrier also reaches its network. A switch port may be blocked
+ * by spanning tree or belong to the wrong VLAN, and a hypervisor may have lost its uplink.
+ *
+ * The evidence is a neighbor's recent answer, which the kernel records. To keep that fresh, a check asks the
+ * kernel to probe one neighbor, and the next check reads the result. Only without such evidence does it send
+ * its own probes and wait: to the gateway, the known neighbors and the virtual IP on another node.
+ *
+ * An interface without any of these is not suspected. One that has been found silent remains so until a
+ * neighbor answers or is heard; the empty file AGENT-RESOURCE.state.silent-INTERFACE records that.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+struct call;
+struct inet;
+struct link;
+struct net_snapshot;
+
+struct forwarding_check {
+	struct call *call;
+	struct net_snapshot *snapshot;
+	const struct link *link;
+	const struct inet *virtual_ip; /* one of the resource's addresses on that interface */
+	bool served_elsewhere;	       /* another node should answer for that address */
+	bool may_wait;		       /* otherwise the result of the previous check stands in */
+};
+
+/* Returns whether neighbors should answer on the interface, and none does. */
+bool forwarding_is_silent(const struct forwarding_check *check);

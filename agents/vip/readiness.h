@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * How well this node's network can serve the addresses (ocf/readiness_report.h): an interface without a
+ * carrier makes it unable, a silent one (vip/forwarding.h) isolated, and a lost route (vip/prereq_routes.h)
+ * impaired.
+ */
+#pragma once
+
+#include "ocf/readiness.h"
+
+struct net_snapshot;
+struct vip_config;
+
+/* Adds the problems of an instance whose addresses are all present. Returns 0 or -ENOMEM. */
+int vip_check_serving(struct call *call, struct net_snapshot *snapshot,
+		      struct readiness *readiness);
+
+/* Returns the level of an instance that does not serve, without sending probes. Does not change call->fault. */
+enum readiness_level vip_readiness_without_waiting(struct call *call,
+						   const struct vip_config *config);
+
+/* Implements role_ops.check_readiness. */
+int vip_check_readiness(struct call *call, const void *config, enum readiness_occasion occasion,
+			struct readiness *readiness);

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "ocf/cluster_query.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "daemon/ready.h"
+#include "host/pacemaker_tools.h"
+#include "host/spawn.h"
+#include "ocf/call.h"
+
+#define PARAM_VARIABLE_PREFIX "OCF_RESKEY_"
+#define LOCAL_NODE_VARIABLE PARAM_VARIABLE_PREFIX "CRM_meta_on_node="
+#define XPATH_MAX 1536
+
+static size_t count_strings(const char *const *list)
+{
+	size_t count = 0;
+
+	while (list && list[count])
+		count++;
+	return count;
+}
+
+/* Returns the environment without the parameters, which may be secret; or NULL. Free only the array. */
+static const char **environment_without_params(void)
+{
+	const size_t count = count_strings((const char *const *)environ);
+	const char **list = calloc(count + 1, sizeof(*list));
+	size_t kept = 0;
+
+	for (size_t i = 0; list && i < count; i++)
+		if (strncmp(environ[i], PARAM_VARIABLE_PREFIX, strlen(PARAM_VARIABLE_PREFIX)) !=
+			    0 ||
+		    !strncmp(environ[i], LOCAL_NODE_VARIABLE, strlen(LOCAL_NODE_VARIABLE)))
+			list[kept++] = environ[i];
+	return list;
+}
+
+static int run_query(const struct call *call, const char *const argv[],
+		     const struct deadline *deadline, struct buf *output, int *ret_status)
+{
+	AUTO_FREE const char **environment = environment_without_params();
+	const struct spawn_options options = {.argv = argv,
+					      .envp = environment,
+					      .stdin_fd = -1,
+					      .stdout_fd = -1,
+					      .die_with_parent = true};
+
+	if (!environment)
+		return -ENOMEM;
+	call_leave_namespace(call);
+	return spawn_run_with_options(&options, deadline, output, ret_status);
+}
+
+int cluster_query_quorate(const struct call *call, const struct quorate_query *query,
+			  const struct deadline *deadline, struct buf *output, struct fault *fault)
+{
+	char program[DAEMON_PROGRAM_PATH_MAX], resource[sizeof(call->instance)];
+	const char *const first[] = {program, query->command, "--", resource};
+	const size_t count = count_strings(query->arguments);
+	AUTO_FREE const char **argv = calloc(ARRAY_SIZE(first) + count + 1, sizeof(*argv));
+	int status = 0, r;
+
+	if (!argv)
+		return fault_no_memory(fault);
+	r = daemon_find_program("quorate", program, fault);
+	if (r)
+		return r;
+	(void)snprintf(resource, sizeof(resource), "%.*s", resource_name_length(call->instance),
+		       call->instance);
+	memcpy((void *)argv, (const void *)first, sizeof(first));
+	for (size_t i = 0; i < count; i++)
+		argv[ARRAY_SIZE(first) + i] = query->arguments[i];
+	r = run_query(call, argv, deadline, output, &status);
+	if (!r && status && spawn_exit_code(status) == query->expected_status)
+		return query->expected_status;
+	return spawn_check_exit_status("quorate", r ?: buf_error(output), status, output, fault);
+}
+
+bool cluster_query_matches(const struct call *call, const struct deadline *deadline,
+			   const char *xpath_format, ...)
+{
+	char xpath[XPATH_MAX];
+	const char *const argv[] = {CIBADMIN_PATH, "--query",	    "--xpath",
+				    xpath,	   "--no-children", NULL};
+	va_list arguments;
+	int length, status = 0;
+
+	va_start(arguments, xpath_format);
+	length = vsnprintf(xpath, sizeof(xpath), xpath_format, arguments);
+	va_end(arguments);
+	return length > 0 && length < XPATH_MAX &&
+	       !run_query(call, argv, deadline, NULL, &status) && !status;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Lets an agent read the CIB without linking an XML library, by running cibadmin or a hidden subcommand of
+ * quorate. These functions leave the resource's network namespace, in which Pacemaker is unreachable.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/attr.h"
+
+struct buf;
+struct call;
+struct deadline;
+struct fault;
+
+struct quorate_query {
+	const char *command;
+	const char *const *arguments; /* NULL, or ends with NULL */
+	int expected_status;	      /* an exit status other than 0 that is no error */
+};
+
+/*
+ * Runs `quorate COMMAND -- RESOURCE ARGUMENT...` and appends its output. Returns 0, the expected status, or
+ * -errno with the fault set.
+ */
+int cluster_query_quorate(const struct call *call, const struct quorate_query *query,
+			  const struct deadline *deadline, struct buf *output, struct fault *fault);
+
+/* Returns whether the XPath expression selects an element of the CIB; false if that is unknown. */
+bool cluster_query_matches(const struct call *call, const struct deadline *deadline,
+			   const char *xpath_format, ...) PRINTF_LIKE(3, 4);
