@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <search.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/statvfs.h>
@@ -24,6 +25,15 @@
 /* The trash leaves a twentieth of the disk free, but no more than these amounts. */
 #define TRASH_KEEP_FREE_BYTES_MAX (1ULL << 30)
 #define TRASH_KEEP_FREE_INODES_MAX 100000
+/* On the source it leaves as much free as it takes, up to a quarter of the disk or this amount. */
+#define TRASH_SOURCE_KEEP_FREE_BYTES_MAX (8ULL << 30)
+/* The free space is checked twice in the time that a writer of this speed needs to use it up. */
+#define TRASH_FAST_WRITER_BYTES_PER_MS (1U << 20)
+#define TRASH_FAST_WRITER_INODES_PER_MS 50
+#define TRASH_SPACE_CHECK_MIN_MS 10
+#define TRASH_SPACE_CHECK_MAX_MS 5000
+#define TRASH_LARGE_VERSION_BYTES (1U << 20)
+#define TRASH_VERSION_SEARCH_MAX_MS 100
 #define TRASH_ENTRIES_MAX 1000000 /* entries that fit in the automatic size limit, at most */
 #define TRASH_COPY_FILE_SIZE_MAX                                                                   \
 	(16U << 20)		     /* largest file copied; copying blocks the event loop */
@@ -36,11 +46,13 @@
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t bytes_over_reserve, inodes_over_reserve;
+	uint64_t available_bytes; /* to applications */
+	int check_interval_ms;
 	uint64_t total_bytes, free_bytes; /* as root sees them; the total is 0 if unknown */
 	uint64_t min_bytes_per_entry; /* bytes that even a small entry counts against the limit */
 };
 
-/* The cost of the entries at or below one path, in the sets that a sweep has visited. */
+/* The cost that is charged to one path, in the sets that a sweep has visited. */
 struct trash_path_usage {
 	uint64_t hash;
 	uint64_t accounted_bytes, bytes_of_newer_passes; /* the latter without `last_pass_index` */
@@ -48,9 +60,18 @@ struct trash_path_usage {
 	unsigned newer_pass_count; /* up to TRASH_NEWER_PASSES_MAX */
 };
 
+/* A file with several names, and how many of them a sweep has found in the trash. */
+struct trash_linked_file {
+	uint64_t inode;
+	uint32_t names;
+};
+
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
 	const struct daemon_context *ctx; /* not for the thread */
-	int trash_fd;
+	int trash_fd, top_fd;
+	bool on_source;
+	struct deadline next_space_check;
+	void *linked_files; /* tsearch(3) tree of struct trash_linked_file */
 	time_t expire_before;
 	uint64_t size_limit, free_bytes_target;
 	struct trash_usage usage_before, usage;
@@ -88,15 +109,23 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.bytes_over_reserve = INT64_MAX / 2,
+				     .check_interval_ms = TRASH_SPACE_CHECK_MAX_MS,
 				     .min_bytes_per_entry = CONFLICTS_MIN_ACCOUNTED_BYTES};
 	struct statvfs fs;
+	uint64_t ms_to_fill;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
 		return d;
 	d.total_bytes = (uint64_t)fs.f_blocks * fs.f_frsize;
 	d.free_bytes = (uint64_t)fs.f_bfree * fs.f_frsize;
-	d.bytes_over_reserve = (int64_t)(fs.f_bavail * fs.f_frsize -
-					 MIN(d.total_bytes / 20, TRASH_KEEP_FREE_BYTES_MAX));
+	d.available_bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
+	ms_to_fill = d.available_bytes / TRASH_FAST_WRITER_BYTES_PER_MS;
+	if (fs.f_files)
+		ms_to_fill = MIN(ms_to_fill, fs.f_favail / TRASH_FAST_WRITER_INODES_PER_MS);
+	d.check_interval_ms =
+		(int)MIN(MAX(ms_to_fill / 2, TRASH_SPACE_CHECK_MIN_MS), TRASH_SPACE_CHECK_MAX_MS);
+	d.bytes_over_reserve =
+		(int64_t)(d.available_bytes - MIN(d.total_bytes / 20, TRASH_KEEP_FREE_BYTES_MAX));
 	d.inodes_over_reserve =
 		(int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_KEEP_FREE_INODES_MAX));
 	/* A tenth of the disk then also means at most a tenth of its inodes. */
@@ -107,10 +136,38 @@ static struct trash_disk_space measure_disk(int store, uint64_t limit)
 	return d;
 }
 
-/* Returns the entry's share of the disk space of its inode. */
+static bool disk_is_short(const struct trash_disk_space *d, uint64_t bytes_needed)
+{
+	return d->bytes_over_reserve < (int64_t)bytes_needed || d->inodes_over_reserve < 0;
+}
+
 static uint64_t trash_entry_bytes(const struct fs_entry *e)
 {
-	return e->st.stx_blocks * 512 / (entry_is_directory(e) ? 1 : MAX(e->st.stx_nlink, 1));
+	return e->st.stx_blocks * 512;
+}
+
+static bool has_other_names(const struct fs_entry *e)
+{
+	return !entry_is_directory(e) && e->st.stx_nlink > 1;
+}
+
+/* Returns whether an entry of the trash is an old version of a large file that `top_fd` contains. */
+static bool is_large_old_version(int top_fd, const struct fs_entry *e)
+{
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+
+	return trash_entry_bytes(e) >= TRASH_LARGE_VERSION_BYTES && !has_other_names(e) &&
+	       !entry_open(top_fd, strchr(e->path, '/') + 1, &live) && entry_is_file(&live);
+}
+
+/* Returns the bytes to discard so that the source's applications have room for a burst of writes. */
+static uint64_t trash_bytes_unaffordable(const struct trash_usage *u,
+					 const struct trash_disk_space *d)
+{
+	const uint64_t wanted = MIN(MIN(d->total_bytes / 4, TRASH_SOURCE_KEEP_FREE_BYTES_MAX),
+				    (u->disk_bytes + d->available_bytes) / 2);
+
+	return d->available_bytes < wanted ? wanted + wanted / 8 - d->available_bytes : 0;
 }
 
 /*
@@ -119,7 +176,8 @@ static uint64_t trash_entry_bytes(const struct fs_entry *e)
  * that set, the trash takes at most half of the space that other files leave.
  */
 static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
-				       const struct trash_disk_space *d, uint64_t limit)
+				       const struct trash_disk_space *d, uint64_t limit,
+				       bool on_source)
 {
 	const uint64_t rest = u->accounted_bytes - u->largest_pass_accounted_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
@@ -127,76 +185,170 @@ static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 	if (!limit && d->total_bytes)
 		allowed = MIN(allowed, d->total_bytes / 10);
 	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
+	if (on_source)
+		excess = MAX(excess, trash_bytes_unaffordable(u, d));
 	return limit && u->accounted_bytes > limit ?
 		       MAX(excess, u->accounted_bytes - limit / 5 * 4) :
 		       excess;
 }
 
 /*
- * Discards the sets from before `expire_before`, and then the oldest entries until `bytes_needed` bytes and the
- * reserve are free. It counts what it frees, because some filesystems report that late. Returns the
- * number of entries that were discarded for space.
+ * Discards entries, oldest first, until `bytes_needed` bytes and the reserve are free. Unless `top_fd`
+ * is -1, it discards only old versions of that directory's large files. It counts what it frees in *d,
+ * because some filesystems report that late. Returns the number of discarded entries.
  */
-static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t bytes_needed,
+static uint64_t trash_discard_oldest(int store, const struct conflict_set_list *sets, int top_fd,
+				     struct trash_disk_space *d, uint64_t bytes_needed,
 				     const struct deadline *deadline)
 {
-	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(store);
-	struct trash_disk_space d = measure_disk(store, 0);
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+	const struct fs_entry *e = &walk.entry;
 	uint64_t evicted = 0;
 
-	for (int i = 0; i < sets.count; i++) {
-		const char *set = sets.items[i]->d_name;
-		const bool old = conflict_set_creation_time(set) < expire_before;
+	for (int i = 0; i < sets->count; i++) {
+		const char *set = sets->items[i]->d_name;
 
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);) {
-			if ((!old && d.bytes_over_reserve >= (int64_t)bytes_needed &&
-			     d.inodes_over_reserve >= 0) ||
+			if (!disk_is_short(d, bytes_needed) ||
 			    (deadline && deadline_passed(deadline)))
 				return evicted;
-			if (conflicts_remove(store, &walk.entry))
+			if ((top_fd >= 0 && !is_large_old_version(top_fd, e)) ||
+			    conflicts_remove(store, e))
 				continue;
-			evicted += !old;
-			if (entry_is_directory(&walk.entry) || walk.entry.st.stx_nlink == 1) {
-				d.bytes_over_reserve += (int64_t)trash_entry_bytes(&walk.entry);
-				d.inodes_over_reserve++;
+			evicted++;
+			if (!has_other_names(e)) {
+				d->bytes_over_reserve += (int64_t)trash_entry_bytes(e);
+				d->inodes_over_reserve++;
 			}
 		}
-		(void)unlinkat(store, set, AT_REMOVEDIR);
+		if (top_fd < 0)
+			(void)unlinkat(store, set, AT_REMOVEDIR);
 	}
 	return evicted;
 }
 
 /*
- * Adds a cost to the counters of a path and its parents. Returns the sum of what newer sets have
- * added to each, times the number of those sets: churn recurs, and an accident does not. Paths that
- * share a counter wear each other down, so the costly one keeps it.
+ * Frees `bytes_needed` bytes and the reserve. Old versions of large files go first, as far as they can
+ * be found before a writer fills the disk. Returns the number of discarded entries.
  */
-static uint64_t add_path_usage(struct trash_sweep *s, const char *path, int set, uint64_t cost)
+static uint64_t trash_free_space(int store, int top_fd, uint64_t bytes_needed,
+				 const struct deadline *deadline)
 {
-	uint64_t newer_cost = 0, hash = HASH_SEED;
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
+	struct trash_disk_space d = measure_disk(store, 0);
+	uint64_t evicted = 0;
 
-	for (const char *end; *path; path = end) {
-		struct trash_path_usage *c;
+	if (!disk_is_short(&d, bytes_needed))
+		return 0;
+	sets = conflicts_list_sets(store);
+	if (top_fd >= 0 && d.bytes_over_reserve < (int64_t)bytes_needed) {
+		const struct deadline search =
+			deadline_in(MIN(d.check_interval_ms, TRASH_VERSION_SEARCH_MAX_MS));
 
-		end = strchrnul(path + 1, '/');
-		hash = hash_update(hash, path, (size_t)(end - path));
-		c = &s->path_usage[(hash ^ hash >> 32) % TRASH_PATH_USAGE_SLOTS];
-		if (c->hash != hash && c->accounted_bytes >= cost) {
-			c->accounted_bytes -= cost;
-			continue;
-		}
+		evicted = trash_discard_oldest(store, &sets, top_fd, &d, bytes_needed, &search);
+	}
+	return evicted + trash_discard_oldest(store, &sets, -1, &d, bytes_needed, deadline);
+}
+
+/* Advances *path and *hash by one component. Returns the slot of the path up to there. */
+static struct trash_path_usage *next_path_usage(struct trash_sweep *s, const char **path,
+						uint64_t *hash)
+{
+	const char *end = strchrnul(*path + 1, '/');
+
+	*hash = hash_update(*hash, *path, (size_t)(end - *path));
+	*path = end;
+	return &s->path_usage[(*hash ^ *hash >> 32) % TRASH_PATH_USAGE_SLOTS];
+}
+
+/*
+ * Returns the sum of what newer sets have charged to a path and its parents, each times the number of
+ * those sets: churn recurs, and an accident does not. Sets *recurring to the end of the longest part
+ * of the path that a newer set contains, if there is one.
+ */
+static uint64_t measure_churn(struct trash_sweep *s, const char *path, int set,
+			      const char **recurring)
+{
+	uint64_t churn = 0, hash = HASH_SEED;
+
+	while (*path) {
+		struct trash_path_usage *c = next_path_usage(s, &path, &hash);
+
 		if (c->hash != hash)
-			*c = (struct trash_path_usage){.hash = hash, .last_pass_index = set};
+			continue;
 		if (c->last_pass_index != set && c->bytes_of_newer_passes != c->accounted_bytes) {
 			c->bytes_of_newer_passes = c->accounted_bytes;
 			c->newer_pass_count += c->newer_pass_count < TRASH_NEWER_PASSES_MAX;
 		}
 		c->last_pass_index = set;
-		c->accounted_bytes += cost;
-		newer_cost += c->bytes_of_newer_passes * c->newer_pass_count;
+		if (c->newer_pass_count)
+			*recurring = path;
+		churn += c->bytes_of_newer_passes * c->newer_pass_count;
 	}
-	return newer_cost;
+	return churn;
+}
+
+/*
+ * Charges a cost to the recurring part of a path and below, but not to its parents, so that churn does
+ * not count against its neighbors. Paths that share a slot wear each other down; the costly one keeps it.
+ */
+static void add_path_usage(struct trash_sweep *s, const char *path, const char *recurring, int set,
+			   uint64_t cost)
+{
+	uint64_t hash = HASH_SEED;
+
+	while (*path) {
+		struct trash_path_usage *c = next_path_usage(s, &path, &hash);
+
+		if (path < recurring)
+			continue;
+		if (c->hash == hash)
+			c->accounted_bytes += cost;
+		else if (c->accounted_bytes >= cost)
+			c->accounted_bytes -= cost;
+		else
+			*c = (struct trash_path_usage){
+				.hash = hash, .accounted_bytes = cost, .last_pass_index = set};
+	}
+}
+
+static int compare_linked_files(const void *a, const void *b)
+{
+	const struct trash_linked_file *one = a, *other = b;
+
+	return (one->inode > other->inode) - (one->inode < other->inode);
+}
+
+/*
+ * Counts a name of a file. Returns whether the trash holds all of its names, and this is the last one.
+ * Otherwise the entry takes no space of its own, as after a rename.
+ */
+static bool trash_note_name(struct trash_sweep *s, const struct fs_entry *e)
+{
+	AUTO_FREE struct trash_linked_file *file = has_other_names(e) ? malloc(sizeof(*file)) :
+									NULL;
+	struct trash_linked_file **found;
+
+	if (!file)
+		return true;
+	*file = (struct trash_linked_file){.inode = e->st.stx_ino};
+	found = tsearch(file, &s->linked_files, compare_linked_files);
+	if (found && *found == file)
+		file = NULL;
+	return !found || ++(*found)->names == e->st.stx_nlink;
+}
+
+/* Keeps the reserve free during a sweep, which can take much longer than filling the disk. */
+static void trash_sweep_check_space(struct trash_sweep *s)
+{
+	struct trash_disk_space disk;
+
+	if (!deadline_passed(&s->next_space_check))
+		return;
+	disk = measure_disk(s->trash_fd, 0);
+	s->evicted_entries += trash_free_space(s->trash_fd, s->top_fd, s->free_bytes_target, NULL);
+	s->free_bytes_target = 0;
+	s->next_space_check = deadline_in(disk.check_interval_ms);
 }
 
 /* Returns the logarithm of a score, in eighths. */
@@ -223,6 +375,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 
 	memset(s->path_usage, 0, sizeof(s->path_usage));
 	memset(s->bytes_by_rank, 0, sizeof(s->bytes_by_rank));
+	tdestroy(TAKE_PTR(s->linked_files), free);
 	s->usage = (struct trash_usage){.accounted_bytes = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
 		const uint64_t newer_cost = s->usage.accounted_bytes;
@@ -231,19 +384,28 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 		while (walk_next_replicated(&walk)) {
 			const struct fs_entry *e = &walk.entry;
 			const char *path = strchr(e->path, '/');
-			const uint64_t cost = MAX(trash_entry_bytes(e), min_cost);
-			/* Newer trash elsewhere counts a little, so that age breaks ties. */
-			const unsigned rank = trash_eviction_rank(newer_cost / 16 +
-								  add_path_usage(s, path, i, 0));
+			const char *recurring = path;
+			const bool takes_space = trash_note_name(s, e);
+			const uint64_t bytes = takes_space ? trash_entry_bytes(e) : 0;
+			const uint64_t cost = takes_space ? MAX(bytes, min_cost) : min_cost / 16;
+			/*
+			 * Newer trash elsewhere counts a little, so that age breaks ties. An old version
+			 * of a large file counts against itself, since it alone can exceed the limit.
+			 */
+			const unsigned rank = trash_eviction_rank(
+				newer_cost / 64 + measure_churn(s, path, i, &recurring) +
+				(is_large_old_version(s->top_fd, e) ? bytes : 0));
 
+			trash_sweep_check_space(s);
 			s->bytes_by_rank[rank] += cost;
 			if (rank > last || (rank == last && s->bytes_by_rank[rank] > kept)) {
 				discarded = !conflicts_remove(s->trash_fd, e) || discarded;
 				continue;
 			}
 			if (!entry_is_directory(e))
-				(void)add_path_usage(s, path, i, cost);
-			s->usage.disk_bytes += trash_entry_bytes(e);
+				add_path_usage(s, path, recurring, i, cost);
+			s->usage.disk_bytes += bytes;
+			s->usage.shared_bytes += trash_entry_bytes(e) - bytes;
 			s->usage.accounted_bytes += cost;
 		}
 		s->usage.largest_pass_accounted_bytes = MAX(s->usage.largest_pass_accounted_bytes,
@@ -256,14 +418,15 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_se
 static bool trash_shrink(struct trash_sweep *s)
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
-	const struct trash_disk_space disk = measure_disk(s->trash_fd, s->size_limit);
+	struct trash_disk_space disk;
 	unsigned last = TRASH_SCORE_BUCKETS - 1;
 	struct trash_usage usage;
 	uint64_t excess;
 
 	(void)trash_rank_and_evict(s, &sets, TRASH_SCORE_BUCKETS, 0);
 	usage = s->usage;
-	excess = trash_bytes_over_limit(&usage, &disk, s->size_limit);
+	disk = measure_disk(s->trash_fd, s->size_limit);
+	excess = trash_bytes_over_limit(&usage, &disk, s->size_limit, s->on_source);
 	if (!excess)
 		return false;
 	for (; last && excess > s->bytes_by_rank[last]; last--)
@@ -275,12 +438,30 @@ static bool trash_shrink(struct trash_sweep *s)
 	return false;
 }
 
+static void trash_discard_expired(struct trash_sweep *s)
+{
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+
+	for (int i = 0; i < sets.count; i++) {
+		const char *set = sets.items[i]->d_name;
+
+		if (conflict_set_creation_time(set) >= s->expire_before)
+			return;
+		for (walk_start(&walk, s->trash_fd, set, NULL); walk_next_replicated(&walk);) {
+			(void)conflicts_remove(s->trash_fd, &walk.entry);
+			trash_sweep_check_space(s);
+		}
+		(void)unlinkat(s->trash_fd, set, AT_REMOVEDIR);
+	}
+}
+
 static void trash_sweep_run(void *data)
 {
 	struct trash_sweep *s = data;
 
-	s->evicted_entries =
-		trash_discard_oldest(s->trash_fd, s->expire_before, s->free_bytes_target, NULL);
+	trash_sweep_check_space(s);
+	trash_discard_expired(s);
 	while (trash_shrink(s))
 		continue;
 }
@@ -290,6 +471,8 @@ static void trash_sweep_free(void *data)
 	struct trash_sweep *s = data;
 
 	cleanup_close(&s->trash_fd);
+	cleanup_close(&s->top_fd);
+	tdestroy(s->linked_files, free);
 	free(s);
 }
 
@@ -304,17 +487,58 @@ static void trash_warn_if_evicted(const struct daemon_context *ctx, uint64_t cou
 		 "the disk is nearly full: discarding the oldest files in the trash");
 }
 
+static bool trash_exceeds_limits(const struct daemon_context *ctx,
+				 const struct trash_disk_space *disk)
+{
+	const struct trash *t = &ctx->pass_history->trash;
+
+	return disk_is_short(disk, t->free_bytes_target) ||
+	       trash_bytes_over_limit(&t->usage, disk, (uint64_t)ctx->config->trash_limit << 20,
+				      t->on_source);
+}
+
+static void trash_on_space_timer(void *data)
+{
+	trash_enforce_limits(data);
+}
+
+static void trash_schedule_space_check(const struct daemon_context *ctx,
+				       const struct trash_disk_space *disk)
+{
+	struct trash *t = &ctx->pass_history->trash;
+
+	if (!t->usage.accounted_bytes || disk->check_interval_ms == TRASH_SPACE_CHECK_MAX_MS)
+		return;
+	loop_timer_clear(&t->space_timer);
+	loop_timer_init(&t->space_timer, ctx->loop, trash_on_space_timer, (void *)ctx);
+	loop_timer_set(&t->space_timer, disk->check_interval_ms);
+}
+
+void trash_release(struct trash *trash)
+{
+	blocking_job_abandon(&trash->sweep_job);
+	loop_timer_clear(&trash->space_timer);
+}
+
 static void trash_sweep_done(void *data)
 {
 	struct trash_sweep *s = data;
 	struct trash *t = &s->ctx->pass_history->trash;
+	const struct trash_disk_space disk = measure_disk(s->trash_fd, s->size_limit);
+	const bool stuck = !s->evicted_entries &&
+			   s->usage.disk_bytes == s->usage_before.disk_bytes &&
+			   trash_exceeds_limits(s->ctx, &disk);
 
 	t->sweep_job = NULL;
 	t->measured_at = time(NULL);
 	t->usage.disk_bytes += s->usage.disk_bytes - s->usage_before.disk_bytes;
 	t->usage.accounted_bytes += s->usage.accounted_bytes - s->usage_before.accounted_bytes;
+	t->usage.shared_bytes = s->usage.shared_bytes;
 	t->usage.largest_pass_accounted_bytes = s->usage.largest_pass_accounted_bytes;
 	trash_warn_if_evicted(s->ctx, s->evicted_entries);
+	/* Entries that cannot be removed must not keep a thread busy. */
+	if (!stuck)
+		trash_schedule_space_check(s->ctx, &disk);
 	trash_sweep_free(s);
 }
 
@@ -333,13 +557,17 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	if (t->sweep_job || trash_open(ctx->config, false, &store, NULL))
 		return;
 	disk = measure_disk(store, limit);
-	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.bytes_over_reserve < (int64_t)t->free_bytes_target ||
-	      disk.inodes_over_reserve < 0 || trash_bytes_over_limit(&t->usage, &disk, limit);
+	due = llabs(now - t->measured_at) > age / 50 || trash_exceeds_limits(ctx, &disk);
 	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
-	if (!s)
+	if (!s) {
+		trash_schedule_space_check(ctx, &disk);
 		return;
+	}
 	s->ctx = ctx;
+	s->top_fd = -1;
+	(void)trusted_path_open(ctx->config->directory, &s->top_fd, NULL);
+	s->on_source = t->on_source;
+	s->next_space_check = deadline_in(0);
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
@@ -350,21 +578,27 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		trash_sweep_free(s);
 }
 
+/* Files may have lost their other names since the last sweep, such as those of a staging directory. */
+static uint64_t trash_max_bytes(const struct trash *t)
+{
+	return t->usage.disk_bytes + t->usage.shared_bytes;
+}
+
 bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 {
 	const struct deadline deadline = deadline_in(TRASH_DISCARD_TIMEOUT_MS);
 	struct trash *t = &ctx->pass_history->trash;
-	AUTO_CLOSE int store = -1;
+	AUTO_CLOSE int store = -1, top_fd = -1;
 	struct trash_disk_space disk;
 	uint64_t evicted;
 
 	if (trash_open(ctx->config, false, &store, NULL))
 		return false;
 	disk = measure_disk(store, 0);
-	if ((disk.bytes_over_reserve >= (int64_t)bytes && disk.inodes_over_reserve >= 0) ||
-	    bytes > disk.free_bytes + t->usage.disk_bytes)
+	if (!disk_is_short(&disk, bytes) || bytes > disk.free_bytes + trash_max_bytes(t))
 		return false;
-	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
+	(void)trusted_path_open(ctx->config->directory, &top_fd, NULL);
+	evicted = trash_free_space(store, top_fd, bytes, &deadline);
 	trash_warn_if_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
 		t->free_bytes_target = bytes;
@@ -380,18 +614,27 @@ bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 
 	return !trash_open(ctx->config, false, &store, NULL) &&
 	       trash_make_room(ctx, (uint64_t)MAX(measure_disk(store, 0).bytes_over_reserve, 0) +
-					    t->usage.disk_bytes / 4);
+					    trash_max_bytes(t) / 4);
+}
+
+void trash_count_entry(const struct daemon_context *ctx, int fd, const struct fs_entry *e)
+{
+	const uint64_t min_cost =
+		measure_disk(fd, ctx->config->trash_limit != 0).min_bytes_per_entry;
+	struct trash_usage *usage = &ctx->pass_history->trash.usage;
+
+	usage->disk_bytes += trash_entry_bytes(e);
+	usage->accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
 }
 
 int trash_back_up(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-		  int top_fd, const struct fs_entry *e)
+		  int top_fd, const struct fs_entry *e, bool may_copy)
 {
 	const struct rsync_config *config = ctx->config;
 	/* A link would follow later writes to the file's other names. Snapshots share all files. */
-	const bool copy = config->hard_links && config->mode == CONFIG_MODE_LIVE &&
+	const bool copy = may_copy && config->hard_links && config->mode == CONFIG_MODE_LIVE &&
 			  entry_is_file(e) && e->st.stx_nlink > 1 &&
 			  e->st.stx_size <= TRASH_COPY_FILE_SIZE_MAX;
-	struct trash *t = &ctx->pass_history->trash;
 	int r = -ENOSPC;
 
 	if (!config->trash_age)
@@ -404,13 +647,8 @@ int trash_back_up(const struct daemon_context *ctx, int *store, const struct con
 		if (!r)
 			r = conflicts_save(*store, set, top_fd, e, copy && !attempt);
 	}
-	if (r > 0) {
-		const uint64_t min_cost =
-			measure_disk(*store, config->trash_limit != 0).min_bytes_per_entry;
-
-		t->usage.disk_bytes += trash_entry_bytes(e);
-		t->usage.accounted_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
-	}
+	if (r > 0)
+		trash_count_entry(ctx, *store, e);
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
 	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;
 }

@@ -8,9 +8,9 @@
  * state. Files leave it for three reasons:
  *
  *  - They are older than trash_age.
- *  - The disk is short of blocks or inodes. The oldest go first.
- *  - The trash exceeds its size limit. Those with the most newer trash in their own directories go
- *    first, so that sessions and logs displace only each other.
+ *  - The disk is short of blocks or inodes. Old versions of large files go first, then the oldest.
+ *  - The trash exceeds its size limit, which is lower on the source. Those with the most newer trash
+ *    at or near their own path go first, so that sessions and logs displace only each other.
  *
  * Expiry keeps its state in the history (rsync/state/history.h).
  */
@@ -20,6 +20,8 @@
 #include <stdint.h>
 #include <time.h>
 
+#include "daemon/loop.h"
+
 struct conflict_set_id;
 struct daemon_context;
 struct fs_entry;
@@ -28,28 +30,40 @@ struct rsync_config;
 
 struct trash_usage {
 	uint64_t disk_bytes;	  /* disk space */
+	uint64_t shared_bytes;	  /* further space, of files that also have a name elsewhere */
 	uint64_t accounted_bytes; /* counted against the size limit; small files are rounded up */
 	uint64_t largest_pass_accounted_bytes;
 };
 
 /* The state of expiry. Zero is the initial value. */
 struct trash {
-	struct trash_usage usage;	/* the last measurement, plus the files added since */
-	time_t measured_at, warned_at;	/* 0: never */
-	uint64_t free_bytes_target;	/* free bytes that a transfer waits for */
-	struct blocking_job *sweep_job; /* the owner abandons it at the end */
+	struct trash_usage usage;      /* the last measurement, plus the files added since */
+	time_t measured_at, warned_at; /* 0: never */
+	uint64_t free_bytes_target;    /* free bytes that a transfer waits for */
+	bool on_source;		       /* set by the owner */
+	struct blocking_job *sweep_job;
+	struct loop_timer space_timer; /* expires before a fast writer could fill the disk */
 };
+
+void trash_release(struct trash *trash); /* call it before the loop is freed */
 
 /* Opens the trash. Returns 0, or -errno with the fault (may be NULL) set. */
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault);
 
 /*
  * Adds an entry that is about to be removed from the directory `top_fd`. *store is a descriptor that
- * the caller closes, initially -1. Returns 0 or -errno. It also returns 0 if the trash is turned
- * off, or if the disk is full although the trash is empty.
+ * the caller closes, initially -1. With `may_copy` and hard_links=yes, a file that has other names is
+ * copied instead of linked. Returns 0 or -errno. It also returns 0 if the trash is turned off, or if
+ * the disk is full although the trash is empty.
  */
 int trash_back_up(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-		  int top_fd, const struct fs_entry *entry);
+		  int top_fd, const struct fs_entry *entry, bool may_copy);
+
+/*
+ * Adds an entry to the estimated size of the trash, which the next sweep corrects. Call it when a file
+ * in the trash may lose its last other name. `fd` is any descriptor on its filesystem.
+ */
+void trash_count_entry(const struct daemon_context *ctx, int fd, const struct fs_entry *entry);
 
 /*
  * Discards the oldest files until `bytes` more fit on the disk, unless even an empty trash would not
@@ -61,5 +75,8 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes);
 /* The same for the oldest quarter, after a transfer of unknown size has filled the disk. */
 bool trash_evict_oldest_quarter(const struct daemon_context *ctx);
 
-/* Enforces the limits, in a thread. Call it every few seconds in any role; it is usually free. */
+/*
+ * Enforces the limits, in a thread. Call it every few seconds in any role; it is usually free. While
+ * the disk could fill up sooner than that, it also calls itself.
+ */
 void trash_enforce_limits(const struct daemon_context *ctx);

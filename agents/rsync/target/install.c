@@ -317,7 +317,7 @@ static int back_up_to_trash(struct installer *in, int top_fd, const struct fs_en
 {
 	return is_file_or_link(e) || entry_is_directory(e) ?
 		       trash_back_up(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd,
-				     e) :
+				     e, true) :
 		       0;
 }
 
@@ -341,6 +341,8 @@ int install_delete_old_snapshot_file(struct installer *in, int top_fd, const str
 {
 	int r = e->st.stx_nlink == 1 ? back_up_to_trash(in, top_fd, e) : 0;
 
+	if (e->st.stx_nlink > 1)
+		trash_count_entry(in->ctx, top_fd, e);
 	if (!r && unlinkat(e->parent_fd, e->name, 0) < 0)
 		r = -errno;
 	return r ? installer_set_error(in, "prune", e->path, r) : 0;
@@ -681,10 +683,11 @@ static int remove_live_file(struct installer *in, const struct fs_entry *live, b
 {
 	struct fs_entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
-	int r = renamed && live->st.stx_nlink > 1 ?
-			save_if_conflict(in, live, NULL, CONFLICT_FACTOR_ON_DELETE) :
-			back_up_entry(in, live, NULL, CONFLICT_FACTOR_ON_DELETE);
+	int r = save_if_conflict(in, live, NULL, CONFLICT_FACTOR_ON_DELETE);
 
+	if (!r && is_file_or_link(live))
+		r = trash_back_up(in->ctx, &in->trash_fd, install_get_conflict_set(in), in->top_fd,
+				  live, !renamed);
 	if (r >= 0)
 		r = rename_entry_noreplace(live, &displaced);
 	if (r)

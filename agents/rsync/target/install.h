@@ -75,8 +75,8 @@ int install_directory(struct installer *in, const char *path);
 int install_entry(struct installer *in, const char *path);
 
 /*
- * Removes one entry. A directory that is not empty stays, which is not an error. A `renamed` file
- * needs no place in the trash if it still has another name.
+ * Removes one entry. A directory that is not empty stays, which is not an error. A file that was
+ * probably `renamed` is linked into the trash, never copied, so that a rename takes no space.
  */
 int installer_remove_path(struct installer *in, const char *path, bool renamed);
 

@@ -436,11 +436,20 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
+static bool is_large_local_file(const struct transfer *t, const char *path)
+{
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+
+	return !entry_open(t->installer->top_fd, path, &live) && entry_is_file(&live) &&
+	       live.st.stx_size > large_files_size_threshold(t->options->large_files);
+}
+
 static void note_paths_large_file_replaces(struct transfer *t, const struct fs_entry *live)
 {
 	const char *origin = transfer_rename_origin(t, live->path);
 
-	if (origin)
+	/* The rename cannot be verified yet, but a small file is certainly not the origin. */
+	if (origin && is_large_local_file(t, origin))
 		changes_add(&t->moved_files, CHANGE_FILE, origin);
 	if (entry_is_directory(live))
 		changes_add(&t->to_delete, CHANGE_DELETED, live->path);
@@ -923,14 +932,6 @@ static bool deletion_may_be_rename(const struct transfer *t, const char *root)
 	     changes_has(&t->unannounced_deletions, CHANGE_DELETED, root)))
 		start_symlink_or_delete_grace(t, root);
 	return symlink_or_delete_in_grace(t, root);
-}
-
-static bool is_large_local_file(const struct transfer *t, const char *path)
-{
-	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
-
-	return !entry_open(t->installer->top_fd, path, &live) && entry_is_file(&live) &&
-	       live.st.stx_size > large_files_size_threshold(t->options->large_files);
 }
 
 static void remove_path_or_defer(struct transfer *t, const char *path)

@@ -16,12 +16,13 @@ from typing import Callable
 
 from node import Node, Violation, wait_until_clear
 from operations import LocalWorkload, Workload, is_directory, remove
-from oracle import EXCLUDED, RELEASE_FILES, Visitor, difference, excluded_files, local_records, picture, read
+from oracle import EXCLUDED, RELEASE_FILES, Visitor, Witness, difference, excluded_files, local_records, picture, read
 
 PROFILES = {'inotify': {}, 'fanotify': {'fanotify': 'yes'}, 'snapshot': {'mode': 'snapshot', 'keep': '1'},
             'hardlinks': {'hard_links': 'yes'}}
 PARAMETERS = {'interval': '1h', 'exclude': f'*{EXCLUDED}', 'max_delete': '1000000', 'max_delete_percent': '100'}
-ROUNDS = ['plain', 'local_writes', 'local_operations', 'protected', 'switchover', 'kill_target', 'kill_source']
+ROUNDS = ['plain', 'local_writes', 'local_operations', 'protected', 'switchover', 'kill_target', 'kill_source',
+          'all_sizes']
 
 
 class Run:
@@ -29,6 +30,8 @@ class Run:
         self.bursts = [30, burst // 4, burst]
         self.profile = profile
         self.played = 0
+        self.has_trash = False
+        self.witness = Witness()
         self.twins = 0  # conflicts that Workload.has_twin() explains
         self.source, self.target = (Node(name, f'{profile}{os.getpid()}', build, PARAMETERS | PROFILES[profile])
                                     for name in ('n1', 'n2'))
@@ -45,6 +48,8 @@ class Run:
     def swap_roles(self) -> None:
         self.source.agent('demote')
         self.target.agent('promote')
+        self.check_displaced()
+        self.witness.hold(self.source.tree)
         self.source, self.target = self.target, self.source
         self.work.tree, self.local.tree, self.local.trash = self.source.tree, self.target.tree, self.target.trash
 
@@ -94,13 +99,21 @@ class Run:
             action()
 
     def check(self, excused: Callable[[str], bool] = lambda _: False) -> None:
-        """Checks invariants 1, 2 and 5. A path that is excused may be saved without a local write."""
+        """Checks invariants 1, 2, 5 and 7. A path that is excused may be saved without a local write."""
         self.target.sync()
         if problem := difference('invariant 5: sync succeeded', picture(self.source.tree), self.target.tree):
             raise Violation(problem)
         if found := excluded_files(self.target.tree):
             raise Violation(f'invariant 2: excluded files were replicated: {found}')
+        self.check_displaced()
         self.check_conflicts(self.target, excused)
+        for directory in self.target.displaced.glob('*'):  # so that the trash never reaches its limit
+            shutil.rmtree(directory, ignore_errors=True)
+        self.witness.hold(self.target.tree)
+
+    def check_displaced(self) -> None:
+        if self.has_trash and (lost := self.witness.destroyed(self.target.displaced, self.target.conflicts)):
+            raise Violation(f'invariant 7: neither in the trash nor among the conflicts: {lost[:8]}')
 
     def check_conflicts(self, node: Node, excused: Callable[[str], bool] = lambda _: False) -> None:
         saved = local_records(node.conflicts)
@@ -126,6 +139,20 @@ class Run:
         self.check()
         if inodes != self.archive_inodes():
             raise Violation('invariant 4: a renamed directory was transferred again')
+
+    def all_sizes(self) -> None:
+        """Displaces files of all sizes, first by announcements and then by a full comparison."""
+        self.work.displace_all_sizes()
+        self.check()
+        self.work.displace_all_sizes()
+        self.await_batches()
+        self.check()
+        self.target.agent('stop')
+        self.work.displace_all_sizes()
+        self.target.agent('start')
+        self.check()
+        remove(self.source.tree / 'sizes')
+        self.check()
 
     def local_writes(self) -> None:
         self.burst(*[self.local.write] * 30)
@@ -234,6 +261,7 @@ def main() -> int:
                         help='start with the programs of this build directory; an even seed renews the source first')
     parser.add_argument('--old-target-conflicts', action='store_true',
                         help="the earlier release saves files that change during its source's renewal")
+    parser.add_argument('--no-trash', action='store_true', help='the build is a release without a trash')
     options = parser.parse_args()
     run = Run(options.profile, options.seed, options.upgrade_from or options.build, options.burst)
     rounds = options.rounds or ROUNDS
@@ -241,6 +269,7 @@ def main() -> int:
         run.start()
         if options.upgrade_from:
             run.upgrade(options.build, options.seed % 2 == 0, options.old_target_conflicts)
+        run.has_trash = not options.no_trash
         run.play(rounds, options.operations)
     except (Violation, ConnectionError) as violation:
         print(*run.work.log, sep='\n')

@@ -46,10 +46,12 @@ class Node:
         self.root = self.find_root()
         self.tree = Path(f'{self.root}{self.home}/www')
         self.conflicts = self.tree / '.quorate/conflicts'
+        self.displaced = self.tree / '.quorate/trash/v1'
         self.trash = self.tree.parent / 'trash'
         if parameters.get('mode') == 'snapshot':
             self.parameters['conflict_dir'] = f'{self.home}/conflicts'
             self.conflicts = self.tree.parent / 'conflicts'
+            self.displaced = self.tree.parent / 'www.snapshots/.trash/v1'
         self.tree.mkdir(parents=True)
         secret = self.tree.parent / 'secret'
         secret.write_text('quorate:secret\n')

@@ -15,6 +15,8 @@ from typing import Callable, Iterator, Optional
 from oracle import EXCLUDED, RELEASE_FILES, walk
 
 LARGE = 17 << 20  # above the size that travels with a pass
+# Around the sizes at which a rename is guessed for any name, and at which a file gets its own transfer.
+SIZES = [0, 5000, (1 << 20) - 1, 1 << 20, 3 << 20, 16 << 20, (16 << 20) + 1, LARGE]
 NAMES = ['a', 'b', 'c', 'd', 'e f', '#*']
 AT_FDCWD = -100
 RENAME_NOREPLACE = 1
@@ -184,6 +186,28 @@ class Workload:
         (self.tree / 'next').rename(self.tree / 'current')
         if self.release > 1:
             remove(self.tree / f'releases/{self.release - 1}')
+
+    def write_sized(self, path: Path, size: int) -> None:
+        self.note(f'write {size} bytes to {path.relative_to(self.tree)}')
+        path.parent.mkdir(parents=True, exist_ok=True)
+        with open(path, 'wb') as file:
+            file.write(self.record())
+            file.truncate(size)
+
+    def displace_all_sizes(self) -> None:
+        """Deletes, renames or overwrites each file in sizes/, and adds one of each size."""
+        top = self.tree / 'sizes'
+        for path in sorted(top.glob('*/*')):
+            action = self.random.choice(['delete', 'delete', 'rename', 'overwrite'])
+            self.note(f'{action} {path.relative_to(self.tree)}')
+            if action == 'delete':
+                path.unlink()
+            elif action == 'rename':
+                path.rename(path.with_name(f'{self.count}'))
+            else:
+                self.write_sized(path, self.random.choice(SIZES))
+        for size in self.random.sample(SIZES, len(SIZES)):
+            self.write_sized(top / f'{self.random.randrange(3)}/{self.count}', size)
 
     def rename_archive(self) -> None:
         self.archive += 1

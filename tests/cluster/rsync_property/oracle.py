@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Observations of replicated directories that rely on neither rsync nor the agent."""
 
+import contextlib
 import os
 import re
+import resource
 import stat
 import threading
 import zlib
@@ -64,6 +66,33 @@ def local_records(top: Path) -> dict[str, set[bytes]]:
 
 def excluded_files(top: Path) -> dict[str, bytes]:
     return {path: read(path) for path in walk(top) if path.endswith(EXCLUDED)}
+
+
+class Witness:
+    """Holds the files of a target open, to find those that lose their last name (invariant 7)."""
+
+    def __init__(self) -> None:
+        self.files: dict[str, int] = {}
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+
+    def hold(self, top: Path) -> None:
+        while self.files:
+            os.close(self.files.popitem()[1])
+        for path in walk(top):
+            with contextlib.suppress(FileNotFoundError):
+                if not path.endswith(EXCLUDED) and not stat.S_ISDIR(os.lstat(path).st_mode):
+                    self.files[os.path.relpath(path, top)] = os.open(path, os.O_PATH | os.O_NOFOLLOW)
+
+    def destroyed(self, *stores: Path) -> list[str]:
+        """Returns the held files that have no name any more, and no copy under their path in a store."""
+        def is_copied(name: str, descriptor: int) -> bool:
+            if stat.S_ISLNK(os.fstat(descriptor).st_mode):
+                return False
+            content = Path(f'/proc/self/fd/{descriptor}').read_bytes()
+            copies = [saved / name for store in stores for saved in store.glob('*')]
+            return any(copy.is_file() and copy.read_bytes() == content for copy in copies)
+        return [f'{name} ({os.fstat(descriptor).st_size} bytes)' for name, descriptor in self.files.items()
+                if not os.fstat(descriptor).st_nlink and not is_copied(name, descriptor)]
 
 
 class Visitor(threading.Thread):
