@@ -20,6 +20,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 
 #include "base/deadline.h"
 #include "rsync/config.h"
@@ -31,6 +32,7 @@
 #include "rsync/target/pass_steps.h"
 
 #define TRANSFER_CHUNK_PATHS 2500
+#define TRANSFER_CHUNK_PATHS_MIN 4
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define COUNT_AS_REPAIR_MIN_AGE_NS 60000000000LL
 #define SYMLINK_OR_DELETE_GRACE_MS 2000
@@ -319,6 +321,16 @@ static void seed_basis_file(struct transfer *t, const struct change *c, struct t
 		item->basis = stage_basis_file(in, &basis, c->path);
 }
 
+/* After a full disk, a chunk leaves rsync an inode for each path. On tmpfs, each seed takes one too. */
+static bool chunk_is_full(const struct transfer *t)
+{
+	struct statvfs fs;
+
+	return t->chunk_paths.count == TRANSFER_CHUNK_PATHS ||
+	       (t->options->disk_was_full && !fstatvfs(t->installer->top_fd, &fs) &&
+		fs.f_ffree >= TRANSFER_CHUNK_PATHS_MIN && fs.f_ffree <= t->chunk_paths.count);
+}
+
 enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
@@ -329,7 +341,7 @@ enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 	 * within one run.
 	 */
 	if (t->next_path_to_seed >= t->requested_paths.count ||
-	    (t->chunk_paths.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
+	    (!t->ctx->config->hard_links && chunk_is_full(t)))
 		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
 	c = &t->requested_paths.items[t->next_path_to_seed];
 	/* A queued large file would otherwise be transferred twice. */
