@@ -70,21 +70,36 @@ ifup_node()
 	plug_network "$2" "$REPLY" "1${2#n}" "$1"
 }
 
-# set_carrier off|on NIC NODE...
-set_carrier()
+# set_ports SETTING NIC NODE...: changes the switch ports of these nodes at the same time.
+set_ports()
 {
-	local nic=${2:-} node state commands=''
+	local nic=${2:-} node commands=''
 
-	case ${1:-} in
-	off) state=down ;;
-	on) state=up ;;
-	*) fail "carrier: \"${1:-}\" is not \"off\" or \"on\"" ;;
-	esac
 	need_network "$nic"
 	need_node "${3:-}"
 	for node in "${@:3}"; do
 		need_node "$node"
-		commands+="link set $node-$nic $state"$'\n'
+		commands+="link set $node-$nic $1"$'\n'
 	done
 	in_switch ip -force -batch - <<<"$commands"
+}
+
+# set_carrier off|on NIC NODE...
+set_carrier()
+{
+	case ${1:-} in
+	off) set_ports down "${@:2}" ;;
+	on) set_ports up "${@:2}" ;;
+	*) fail "carrier: \"${1:-}\" is not \"off\" or \"on\"" ;;
+	esac
+}
+
+# set_forwarding off|on NIC NODE...
+set_forwarding()
+{
+	case ${1:-} in
+	off) set_ports nomaster "${@:2}" ;;
+	on) set_ports "master ${2:-}" "${@:2}" ;;
+	*) fail "forwarding: \"${1:-}\" is not \"off\" or \"on\"" ;;
+	esac
 }
