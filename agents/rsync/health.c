@@ -21,7 +21,19 @@ int rsync_status_print(const struct rsync_status *s, struct buf *text)
 		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
 		 s->lag_s, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
 		 s->message);
+	if (*s->obstacle)
+		buf_addf(text, "%s\n", s->obstacle);
 	return buf_error(text);
+}
+
+/* Copies the line that follows the newline at `text`, if there is one. Returns the end of that line. */
+static const char *copy_next_line(const char *text, char *line, size_t size)
+{
+	const size_t length = *text ? strcspn(++text, "\n") : 0;
+
+	(void)snprintf(line, size, "%.*s", (int)length, text);
+	line_sanitize(line);
+	return text + length;
 }
 
 int rsync_status_parse(const char *text, struct rsync_status *ret_status)
@@ -59,10 +71,8 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 					    .lag_s = values[8],
 					    .pending_paths = (uint64_t)values[9],
 					    .score = (int)values[10]};
-	if (text[length])
-		(void)snprintf(ret_status->message, sizeof(ret_status->message), "%.*s",
-			       (int)strcspn(text + length + 1, "\n"), text + length + 1);
-	line_sanitize(ret_status->message);
+	text = copy_next_line(text + length, ret_status->message, sizeof(ret_status->message));
+	(void)copy_next_line(text, ret_status->obstacle, sizeof(ret_status->obstacle));
 	return 0;
 }
 
@@ -89,14 +99,16 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 				struct fault *fault)
 {
 	const long long lag = s->lag_s * 1000;
+	const bool has_error = s->deletions_held || s->dir_check_failed || s->failing;
+	const char *reason = *s->obstacle && !has_error ? s->obstacle : s->message;
 
 	if (s->is_source)
 		return health_evaluate_source(s, fault);
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag_s,
-				*s->message ? ": " : "", s->message);
-	else if (s->deletions_held || s->dir_check_failed || s->failing)
-		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
+				*reason ? ": " : "", reason);
+	else if (has_error || *s->obstacle)
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", reason);
 	else
 		return ROLE_STANDBY;
 	return config->lag_fail && lag > config->lag_fail ? ROLE_FAILED : ROLE_STANDBY_DEGRADED;

@@ -3,7 +3,7 @@
  * The daemon's status, and the instance's state that the agent derives from it. No I/O.
  *
  * The response to "monitor" is one line of KEY=VALUE words, then a line with a message, which may be
- * empty. Unknown keys are ignored.
+ * empty, and for a target that cannot be promoted a line with the reason. Unknown keys are ignored.
  */
 #pragma once
 
@@ -29,6 +29,8 @@ struct rsync_status {
 	uint64_t pending_paths; /* changed paths that are not here yet */
 	int score;		/* promotion score */
 	char message[160];
+	char obstacle
+		[160]; /* why this target cannot be promoted, or ""; earlier releases omit it */
 };
 
 int rsync_status_print(const struct rsync_status *status, struct buf *text);

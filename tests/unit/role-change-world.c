@@ -83,7 +83,7 @@ struct source_status source_get_status(const struct source *source)
 
 struct target_status target_get_status(const struct sync_target *target)
 {
-	return target->facts;
+	return target ? target->facts : (struct target_status){.pass_running = false};
 }
 
 void loop_timer_set(struct loop_timer *timer, long long milliseconds)

@@ -25,7 +25,8 @@ static void test_rsync_daemon_status_round_trip(void **state)
 					     .score = -5,
 					     .deletions_held = true,
 					     .has_conflicts = true,
-					     .message = "sync failed"};
+					     .message = "sync failed",
+					     .obstacle = "this copy is outdated"};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct rsync_status read;
 
@@ -37,6 +38,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 	assert_int_equal(read.lag_s, 3);
 	assert_int_equal(read.score, -5);
 	assert_string_equal(read.message, "sync failed");
+	assert_string_equal(read.obstacle, "this copy is outdated");
 	assert_int_equal(rsync_status_parse("", &read), -EPROTO);
 	assert_int_equal(rsync_status_parse("source=1 quorate=x", &read), -EPROTO);
 }
@@ -80,6 +82,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		 ROLE_STANDBY_DEGRADED,
 		 true},
 		{{.quorate = true, .failing = true, .message = "x"}, ROLE_STANDBY_DEGRADED, true},
+		{{.quorate = true, .obstacle = "x"}, ROLE_STANDBY_DEGRADED, true},
 		{{.quorate = true, .lag_s = 301}, ROLE_STANDBY_DEGRADED, true},
 		{{.quorate = true, .lag_s = 601}, ROLE_FAILED, true},
 		{{.quorate = true, .deletions_held = true, .message = "x"},

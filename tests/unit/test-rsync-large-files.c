@@ -252,6 +252,38 @@ static void test_smallest_queued_file_is_transferred_first(void **state)
 	assert_int_equal(facts(w).pending_count, 0);
 }
 
+static void test_file_that_changes_during_its_transfer_is_missing_only_once(void **state)
+{
+	static const struct measured files[] = {{"log", 30 * MB}};
+	struct world *w = *state;
+
+	begin_pass(w, 1, "");
+	large_files_add(w->large_files, "log", LARGE_FILES_CAUSE_DIFFERS, NULL);
+	measure(files, ARRAY_SIZE(files));
+	large_files_add(w->large_files, "log", LARGE_FILES_CAUSE_DIFFERS, NULL);
+	assert_int_equal(facts(w).missing_count, 1);
+	end(running("log"), OUTCOME_DONE);
+	assert_int_equal(facts(w).pending_count, 1);
+	assert_int_equal(facts(w).missing_count, 0);
+}
+
+/* A source that has crashed must not make a copy complete. */
+static void test_file_is_blocked_only_if_the_source_responds(void **state)
+{
+	static const struct measured files[] = {{"film", 700 * MB}};
+	static const enum sync_outcome outcomes[] = {OUTCOME_PARTIAL, OUTCOME_NETWORK_ERROR,
+						     OUTCOME_DISK_FULL, OUTCOME_PARTIAL};
+	struct world *w = *state;
+
+	for (size_t i = 0; i < ARRAY_SIZE(outcomes); i++) {
+		large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_DIFFERS, NULL);
+		measure(files, ARRAY_SIZE(files));
+		end(running("film"), outcomes[i]);
+		assert_int_equal(facts(w).missing_count, 1);
+		assert_int_equal(facts(w).blocked_count, i == 3);
+	}
+}
+
 static void test_large_file_waits_for_free_space(void **state)
 {
 	static const struct measured files[] = {{"film", 700 * MB}, {"photo", 20 * MB}};
@@ -382,6 +414,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_smallest_queued_file_is_transferred_first),
+		WITH_WORLD(test_file_that_changes_during_its_transfer_is_missing_only_once),
+		WITH_WORLD(test_file_is_blocked_only_if_the_source_responds),
 		WITH_WORLD(test_large_file_waits_for_free_space),
 		WITH_WORLD(test_space_is_reserved_for_running_transfer),
 		WITH_WORLD(test_reported_sync_position_waits_for_pending_large_file),

@@ -56,9 +56,9 @@ static void test_promotion_score_prefers_newest_complete_copy(void **state)
 	send_state(&node_table, 4, MESSAGE_ROLE_TARGET, 6, 500, NODE_FLAG_COPY_COMPLETE);
 	assert_int_equal(node_table_promotion_score(&node_table, 2), 25);
 	assert_int_equal(node_table_promotion_score(&node_table, 1), 20);
-	assert_int_equal(node_table_promotion_score(&node_table, 3), 15);
-	assert_int_equal(node_table_promotion_score(&node_table, 4), 10);
-	assert_int_equal(node_table_count_better_copies(&node_table, 4), 3);
+	assert_int_equal(node_table_promotion_score(&node_table, 3), 10);
+	assert_int_equal(node_table_promotion_score(&node_table, 4), 15);
+	assert_int_equal(node_table_count_better_copies(&node_table, 4), 2);
 	assert_int_equal(node_table_count_better_copies(&node_table, 2), 0);
 	send_state(&node_table, 4, MESSAGE_ROLE_SOURCE, 8, 0, NODE_FLAG_COPY_COMPLETE);
 	assert_int_equal(node_table_promotion_score(&node_table, 4), 1000);
@@ -66,7 +66,7 @@ static void test_promotion_score_prefers_newest_complete_copy(void **state)
 		   NODE_FLAG_COPY_COMPLETE | NODE_FLAG_DIR_CHECK_FAILED);
 	assert_true(node_table_promotion_score(&node_table, 2) < 0);
 	/* A directory that the guard rejects must not keep the others from being promoted. */
-	assert_int_equal(node_table_count_better_copies(&node_table, 2), 3);
+	assert_int_equal(node_table_count_better_copies(&node_table, 2), 2);
 	assert_int_equal(node_table_count_better_copies(&node_table, 1), 1);
 	assert_int_equal(node_table_promotion_score(&node_table, 1), 20);
 }

@@ -174,11 +174,11 @@ static void test_unmounted_empty_or_older_copy_is_not_promoted(void **state)
 	promote(w);
 	assert_refused(w, -ESTALE, "nothing is mounted");
 	w->daemon.local_copy.rejected_as_source = false;
-	w->daemon.local_copy.never_had_content = true;
+	w->daemon.local_copy.state = (struct state_file){.highest_generation = 5};
+	w->daemon.local_copy.directory_empty = true;
 	promote(w);
 	assert_refused(w, -ESTALE, "is empty");
-	w->daemon.local_copy.never_had_content = false;
-	w->daemon.local_copy.state = (struct state_file){.highest_generation = 5};
+	w->daemon.local_copy.directory_empty = false;
 	promote(w);
 	assert_refused(w, -ESTALE, "quorate-rsync accept");
 	world_own(w, 5, 40);
@@ -214,6 +214,18 @@ static void test_promotion_discards_generation_history_if_a_mount_hides_source_p
 	be_source(w);
 	assert_false(lineage_contains(&w->daemon.local_copy.state.lineage,
 				      &(struct sync_position){5, 0, 1}));
+}
+
+static void test_promotion_discards_generation_history_if_first_copy_lacks_blocked_paths(
+	void **state)
+{
+	struct world *w = *state;
+
+	world_own(w, 5, 0);
+	w->daemon.local_copy.state.lacks_blocked_paths = true;
+	be_source(w);
+	assert_false(lineage_contains(&w->daemon.local_copy.state.lineage,
+				      &(struct sync_position){5, 0, 0}));
 }
 
 static void test_copy_that_missed_a_change_is_not_promoted(void **state)
@@ -541,6 +553,8 @@ int main(void)
 		WITH_WORLD(test_promotion_records_parent_generation),
 		WITH_WORLD(
 			test_promotion_discards_generation_history_if_a_mount_hides_source_paths),
+		WITH_WORLD(
+			test_promotion_discards_generation_history_if_first_copy_lacks_blocked_paths),
 		WITH_WORLD(test_copy_that_missed_a_change_is_not_promoted),
 		WITH_WORLD(test_promotion_fails_if_rsync_server_cannot_start),
 		WITH_WORLD(test_demotion_cancels_promotion_that_waits_for_rsync_server_to_start),

@@ -15,7 +15,6 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "daemon/blocking_job.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
@@ -94,7 +93,7 @@ void pull_kill(struct pull **pull)
 {
 }
 
-void blocking_job_abandon(struct blocking_job **job)
+void trash_release(struct trash *trash)
 {
 }
 
@@ -180,10 +179,11 @@ static struct target_status facts(const struct world *w)
 	return facts;
 }
 
-static unsigned whole_copies;
+static unsigned whole_copies, completions;
 
 static void passed(const struct target_status *facts, bool full, void *data)
 {
+	completions += full;
 	whole_copies += full && facts->copy_complete;
 }
 
@@ -416,6 +416,7 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	ends_with(OUTCOME_DONE);
 	scripted_large_files.facts =
 		(struct large_files_status){.pending_count = 1,
+					    .missing_count = 1,
 					    .applied_sequence = 0,
 					    .progress_or_error = "transferring image"};
 	announce(w, "small");
@@ -426,7 +427,7 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	assert_int_equal(facts(w).pending_paths, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_DELETED, "image");
-	scripted_large_files.facts.pending_count = 0;
+	scripted_large_files.facts.pending_count = scripted_large_files.facts.missing_count = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync && facts(w).copy_complete);
 	assert_int_equal(facts(w).applied_sequence, 3);
@@ -437,13 +438,13 @@ static void test_copy_is_complete_after_large_files_arrive(void **state)
 {
 	whole_copies = 0;
 	fire(verify);
-	scripted_large_files.facts.pending_count = 2;
+	scripted_large_files.facts.pending_count = scripted_large_files.facts.missing_count = 2;
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.pending_count = 1;
+	scripted_large_files.facts.missing_count = 1;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.pending_count = 0;
+	scripted_large_files.facts.missing_count = 0; /* both have changed again meanwhile */
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 1);
 	scripted_large_files.changed(false, scripted_large_files.data);
@@ -452,6 +453,59 @@ static void test_copy_is_complete_after_large_files_arrive(void **state)
 	scripted_large_files.changed(true, scripted_large_files.data); /* the queue is full */
 	assert_true(the_pass.runs && the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
+}
+
+/* The lag is the age of the oldest missing change, although a busy log never leaves the queue. */
+static void test_busy_large_file_bounds_the_lag_while_it_arrives(void **state)
+{
+	struct world *w = *state;
+
+	scripted_large_files.facts = (struct large_files_status){.pending_count = 1};
+	for (int second = 0; second < 100; second++, uptime++) {
+		scripted_large_files.facts.applied_sequence = w->sequence;
+		announce(w, "debug.log");
+		ends_with(OUTCOME_DONE);
+		assert_true(facts(w).copy_complete && !facts(w).in_sync);
+		assert_in_range(facts(w).lag_s, 0, 2);
+	}
+	for (int second = 0; second < 100; second++, uptime++) {
+		announce(w, "debug.log");
+		ends_with(OUTCOME_DONE);
+	}
+	assert_true(facts(w).lag_s >= 100);
+}
+
+/* Returns whether a first copy of 5000 paths is completed although this many keep failing. */
+static bool first_copy_completes(struct world *w, uint64_t generation, unsigned blocked)
+{
+	AUTO_CHANGES struct changes failed = CHANGES_INIT(0);
+	const struct pass_result result = {.outcome = OUTCOME_PARTIAL,
+					   .was_full_pass = true,
+					   .source_path_count = 5000,
+					   .failed_paths = &failed};
+	char path[16];
+
+	for (unsigned i = 0; i < blocked; i++) {
+		(void)snprintf(path, sizeof(path), "%u", i);
+		changes_add(&failed, CHANGE_FILE, path);
+	}
+	target_follow(w->target, &(struct followed_source){.generation = generation},
+		      &(struct target_local_state){.local_generation = 0});
+	completions = 0;
+	for (int attempt = 0; attempt < 2; attempt++) {
+		assert_int_equal(completions, 0);
+		if (attempt)
+			fire(retry);
+		the_pass.runs = false;
+		the_pass.done(&result, the_pass.data);
+	}
+	return completions;
+}
+
+static void test_first_copy_is_complete_despite_a_few_blocked_paths(void **state)
+{
+	assert_true(first_copy_completes(*state, GENERATION + 1, 50));
+	assert_false(first_copy_completes(*state, GENERATION + 2, 51));
 }
 
 static void answered(int result, const struct fault *fault, void *data)
@@ -677,6 +731,8 @@ int main(void)
 		WITH_WORLD(test_unmounted_target_reports_error_and_recovers),
 		WITH_WORLD(test_pending_large_file_keeps_target_out_of_sync),
 		WITH_WORLD(test_copy_is_complete_after_large_files_arrive),
+		WITH_WORLD(test_busy_large_file_bounds_the_lag_while_it_arrives),
+		WITH_WORLD(test_first_copy_is_complete_despite_a_few_blocked_paths),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
 		WITH_WORLD(test_sync_request_fails_without_source),
 		WITH_WORLD(test_sync_fails_if_every_pass_still_repairs_files),

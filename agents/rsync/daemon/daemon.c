@@ -55,6 +55,7 @@ static void on_monitor_request(struct control_request *request, struct daemon *d
 
 	source_verify_directory(d->local_source);
 	status = daemon_status(d);
+	d->monitor_saw_obstacle = d->monitor_saw_obstacle || *status.obstacle;
 	(void)rsync_status_print(&status, &text);
 	requests_answer_text(request, &text);
 }
@@ -68,6 +69,19 @@ static const char *requests_role_name(enum message_role role)
 static uint64_t displayed_sequence(const struct node_table_entry *e)
 {
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
+}
+
+/* Returns why the node cannot take over without the administrator, or "". */
+static const char *copy_problem(const struct node_table_entry *e)
+{
+	static const char *const problems[] = {[COPY_REJECTED] = "directory rejected",
+					       [COPY_EMPTY] = "directory empty",
+					       [COPY_INITIAL] = "",
+					       [COPY_FILLING] = "copy incomplete",
+					       [COPY_OUTDATED] = "copy outdated",
+					       [COPY_COMPLETE] = ""};
+
+	return problems[node_table_entry_copy_state(e)];
 }
 
 static void print_unreplicated_warnings(const struct unreplicated_scan *scan, struct buf *text)
@@ -88,6 +102,8 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 		 status.quorate ? "" : ", no quorum");
 	if (status.message[0])
 		buf_addf(text, "  %s\n", status.message);
+	if (*status.obstacle && strcmp(status.obstacle, status.message) != 0)
+		buf_addf(text, "  %s\n", status.obstacle);
 	print_unreplicated_warnings(&d->instance.unreplicated_scan, text);
 	if (d->local_source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n",
@@ -113,8 +129,8 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 				 CONTENT_SIZE_FILE_COUNT(at->sequence));
 		if (e->state.flags & NODE_FLAG_DELETIONS_HELD)
 			buf_adds(text, ", deletions are held: run quorate-rsync allow");
-		if (e->state.flags & NODE_FLAG_DIR_CHECK_FAILED)
-			buf_adds(text, ", directory rejected");
+		if (*copy_problem(e))
+			buf_addf(text, ", %s", copy_problem(e));
 		buf_addf(text, "%s%s\n", e->state.error[0] ? ": " : "", e->state.error);
 	}
 }
@@ -126,21 +142,21 @@ static json_t *node_to_json(const struct daemon *d, const struct node_table_entr
 	const uint32_t flags = e->state.flags;
 	const bool failing = flags & NODE_FLAG_SYNC_FAILING && source &&
 			     !(source->state.flags & NODE_FLAG_IN_DEPLOYMENT);
+	const enum copy_state copy = node_table_entry_copy_state(e);
 
 	return json_pack(
-		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
+		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b, s:s}",
 		"id", (json_int_t)e->node, "generation", (json_int_t)e->lineage.position.generation,
 		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag_s,
-		"pending", (json_int_t)e->state.pending_paths, "whole",
-		!!(flags & NODE_FLAG_COPY_COMPLETE), "dirty", !!(flags & NODE_FLAG_OUT_OF_SYNC),
-		"held", !!(flags & NODE_FLAG_DELETIONS_HELD), "sick",
-		!!(flags & NODE_FLAG_DIR_CHECK_FAILED), "node",
+		"pending", (json_int_t)e->state.pending_paths, "whole", copy == COPY_COMPLETE,
+		"dirty", !!(flags & NODE_FLAG_OUT_OF_SYNC), "held",
+		!!(flags & NODE_FLAG_DELETIONS_HELD), "sick", copy == COPY_REJECTED, "node",
 		json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
 		"stale", node_table_entry_reply_pending(e, updates), "problem",
-		json_sanitized_string(failing ? e->state.error : ""), "complete",
-		!!(flags & NODE_FLAG_COPY_COMPLETE), "rejected",
-		!!(flags & NODE_FLAG_DIR_CHECK_FAILED));
+		json_sanitized_string(failing ? e->state.error : copy_problem(e)), "complete",
+		copy == COPY_COMPLETE, "rejected", copy == COPY_REJECTED, "copy",
+		copy_state_name(copy));
 }
 
 static void requests_print_status_json(struct daemon *d, uint64_t updates, struct buf *text)
@@ -249,6 +265,8 @@ static void on_sync_request(struct control_request *request, const char *line, s
 		return;
 	}
 	d->sync_request = request;
+	if (!strcmp(line, "allow") && d->follows_source)
+		d->local_copy.acceptance = ACCEPTED_NEVER;
 	publish_state_and_query_peers(d); /* for the paths that the source omits */
 	target_start_manual_sync(d->local_target, !strcmp(line, "allow"), requests_on_sync_done, d);
 }
@@ -270,35 +288,6 @@ static void on_reload_request(struct control_request *request, struct daemon *d)
 	if (!r && d->local_target)
 		target_reload(d->local_target);
 	answer_request(&request, r, fault.reason);
-}
-
-/*
- * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
- * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
- */
-static bool admin_accept_would_promote(const struct daemon *d)
-{
-	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
-
-	return !d->local_copy.state_file_damaged &&
-	       !d->local_copy.state.lineage.position.generation && source &&
-	       source->node != d->instance.nodes.local_id;
-}
-
-static void on_accept_local_copy_request(struct control_request *request, struct daemon *d)
-{
-	/* A source that had lost its directory serves other content from now on. */
-	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.rejected_as_source;
-	struct fault fault = FAULT_INIT;
-	const int r = local_copy_accept_as_valid(&d->local_copy,
-						 resumes || admin_accept_would_promote(d), &fault);
-
-	daemon_update_promotable(d);
-	d->local_copy.known_up_to_date |= resumes && !r;
-	answer_request(&request, r, fault.reason);
-	role_change_resume_serving(d);
-	publish_to_peers(d);
-	follower_update_source(d);
 }
 
 /* Handles the request "demote [SECONDS]". */
@@ -361,7 +350,7 @@ static void requests_dispatch(struct control_request *request, const char *line,
 	else if (!strcmp(line, "progress"))
 		on_progress_request(request, d);
 	else if (!strcmp(line, "accept"))
-		on_accept_local_copy_request(request, d);
+		accept_local_copy(d, request);
 	else if (!strcmp(line, "rollback"))
 		role_change_roll_back_snapshot(d, request);
 	else if (!strncmp(line, "renew ", 6))
@@ -440,7 +429,7 @@ static void daemon_on_corosync_connection(enum peers_cpg_state state, void *data
 		return;
 	/* Corosync was restarted, and Pacemaker with it. */
 	d->attribute_resend_due = false;
-	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++)
+	for (size_t i = 0; i < ATTRIBUTE_DEGRADED; i++)
 		async_attribute_resend(&d->attributes[i]);
 }
 

@@ -32,6 +32,7 @@ enum daemon_attribute {
 	ATTRIBUTE_LAG,
 	ATTRIBUTE_PENDING_PATHS,
 	ATTRIBUTE_GENERATION,
+	ATTRIBUTE_DEGRADED, /* set by the agent's monitor; the daemon only deletes it */
 	DAEMON_ATTRIBUTE_COUNT,
 };
 
@@ -101,6 +102,7 @@ struct daemon {
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;
 	struct async_attribute attributes[DAEMON_ATTRIBUTE_COUNT];
+	bool monitor_saw_obstacle;  /* the last monitor was told that this node cannot take over */
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
 	bool peer_state_query_due;  /* the next state message carries NODE_FLAG_STATE_QUERY */
 };
@@ -110,6 +112,9 @@ struct daemon {
  * parameters; the lock and socket paths are derived from it. Returns the exit status.
  */
 int daemon_run(const char *record);
+
+/* accept.c */
+void accept_local_copy(struct daemon *d, struct control_request *request);
 
 /* role_change.c */
 void answer_request(struct control_request **request, int result, const char *reason);
@@ -125,6 +130,7 @@ void role_change_roll_back_snapshot(struct daemon *d, struct control_request *re
 void follower_run_hooks(void *data);
 int follower_start(struct daemon *d, struct fault *fault);
 void follower_stop(struct daemon *d);
+int follower_forget_position(struct daemon *d, struct fault *fault);
 void follower_update_source(struct daemon *d);
 bool follower_is_stalled(const struct daemon *d);
 void follower_on_source_lost(struct daemon *d);
@@ -150,6 +156,8 @@ void publish_init_attrs_and_timers(struct daemon *d);
 void publish_free_attrs_and_timers(struct daemon *d);
 
 /* score.c */
+struct copy_facts score_gather_facts(const struct daemon *d);
+const char *score_better_copy_name(const struct daemon *d);
 int score_check_promotable(const struct daemon *d, struct fault *fault);
 bool is_first_election(const struct daemon *d);
 int score_calculate(const struct daemon *d);

@@ -79,8 +79,7 @@ static void measure_content_size(struct daemon *d)
 
 static bool may_have_missed_changes(const struct daemon *d)
 {
-	return !d->local_copy.known_up_to_date && !d->local_copy.admin_accepted_as_source &&
-	       d->local_copy.state.lineage.position.generation;
+	return !d->local_copy.known_up_to_date && d->local_copy.state.lineage.position.generation;
 }
 
 static void election_record_missed_change(struct local_copy *copy, uint32_t node,
@@ -153,7 +152,7 @@ void election_gather_inputs(struct daemon *d)
 /* Call for each state message of another node. */
 void election_on_node_state(struct daemon *d, const struct node_table_entry *entry)
 {
-	const bool rejected = entry->state.flags & NODE_FLAG_DIR_CHECK_FAILED;
+	const bool rejected = node_table_entry_copy_state(entry) == COPY_REJECTED;
 	struct state_file *state = &d->local_copy.state;
 	struct sync_position *missed = &state->unreceived_change_position;
 

@@ -36,13 +36,14 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 }
 
 /* Writes the generation file first, then the state file. */
-static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
+static void follower_record_complete_copy(struct daemon *d, const struct target_status *status)
 {
 	struct local_copy *copy = &d->local_copy;
 	struct lineage lineage = copy->receipt_context.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
-	const bool urgent = changed || copy->state.unreceived_change_position.generation;
+	const bool urgent = changed || copy->state.unreceived_change_position.generation ||
+			    copy->state.lacks_blocked_paths;
 	struct fault fault = FAULT_INIT;
 
 	if (guard_write_generation_file(d->instance.config->directory, lineage.position.generation,
@@ -50,8 +51,9 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 		return;
 	}
-	lineage_set_sequence(&lineage, sequence);
+	lineage_set_sequence(&lineage, status->applied_sequence);
 	local_copy_mark_complete(copy, &lineage);
+	copy->state.lacks_blocked_paths = status->only_failed_paths_left;
 	if (urgent)
 		local_copy_checkpoint_soon(copy, true);
 	if (changed)
@@ -113,8 +115,8 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	}
 	follower_log_error(d, status);
 	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
-		if (completed && status->copy_complete)
-			follower_record_complete_copy(d, status->applied_sequence);
+		if (completed)
+			follower_record_complete_copy(d, status);
 		update_position_after_pass(d, status);
 	}
 	if (status->in_sync)
@@ -148,6 +150,21 @@ void follower_stop(struct daemon *d)
 	d->follows_source = false;
 }
 
+/* Makes the directory count as a new one. Returns 0, or -errno with the fault set. */
+int follower_forget_position(struct daemon *d, struct fault *fault)
+{
+	const int r = local_copy_forget_position(&d->local_copy, fault);
+
+	if (r)
+		return r;
+	log_line(&d->instance.log, LOG_NOTICE,
+		 "%s no longer counts as a complete copy; it needs a full pass from a source",
+		 d->instance.config->directory);
+	follower_stop(d);
+	publish_to_peers_soon(d);
+	return follower_start(d, fault);
+}
+
 static void follower_attach_source(struct daemon *d, const struct node_table_entry *entry)
 {
 	static const char *const relations[] = {[LINEAGE_EQUAL] = "is equal",
@@ -167,7 +184,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct target_local_state local = {
 		.local_generation = own->generation,
 		.sequence = same ? own->sequence : 0,
-		.copy_complete = same,
+		.copy_complete = same && !state->lacks_blocked_paths,
 		/* A directory that was never in sync contains local content. */
 		.may_have_unique_files = state->may_have_unique_files || state->was_source ||
 					 !own->generation || relation == LINEAGE_DESCENDANT ||
@@ -179,6 +196,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
+	d->local_copy.acceptance = ACCEPTED_NEVER;
 	d->own_sequence_last_sample = d->own_sequence_prev_sample = local.sequence;
 	d->local_copy.receipt_context.files_may_be_unique_after = state->files_may_be_unique_after;
 	target_follow(d->local_target, &source, &local);
@@ -193,10 +211,8 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 		return false;
 	if (source->lineage.position.generation >= copy->state.lineage.position.generation)
 		return true;
-	return !copy->admin_accepted_as_source &&
-	       (d->follows_source ||
-		clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
-			NEWER_COPY_PROMOTE_TIMEOUT_S);
+	return d->follows_source || clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
+					    NEWER_COPY_PROMOTE_TIMEOUT_S;
 }
 
 /* The target follows no source without quorum, or if the state file is corrupt. */
@@ -215,6 +231,9 @@ void follower_update_source(struct daemon *d)
 		d->follows_source = false;
 		return;
 	}
+	/* Otherwise the first file to arrive would make it a complete copy again. */
+	if (d->local_copy.directory_wiped && follower_forget_position(d, NULL))
+		return;
 	if (entry->lineage.position.generation > state->highest_generation) {
 		state->highest_generation = entry->lineage.position.generation;
 		local_copy_write_state_or_log(&d->local_copy);

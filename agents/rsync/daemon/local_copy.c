@@ -182,53 +182,54 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	state->files_may_be_unique_after = state->unreceived_change_position =
 		(struct sync_position){.generation = 0};
 	state->was_source = state->may_have_unique_files = copy->receipt_context.unclean_shutdown =
-		copy->admin_accepted_as_source = false;
+		state->lacks_blocked_paths = false;
+	copy->acceptance = ACCEPTED_NEVER;
 	copy->known_up_to_date = true;
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
 }
 
-/* Returns the generation in the state file, or in the generation file if the state file is corrupt. */
-static uint64_t local_copy_generation(const struct local_copy *copy)
+int local_copy_forget_position(struct local_copy *copy, struct fault *fault)
 {
-	const uint64_t generation = copy->state.lineage.position.generation;
-	struct directory_state dir = {.has_generation_file = false};
+	const struct rsync_config *config = copy->instance->config;
+	struct state_file state = {.highest_generation = copy->state.highest_generation,
+				   .may_have_unique_files = true,
+				   .unclean_shutdown = true,
+				   .last_in_sync_at_s = copy->state.last_in_sync_at_s};
+	struct directory_state dir;
+	int r = guard_inspect_directory(config, NULL, &dir, fault);
 
-	if (copy->state_file_damaged &&
-	    !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
-		return dir.generation;
-	return generation ? generation : copy->state.highest_generation;
-}
-
-int local_copy_accept_as_valid(struct local_copy *copy, bool raise, struct fault *fault)
-{
-	const char *directory = copy->instance->config->directory;
-	const uint64_t generation = local_copy_generation(copy) + raise;
-	struct state_file *state = &copy->state;
-	int r;
-
-	(void)local_copy_update_promotable(copy);
-	r = generation ? guard_init_dir_for_generation(directory, generation, fault) :
-			 guard_create_private_dirs(directory, fault);
+	if (!r && (config->mode != CONFIG_MODE_SNAPSHOT || dir.exists))
+		r = guard_check_target_dir(config, &dir, 0, fault);
 	if (r)
 		return r;
-	/*
-	 * Nothing is known about the content of a rejected or new directory, so it starts a history of
-	 * its own. The sequence number only preserves its rank.
-	 */
-	if (generation &&
-	    (raise || copy->rejected_as_source || !state->lineage.position.generation)) {
-		const uint64_t sequence = state->lineage.position.sequence;
-		AUTO_CLOSE int receipts = receipts_open(directory, true);
+	/* If the state file is damaged, only the generation file shows that there has been a source. */
+	state.highest_generation = MAX(state.highest_generation, dir.generation);
+	r = state_file_save(copy->state_path, &state);
+	if (r)
+		return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
+	blocking_job_abandon(&copy->checkpoint_job);
+	copy->state = state;
+	copy->flushed_lineage = state.lineage;
+	copy->state_file_damaged = copy->known_up_to_date = false;
+	(void)local_copy_update_promotable(copy);
+	return 0;
+}
 
-		state->lineage = (struct lineage){.parent_count = 0};
-		lineage_start_generation(&state->lineage, generation);
-		lineage_set_sequence(&state->lineage, sequence);
-		receipts_set_current_position(receipts, &state->lineage.position);
-	}
-	state->highest_generation = MAX(state->highest_generation, generation);
-	state->unreceived_change_position.generation = 0;
-	copy->state_file_damaged = false;
-	copy->admin_accepted_as_source = true;
+int local_copy_restart_history(struct local_copy *copy, struct fault *fault)
+{
+	const char *directory = copy->instance->config->directory;
+	const uint64_t generation = copy->state.highest_generation + 1;
+	const int r = guard_init_dir_for_generation(directory, generation, fault);
+	AUTO_CLOSE int receipts = r ? -1 : receipts_open(directory, true);
+	struct lineage lineage = {.parent_count = 0};
+
+	if (r)
+		return r;
+	lineage_start_generation(&lineage, generation);
+	receipts_set_current_position(receipts, &lineage.position);
+	local_copy_mark_complete(copy, &lineage);
+	copy->state.was_source = true;
+	(void)local_copy_update_promotable(copy);
 	return local_copy_checkpoint(copy, fault);
 }
 
@@ -258,11 +259,11 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 bool local_copy_update_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
-	const bool was_rejected = copy->rejected_as_source, was_empty = copy->never_had_content;
+	const bool was_rejected = copy->rejected_as_source, was_empty = copy->directory_empty;
 	/* A missing snapshot link is created on demand, unless a source has lost it. */
 	const bool was_lost = was_rejected && copy->state.was_source;
 	struct fault fault = FAULT_INIT;
-	struct directory_state dir;
+	struct directory_state dir = {.exists = false};
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
 
 	dir.empty = replicated_dir_is_empty(config->directory, &copy->instance->filter);
@@ -275,13 +276,14 @@ bool local_copy_update_promotable(struct local_copy *copy)
 		r = guard_check_source_dir(config, &dir, copy->state.lineage.position.generation,
 					   &fault);
 	copy->rejected_as_source = r != 0;
-	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
-				  (!dir.exists || dir.empty);
+	copy->directory_empty = !dir.exists || dir.empty;
+	copy->directory_wiped = dir.empty && dir.has_generation_file &&
+				copy->state.lineage.position.generation;
 	if (copy->rejected_as_source)
 		(void)snprintf(copy->source_role_error, sizeof(copy->source_role_error), "%.150s",
 			       fault.reason);
 	else if (was_rejected)
 		copy->source_role_error[0] = '\0';
 	return (!r && local_copy_rewind_if_restored(copy)) ||
-	       was_rejected != copy->rejected_as_source || was_empty != copy->never_had_content;
+	       was_rejected != copy->rejected_as_source || was_empty != copy->directory_empty;
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 
 #include "daemon/loop.h"
+#include "rsync/state/copy_state.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/state_file.h"
@@ -26,11 +27,11 @@ struct local_copy {
 	struct receipt_context receipt_context;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool known_up_to_date;
-	bool admin_accepted_as_source;
+	enum copy_acceptance acceptance;
 	struct pass_history pass_history; /* used while this node is a target */
 	bool rejected_as_source;	  /* the directory cannot be the source */
-	/* the directory has never had content, so this node cannot be the source yet */
-	bool never_had_content;
+	bool directory_empty;		  /* or missing */
+	bool directory_wiped; /* it is empty, but still has the generation file of its position */
 	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
 	/* why the directory cannot be the source, or why serving it fails */
 	char source_role_error[160];
@@ -55,10 +56,13 @@ void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent);
 void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lineage);
 
 /*
- * Handles "accept": the administrator declares the directory valid, whatever other nodes have. With
- * `raise`, it gets a higher generation than any that is known. Returns 0, or -errno with the fault set.
+ * Records on disk that nothing is known about the directory's content, so that it counts as a new one. Changes
+ * nothing if the guard would reject even a new one. Returns 0, or -errno with the fault set.
  */
-int local_copy_accept_as_valid(struct local_copy *copy, bool raise, struct fault *fault);
+int local_copy_forget_position(struct local_copy *copy, struct fault *fault);
+
+/* Starts a generation without ancestors in a source's directory. Returns 0, or -errno with the fault set. */
+int local_copy_restart_history(struct local_copy *copy, struct fault *fault);
 
 /* Checks whether the directory is fit to be the source. Returns whether that has changed. */
 bool local_copy_update_promotable(struct local_copy *copy);

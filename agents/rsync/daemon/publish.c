@@ -18,13 +18,6 @@
 #define PUBLISH_SCORE_DELAY_MS 1000 /* the nodes' ranking fluctuates during a burst of changes */
 #define PUBLISH_LAG_EVERY_TICKS 6
 
-/* While there is a source, an outdated node simply catches up. */
-static bool daemon_awaits_newer_copy(const struct daemon *d, struct fault *fault)
-{
-	return d->local_copy.state.unreceived_change_position.generation &&
-	       !node_table_find_source(&d->cluster.node_table) && score_check_promotable(d, fault);
-}
-
 /* Selects the most urgent message for a status. */
 static void select_status_text(const struct daemon *d, const char *error, struct rsync_status *s)
 {
@@ -33,10 +26,10 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const struct local_copy *copy = &d->local_copy;
 	const int watch_error = source_get_status(d->local_source).watcher_status.watch_error;
-	struct fault fault = FAULT_INIT;
 
-	if (daemon_awaits_newer_copy(d, &fault))
-		(void)snprintf(s->message, sizeof(s->message), "%.150s", fault.reason);
+	/* While there is a source, its errors or progress show why this node has not caught up. */
+	if (*s->obstacle && !source && !copy->rejected_as_source)
+		memcpy(s->message, s->obstacle, sizeof(s->message));
 	else if (!s->is_source && source && !strncmp(error, prefix, strlen(prefix)))
 		(void)snprintf(s->message, sizeof(s->message), "%.40s %.110s",
 			       instance_node_name(&d->instance, source->node),
@@ -77,8 +70,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.deletions_held = target.deletions_held && !deploying,
 		.failing = serves ? d->local_source_failing || source.watcher_status.watch_error :
 				    (target.failing && !deploying) || *d->instance.hooks.error ||
-					    *copy->pass_history.newest_conflict_dir ||
-					    daemon_awaits_newer_copy(d, NULL),
+					    *copy->pass_history.newest_conflict_dir,
 		.has_conflicts = *copy->pass_history.newest_conflict_dir,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
@@ -86,7 +78,10 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.pending_paths = serves ? source.pending_paths : target.pending_paths,
 		.score = score_calculate(d),
 	};
+	struct fault fault = FAULT_INIT;
 
+	if (!serves && score_check_promotable(d, &fault))
+		(void)snprintf(status.obstacle, sizeof(status.obstacle), "%.150s", fault.reason);
 	select_status_text(d, target.error, &status);
 	return status;
 }
@@ -99,6 +94,18 @@ static void publish_number(struct daemon *d, enum daemon_attribute attribute, lo
 	async_attribute_set(&d->attributes[attribute], text);
 }
 
+/* The reason would otherwise stay until the next monitor, and make a ready node look degraded. */
+static void publish_end_of_obstacle(struct daemon *d)
+{
+	const struct rsync_status status = daemon_status(d);
+
+	if (health_evaluate(d->instance.config, &status, NULL) != ROLE_STANDBY)
+		return;
+	d->monitor_saw_obstacle = false;
+	async_attribute_set(&d->attributes[ATTRIBUTE_DEGRADED], NULL);
+	async_attribute_resend(&d->attributes[ATTRIBUTE_DEGRADED]);
+}
+
 /* A score calculated without the other nodes' states could promote the wrong node. */
 void publish_score(void *data)
 {
@@ -106,6 +113,8 @@ void publish_score(void *data)
 
 	if (d->cluster.all_states_received)
 		publish_number(d, ATTRIBUTE_SCORE, score_calculate(d));
+	if (d->monitor_saw_obstacle)
+		publish_end_of_obstacle(d);
 }
 
 void publish_score_soon(struct daemon *d)
@@ -136,8 +145,10 @@ void publish_attributes(struct daemon *d)
 static uint32_t build_state_message_flags(const struct daemon *d, const struct rsync_status *status)
 {
 	const struct source_status source = source_get_status(d->local_source);
+	const struct copy_facts facts = score_gather_facts(d);
 
 	return NODE_FLAG_SUPPORTS_STATE_QUERY |
+	       (uint32_t)copy_state_decide(&facts) << NODE_FLAGS_COPY_STATE_SHIFT |
 	       (d->peer_state_query_due ? NODE_FLAG_STATE_QUERY : 0) |
 	       (status->generation ? NODE_FLAG_COPY_COMPLETE : 0) |
 	       (status->pending_paths || status->lag_s ? NODE_FLAG_OUT_OF_SYNC : 0) |
@@ -222,7 +233,7 @@ void publish_state_and_score(struct daemon *d)
 
 void publish_init_attrs_and_timers(struct daemon *d)
 {
-	static const char *const suffixes[] = {"", "-lag", "-pending", "-generation"};
+	static const char *const suffixes[] = {"", "-lag", "-pending", "-generation", "-degraded"};
 	char name[ATTRIBUTE_NAME_MAX];
 
 	loop_timer_init(&d->state_send_timer, d->instance.loop, publish_to_peers, d);

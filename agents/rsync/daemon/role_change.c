@@ -211,8 +211,8 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	if (r)
 		return r;
 	follower_stop(d);
-	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
-	if (d->local_copy.pass_history.paths_hidden_by_mounts)
+	/* A copy that lacks paths of its position does not continue the history. */
+	if (d->local_copy.pass_history.paths_hidden_by_mounts || state->lacks_blocked_paths)
 		lineage = (struct lineage){.parent_count = 0};
 	lineage_start_generation(&lineage, generation);
 	local_copy_mark_complete(&d->local_copy, &lineage);
@@ -248,7 +248,8 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 				 instance_node_name(&d->instance, source->node));
 	if (score_check_promotable(d, fault))
 		return -ESTALE;
-	if (node_table_count_better_copies(node_table, own) &&
+	if (d->local_copy.acceptance != ACCEPTED_OVER_SOURCE &&
+	    node_table_count_better_copies(node_table, own) &&
 	    clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at <
 		    PROMOTE_SCORE_SETTLE_DELAY_S)
 		return fault_set(

@@ -14,28 +14,84 @@
 /* After this time any node may be promoted, since constraints may exclude the one with the most content. */
 #define FIRST_ELECTION_TIMEOUT_S 20
 
-/* Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. */
+static const struct node_table_entry *score_find_better_copy(const struct daemon *d)
+{
+	const struct local_copy *copy = &d->local_copy;
+	const struct sync_position *own = &copy->state.lineage.position;
+
+	return node_table_find_better_copy(&d->cluster.node_table, d->instance.nodes.local_id,
+					   own->generation && !copy->rejected_as_source ? own :
+											  NULL);
+}
+
+/* Returns the name of the node for which copy_facts.better_copy_reachable is set, or "". */
+const char *score_better_copy_name(const struct daemon *d)
+{
+	const struct node_table_entry *better = score_find_better_copy(d);
+
+	return better ? instance_node_name(&d->instance, better->node) : "";
+}
+
+struct copy_facts score_gather_facts(const struct daemon *d)
+{
+	const struct local_copy *copy = &d->local_copy;
+	const struct node_table_entry *better = score_find_better_copy(d);
+	const struct target_status target = target_get_status(d->local_target);
+
+	return (struct copy_facts){
+		.directory_rejected = copy->rejected_as_source || target.dir_check_failed,
+		.directory_empty = copy->directory_empty,
+		.has_position = copy->state.lineage.position.generation,
+		.source_has_existed = copy->state.highest_generation ||
+				      node_table_source_has_existed(&d->cluster.node_table,
+								    d->instance.nodes.local_id),
+		.missed_change = copy->state.unreceived_change_position.generation,
+		.source_reachable = better && better->state.role == MESSAGE_ROLE_SOURCE,
+		.better_copy_reachable = better,
+		.outnumbers_source = d->follows_source && target.outnumbers_source,
+		.acceptance = copy->acceptance};
+}
+
+/*
+ * Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. The reason becomes
+ * a node attribute, so it contains nothing that changes with the progress of a transfer.
+ */
 int score_check_promotable(const struct daemon *d, struct fault *fault)
 {
-	const char *directory = d->instance.config->directory;
-	const struct local_copy *copy = &d->local_copy;
+	const struct copy_facts facts = score_gather_facts(d);
+	const enum copy_state state = copy_state_decide(&facts);
+	const struct target_status target = target_get_status(d->local_target);
+	const char *condition = state == COPY_FILLING ? "incomplete" : copy_state_name(state);
 
-	if (copy->rejected_as_source)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->source_role_error);
-	if (copy->never_had_content)
+	if (copy_may_be_promoted(&facts))
+		return 0;
+	if (state == COPY_REJECTED)
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s",
+				 d->local_copy.rejected_as_source ?
+					 d->local_copy.source_role_error :
+					 target.error);
+	if (facts.source_reachable)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"this copy is %s: the node cannot take over until it has caught up with %.40s",
+			condition, score_better_copy_name(d));
+	if (facts.better_copy_reachable)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"this copy is %s: waiting for %.40s, which has a more complete one",
+			condition, score_better_copy_name(d));
+	if (state == COPY_EMPTY)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s is empty: add content before promoting this node", directory);
-	if (copy->state.highest_generation && !copy->state.lineage.position.generation)
-		return fault_set(
-			fault, FAULT_GENERIC, -ESTALE,
-			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
-			directory);
-	if (copy->state.unreceived_change_position.generation)
-		return fault_set(
-			fault, FAULT_GENERIC, -ESTALE,
-			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-			instance_node_name(&d->instance, copy->state.unreceived_change_node));
-	return 0;
+				 "%s is empty: add content before promoting this node",
+				 d->instance.config->directory);
+	return fault_set(
+		fault, FAULT_GENERIC, -ESTALE,
+		"this copy is %s: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
+		condition,
+		state == COPY_OUTDATED ?
+			instance_node_name(&d->instance,
+					   d->local_copy.state.unreceived_change_node) :
+			"a node with a complete one");
 }
 
 /* Returns whether no node is known to have been the source yet. */
@@ -66,5 +122,7 @@ int score_calculate(const struct daemon *d)
 		return SCORE_NEVER_PROMOTE;
 	if (!d->cluster.all_states_received && d->role != ROLE_SOURCE)
 		return SCORE_NEVER_PROMOTE;
+	if (d->local_copy.acceptance == ACCEPTED_OVER_SOURCE)
+		return SCORE_REPLACES_SOURCE;
 	return node_table_promotion_score(&d->cluster.node_table, d->instance.nodes.local_id);
 }

@@ -49,6 +49,9 @@ enum message_role {
 #define NODE_FLAG_STATE_QUERY 1024U	 /* requests a state message from every other node */
 #define NODE_FLAG_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */
 #define NODE_FLAG_RESENT_FOR_OLD_PEERS 4096U /* the state repeats a history message */
+/* Three bits hold an enum copy_state; earlier releases send 0. See node_table_entry_copy_state(). */
+#define NODE_FLAGS_COPY_STATE_SHIFT 13
+#define NODE_FLAGS_COPY_STATE (7U << NODE_FLAGS_COPY_STATE_SHIFT)
 
 struct reported_state {
 	enum message_role role;

@@ -2,7 +2,6 @@
 
 #include "rsync/state/node_table.h"
 
-#define SCORE_ADMIN_ACCEPTED 2000
 #define SCORE_CURRENT_SOURCE 1000
 #define SCORE_TARGET_BASE 10
 #define SCORE_PER_RANK 5
@@ -32,15 +31,23 @@ void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pi
 	const struct node_table_entry *before = node_table_find(table, node);
 	const struct lineage lineage = node_table_derive_lineage(before, message);
 	const size_t index = before ? (size_t)(before - table->entries) : table->count;
+	const struct sync_position *source = &table->last_source_position;
 
 	if (index == NODE_TABLE_ENTRIES_MAX)
 		return;
+	if (message->sender_state.role == MESSAGE_ROLE_SOURCE)
+		table->last_source_position = lineage.position;
 	table->count += !before;
 	table->entries[index] = (struct node_table_entry){.node = node,
 							  .pid = pid,
 							  .lineage = lineage,
 							  .state = message->sender_state,
 							  .update_number = ++table->update_count};
+	for (struct node_table_entry *e = table->entries; e < table->entries + table->count; e++)
+		e->position_invented = e->state.role != MESSAGE_ROLE_SOURCE &&
+				       !e->lineage.parent_count &&
+				       e->lineage.position.generation == source->generation &&
+				       !position_same_generation(&e->lineage.position, source);
 }
 
 bool node_table_entry_reply_pending(const struct node_table_entry *e, uint64_t updates)
@@ -91,10 +98,63 @@ uint64_t node_table_highest_generation(const struct node_table *table)
 	return highest;
 }
 
+enum copy_state node_table_entry_copy_state(const struct node_table_entry *entry)
+{
+	const uint32_t flags = entry->state.flags;
+	const uint32_t reported = (flags & NODE_FLAGS_COPY_STATE) >> NODE_FLAGS_COPY_STATE_SHIFT;
+	const struct sync_position *at = &entry->lineage.position;
+	/* Before the first promotion, the sequence number is the content size plus one. */
+	const struct copy_facts facts = {.directory_rejected = flags & NODE_FLAG_DIR_CHECK_FAILED,
+					 .directory_empty = !at->generation && at->sequence == 1,
+					 .has_position = at->generation &&
+							 flags & NODE_FLAG_COPY_COMPLETE &&
+							 !entry->position_invented,
+					 .source_has_existed = at->generation || !at->sequence};
+
+	if (reported >= COPY_REJECTED && reported <= COPY_COMPLETE)
+		return (enum copy_state)reported;
+	return copy_state_decide(&facts);
+}
+
+bool node_table_source_has_existed(const struct node_table *table, uint32_t node)
+{
+	for (size_t i = 0; i < table->count; i++) {
+		const struct node_table_entry *e = &table->entries[i];
+		const enum copy_state state = node_table_entry_copy_state(e);
+		/* An earlier release that is still measuring its directory also seems to be filling. */
+		const bool fills = state == COPY_FILLING && e->state.flags & NODE_FLAGS_COPY_STATE;
+
+		if (e->node != node && (fills || copy_state_has_position(state)))
+			return true;
+	}
+	return false;
+}
+
+const struct node_table_entry *node_table_find_better_copy(const struct node_table *table,
+							   uint32_t node,
+							   const struct sync_position *position)
+{
+	const struct node_table_entry *source = node_table_find_source(table), *best = NULL;
+
+	for (size_t i = 0; i < table->count; i++) {
+		const struct node_table_entry *e = &table->entries[i];
+
+		if (e->node == node || !copy_state_has_position(node_table_entry_copy_state(e)))
+			continue;
+		if (e == source)
+			return e;
+		if (!position || position_is_after(&e->lineage.position, position)) {
+			best = e;
+			position = &e->lineage.position;
+		}
+	}
+	return best;
+}
+
 /*
- * Returns more than 0 if `a` is the better copy to promote. A directory that the guard has rejected
- * ranks last, whatever its history. With `by_lag`, the sequence number is replaced by whether the
- * node keeps up with the source.
+ * Returns more than 0 if `a` is the better copy to promote. Copies with a position rank above all others,
+ * and rejected directories last. An outdated copy ranks by its position, as it does on earlier releases.
+ * With `by_lag`, the sequence number is replaced by whether the node keeps up with the source.
  */
 static int node_table_compare_copies(const struct node_table_entry *a,
 				     const struct node_table_entry *b, bool by_lag)
@@ -103,12 +163,13 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 
 	for (size_t i = 0; i < 2; i++) {
 		const struct node_table_entry *e = i ? b : a;
+		const enum copy_state state = node_table_entry_copy_state(e);
 		const bool keeps_up = e->state.lag_s < LAG_TOLERANCE_S &&
 				      !(e->state.flags & NODE_FLAG_SYNC_FAILING);
 
-		ranks[i][0] = !(e->state.flags & NODE_FLAG_DIR_CHECK_FAILED);
-		ranks[i][1] = e->lineage.position.generation;
-		ranks[i][2] = e->state.flags & NODE_FLAG_COPY_COMPLETE;
+		ranks[i][0] = state != COPY_REJECTED;
+		ranks[i][1] = copy_state_has_position(state);
+		ranks[i][2] = e->lineage.position.generation;
 		ranks[i][3] = by_lag ? keeps_up : e->lineage.position.sequence;
 	}
 	for (size_t i = 0; i < 4; i++)
@@ -117,22 +178,29 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 	return 0;
 }
 
-/* `direction` is below 0 for worse copies than this node's, and above 0 for better ones. */
-static size_t count_better_or_worse_copies(const struct node_table *table, uint32_t node,
-					   int direction, bool by_lag)
+static size_t count_worse_copies(const struct node_table *table, const struct node_table_entry *own,
+				 bool by_lag)
 {
-	const struct node_table_entry *own = node_table_find(table, node);
 	size_t count = 0;
 
-	for (size_t i = 0; own && i < table->count; i++)
-		if (node_table_compare_copies(&table->entries[i], own, by_lag) * direction > 0)
-			count++;
+	for (size_t i = 0; i < table->count; i++)
+		count += node_table_compare_copies(&table->entries[i], own, by_lag) < 0;
 	return count;
 }
 
 size_t node_table_count_better_copies(const struct node_table *table, uint32_t node)
 {
-	return count_better_or_worse_copies(table, node, 1, false);
+	const struct node_table_entry *own = node_table_find(table, node);
+	size_t count = 0;
+
+	for (size_t i = 0; own && i < table->count; i++) {
+		const struct node_table_entry *e = &table->entries[i];
+		const enum copy_state state = node_table_entry_copy_state(e);
+
+		count += (state == COPY_COMPLETE || state == COPY_INITIAL) &&
+			 node_table_compare_copies(e, own, false) > 0;
+	}
+	return count;
 }
 
 bool node_table_has_content_sizes(const struct node_table *table, size_t nodes)
@@ -166,16 +234,16 @@ int node_table_promotion_score(const struct node_table *table, uint32_t node)
 
 	if (!own)
 		return SCORE_TARGET_BASE;
-	if (own->state.flags & NODE_FLAG_DIR_CHECK_FAILED)
+	if (node_table_entry_copy_state(own) == COPY_REJECTED)
 		return SCORE_REJECTED_COPY;
 	if (own->state.role == MESSAGE_ROLE_SOURCE)
 		return SCORE_CURRENT_SOURCE;
 	if (source && own->lineage.position.generation > source->lineage.position.generation)
-		return SCORE_ADMIN_ACCEPTED;
+		return SCORE_REPLACES_SOURCE;
 	/*
 	 * While a source is being written to, its targets overtake each other all the time. Each new score would
 	 * abort Pacemaker's transition, so the exact order counts only when a source must be chosen.
 	 */
 	return SCORE_TARGET_BASE +
-	       SCORE_PER_RANK * (int)count_better_or_worse_copies(table, node, -1, source != NULL);
+	       SCORE_PER_RANK * (int)count_worse_copies(table, own, source != NULL);
 }

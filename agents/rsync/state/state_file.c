@@ -27,7 +27,7 @@ static int state_file_get_position(const struct record *record, const char *key,
 static int state_file_parse_v2_keys(const struct record *record, struct state_file *state)
 {
 	const char *history = record_get(record, "history");
-	long long unclean, node;
+	long long unclean, node, blocked = 0;
 
 	if (!history || lineage_parse(history, strlen(history), &state->lineage) ||
 	    state_file_get_position(record, "doubt", &state->files_may_be_unique_after) ||
@@ -35,6 +35,9 @@ static int state_file_parse_v2_keys(const struct record *record, struct state_fi
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
+	if (record_get(record, "blocked") && record_get_number(record, "blocked", 0, 1, &blocked))
+		return -EBADMSG;
+	state->lacks_blocked_paths = blocked;
 	state->unreceived_change_node = (uint32_t)node;
 	state->unclean_shutdown = unclean;
 	return 0;
@@ -82,6 +85,8 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 state->lineage.position.generation != 0, state->may_have_unique_files,
 		 state->last_in_sync_at_s, state->pre_upgrade_demotion_ns, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
+	if (state->lacks_blocked_paths)
+		buf_adds(text, "\nblocked=1");
 	buf_adds(text, "\ndoubt=");
 	position_print(&state->files_may_be_unique_after, text);
 	buf_adds(text, "\nmissed=");

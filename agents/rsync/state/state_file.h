@@ -28,6 +28,8 @@ struct state_file {
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool may_have_unique_files;
 	struct sync_position files_may_be_unique_after; /* see struct receipt_context */
+	/* the first copy was completed without some paths that keep failing, and they have not arrived since */
+	bool lacks_blocked_paths;
 	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
 	struct sync_position unreceived_change_position;

@@ -36,6 +36,7 @@ struct large_file {
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
 	bool added_in_latest_pass;
+	bool missing, blocked; /* see struct large_files_status */
 	uint64_t
 		sequence_when_queued; /* large_files.sequence_at_pass_start when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
@@ -183,6 +184,7 @@ static void on_file_done(const struct pass_result *result, void *data)
 	slot->pass = NULL;
 	if (outcome_has_usable_results(result->outcome))
 		free(TAKE_PTR(file->renamed_from));
+	file->blocked = file->failures && result->outcome == OUTCOME_PARTIAL;
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
 		schedule_retry(file, result->failure_reason, file->failures);
@@ -375,6 +377,8 @@ void large_files_add(struct large_files *queue, const char *path,
 		*file = (struct large_file){.path = TAKE_PTR(copy),
 					    .renamed_from = origin ? strdup(origin) : NULL,
 					    .queue_reason = cause,
+					    .missing = queue->pass_options.full_pass ||
+						       !large_files_local_size(queue, path),
 					    .sequence_when_queued = queue->sequence_at_pass_start};
 		queue->items[queue->count++] = file;
 	}
@@ -459,12 +463,19 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 		queue ? &queue->transfers[queue->transfers[1].file != NULL] : NULL;
 	const struct large_file *file = slot ? slot->file : NULL;
 	struct large_files_status status = {.pending_count = large_files_pending_count(queue),
+					    .missing_count = queue && queue->overflowed,
 					    .applied_sequence = UINT64_MAX};
 	char size[DISK_SIZE_TEXT_MAX];
 
-	for (size_t i = 0; queue && large_files_next_pending(queue, &i);)
+	for (size_t i = 0; queue && large_files_next_pending(queue, &i);) {
+		const struct large_file *pending = queue->items[i - 1];
+
 		status.applied_sequence =
-			MIN(status.applied_sequence, queue->items[i - 1]->sequence_when_queued);
+			MIN(status.applied_sequence, pending->sequence_when_queued);
+		status.missing_count += pending->missing;
+		status.blocked_count += pending->missing && pending->blocked &&
+					!pending->start_failed;
+	}
 	if (file && file->needs_transfer && file->size)
 		(void)snprintf(status.progress_or_error, sizeof(status.progress_or_error),
 			       "transferring %.100s: %d %% of %s", file->path,

@@ -6,8 +6,8 @@
  * A pass skips files above large_files_size_threshold() and queues them here. Their sizes are queried on the
  * source, and the smallest goes first. Files above LARGE_FILES_HUGE_THRESHOLD use a second transfer slot,
  * so that they do not delay the others. A file that does not fit on the disk is reported
- * before its transfer starts, and retried when there is space. The copy is incomplete while any
- * file is outstanding.
+ * before its transfer starts, and retried when there is space. An outstanding file holds back the
+ * copy's position. It makes the copy incomplete only while it is missing; see large_files_status.
  *
  * A pass that creates hard links skips nothing (transfer_file_size_limit()).
  * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
@@ -29,7 +29,13 @@ struct pass_options;
 #define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending_count;	     /* outstanding files */
+	size_t pending_count; /* outstanding files */
+	/*
+	 * Those that a full pass has found, or that do not exist here, and that have not arrived since. The
+	 * others merely lag, like a log that grows during each transfer.
+	 */
+	size_t missing_count;
+	size_t blocked_count; /* missing files that keep failing although the source responds */
 	uint64_t applied_sequence;   /* if there are any: the last fully applied change message */
 	bool failing;		     /* a file cannot be transferred; see `progress_or_error` */
 	bool start_failed;	     /* its transfer could not start, typically for lack of space */

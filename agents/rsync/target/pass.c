@@ -267,13 +267,15 @@ static void limit_initial_sync_deletions(struct sync_pass *p, size_t extra)
 	char reason[192];
 
 	if (!p->options.may_have_unique_files || p->options.local_generation ||
-	    p->options.ignore_delete_limits ||
+	    p->options.was_in_sync_before || p->options.ignore_delete_limits ||
 	    !guard_check_deletion_limits(p->ctx->config, extra, p->local_path_count, NULL))
 		return;
+	p->result.outnumbers_source = p->local_path_count > p->result.source_path_count;
 	(void)snprintf(
 		reason, sizeof(reason),
-		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts, accept makes this node the source",
-		extra, p->local_path_count);
+		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts%s",
+		extra, p->local_path_count,
+		p->result.outnumbers_source ? ", accept makes this node the source" : "");
 	p->result.withheld_deletions = extra;
 	record_failure(p, OUTCOME_DELETE_REFUSED, reason);
 }

@@ -41,8 +41,9 @@ struct pass_options {
 	/* totals of pass_result.deletions_toward_limit and .old_app_release_deletions over the last minute */
 	size_t recent_deletions_toward_limit, recent_old_app_release_deletions;
 	bool may_have_unique_files; /* this node may have the only copy of files that it once received */
-	uint64_t source_generation;	 /* names the conflicts and the snapshot */
-	uint64_t local_generation;	 /* from the state file, for guard_check_target_dir() */
+	bool was_in_sync_before;    /* at any time, even if the copy has lost its position since */
+	uint64_t source_generation; /* names the conflicts and the snapshot */
+	uint64_t local_generation;  /* from the state file, for guard_check_target_dir() */
 	uint64_t last_source_path_count; /* paths counted by the last full pass; 0: unknown */
 	struct inet source_node_addr;
 	int port;
@@ -77,8 +78,9 @@ struct pass_result {
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
 	bool symlink_or_delete_waiting; /* a deferred path only waits for its grace period to end */
 	size_t withheld_deletions; /* over a limit, also conflict_limit; wait for the administrator */
-	uint64_t source_path_count;	/* 0 if unknown */
-	bool found_differences;		/* a full pass found something to do */
+	uint64_t source_path_count; /* 0 if unknown */
+	bool found_differences;	    /* a full pass found something to do */
+	bool outnumbers_source; /* a first copy is held, and this directory has more paths than the source */
 	size_t checksum_mismatches;	/* files that differ only in content */
 	char failure_reason[256];	/* or "" */
 	char deletion_hold_reason[256]; /* or "" */

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/deadline.h"
@@ -25,7 +26,9 @@
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_UNCONVERGED_PASSES_MAX 4
 #define DIR_CHECK_RETRY_DELAY_MS 10000
-#define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
+#define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
+/* A first copy is complete without this many blocked paths, or without one in a hundred. */
+#define FIRST_COPY_BLOCKED_PATHS_MAX 10
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
 /* Only `retry_timer`, a new source or the administrator ends the last two states. */
@@ -105,7 +108,10 @@ struct sync_target {
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry_timer, verify_timer, deferred_pass_timer;
 	long long out_of_sync_since_s; /* in monotonic seconds; 0: in sync */
-	long long last_in_sync_at_s;   /* in seconds since the epoch */
+	/* Once this sequence number is applied, the copy has every change from before that time. */
+	uint64_t lag_sample_sequence;
+	long long lag_sampled_at_s;
+	long long last_in_sync_at_s; /* in seconds since the epoch */
 	char failure_reason[256], path_failure_reason[256], deletion_hold_reason[256];
 };
 
@@ -125,14 +131,26 @@ static bool target_in_sync(const struct sync_target *t)
 	       (!t->pass || t->pass_options.full_pass);
 }
 
+/* A target of a busy source is never in sync. Its lag is bounded as long as its position advances. */
 static void target_update_lag(struct sync_target *t)
 {
+	struct target_status status;
+
 	if (target_in_sync(t)) {
 		t->out_of_sync_since_s = 0;
 		t->last_in_sync_at_s = time(NULL);
-	} else if (!t->out_of_sync_since_s) {
-		t->out_of_sync_since_s = clock_sec(CLOCK_MONOTONIC);
+		return;
 	}
+	status = target_get_status(t);
+	if (!t->out_of_sync_since_s)
+		t->out_of_sync_since_s = clock_sec(CLOCK_MONOTONIC);
+	else if (status.applied_sequence >= t->lag_sample_sequence && status.copy_complete &&
+		 !status.failing && !t->deletions_held && !t->unconverged_passes)
+		t->out_of_sync_since_s = t->lag_sampled_at_s;
+	else
+		return;
+	t->lag_sample_sequence = MAX(t->latest_sequence, status.applied_sequence + 1);
+	t->lag_sampled_at_s = clock_sec(CLOCK_MONOTONIC);
 }
 
 /* Schedules a full pass that does not rely on size and time for changes since the last sync. */
@@ -180,6 +198,17 @@ static void target_advance_manual_sync(struct sync_target *t, const struct targe
 	}
 }
 
+/* Without a position, a copy could never take over because of one path that cannot be replicated. */
+static bool first_copy_lacks_only_blocked_paths(const struct sync_target *t,
+						const struct target_status *status)
+{
+	const size_t blocked = t->failed_paths.count + t->deferred_paths.count +
+			       large_files_get_status(t->large_files).blocked_count;
+
+	return !t->local_state.local_generation && status->only_failed_paths_left &&
+	       blocked <= MAX(FIRST_COPY_BLOCKED_PATHS_MAX, t->source_path_count / 100);
+}
+
 static void target_report_status(struct sync_target *t)
 {
 	struct target_status status;
@@ -188,11 +217,12 @@ static void target_report_status(struct sync_target *t)
 	target_update_lag(t);
 	status = target_get_status(t);
 	/* The daemon writes the generation file now. Only from then on may the guard require it. */
-	completed = t->completeness == TARGET_COPY_PATHS_LEFT && status.copy_complete;
-	if (completed) {
+	completed = t->completeness == TARGET_COPY_PATHS_LEFT &&
+		    (status.copy_complete || first_copy_lacks_only_blocked_paths(t, &status));
+	if (completed && status.copy_complete)
 		t->completeness = TARGET_COPY_COMPLETE;
+	if (completed)
 		t->local_state.local_generation = t->source.generation;
-	}
 	t->on_status(&status, completed, t->callback_data);
 	target_advance_manual_sync(t, &status);
 }
@@ -210,7 +240,7 @@ struct target_status target_get_status(const struct sync_target *t)
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
-		.copy_complete = !large.pending_count &&
+		.copy_complete = !large.missing_count &&
 				 (t->completeness == TARGET_COPY_COMPLETE ||
 				  (t->completeness == TARGET_COPY_PATHS_LEFT &&
 				   !has_failed_or_deferred_paths(t))),
@@ -219,8 +249,11 @@ struct target_status target_get_status(const struct sync_target *t)
 		.dir_check_failed = rejected,
 		.failing = failing || large.failing,
 		.failing_completely = t->failed_passes > 1 || disk_full || large.start_failed,
-		.only_failed_paths_left = t->path_failure_passes > 1 && !t->failed_passes &&
-					  !t->disk_was_full && !large.pending_count,
+		.only_failed_paths_left = (t->path_failure_passes > 1 || large.blocked_count) &&
+					  t->path_failure_passes != 1 && !t->failed_passes &&
+					  !t->disk_was_full &&
+					  large.missing_count == large.blocked_count,
+		.outnumbers_source = t->last_result.outnumbers_source,
 		.applied_sequence = t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
 				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
@@ -428,6 +461,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.recent_old_app_release_deletions =
 			recent_deletions_sum(&t->old_app_release_deletions, now),
 		.may_have_unique_files = t->local_state.may_have_unique_files,
+		.was_in_sync_before = t->local_state.last_in_sync_at_s != 0,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
 		.last_source_path_count = t->source_path_count,
@@ -640,6 +674,8 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 		t->completeness = local->copy_complete ? TARGET_COPY_COMPLETE :
 							 TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
+		t->lag_sample_sequence = local->sequence + 1;
+		t->last_result.outnumbers_source = false;
 		t->failed_passes = t->path_failure_passes = t->unconverged_passes = 0;
 		t->comparison_incomplete = false;
 		*t->path_failure_reason = '\0';

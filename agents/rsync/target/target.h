@@ -32,16 +32,18 @@ struct followed_source {
 
 struct target_status {
 	bool pass_running;
-	bool copy_complete; /* a full pass of this generation has succeeded */
+	/* a full pass of this generation has succeeded, and its files have arrived; some may lag again */
+	bool copy_complete;
 	bool in_sync;
 	bool deletions_held;   /* deletions wait for the administrator */
 	bool dir_check_failed; /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
 	bool failing_completely; /* passes fail as a whole, or the disk is full; not just single paths */
 	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */
+	bool outnumbers_source;	   /* see struct pass_result */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
 	size_t pending_paths;	   /* a due full pass or the first one counts as one */
-	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */
+	long long lag_s;	   /* age of the oldest change that it may lack; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
 	char error[256]; /* the current error, or "" */
@@ -49,7 +51,8 @@ struct target_status {
 
 /*
  * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
- * set, a full pass has succeeded and nothing is outstanding, so the generation file is written too.
+ * set, the copy has reached the source's generation, so the generation file is written too. That needs
+ * `copy_complete` or, for a first copy, `only_failed_paths_left` with few such paths.
  */
 typedef void target_status_callback(const struct target_status *status, bool completed, void *data);
 
