@@ -42,6 +42,7 @@ hear() {
 
 one4=("OCF_RESKEY_ip=$v4.10" OCF_RESKEY_cidr_netmask=24)
 one6=("OCF_RESKEY_ip=$v6::10" OCF_RESKEY_cidr_netmask=64)
+clustered=(OCF_RESKEY_CRM_meta_on_node=n1 OCF_RESKEY_CRM_meta_interval=1000)
 fast=(OCF_RESKEY_run_arping=false OCF_RESKEY_arp_interval=20)
 
 # at_least LEAST NUMBER: sets REPLY to the larger of the two.
@@ -105,23 +106,28 @@ count_calls() {
 measure_counts() {
 	local who action
 	for who in peer us floor; do
-		for action in start monitor stop; do
+		for action in start stop; do
 			count "$who" "$action" "${one4[@]}" "${fast[@]}"
 		done
 	done
 }
 
-# Measures monitor while the address is present.
+# Measures monitor while the address is present. As under Pacemaker, it also checks the default route and the gateway.
 measure_monitor() {
 	local round who turns
+	ip route add default via "$v4.2"
 	act us start "${one4[@]}" "${fast[@]}" OCF_RESKEY_arp_count=1
 	for ((round = 0; round < rounds * 40; round++)); do
 		in_turn "$round"
 		for who in peer "${turns[@]}"; do
-			line monitor "$who" monitor "${one4[@]}"
+			line monitor "$who" monitor "${one4[@]}" "${clustered[@]}"
 		done
 	done | toll | samples || return
+	for who in peer us floor; do
+		count "$who" monitor "${one4[@]}" "${clustered[@]}"
+	done
 	act us stop "${one4[@]}"
+	ip route del default
 }
 
 # Measures start, including its background announcements, and stop.

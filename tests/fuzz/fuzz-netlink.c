@@ -23,6 +23,7 @@
 #include "neighbor/packet.h"
 #include "net/addr.h"
 #include "net/link.h"
+#include "net/neighbor_table.h"
 #include "net/netlink.h"
 #include "net/netlink_batch.h"
 #include "net/route.h"
@@ -42,6 +43,7 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 	struct link link;
 	struct addr addr;
 	struct rule rule;
+	struct neighbor neighbor;
 	struct ipvs_sync_daemon sync;
 	struct ipvs_timeouts timeouts;
 	int *read = data;
@@ -49,7 +51,8 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 
 	*read += !link_decode(message, &link) + !addr_decode(message, &addr) +
 		 !route_decode(message, &route) + !rule_decode(message, &rule) +
-		 !socket_info_decode(message, &socket) + !ipvs_parse_service(message, &service) +
+		 !neighbor_decode(message, &neighbor) + !socket_info_decode(message, &socket) +
+		 !ipvs_parse_service(message, &service) +
 		 !ipvs_parse_server(message, AF_INET, &server) +
 		 !ipvs_parse_sync_daemon(message, &sync) +
 		 !ipvs_parse_timeouts(message, &timeouts) +

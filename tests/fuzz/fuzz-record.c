@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the record of an instance. An accepted record must be written in a form that can be parsed
- * again.
+ * again. Each of its values is also parsed as a readiness report, which must keep its rank when it is rewritten.
  */
 
 #include <stdbool.h>
@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ocf/readiness_report.h"
 #include "ocf/record.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -29,6 +30,15 @@ static void demand_same(const struct record *a, const struct record *b)
 	}
 }
 
+static void fuzz_readiness(const char *value)
+{
+	char text[READINESS_TEXT_MAX];
+	const struct readiness first = readiness_parse(value);
+	const struct readiness again = readiness_parse(readiness_format(&first, text));
+
+	demand(first.level == again.level && first.problem_count == again.problem_count);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_RECORD struct record record = RECORD_INIT, again = RECORD_INIT;
@@ -40,6 +50,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(!record_parse_kv(&again, text.data, text.length));
 	demand_same(&record, &again);
 	count = record.count;
+	for (size_t i = 0; i < count; i++)
+		fuzz_readiness(record.entries[i].value);
 	if (count) {
 		AUTO_FREE char *key = strdup(record.entries[count / 2].key);
 
