@@ -323,8 +323,8 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 		const long long runtime_ns = !ready && readiness.level == previous ?
 						     clock_ns(CLOCK_MONOTONIC) - start_time :
 						     0;
-		const long long pause = MAX(runtime_ns * PAUSE_TO_CHECK_DURATION_RATIO / NS_PER_MS,
-					    READINESS_POLL_INTERVAL_MS);
+		const long long pause = MIN(runtime_ns * PAUSE_TO_CHECK_DURATION_RATIO / NS_PER_MS,
+					    READINESS_POLL_INTERVAL_MAX_MS);
 
 		cleaner_publish_readiness(cleaner, &readiness);
 		/* A new result must hold for two polls, since a network comes up in steps. */
@@ -339,7 +339,9 @@ static void failure_cleaner_loop(struct failure_cleaner *cleaner)
 		    (deadline_passed(&cleaner->next_pacemaker_query) &&
 		     !cleaner_clear_failures_if_due(cleaner, &readiness)))
 			break;
-		(void)poll(NULL, 0, (int)MIN(pause, READINESS_POLL_INTERVAL_MAX_MS));
+		(void)poll(NULL, 0,
+			   MAX(MIN((int)pause, deadline_left_ms(&cleaner->next_pacemaker_query)),
+			       READINESS_POLL_INTERVAL_MS));
 	}
 	if (fstat(cleaner->failure_marker_fd, &st) || !st.st_nlink)
 		return;
