@@ -16,20 +16,47 @@ static void print_parameters(struct buf *text, const struct plan_resource *resou
 }
 
 /*
- * Appends the expression of a LOCATION_IF_TRACK_ATTR rule and a line feed. `uname` is the attribute name "#uname",
- * quoted as pcs or crm requires. "ne" also matches an undefined attribute, so a node is banned
- * until its check has run.
+ * Appends the conditions under which a preference applies: a node on which one of the addresses is not ready must
+ * not attract the resource.
  */
-static void print_track_rule_expr(struct buf *text, const struct plan_constraint *constraint,
-				  const char *uname)
+static void print_readiness_conditions(const struct plan *plan, const char *rsc, struct buf *text)
 {
-	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
-		     !constraint->invert_track_attr);
+	for (size_t i = 0; i < plan->resource_count; i++)
+		if (plan->resources[i].stopped_monitor_interval &&
+		    !strcmp(plan_toplevel_rsc_id(&plan->resources[i]), rsc))
+			buf_addf(text, " and not_defined %s-unready", plan->resources[i].id);
+}
+
+/*
+ * Appends the expression of a location rule and a line feed. `uname` is the attribute name "#uname", quoted as pcs or
+ * crm requires. "ne" also matches an undefined attribute, so a node is banned until its check has run.
+ */
+static void print_rule_expression(const struct plan *plan, const struct plan_constraint *constraint,
+				  const char *uname, struct buf *text)
+{
+	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE) {
+		buf_addf(text, "defined %s", constraint->target);
+	} else if (constraint->kind == LOCATION_PREFERS) {
+		buf_addf(text, "%s eq ", uname);
+		shell_quote(text, constraint->target);
+	} else {
+		shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
+			     !constraint->invert_track_attr);
+	}
 	if (constraint->only_on_node) {
 		buf_addf(text, " and %s eq ", uname);
 		shell_quote(text, constraint->only_on_node);
 	}
+	if (constraint->score || constraint->kind == LOCATION_SCORE_ATTRIBUTE)
+		print_readiness_conditions(plan, constraint->rsc, text);
 	buf_adds(text, "\n");
+}
+
+static void print_stopped_monitor(const struct plan_resource *resource, struct buf *text)
+{
+	if (resource->stopped_monitor_interval)
+		buf_addf(text, " op monitor interval=%s timeout=%s role=Stopped",
+			 resource->stopped_monitor_interval, resource->monitor_timeout);
 }
 
 /* pcs ------------------------------------------------------------------------------------------ */
@@ -45,6 +72,7 @@ static void print_pcs_resource(const struct plan_resource *resource, struct buf 
 		buf_addf(text, " op monitor interval=%s timeout=%s op start timeout=%s",
 			 resource->monitor_interval, resource->monitor_timeout,
 			 resource->monitor_timeout);
+	print_stopped_monitor(resource, text);
 	if (!resource->clone_meta)
 		buf_adds(text, variants[resource->clone_kind]);
 	if (resource->group)
@@ -57,7 +85,8 @@ static void print_pcs_resource(const struct plan_resource *resource, struct buf 
 		buf_addf(text, "pcs resource enable %s\n", resource->id);
 }
 
-static void print_pcs_constraint(const struct plan_constraint *constraint, struct buf *text)
+static void print_pcs_constraint(const struct plan *plan, const struct plan_constraint *constraint,
+				 struct buf *text)
 {
 	const char *rsc = constraint->rsc, *target = constraint->target;
 
@@ -73,20 +102,17 @@ static void print_pcs_constraint(const struct plan_constraint *constraint, struc
 			 target, rsc);
 		break;
 	case LOCATION_IF_TRACK_ATTR:
+	case LOCATION_PREFERS:
 		buf_addf(text, "pcs constraint location %s rule score=", rsc);
 		if (constraint->score)
 			buf_addf(text, "%d ", constraint->score);
 		else
 			buf_adds(text, "-INFINITY ");
-		print_track_rule_expr(text, constraint, "'#uname'");
+		print_rule_expression(plan, constraint, "'#uname'", text);
 		break;
 	case LOCATION_SCORE_ATTRIBUTE:
-		buf_addf(text, "pcs constraint location %s rule score-attribute=%s defined %s\n",
-			 rsc, target, target);
-		break;
-	case LOCATION_PREFERS:
-		shell_format(text, "pcs constraint location %s prefers %s=%d\n", rsc, target,
-			     constraint->score);
+		buf_addf(text, "pcs constraint location %s rule score-attribute=%s ", rsc, target);
+		print_rule_expression(plan, constraint, "'#uname'", text);
 		break;
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
@@ -114,7 +140,7 @@ static void print_pcs_commands(const struct plan *plan, struct buf *text)
 		if (plan->resources[i].clone_kind == PLAN_PRIMITIVE)
 			print_pcs_resource(&plan->resources[i], text);
 	for (size_t i = 0; i < plan->constraint_count; i++)
-		print_pcs_constraint(&plan->constraints[i], text);
+		print_pcs_constraint(plan, &plan->constraints[i], text);
 	for (size_t i = 0; i < plan->toplevel_rsc_count; i++)
 		if (plan->toplevel_rscs[i].stickiness != STICKINESS_UNSET)
 			buf_addf(text, "pcs resource meta %s resource-stickiness=%d\n",
@@ -155,6 +181,7 @@ static void print_crm_operations(const struct plan_resource *resource, const xml
 		buf_addf(text, " op start timeout=%s op monitor interval=%s timeout=%s",
 			 resource->monitor_timeout, resource->monitor_interval,
 			 resource->monitor_timeout);
+		print_stopped_monitor(resource, text);
 		print_crm_operation(metadata, "stop", NULL, text);
 		return;
 	}
@@ -214,27 +241,25 @@ static void print_crm_group(const struct plan *plan, size_t first, struct buf *t
 	buf_adds(text, "\n");
 }
 
-static void print_crm_location(const struct plan_constraint *constraint, size_t number,
-			       struct buf *text)
+static void print_crm_location(const struct plan *plan, const struct plan_constraint *constraint,
+			       size_t number, struct buf *text)
 {
 	buf_addf(text, "location %s-place-%zu %s ", constraint->rsc, number, constraint->rsc);
-	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE) {
-		buf_addf(text, "rule %s: defined %s\n", constraint->target, constraint->target);
+	if (constraint->kind == LOCATION_AVOIDS) {
+		shell_format(text, "-inf: %s\n", constraint->target);
 		return;
 	}
-	buf_adds(text, constraint->kind == LOCATION_IF_TRACK_ATTR ? "rule " : "");
-	if (constraint->score)
-		buf_addf(text, "%d: ", constraint->score);
+	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE)
+		buf_addf(text, "rule %s: ", constraint->target);
+	else if (constraint->score)
+		buf_addf(text, "rule %d: ", constraint->score);
 	else
-		buf_adds(text, "-inf: ");
-	if (constraint->kind == LOCATION_IF_TRACK_ATTR)
-		print_track_rule_expr(text, constraint, "#uname");
-	else
-		shell_format(text, "%s\n", constraint->target);
+		buf_adds(text, "rule -inf: ");
+	print_rule_expression(plan, constraint, "#uname", text);
 }
 
-static void print_crm_constraint(const struct plan_constraint *constraint, size_t number,
-				 struct buf *text)
+static void print_crm_constraint(const struct plan *plan, const struct plan_constraint *constraint,
+				 size_t number, struct buf *text)
 {
 	const char *rsc = constraint->rsc, *target = constraint->target;
 
@@ -254,7 +279,7 @@ static void print_crm_constraint(const struct plan_constraint *constraint, size_
 			"order %2$s-demotion Optional: %1$s:stop %2$s-clone:demote symmetrical=false\n",
 			rsc, target);
 	else
-		print_crm_location(constraint, number, text);
+		print_crm_location(plan, constraint, number, text);
 }
 
 /*
@@ -271,7 +296,7 @@ static void print_crm_commands(const struct plan *plan, const struct agent_catal
 		if (plan->resources[i].group)
 			print_crm_group(plan, i, text);
 	for (size_t i = 0; i < plan->constraint_count; i++)
-		print_crm_constraint(&plan->constraints[i], i + 1, text);
+		print_crm_constraint(plan, &plan->constraints[i], i + 1, text);
 	buf_adds(text, "END\n");
 }
 

@@ -28,6 +28,12 @@ int convert_input_file(struct plan *plan, const struct input_file *input, struct
 
 void plan_finish_after_last_file(struct plan *plan);
 
+/*
+ * script_scan.c warns about the commands among these lines of a keepalived.conf that stop or start keepalived. It
+ * reads their scripts from this host. Call it after vrrp_convert().
+ */
+void report_scripts_that_control_keepalived(struct plan *plan, const json_t *lines);
+
 /* heartbeat.c converts the text of a haresources or ha.cf file. `name` is the file name for messages. */
 void haresources_read(struct plan *plan, const char *name, const char *text);
 void ha_cf_read(struct plan *plan, const char *name, const char *text);

@@ -218,10 +218,13 @@ void plan_finish_after_last_file(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:vip")) {
 			plan->resources[i].monitor_interval = "1s";
+			plan->resources[i].stopped_monitor_interval = "500ms";
 			plan->resources[i].monitor_timeout = "20s";
 		}
-	JSON_EACH(file, plan->keepalived_files)
+	JSON_EACH(file, plan->keepalived_files) {
+		report_scripts_that_control_keepalived(plan, json_object_get(file, "blocks"));
 		report_unconverted_lines(plan, json_object_get(file, "blocks"));
+	}
 	plan_report_duplicate_ips(plan);
 	plan_sort_messages(plan);
 }

@@ -14,10 +14,10 @@ def operations(primitive, promotable):
     """Lists the operations that Pacemaker runs. pcs also creates some for roles that a primitive never has."""
     for op in primitive.iter("op"):
         name = op.get("name")
-        if not promotable and (name in ("promote", "demote") or op.get("role")):
+        if not promotable and (name in ("promote", "demote") or op.get("role", "Stopped") != "Stopped"):
             continue
         if name == "monitor":
-            role = "-promoted" if op.get("role") in ("Promoted", "Master") else ""
+            role = {"Promoted": "-promoted", "Master": "-promoted", "Stopped": "-stopped"}.get(op.get("role"), "")
             yield f"{name}{role}:{op.get('interval')}/{op.get('timeout')}"
         elif name in ("start", "stop", "promote", "demote"):
             yield f"{name}:{op.get('timeout')}"
