@@ -29,7 +29,8 @@ primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 clone db-clone db meta promotable=true promoted-max=2 clone-max=2 notify=true interleave=true
 
 primitive writer ocf:quorate:vip params ip=${writer@Q} kill_connections=true \
-	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta priority=10
+	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
+	op monitor interval=2s timeout=20s role=Stopped meta priority=10
 colocation writer-with-db inf: writer db-clone:Promoted
 order db-before-writer Optional: db-clone:promote writer:start
 order demote-before-writer Optional: db-clone:demote writer:start symmetrical=false

@@ -29,12 +29,14 @@ primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 clone db-clone db meta promotable=true notify=true interleave=true
 
 primitive writer ocf:quorate:vip params ip=${writer@Q} kill_connections=true \
-	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta priority=10
+	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
+	op monitor interval=2s timeout=20s role=Stopped meta priority=10
 colocation writer-with-db inf: writer db-clone:Promoted
 order db-before-writer Mandatory: db-clone:promote writer:start
 
 primitive reader ocf:quorate:vip params ip=${reader@Q} kill_connections=true \
-	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta resource-stickiness=0
+	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
+	op monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=0
 location reader-reads reader rule -inf: readable ne 1
 colocation reader-elsewhere -50: reader writer
 END

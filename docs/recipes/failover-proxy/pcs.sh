@@ -23,12 +23,13 @@ pcs -f new.cib resource defaults update \
 	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
 
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$outer $inner" kill_connections=true \
-	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s
+	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s \
+	monitor interval=500ms timeout=20s role=Stopped
 pcs -f new.cib resource create nginx ocf:heartbeat:nginx external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
 	op start timeout=40s stop timeout=60s monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
 pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options resource=nginx
 pcs -f new.cib resource group add proxy addresses nginx
 pcs -f new.cib resource meta proxy priority=10
-pcs -f new.cib constraint location proxy prefers "$home=50"
+pcs -f new.cib constraint location proxy rule score=50 '#uname' eq "$home" and not_defined addresses-unready
 
 pcs cluster cib-push new.cib diff-against=old.cib

@@ -33,7 +33,8 @@ primitive nginx ocf:heartbeat:nginx params external_monitor30_cmd=/usr/libexec/q
 alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx
 clone nginx-clone nginx meta interleave=true
 primitive address ocf:quorate:vip params ip=${address@Q} kill_connections=true \
-	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
+	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
+	op monitor interval=2s timeout=20s role=Stopped
 colocation address-with-site inf: address site-clone:Promoted
 colocation address-with-nginx inf: address nginx-clone
 order site-before-address Mandatory: site-clone:promote address:start
@@ -42,11 +43,12 @@ order nginx-before-address Mandatory: nginx-clone address
 # Load balancer
 primitive visitors ocf:quorate:vip params ip=${visitors@Q} lvs_support=true \
 	op start timeout=20s op stop timeout=20s op promote timeout=20s op demote timeout=20s \
-	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
+	op monitor interval=2s timeout=20s op monitor interval=9s timeout=20s role=Promoted
 clone visitors-clone visitors meta promotable=true interleave=true
 primitive balancer ocf:quorate:ipvs params vip=${visitors@Q} port=80 check=http check_host=${host@Q} \
 	realservers=${web_servers@Q} \
-	op start timeout=60s op stop timeout=30s op monitor interval=10s timeout=20s
+	op start timeout=60s op stop timeout=30s op monitor interval=10s timeout=20s \
+	op monitor interval=9s timeout=20s role=Stopped
 colocation visitors-with-nginx inf: visitors-clone:Promoted nginx-clone
 colocation balancer-with-visitors inf: balancer visitors-clone:Promoted
 order nginx-before-visitors Mandatory: nginx-clone visitors-clone:promote
@@ -60,7 +62,8 @@ primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 	op monitor interval=9s timeout=30s role=Promoted
 clone db-clone db meta promotable=true notify=true interleave=true
 primitive database ocf:quorate:vip params ip=${database@Q} kill_connections=true \
-	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
+	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
+	op monitor interval=2s timeout=20s role=Stopped
 colocation database-with-db inf: database db-clone:Promoted
 order db-before-database Mandatory: db-clone:promote database:start
 END

@@ -33,7 +33,8 @@ pcs -f new.cib resource create nginx ocf:heartbeat:nginx external_monitor30_cmd=
 pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options resource=nginx
 pcs -f new.cib resource clone nginx meta interleave=true
 pcs -f new.cib resource create address ocf:quorate:vip ip="$address" kill_connections=true \
-	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s
+	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s \
+	monitor interval=2s timeout=20s role=Stopped
 pcs -f new.cib constraint colocation add address with Promoted site-clone
 pcs -f new.cib constraint colocation add address with nginx-clone
 pcs -f new.cib constraint order promote site-clone then start address
@@ -42,10 +43,11 @@ pcs -f new.cib constraint order start nginx-clone then start address
 # Load balancer
 pcs -f new.cib resource create visitors ocf:quorate:vip ip="$visitors" lvs_support=true \
 	op start timeout=20s stop timeout=20s promote timeout=20s demote timeout=20s \
-	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted
+	monitor interval=2s timeout=20s monitor interval=9s timeout=20s role=Promoted
 pcs -f new.cib resource promotable visitors meta interleave=true
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="$visitors" port=80 check=http check_host="$host" \
-	realservers="$web_servers" op start timeout=60s stop timeout=30s monitor interval=10s timeout=20s
+	realservers="$web_servers" op start timeout=60s stop timeout=30s monitor interval=10s timeout=20s \
+	monitor interval=9s timeout=20s role=Stopped
 pcs -f new.cib constraint colocation add Promoted visitors-clone with nginx-clone
 pcs -f new.cib constraint colocation add balancer with Promoted visitors-clone
 pcs -f new.cib constraint order start nginx-clone then promote visitors-clone
@@ -58,7 +60,8 @@ pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
 	monitor interval=10s timeout=30s monitor interval=9s timeout=30s role=Promoted
 pcs -f new.cib resource promotable db meta notify=true interleave=true
 pcs -f new.cib resource create database ocf:quorate:vip ip="$database" kill_connections=true \
-	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s
+	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s \
+	monitor interval=2s timeout=20s role=Stopped
 pcs -f new.cib constraint colocation add database with Promoted db-clone
 pcs -f new.cib constraint order promote db-clone then start database
 
