@@ -17,6 +17,7 @@
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
+#include "rsync/state/inode_receipt.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/slice.h"
 #include "rsync/state/trash.h"
@@ -119,7 +120,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  *  - A receipt from beyond that history is revoked, since this node may have the only copy.
  *  - A file without a receipt gets one if it equals the source's. Size and time prove that only for a
  *    pre-seeded directory or an ancestor of the source's; otherwise it is compared by checksum.
- *  - After an unclean shutdown, so is every file that may not have reached the disk.
+ *  - After an unclean shutdown, so is every file that may not have reached the disk. If its receipt
+ *    has not either, the copy in its inode is used (rsync/state/inode_receipt.h).
  *
  * A file that is open for writing gets no receipt, because a write through a memory mapping need not
  * change its time. Any file left without one is compared by checksum in the first full pass that
@@ -204,6 +206,14 @@ static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *s
 	}
 }
 
+/* Returns whether the entry was received after the last checkpoint before an unclean shutdown. */
+static bool recover_lost_receipt(const struct sync_pass *p, const struct fs_entry *e,
+				 struct sync_position *ret_stamp)
+{
+	return p->receipt_context->unclean_shutdown && inode_receipt_get(e, ret_stamp) &&
+	       !position_is_after(&p->receipt_context->flushed_position, ret_stamp);
+}
+
 static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 {
 	const struct fs_entry *e = &p->walk.entry;
@@ -219,7 +229,8 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 		return PASS_LIST_REPLACED_ON_SOURCE;
 	}
 	equal = path_matches_source(p, e->path);
-	if (receipts_get_entry_position(receipts, e, &stamp)) {
+	if (receipts_get_entry_position(receipts, e, &stamp) ||
+	    recover_lost_receipt(p, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
 			pass_keep_receipt(p, &stamp, equal);
 			return PASS_REVALIDATE_RECEIPTS;
