@@ -292,8 +292,11 @@ static int rsync_check_directory(struct call *call, const struct rsync_config *c
 	/* With mode=snapshot the daemon creates the link. */
 	if (!r || (r == -ENOENT && c->mode == CONFIG_MODE_SNAPSHOT))
 		return 0;
-	if (r == -ELOOP)
-		return fault_set(&call->fault, FAULT_GENERIC, r, "%s", fault.reason);
+	/* A refused link stops replication, but not the services that depend on this resource. */
+	if (r == -ELOOP) {
+		log_line(&call->log, LOG_WARNING, "%s", fault.reason);
+		return 0;
+	}
 	if (r == -ENOTDIR)
 		return fault_set(&call->fault, FAULT_ARGS, r, "directory: %s is not a directory",
 				 c->directory);

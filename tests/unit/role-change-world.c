@@ -140,6 +140,11 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	copy->known_up_to_date = true;
 }
 
+bool local_copy_path_is_refused(const struct local_copy *copy, struct fault *fault)
+{
+	return false;
+}
+
 bool local_copy_update_promotable(struct local_copy *copy)
 {
 	return false;

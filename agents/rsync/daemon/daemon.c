@@ -318,6 +318,10 @@ static void on_reexec_request(struct control_request *request, const char *line,
 				    "cannot renew while a sync request is running");
 	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
 		control_send_answer(request, -EBUSY, "cannot renew during a role change");
+	} else if (d->role == ROLE_SOURCE && d->generation_pending) {
+		control_send_answer(
+			request, -EBUSY,
+			"cannot renew: the source has not started to replicate; see quorate-rsync status");
 	} else if (d->role == ROLE_SOURCE && d->local_copy.rejected_as_source) {
 		control_send_answer(request, -ESTALE,
 				    "cannot renew: the source's directory is lost");
@@ -374,6 +378,7 @@ static void daemon_on_tick(void *data)
 	cluster_check_all_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
+	follower_resume_hooks(d);
 	private_dir_restore_permissions(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	d->local_copy.pass_history.trash.on_source = d->local_source != NULL;

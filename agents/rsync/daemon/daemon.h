@@ -74,6 +74,8 @@ struct daemon {
 	uint32_t own_cert_match_flags;	/* from certificate_identity_flags() */
 	bool checkpoint_on_next_change; /* because the membership has changed */
 	bool local_source_failing; /* the source has a problem, described in local_copy.source_role_error */
+	bool source_stop_due; /* it has lost its directory, or refuses the path to it */
+	bool generation_pending; /* promoted while its path was refused, so no generation has started */
 	struct loop_timer role_change_step_timer;
 	long long role_change_deadline; /* in monotonic seconds */
 	long long catch_up_deadline;	/* extends the demotion timeout; in monotonic seconds */
@@ -128,6 +130,7 @@ void role_change_roll_back_snapshot(struct daemon *d, struct control_request *re
 
 /* follower.c */
 void follower_run_hooks(void *data);
+void follower_resume_hooks(struct daemon *d);
 int follower_start(struct daemon *d, struct fault *fault);
 void follower_stop(struct daemon *d);
 int follower_forget_position(struct daemon *d, struct fault *fault);

@@ -101,18 +101,31 @@ static void update_position_after_pass(struct daemon *d, const struct target_sta
 	copy->known_up_to_date = true;
 }
 
+/* Starts or extends the wait for the end of a burst of passes. */
+static void follower_schedule_hooks(struct daemon *d)
+{
+	const long long now = clock_sec(CLOCK_MONOTONIC);
+
+	if (!hooks_due_or_running(&d->instance.hooks))
+		return;
+	if (!d->hooks_must_start_by)
+		d->hooks_must_start_by = now + FOLLOWER_HOOKS_DELAY_MAX_S;
+	if (!d->hooks_start_timer.is_armed || now < d->hooks_must_start_by)
+		loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
+}
+
+/* Schedules hooks that are due from before a restart, a reload or a promotion. No pass may ever follow. */
+void follower_resume_hooks(struct daemon *d)
+{
+	if (!d->hooks_start_timer.is_armed && !target_get_status(d->local_target).pass_running)
+		follower_schedule_hooks(d);
+}
+
 static void follower_on_pass_done(const struct target_status *status, bool completed, void *data)
 {
 	struct daemon *d = data;
 
-	if (hooks_due_or_running(&d->instance.hooks)) {
-		if (!d->hooks_must_start_by)
-			d->hooks_must_start_by =
-				clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
-		if (!d->hooks_start_timer.is_armed ||
-		    clock_sec(CLOCK_MONOTONIC) < d->hooks_must_start_by)
-			loop_timer_set(&d->hooks_start_timer, FOLLOWER_HOOKS_DELAY_MS);
-	}
+	follower_schedule_hooks(d);
 	follower_log_error(d, status);
 	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
 		if (completed)

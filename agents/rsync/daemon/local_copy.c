@@ -256,6 +256,37 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 	return true;
 }
 
+bool local_copy_path_is_refused(const struct local_copy *copy, struct fault *fault)
+{
+	struct fault reason = FAULT_INIT;
+	struct directory_state dir;
+
+	if (guard_inspect_directory(copy->instance->config, NULL, &dir, &reason) != -ELOOP)
+		return false;
+	if (fault)
+		*fault = reason;
+	return true;
+}
+
+/*
+ * Inspects the directory that the site sees. A refused link says nothing about its content, and following it
+ * is harmless here: only the generation file and the top directory are read.
+ */
+static int inspect_site_directory(const struct local_copy *copy, struct directory_state *ret_dir,
+				  struct fault *fault)
+{
+	struct rsync_config config = *copy->instance->config;
+	int r = guard_inspect_directory(&config, NULL, ret_dir, fault);
+	AUTO_FREE char *destination = r == -ELOOP ? realpath(config.directory, NULL) : NULL;
+
+	if (destination) {
+		config.directory = destination;
+		r = guard_inspect_directory(&config, NULL, ret_dir, NULL);
+	}
+	ret_dir->empty = replicated_dir_is_empty(config.directory, &copy->instance->filter);
+	return r;
+}
+
 bool local_copy_update_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
@@ -264,14 +295,18 @@ bool local_copy_update_promotable(struct local_copy *copy)
 	const bool was_lost = was_rejected && copy->state.was_source;
 	struct fault fault = FAULT_INIT;
 	struct directory_state dir = {.exists = false};
-	int r = guard_inspect_directory(config, NULL, &dir, &fault);
+	int r = inspect_site_directory(copy, &dir, &fault);
+	/* A source's link may lead to a new release, to which no generation file can be written. */
+	const bool keeps_site = copy->state.was_source && !dir.empty &&
+				local_copy_path_is_refused(copy, NULL);
 
-	dir.empty = replicated_dir_is_empty(config->directory, &copy->instance->filter);
 	if (copy->state_file_damaged)
 		r = fault_set(
 			&fault, FAULT_GENERIC, -ESTALE,
 			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
 			copy->state_path);
+	else if (keeps_site)
+		r = 0;
 	else if (!r && (config->mode != CONFIG_MODE_SNAPSHOT || dir.exists || was_lost))
 		r = guard_check_source_dir(config, &dir, copy->state.lineage.position.generation,
 					   &fault);

@@ -64,5 +64,8 @@ int local_copy_forget_position(struct local_copy *copy, struct fault *fault);
 /* Starts a generation without ancestors in a source's directory. Returns 0, or -errno with the fault set. */
 int local_copy_restart_history(struct local_copy *copy, struct fault *fault);
 
+/* Returns whether a symbolic link that cannot be trusted prevents replication, and then sets the fault. */
+bool local_copy_path_is_refused(const struct local_copy *copy, struct fault *fault);
+
 /* Checks whether the directory is fit to be the source. Returns whether that has changed. */
 bool local_copy_update_promotable(struct local_copy *copy);

@@ -161,14 +161,33 @@ static void on_source_deployment_change(void *data)
 	publish_to_peers(d);
 }
 
-/* This runs inside the source, so stopping the source is left to role_change_advance(). */
+/*
+ * This runs inside the source, so stopping the source is left to role_change_advance(). A refused link
+ * stops only replication: the site may be intact.
+ */
 static void on_source_directory_lost(const struct fault *fault, void *data)
 {
 	struct daemon *d = data;
 
 	on_source_failing(fault, d);
-	d->local_copy.rejected_as_source = true;
+	d->source_stop_due = true;
+	if (local_copy_path_is_refused(&d->local_copy, NULL))
+		(void)local_copy_update_promotable(&d->local_copy);
+	else
+		d->local_copy.rejected_as_source = true;
 	loop_timer_set(&d->role_change_step_timer, 0);
+}
+
+static bool another_node_can_take_over(void *data)
+{
+	const struct daemon *d = data;
+	const struct node_table *table = &d->cluster.node_table;
+
+	for (size_t i = 0; i < table->count; i++)
+		if (table->entries[i].node != d->instance.nodes.local_id &&
+		    node_table_entry_copy_state(&table->entries[i]) == COPY_COMPLETE)
+			return true;
+	return false;
 }
 
 static int role_change_open_source(struct daemon *d, struct fault *fault)
@@ -178,12 +197,14 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
 					      .on_deployment_change = on_source_deployment_change,
+					      .has_successor = another_node_can_take_over,
 					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
 			snapshot_init_layout(i->config->directory, fault) :
 			0;
 
+	d->source_stop_due = false;
 	return r ? r : source_start(&i->ctx, &i->listen_address, &ops, d, &d->local_source, fault);
 }
 
@@ -219,6 +240,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	state->was_source = true;
 	state->pre_upgrade_demotion_ns = 0;
 	r = local_copy_checkpoint(&d->local_copy, fault);
+	d->generation_pending = d->generation_pending && r;
 	if (!r)
 		r = role_change_open_source(d, fault);
 	if (r)
@@ -232,6 +254,22 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 		(unsigned long long)before.sequence);
 	publish_to_peers(d);
 	return 0;
+}
+
+/*
+ * Takes the role without writing to a directory whose path is refused, so that the site can run. The generation
+ * starts once the path is trusted. No other node follows until then, since this one announces no address.
+ */
+static void role_change_become_source_without_replication(struct daemon *d,
+							  const struct fault *reason)
+{
+	follower_stop(d);
+	d->role = ROLE_SOURCE;
+	d->generation_pending = d->local_copy.state.was_source = true;
+	local_copy_write_state_or_log(&d->local_copy);
+	log_line(&d->instance.log, LOG_WARNING, "promoted, but the directory is not replicated");
+	answer_request(&d->promote_request, 0, NULL);
+	on_source_failing(reason, d);
 }
 
 /* Returns 0; -EAGAIN with the fault set for a temporary obstacle; or another -errno for a permanent one. */
@@ -285,7 +323,10 @@ static void role_change_try_to_promote(struct daemon *d)
 		loop_timer_set(&d->role_change_step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
-	if (!r)
+	d->generation_pending = false;
+	if (!r && local_copy_path_is_refused(&d->local_copy, &fault))
+		role_change_become_source_without_replication(d, &fault);
+	else if (!r)
 		r = role_change_become_source(d, &fault);
 	if (r)
 		role_change_abort_promotion(d, r, fault.reason);
@@ -448,8 +489,9 @@ void role_change_advance(void *data)
 
 	if (d->role == ROLE_TARGET)
 		return;
-	if (d->local_copy.rejected_as_source)
+	if (d->local_copy.rejected_as_source || d->source_stop_due)
 		source_stop(&d->local_source);
+	d->source_stop_due = false;
 	if (d->role == ROLE_PROMOTING)
 		role_change_try_to_promote(d);
 	else if (source && source->node != d->instance.nodes.local_id &&
@@ -503,7 +545,13 @@ void role_change_resume_serving(void *data)
 	role_change_advance(d);
 	if (d->role != ROLE_SOURCE || d->local_source || d->local_copy.rejected_as_source)
 		return;
-	if (d->local_source_failing && !d->local_copy.known_up_to_date) {
+	if (local_copy_path_is_refused(&d->local_copy, &fault)) {
+		if (!d->local_source_failing || !*d->local_copy.source_role_error)
+			on_source_failing(&fault, d);
+	} else if (d->generation_pending) {
+		if (role_change_become_source(d, &fault))
+			on_source_failing(&fault, d);
+	} else if (d->local_source_failing && !d->local_copy.known_up_to_date) {
 		(void)fault_set(&fault, FAULT_GENERIC, -ESTALE,
 				"%s is an older copy: it may have been restored",
 				d->instance.config->directory);

@@ -391,6 +391,14 @@ static void restore_generation_file(void *data)
 	tracker_save_replaced_list(&s->tracker);
 }
 
+/* Without a successor, giving up the role would only stop the site and whatever may refill it. */
+static bool empty_source_must_yield(const struct source *s)
+{
+	return s->dir_empty_since &&
+	       clock_sec(CLOCK_MONOTONIC) - s->dir_empty_since > SOURCE_DIR_EMPTY_TIMEOUT_S &&
+	       (!s->ops->has_successor || s->ops->has_successor(s->callback_data));
+}
+
 /* Returns false if the source is waiting for content or has lost the directory. */
 static bool source_revalidate_directory(struct source *s)
 {
@@ -403,8 +411,7 @@ static bool source_revalidate_directory(struct source *s)
 	}
 	if (r == SERVED_DIR_REPLACED || (r == SERVED_DIR_INTACT && !s->watcher))
 		r = reopen_replaced_directory(s, &fault);
-	if (r == SERVED_DIR_EMPTIED && s->dir_empty_since &&
-	    clock_sec(CLOCK_MONOTONIC) - s->dir_empty_since > SOURCE_DIR_EMPTY_TIMEOUT_S)
+	if (r == SERVED_DIR_EMPTIED && empty_source_must_yield(s))
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
 			      s->ctx->config->directory, SOURCE_DIR_EMPTY_TIMEOUT_S);

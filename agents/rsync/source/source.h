@@ -48,6 +48,8 @@ struct source_ops {
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
 	void (*on_directory_lost)(const struct fault *fault, void *data);
+	/* Returns whether another node could take over from an empty source. NULL means yes. */
+	bool (*has_successor)(void *data);
 };
 
 struct source_status {
