@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# Carrier losses on a service network, compared with keepalived; see the script `carrier`.
+# Carrier losses and dead ports on a service network, compared with keepalived; see the script `carrier`.
 
 name_carrier() { echo vip; }
 floor_carrier() { :; }
@@ -10,7 +10,7 @@ need_carrier() { echo "$BUILD"/{agents/vip,libexec/quorate} /usr/sbin/keepalived
 inside_carrier() { :; }
 
 outside_carrier() {
-	((lab_rounds == 0)) || measure 'carrier losses and switch restarts' measure_carrier
+	((lab_rounds == 0)) || measure 'carrier losses, dead ports and switch restarts' measure_carrier
 }
 
 measure_carrier() {
