@@ -4,8 +4,8 @@
 # The rsync benchmarks, on two nodes of a real cluster with directories on tmpfs. n1 is the source and
 # n2 the target, for ocf:quorate:rsync (us) and for lsyncd or plain rsync (peer). Each replicates
 # 50 000 files in 1000 directories and 50 000 in one. The floor is a manual rsync of one path. lsyncd
-# is tuned: delay=0, TCP_NODELAY at both ends, nanosecond times. LONG=1 adds a burst, a rename,
-# memory use and one million files. The last needs 10 GB of memory, and is omitted with fewer than five rounds.
+# is tuned: delay=0, TCP_NODELAY at both ends, nanosecond times. LONG=1 adds a burst, a rename and
+# memory use.
 #
 # FILESYSTEM=ext4 puts the directories on loop filesystems in the build directory instead.
 
@@ -45,7 +45,6 @@ inside_rsync() {
 	measure 'a burst' measure_rsync_burst
 	measure 'a renamed directory' measure_rsync_rename
 	measure 'memory' measure_rsync_memory
-	((rounds < 5)) || measure 'one million files' measure_rsync_scale
 }
 
 outside_rsync() {
@@ -211,7 +210,8 @@ rsync_start() {
 	start_lsyncd peer
 	on n1 cibadmin --modify --allow-create --scope configuration --xml-text "$(resource_xml)" || return
 	within 120 "$TOP/tests/lab/lab" wait promoted web n1 0 || return
-	within 120 arrives us && within 120 arrives peer && scale_sync web || return
+	within 120 arrives us && within 120 arrives peer &&
+		within 60 on n2 "$BUILD/libexec/quorate-rsync" sync web || return
 	sync -f "$(seen n1 us)" "$(seen n2 us)" "$(seen n1 peer)" "$(seen n2 peer)"
 }
 
@@ -367,73 +367,4 @@ measure_rsync_memory() {
 		echo "memory.many $who $(awk '/^VmRSS/ { print $2 }' "/proc/$process/status")"
 	done
 	kill "$process"
-}
-
-# scale_agent NODE RESOURCE ACTION: calls the agent directly, so that only its own time counts.
-scale_agent() {
-	on "$1" env OCF_ROOT=/usr/lib/ocf "OCF_RESOURCE_INSTANCE=$2" "QUORATE_LIBEXECDIR=$BUILD/libexec" \
-		OCF_RESKEY_CRM_meta_promoted_max=1 OCF_RESKEY_CRM_meta_timeout=1800000 OCF_RESKEY_interval=1h \
-		"OCF_RESKEY_directory=$rsync_disk/$2" "OCF_RESKEY_secrets_file=$rsync_disk/secret" \
-		"QUORATE_STATEDIR=$rsync_disk/state" "$BUILD/agents/rsync" "$3" >>"$WORK/complaints" 2>&1
-}
-
-# scale_sync RESOURCE: waits for a full pass.
-scale_sync() {
-	within 60 on n2 "$BUILD/libexec/quorate-rsync" sync "$1"
-}
-
-# peak PROCESS...: the highest peak RSS among them, in KiB.
-peak() {
-	local process
-	for process in "$@"; do
-		cat "/proc/$process/status" 2>/dev/null
-	done | awk '/^VmHWM/ && $2 > most { most = $2 } END { print most + 0 }'
-}
-
-sample_rsync_processes() {
-	while rest 1; do
-		# shellcheck disable=SC2046
-		peak $(pgrep -x rsync)
-	done
-}
-
-# scale_step KEY WHO COMMAND...: its CPU time at both ends.
-scale_step() {
-	local before
-	before=$(spent_of us)
-	"${@:3}" || return
-	rest 0.2
-	echo "$1.cpu $2 $(($(spent_of us) - before))"
-}
-
-# first_copy RESOURCE
-first_copy() {
-	scale_agent n2 "$1" start && within 1800 test -s "$(seen n2 "$1")/.quorate/generation" &&
-		within 600 stays_idle us
-}
-
-# scale_of WHO DIRECTORIES: each directory contains 50 files.
-scale_of() {
-	local name=scale$2 node sampler
-	for node in n1 n2; do
-		on "$node" sh -c "mkdir $rsync_disk/$name && mount -t tmpfs tmpfs $rsync_disk/$name" || return
-	done
-	lag plant "$(seen n1 "$name")" "$2" 0 && scale_agent n1 "$name" start &&
-		within 120 scale_agent n1 "$name" promote || return
-	sample_rsync_processes >"$WORK/peaks" &
-	sampler=$!
-	scale_step copy "$1" first_copy "$name" && scale_sync "$name" && scale_step compare "$1" scale_sync "$name" || return
-	kill "$sampler"
-	[[ $(find "$(seen n2 "$name")" -type f -name 'f*' | wc -l) == $(($2 * 50)) ]] || return
-	echo "peak.source $1 $(peak "$(process_of n1 quorate-rsync)")"
-	echo "peak.target $1 $(peak "$(process_of n2 quorate-rsync)")"
-	echo "peak.rsync $1 $(sort -n "$WORK/peaks" | tail -n 1)"
-	scale_step demote "$1" scale_agent n1 "$name" demote || return
-	for node in n1 n2; do
-		scale_agent "$node" "$name" stop && on "$node" umount "$rsync_disk/$name" || return
-	done
-}
-
-measure_rsync_scale() {
-	scale_of peer 2000 && scale_of us 20000
 }
