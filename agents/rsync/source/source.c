@@ -237,6 +237,17 @@ static void tracker_scan_entry(struct file_tracker *t, const struct fs_entry *e)
 	}
 }
 
+/* Returns false after the last entry. */
+static bool tracker_scan_next_entry(struct file_tracker *t)
+{
+	if (walk_is_seeking_replicated(&t->walk))
+		return true;
+	if (!walk_next_replicated(&t->walk))
+		return false;
+	tracker_scan_entry(t, &t->walk.entry);
+	return true;
+}
+
 static void tracker_scan_step(void *data)
 {
 	struct slice slice = slice_start();
@@ -246,8 +257,7 @@ static void tracker_scan_step(void *data)
 		tracker_start_scan(t);
 		return;
 	}
-	while (walk_next_replicated(&t->walk)) {
-		tracker_scan_entry(t, &t->walk.entry);
+	while (tracker_scan_next_entry(t)) {
 		if (!slice_take_step(&slice)) {
 			loop_timer_set(&t->scan_step_timer, 0);
 			return;
@@ -600,6 +610,20 @@ static void source_read_watcher(void *data)
 		source_on_announce_timer(s);
 }
 
+/* Returns false after the last entry. */
+static bool source_check_next_for_writers(struct source *s)
+{
+	struct dir_walk *walk = &s->open_files_scan;
+
+	if (walk_is_seeking_replicated(walk))
+		return true;
+	if (!walk_next_replicated(walk))
+		return false;
+	if (entry_is_open_for_writing(&walk->entry))
+		changes_add(&s->open_files, CHANGE_FILE, walk->entry.path);
+	return true;
+}
+
 /*
  * Writes to a file that stays open cause no event, and writes through a mapping may not even change its
  * modification time. This scan finds such files, so that the targets compare them by content.
@@ -609,9 +633,7 @@ static void source_open_files_scan_step(void *data)
 	struct slice slice = slice_start();
 	struct source *s = data;
 
-	while (walk_next_replicated(&s->open_files_scan)) {
-		if (entry_is_open_for_writing(&s->open_files_scan.entry))
-			changes_add(&s->open_files, CHANGE_FILE, s->open_files_scan.entry.path);
+	while (source_check_next_for_writers(s)) {
 		if (!slice_take_step(&slice)) {
 			loop_timer_set(&s->open_files_scan_timer, 0);
 			return;

@@ -142,17 +142,17 @@ uint64_t conflicts_entry_used_bytes(const struct fs_entry *e)
 	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_ACCOUNTED_BYTES);
 }
 
-uint64_t conflicts_total_used_bytes(int store)
+bool conflicts_measure_step(struct dir_walk *walk, uint64_t *bytes)
 {
-	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-	uint64_t bytes = 0;
-
-	for (walk_start(&walk, store, "", NULL); walk_next_replicated(&walk);)
-		if (!strchr(walk.entry.path, '/'))
-			walk.descend = !fnmatch(CONFLICTS_SET_NAME_GLOB, walk.entry.name, 0);
-		else if (!entry_is_directory(&walk.entry))
-			bytes += conflicts_entry_used_bytes(&walk.entry);
-	return bytes;
+	if (walk_is_seeking_replicated(walk))
+		return true;
+	if (!walk_next_replicated(walk))
+		return false;
+	if (!strchr(walk->entry.path, '/'))
+		walk->descend = !fnmatch(CONFLICTS_SET_NAME_GLOB, walk->entry.name, 0);
+	else if (!entry_is_directory(&walk->entry))
+		*bytes += conflicts_entry_used_bytes(&walk->entry);
+	return true;
 }
 
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])

@@ -16,6 +16,7 @@
 
 struct dirent;
 struct fs_entry;
+struct dir_walk;
 struct fault;
 struct rsync_config;
 
@@ -58,9 +59,11 @@ void conflicts_release_sets(struct conflict_set_list *sets);
 time_t conflict_set_creation_time(const char *name);
 bool conflict_set_is_legacy(const char *name);
 
-/* Return the bytes that count against conflict_limit. The second reads the whole store. */
+/* Returns the bytes that count against conflict_limit. */
 uint64_t conflicts_entry_used_bytes(const struct fs_entry *entry);
-uint64_t conflicts_total_used_bytes(int store);
+
+/* Adds those of the next entry in a walk of the store. Returns false at its end. */
+bool conflicts_measure_step(struct dir_walk *walk, uint64_t *bytes);
 
 /* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

@@ -330,26 +330,48 @@ void walk_start_single_dir(struct dir_walk *w, int directory, const char *path,
 	walk_enter_dir(w, directory, path);
 }
 
-bool walk_next(struct dir_walk *w)
+bool walk_is_seeking(struct dir_walk *w)
 {
+	if (w->prefetched)
+		return false;
 	if (w->descend)
 		walk_queue_dir(w, w->path.data);
 	w->descend = false;
-	while (w->error != -ENOMEM && (w->dir_stream || w->pending_dirs.length)) {
-		if (!w->dir_stream)
-			walk_enter_next_dir(w);
-		else if (walk_read_entry(w))
-			return true;
-	}
-	return false;
+	if (w->error == -ENOMEM || (!w->dir_stream && !w->pending_dirs.length))
+		return false;
+	if (w->dir_stream)
+		w->prefetched = walk_read_entry(w);
+	else
+		walk_enter_next_dir(w);
+	return !w->prefetched;
+}
+
+bool walk_is_seeking_replicated(struct dir_walk *w)
+{
+	if (walk_is_seeking(w))
+		return true;
+	if (!w->prefetched || (!w->is_mount && !w->excluded))
+		return false;
+	w->prefetched = false;
+	return true;
+}
+
+bool walk_next(struct dir_walk *w)
+{
+	bool found;
+
+	while (walk_is_seeking(w))
+		;
+	found = w->prefetched;
+	w->prefetched = false;
+	return found;
 }
 
 bool walk_next_replicated(struct dir_walk *w)
 {
-	while (walk_next(w))
-		if (!w->is_mount && !w->excluded)
-			return true;
-	return false;
+	while (walk_is_seeking_replicated(w))
+		;
+	return walk_next(w);
 }
 
 void walk_release(struct dir_walk *w)

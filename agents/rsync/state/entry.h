@@ -84,6 +84,7 @@ struct dir_walk {
 	bool skip_file_stat; /* set after walk_start(): for a regular file, entry.st has only the type */
 	int error;	     /* the first -errno; if set, part of the directory was skipped */
 
+	bool prefetched; /* `entry` is the next one, which walk_next() has not returned yet */
 	int top_fd;
 	const struct filter *filter;
 	DIR *dir_stream;
@@ -101,6 +102,14 @@ void walk_start_single_dir(struct dir_walk *walk, int directory, const char *pat
 			   const struct filter *filter);
 bool walk_next(struct dir_walk *walk);		  /* false at the end */
 bool walk_next_replicated(struct dir_walk *walk); /* skips mounts and excluded paths */
+
+/*
+ * Empty directories and skipped entries can make one call of those two take long. A step therefore calls
+ * the matching function here first. It reads one name, and returns true if the step must be repeated.
+ */
+bool walk_is_seeking(struct dir_walk *walk);
+bool walk_is_seeking_replicated(struct dir_walk *walk);
+
 void walk_release(struct dir_walk *walk);
 
 #define AUTO_DIR_WALK CLEANUP(walk_release)

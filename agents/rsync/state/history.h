@@ -36,6 +36,8 @@ struct pass_history {
 	bool deployment_done;		   /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t paths_hidden_by_mounts;
+	uint64_t conflict_store_bytes; /* according to the last pass that measured it */
+	bool conflict_store_measured;
 	char newest_conflict_dir[CONFLICTS_PATH_MAX]; /* see conflicts_find_newest_set() */
 	struct trash trash;
 };

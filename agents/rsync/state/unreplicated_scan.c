@@ -99,9 +99,15 @@ static void unreplicated_scan_step(void *data)
 		walk_start(&s->walk, s->top_fd, "", s->ctx->filter);
 		s->walk.skip_file_stat = true;
 	}
-	while (!deadline_passed(&slice) && (more = walk_next(&s->walk))) {
-		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
+	while (!deadline_passed(&slice)) {
+		const char *reason;
 
+		if (walk_is_seeking(&s->walk))
+			continue;
+		more = walk_next(&s->walk);
+		if (!more)
+			break;
+		reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
 		if (reason && s->unreplicated_count++ < UNREPLICATED_LISTED_MAX)
 			buf_addf(&s->paths_warning_draft, "%s%s (%s)",

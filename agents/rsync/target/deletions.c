@@ -175,6 +175,8 @@ bool deletions_collect_next(struct deletions *d)
 
 	if (d->walking) {
 		root = &d->subtree_roots->items[d->next_subtree_index - 1];
+		if (walk_is_seeking_replicated(&d->walk))
+			return true;
 		if (walk_next_replicated(&d->walk)) {
 			deletions_add(d, &d->walk.entry);
 			return true;

@@ -19,6 +19,7 @@
 #include "rsync/state/history.h"
 #include "rsync/state/inode_receipt.h"
 #include "rsync/state/receipts.h"
+#include "rsync/state/slice.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/hooks.h"
@@ -37,12 +38,6 @@ enum conflict_limit_multiplier {
 	CONFLICT_FACTOR_ON_OVERWRITE = 2,
 };
 
-enum dir_replace_phase {
-	DIR_REPLACE_SAVE_CONFLICTS, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
-	DIR_REPLACE_SAVE_TO_TRASH,
-	DIR_REPLACE_RECHECK,
-};
-
 struct xattr_buffers {
 	char names[XATTR_LIST_MAX];
 	char source_value[XATTR_SIZE_MAX], target_value[XATTR_SIZE_MAX];
@@ -58,26 +53,35 @@ static void staging_dir_clear(int stage)
 {
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
-	walk_start(&walk, stage, "", NULL);
+	if (removal_run_one_slice(stage, ""))
+		walk_start(&walk, stage, "", NULL);
 	while (walk_next(&walk) && !untrusted_dir_remove_entry(stage, walk.entry.name))
 		walk.descend = false;
 	(void)mkdirat(stage, STAGING_SPACE_RESERVE_DIR, 0700);
 }
 
-/* Removes a staging directory. What cannot be removed is set aside, and tried again each time. */
+/* Returns 0 or -errno, which is -EINPROGRESS if one slice was not enough. */
+static int remove_small_dir(int parent, const char *name)
+{
+	return removal_run_one_slice(parent, name) ? untrusted_dir_remove_entry(parent, name) :
+						     -EINPROGRESS;
+}
+
+/* Removes a staging directory. One that is too large or cannot be removed is set aside, and tried again. */
 static int staging_dir_remove(int parent, const char *name)
 {
 	AUTO_CLOSE int aside = -1;
 	char number[24];
 	struct stat st;
-	int r;
 
-	(void)untrusted_dir_remove_entry(parent, STAGING_UNDELETABLE_DIR);
-	r = untrusted_dir_remove_entry(parent, name);
-	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    untrusted_dir_make_subdir(parent, STAGING_UNDELETABLE_DIR, &aside))
-		return r;
-	return renameat(parent, name, aside, num_format(st.st_ino, number)) < 0 ? r : 0;
+	(void)remove_small_dir(parent, STAGING_UNDELETABLE_DIR);
+	if (!remove_small_dir(parent, name))
+		return 0;
+	if (fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+	    untrusted_dir_make_subdir(parent, STAGING_UNDELETABLE_DIR, &aside) ||
+	    renameat(parent, name, aside, num_format(st.st_ino, number)) < 0)
+		return untrusted_dir_remove_entry(parent, name); /* the disk may be full */
+	return 0;
 }
 
 /*
@@ -85,7 +89,7 @@ static int staging_dir_remove(int parent, const char *name)
  * passes use. Returns 0, or -errno with the fault set.
  */
 static int staging_dir_open(const char *directory, const char *slot, int *ret_stage,
-			    struct fault *fault)
+			    struct removal *leftovers, struct fault *fault)
 {
 	const char *name = slot ? LARGE_FILE_STAGING_DIR : PASS_STAGING_DIR;
 	AUTO_CLOSE int private_dir = -1, parent = -1, partial = -1;
@@ -101,8 +105,10 @@ static int staging_dir_open(const char *directory, const char *slot, int *ret_st
 	/* rsync addresses the staging directory by path. No other user can have a new directory open. */
 	if (!r)
 		r = staging_dir_remove(parent, name);
-	if (!r)
+	if (!r) {
+		removal_start(leftovers, parent, STAGING_UNDELETABLE_DIR);
 		r = untrusted_dir_make_subdir(parent, name, ret_stage);
+	}
 	if (!r && mkdirat(*ret_stage, STAGING_TEMP_DIR, 0700) < 0) {
 		(void)unlinkat(*ret_stage, STAGING_SPACE_RESERVE_DIR, AT_REMOVEDIR);
 		r = mkdirat(*ret_stage, STAGING_TEMP_DIR, 0700) < 0 ? -errno : 0;
@@ -202,6 +208,39 @@ int installer_set_error(struct installer *in, const char *operation, const char 
 	return error;
 }
 
+static void install_measure_conflicts_step(struct installer *in)
+{
+	in->measuring_conflicts =
+		conflicts_measure_step(&in->conflict_store_walk, &in->measured_conflict_bytes);
+	if (!in->measuring_conflicts || in->measured_conflict_bytes > in->conflict_store_bytes)
+		in->conflict_store_bytes = in->measured_conflict_bytes;
+}
+
+/* If one slice is not enough, the last known size decides on the current entry. */
+static void install_start_measuring_conflicts(struct installer *in)
+{
+	struct slice slice = slice_start();
+
+	in->conflict_store_bytes = in->ctx->pass_history->conflict_store_bytes;
+	in->measuring_conflicts = true;
+	walk_start(&in->conflict_store_walk, in->conflicts_fd, "", NULL);
+	while (in->measuring_conflicts && slice_take_step(&slice))
+		install_measure_conflicts_step(in);
+}
+
+/* The daemon's first pass measures the store before it changes anything, so that a size is always known. */
+static void install_ensure_known_conflict_size(struct installer *in)
+{
+	struct pass_history *history = in->ctx->pass_history;
+
+	if (history->conflict_store_measured)
+		return;
+	if (conflicts_open(in->ctx->config, false, &in->conflicts_fd, NULL))
+		history->conflict_store_measured = true;
+	else
+		install_start_measuring_conflicts(in);
+}
+
 int installer_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
 		   const char *slot, uint64_t generation, struct fault *fault)
 {
@@ -224,15 +263,29 @@ int installer_open(struct installer *in, const struct daemon_context *ctx, const
 	if (ctx->receipt_context)
 		receipts_set_current_position(in->receipts_fd,
 					      &ctx->receipt_context->source_lineage.position);
-	return staging_dir_open(directory, slot, &in->staging_fd, fault);
+	install_ensure_known_conflict_size(in);
+	return staging_dir_open(directory, slot, &in->staging_fd, &in->removal, fault);
 }
+
+static void dir_replacement_finish(struct installer *in);
 
 void installer_close(struct installer *in)
 {
-	const struct daemon_context *ctx = TAKE_PTR(in->ctx);
+	const struct daemon_context *ctx = in->ctx;
 
 	if (!ctx)
 		return;
+	/* The old directory may contain a write that is saved nowhere else. */
+	if (in->replacement.phase == DIR_REPLACE_RECHECK)
+		dir_replacement_finish(in);
+	in->ctx = NULL;
+	walk_release(&in->replacement.walk);
+	walk_release(&in->conflict_store_walk);
+	removal_release(&in->removal);
+	if (in->conflict_store_bytes != UINT64_MAX) {
+		ctx->pass_history->conflict_store_bytes = in->conflict_store_bytes;
+		ctx->pass_history->conflict_store_measured |= !in->measuring_conflicts;
+	}
 	if (ctx->hooks)
 		hooks_end_pass(ctx->hooks);
 	if (in->conflicts_saved > LOGGED_CONFLICTS_MAX)
@@ -274,7 +327,7 @@ static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 		return r;
 	}
 	if (in->conflict_store_bytes == UINT64_MAX)
-		in->conflict_store_bytes = conflicts_total_used_bytes(in->conflicts_fd);
+		install_start_measuring_conflicts(in);
 	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
@@ -378,26 +431,36 @@ static int install_mark_hooks_due(const struct installer *in, const char *path)
 	return 1;
 }
 
-/* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
-static int back_up_children(struct installer *in, const char *path, enum dir_replace_phase phase)
+static void dir_replacement_enter(struct installer *in, enum dir_replace_phase phase,
+				  const char *path)
 {
-	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-	int r = 0;
-
-	walk_start(&walk, phase == DIR_REPLACE_RECHECK ? in->staging_fd : in->top_fd, path,
+	in->replacement.phase = phase;
+	in->replacement.path = path;
+	walk_start(&in->replacement.walk,
+		   phase == DIR_REPLACE_RECHECK ? in->staging_fd : in->top_fd, path,
 		   in->ctx->filter);
-	while (r >= 0 && walk_next(&walk)) {
-		if (walk.is_mount || walk.excluded)
-			return -EBUSY;
-		hooks_expect_change(in->ctx->hooks, walk.entry.path);
-		if (phase == DIR_REPLACE_SAVE_CONFLICTS)
-			r = save_if_conflict(in, &walk.entry, NULL, CONFLICT_FACTOR_ON_OVERWRITE);
-		else if (phase == DIR_REPLACE_SAVE_TO_TRASH)
-			r = back_up_to_trash(in, in->top_fd, &walk.entry);
-		else if (!(r = install_save_removed_entry(in, &walk.entry)))
-			in->deleted_count += (size_t)install_mark_hooks_due(in, walk.entry.path);
-	}
-	return r < 0 ? r : walk.error;
+}
+
+/* Applies the phase to the next entry of the replaced directory. Returns 1, 0 after the last, or -errno. */
+static int back_up_next_child(struct installer *in)
+{
+	struct dir_walk *walk = &in->replacement.walk;
+	int r;
+
+	if (walk_is_seeking(walk))
+		return 1;
+	if (!walk_next(walk))
+		return walk->error;
+	if (walk->is_mount || walk->excluded)
+		return -EBUSY;
+	hooks_expect_change(in->ctx->hooks, walk->entry.path);
+	if (in->replacement.phase == DIR_REPLACE_SAVE_CONFLICTS)
+		r = save_if_conflict(in, &walk->entry, NULL, CONFLICT_FACTOR_ON_OVERWRITE);
+	else if (in->replacement.phase == DIR_REPLACE_SAVE_TO_TRASH)
+		r = back_up_to_trash(in, in->top_fd, &walk->entry);
+	else if (!(r = install_save_removed_entry(in, &walk->entry)))
+		in->deleted_count += (size_t)install_mark_hooks_due(in, walk->entry.path);
+	return r < 0 ? r : 1;
 }
 
 static int rename_entry(const struct fs_entry *from, const struct fs_entry *to, unsigned flags)
@@ -441,18 +504,18 @@ static int replace_live_entry(struct installer *in, struct fs_entry *staged,
 			      const struct fs_entry *live)
 {
 	int r = entry_is_directory(live) ?
-			back_up_children(in, live->path, DIR_REPLACE_SAVE_CONFLICTS) :
+			0 :
 			back_up_entry(in, live, staged, CONFLICT_FACTOR_ON_OVERWRITE);
 
-	if (!r && entry_is_directory(live))
-		r = back_up_children(in, live->path, DIR_REPLACE_SAVE_TO_TRASH);
 	if (!r)
 		r = exchange_staged_and_live(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
-	if (!r && entry_is_directory(staged))
-		r = back_up_children(in, staged->path, DIR_REPLACE_RECHECK);
+	if (!r && entry_is_directory(staged)) {
+		dir_replacement_enter(in, DIR_REPLACE_RECHECK, staged->path);
+		return 0;
+	}
 	if (!r)
 		r = install_save_removed_entry(in, staged);
 	if (r)
@@ -518,7 +581,8 @@ static void install_set_selinux_label(const struct fs_entry *staged, const struc
 	selinux_copy_label(fd, old < 0 ? live->parent_fd : old, NULL);
 }
 
-int install_entry(struct installer *in, const char *path)
+/* A directory at the path starts a replacement, unless its contents are `backed_up` already. */
+static int install_staged_entry(struct installer *in, const char *path, bool backed_up)
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	int r = entry_open(in->staging_fd, path, &staged);
@@ -537,6 +601,10 @@ int install_entry(struct installer *in, const char *path)
 	hooks_expect_change(in->ctx->hooks, path);
 	if (!r && is_same_special_file(&staged, &live))
 		return install_update_special_file(in, &staged, &live);
+	if (!r && entry_is_directory(&live) && !backed_up) {
+		dir_replacement_enter(in, DIR_REPLACE_SAVE_CONFLICTS, path);
+		return 0;
+	}
 	if (!in->ctx->config->xattrs && selinux_has_label(live.parent_fd))
 		install_set_selinux_label(&staged, &live, !r);
 	arriving = staged;
@@ -551,6 +619,80 @@ int install_entry(struct installer *in, const char *path)
 		return install_mark_hooks_due(in, path);
 	receipts_remove(in->receipts_fd, &arriving);
 	return installer_set_error(in, "install", path, r == -EXDEV ? -EBUSY : r);
+}
+
+/* Removes the old directory, or puts it back after an error. Returns 1 or -errno. */
+static int dir_replacement_end_recheck(struct installer *in, const char *path, int error)
+{
+	AUTO_FS_ENTRY struct fs_entry old = FS_ENTRY_INIT, arrived = FS_ENTRY_INIT;
+	int r = entry_open(in->staging_fd, path, &old);
+
+	if (!r)
+		r = error ? error : install_save_removed_entry(in, &old);
+	if (!r) {
+		removal_start(&in->removal, in->staging_fd, path);
+		return 1;
+	}
+	if (!entry_open(in->top_fd, path, &arrived))
+		receipts_remove(in->receipts_fd, &arrived);
+	(void)exchange_staged_and_live(in, &old, &arrived);
+	return installer_set_error(in, "install", path, r);
+}
+
+static void dir_replacement_step(struct installer *in)
+{
+	const enum dir_replace_phase phase = in->replacement.phase;
+	const char *path = in->replacement.path;
+	const int r = back_up_next_child(in);
+
+	if (r > 0)
+		return;
+	in->replacement.phase = DIR_REPLACE_NONE;
+	if (phase == DIR_REPLACE_RECHECK)
+		in->entry_result = dir_replacement_end_recheck(in, path, r);
+	else if (r)
+		in->entry_result = installer_set_error(in, "install", path, r);
+	else if (phase == DIR_REPLACE_SAVE_CONFLICTS)
+		dir_replacement_enter(in, DIR_REPLACE_SAVE_TO_TRASH, path);
+	else
+		in->entry_result = install_staged_entry(in, path, true);
+}
+
+static void dir_replacement_finish(struct installer *in)
+{
+	while (in->replacement.phase != DIR_REPLACE_NONE)
+		dir_replacement_step(in);
+}
+
+void install_start_entry(struct installer *in, const char *path)
+{
+	in->entry_result = install_staged_entry(in, path, false);
+}
+
+int install_entry(struct installer *in, const char *path)
+{
+	install_start_entry(in, path);
+	dir_replacement_finish(in); /* only if a program has just put a directory there */
+	return in->entry_result;
+}
+
+bool installer_step(struct installer *in)
+{
+	if (!in->ctx)
+		return false;
+	if (in->measuring_conflicts)
+		install_measure_conflicts_step(in);
+	else if (in->replacement.phase != DIR_REPLACE_NONE)
+		dir_replacement_step(in);
+	else
+		return removal_step(&in->removal);
+	return true;
+}
+
+void installer_start_clearing(struct installer *in)
+{
+	if (in->ctx)
+		removal_start(&in->removal, in->staging_fd, "");
 }
 
 static bool xattr_is_replicated(const struct rsync_config *config, const char *name)

@@ -29,8 +29,8 @@
 #include "base/fault.h"
 #include "rsync/config.h"
 #include "rsync/state/conflicts.h"
-
-struct fs_entry;
+#include "rsync/state/entry.h"
+#include "rsync/state/removal.h"
 
 #define PASS_STAGING_DIR "tmp"
 #define LARGE_FILE_STAGING_DIR "stage" /* in the directory of a slot (.quorate/big0 or big1) */
@@ -45,17 +45,39 @@ struct staged_basis {
 	bool was_replicated; /* the file had a receipt when it was linked */
 };
 
+enum dir_replace_phase {
+	DIR_REPLACE_NONE,
+	DIR_REPLACE_SAVE_CONFLICTS, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
+	DIR_REPLACE_SAVE_TO_TRASH,
+	DIR_REPLACE_RECHECK, /* the old directory is in the staging directory now */
+};
+
+/* A directory that another entry replaces. Each phase walks its contents. */
+struct dir_replacement {
+	enum dir_replace_phase phase;
+	const char *path; /* borrowed */
+	struct dir_walk walk;
+};
+
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
 	struct conflict_set_id conflict_set;
 	uint64_t conflict_store_bytes; /* UINT64_MAX: not measured */
 
+	/* The work of installer_step(). */
+	bool measuring_conflicts;
+	struct dir_walk conflict_store_walk;
+	uint64_t measured_conflict_bytes;
+	struct dir_replacement replacement;
+	struct removal removal;
+
 	/* Set by the caller. */
 	bool ignore_conflict_limit; /* the administrator has lifted conflict_limit for this pass */
 	bool initial_sync_done;
 
 	/* Results. */
+	int entry_result; /* of install_start_entry() */
 	size_t conflicts_saved;
 	size_t deleted_count;
 	size_t conflicts_left_in_place; /* local files that stay in place because the conflict store is full */
@@ -66,13 +88,31 @@ struct installer {
 /* Opens the installer; `slot` names a large-file slot, or is NULL. Returns 0, or -errno with the fault set. */
 int installer_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
 		   const char *slot, uint64_t generation, struct fault *fault);
-void installer_close(struct installer *in); /* empties the staging directory */
+
+/* Also empties the staging directory for one slice. The next pass removes the rest. */
+void installer_close(struct installer *in);
+
+/*
+ * Does one step of the work that grows with a directory: measuring the conflict store, replacing a
+ * directory, or removing staged entries. Returns false if there was none. Call it until then before
+ * the next operation.
+ */
+bool installer_step(struct installer *in);
+
+/* Makes installer_step() empty the staging directory. */
+void installer_start_clearing(struct installer *in);
 
 /* Creates the directory if it is missing and gives it the attributes of the staged one. */
 int install_directory(struct installer *in, const char *path);
 
 /* Moves the staged entry into place atomically, whatever the types of the old and the new one. */
 int install_entry(struct installer *in, const char *path);
+
+/*
+ * The same for a path that may be a directory, which installer_step() then replaces. The path is
+ * borrowed until then, and the result is left in `entry_result`.
+ */
+void install_start_entry(struct installer *in, const char *path);
 
 /*
  * Removes one entry. A directory that is not empty stays, which is not an error. A file that was

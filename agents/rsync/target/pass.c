@@ -223,6 +223,8 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 
 	if (!p->revalidates_receipts)
 		return PASS_LIST_REPLACED_ON_SOURCE;
+	if (walk_is_seeking_replicated(&p->walk))
+		return PASS_REVALIDATE_RECEIPTS;
 	if (!walk_next_replicated(&p->walk)) {
 		if (!p->walk.error)
 			receipts_set_verified_generation(receipts, p->options.source_generation);
@@ -260,9 +262,11 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
 	p->top_dir_differs = p->top_dir_differs || !*item->path;
 	if (item->kind != CHANGE_DELETED || !changes_find(&p->differing_paths, item->path))
 		changes_add(&p->differing_paths, item->kind, item->path);
-	p->transfer.has_hard_links = p->transfer.has_hard_links || item->hard_link_to;
-	if (item->hard_link_to)
+	if (item->hard_link_to) {
 		changes_add(&p->differing_paths, CHANGE_FILE, item->hard_link_to);
+		changes_add(&p->transfer.hard_linked_paths, CHANGE_FILE, item->hard_link_to);
+		changes_add(&p->transfer.hard_linked_paths, CHANGE_FILE, item->path);
+	}
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_DELETED &&
 	    entry_open(p->installer.top_fd, item->path, &live) != -EXDEV)
@@ -384,6 +388,8 @@ static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 
 	if (p->checksum_files.count == PULL_CHUNK_PATHS)
 		return PASS_COMPARE_CHECKSUMS;
+	if (walk_is_seeking_replicated(&p->walk))
+		return PASS_CHOOSE_CHECKSUM_FILES;
 	if (!walk_next_replicated(&p->walk))
 		return changes_has_any(&p->checksum_files) ? PASS_COMPARE_CHECKSUMS :
 							     PASS_MERGE_ANNOUNCED_PATHS;
@@ -624,7 +630,7 @@ static void pass_on_files_staged(void *data)
 
 	p->transfer.pull_results_usable = p->transfer.pull_had_errors = false;
 	while (more && slice_take_step(&slice))
-		more = transfer_install(p) == PASS_INSTALL;
+		more = installer_step(&p->installer) || transfer_install(p) == PASS_INSTALL;
 }
 
 static enum pass_step pass_pull_chunk(struct sync_pass *p)
@@ -647,7 +653,7 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
 	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
 	    t->symlink_or_type_changes.needs_full_sync || t->to_delete.needs_full_sync ||
-	    t->failed_paths.needs_full_sync)
+	    t->failed_paths.needs_full_sync || t->hard_linked_paths.needs_full_sync)
 		record_failure(p, OUTCOME_FAILED, "out of memory");
 	if (in_slot && (t->retry_paths.count || t->symlink_or_type_changes.count))
 		(void)installer_set_error(&p->installer, "install",
@@ -730,12 +736,19 @@ static void pass_run(void *data)
 	struct sync_pass *p = data;
 
 	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
-		if (!pass_can_continue(p) || !slice_take_step(&slice)) {
-			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->call_done_timer,
-				       0);
+		if (!slice_take_step(&slice)) {
+			loop_timer_set(&p->step_timer, 0);
+		} else if (installer_step(&p->installer)) {
+			continue;
+		} else if (pass_can_continue(p)) {
+			p->step = steps[p->step](p);
+		} else if (!p->clearing_staging_dir) {
+			p->clearing_staging_dir = true;
+			installer_start_clearing(&p->installer);
+		} else {
+			loop_timer_set(&p->call_done_timer, 0);
 			return;
 		}
-		p->step = steps[p->step](p);
 	}
 }
 
@@ -750,8 +763,8 @@ void pass_kill(struct sync_pass **pass)
 	loop_timer_clear(&p->step_timer);
 	loop_timer_clear(&p->call_done_timer);
 	snapshot_walk_release(&p->snapshot_walk);
+	installer_close(&p->installer); /* it borrows a path of the transfer */
 	transfer_release(&p->transfer);
-	installer_close(&p->installer);
 	changes_clear(&p->differing_paths);
 	changes_clear(&p->checksum_files);
 	changes_clear(&p->still_unverified_files);

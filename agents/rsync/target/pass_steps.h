@@ -34,6 +34,7 @@ struct rename_origins {
 
 struct transfer_item {
 	struct staged_basis basis;
+	bool seeded;
 	bool transfer_started; /* rsync has started to transfer its content */
 	/* the renamed file used as the basis; NULL if the basis has the same path */
 	const struct rename_origin *renamed_from;
@@ -88,7 +89,8 @@ struct transfer {
 	struct changes attribute_only_paths; /* listed, and rsync changed only their attributes */
 	struct changes skipped_large_files;  /* listed, but too large for a pass */
 	struct changes conflict_candidates;  /* a difference in checksum makes them conflicts */
-	bool has_hard_links; /* the comparison has found names that must share an inode */
+	struct changes hard_linked_paths; /* the comparison has found that they must share inodes */
+	bool seeding_hard_links;	  /* the last chunk, which contains those */
 	/* the comparison may have listed the contents of a renamed directory as deleted */
 	bool comparison_had_skips;
 	bool top_dir_itemized;
@@ -112,6 +114,11 @@ struct transfer {
 	struct changes pending_new_paths;      /* including their parents */
 	struct changes needed_by_old_symlinks; /* by links that are still to be switched */
 	struct changes symlink_or_type_handled;
+	const struct change
+		*change_being_installed; /* one of those, until its result is recorded */
+	bool change_replaces_entry;
+	size_t missing_set_index,
+		missing_path_index; /* positions in the paths that have not arrived */
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
@@ -161,6 +168,7 @@ struct sync_pass {
 	void *callback_data;
 	enum pass_step step;
 	bool stopping;
+	bool clearing_staging_dir;
 	bool in_new_snapshot;
 	bool snapshot_is_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool revalidates_receipts;

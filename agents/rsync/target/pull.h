@@ -19,7 +19,7 @@ struct fault;
 struct pull;
 
 /* The limit for a list of paths. rsync checks each received name against the whole list, in quadratic time. */
-#define PULL_CHUNK_PATHS 2500
+#define PULL_CHUNK_PATHS 1000
 
 enum pull_kind {
 	PULL_FETCH_PATHS,	/* transfers the listed paths */

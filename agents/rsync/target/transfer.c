@@ -31,7 +31,6 @@
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass_steps.h"
 
-#define TRANSFER_CHUNK_PATHS 2500
 #define TRANSFER_CHUNK_PATHS_MIN 4
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define COUNT_AS_REPAIR_MIN_AGE_NS 60000000000LL
@@ -63,6 +62,7 @@ void transfer_release(struct transfer *t)
 {
 	changes_clear(&t->requested_paths);
 	changes_clear(&t->chunk_paths);
+	changes_clear(&t->hard_linked_paths);
 	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->attribute_only_paths);
 	changes_clear(&t->skipped_large_files);
@@ -98,7 +98,7 @@ void transfer_release(struct transfer *t)
  */
 uint64_t transfer_file_size_limit(const struct transfer *t)
 {
-	return t->has_hard_links && !t->options->disk_was_full ?
+	return t->hard_linked_paths.count && !t->options->disk_was_full ?
 		       0 :
 		       large_files_size_threshold(t->options->large_files);
 }
@@ -242,6 +242,8 @@ static void transfer_start_subtree_scan(struct transfer *t, const struct change 
 
 static void transfer_subtree_scan_step(struct transfer *t)
 {
+	if (walk_is_seeking_replicated(&t->walk))
+		return;
 	if (!walk_next_replicated(&t->walk)) {
 		t->walk_root = NULL;
 	} else if (t->requested_paths.items[t->subtree_scan_index - 1].kind == CHANGE_DELETED) {
@@ -326,28 +328,50 @@ static bool chunk_is_full(const struct transfer *t)
 {
 	struct statvfs fs;
 
-	return t->chunk_paths.count == TRANSFER_CHUNK_PATHS ||
+	return t->chunk_paths.count == PULL_CHUNK_PATHS ||
 	       (t->options->disk_was_full && !fstatvfs(t->installer->top_fd, &fs) &&
 		fs.f_ffree >= TRANSFER_CHUNK_PATHS_MIN && fs.f_ffree <= t->chunk_paths.count);
+}
+
+/*
+ * rsync recognizes hard links only within one run, so with hard_links=yes all names that may share an
+ * inode form the last chunk. Only a comparison shows which these are.
+ */
+static bool belongs_to_hard_link_chunk(const struct transfer *t, const struct change *c)
+{
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+
+	if (!t->ctx->config->hard_links)
+		return false;
+	return !t->options->full_pass || changes_find(&t->hard_linked_paths, c->path) ||
+	       (c->kind == CHANGE_FILE && !entry_open(t->installer->top_fd, c->path, &live) &&
+		entry_is_file(&live) && live.st.stx_nlink > 1);
 }
 
 enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
+	struct transfer_item *item;
 	const struct change *c;
 
-	/*
-	 * With hard_links=yes all paths form one chunk, because rsync recognizes hard links only
-	 * within one run.
-	 */
-	if (t->next_path_to_seed >= t->requested_paths.count ||
-	    (!t->ctx->config->hard_links && chunk_is_full(t)))
+	if (!t->seeding_hard_links && chunk_is_full(t))
+		return PASS_PULL;
+	if (t->next_path_to_seed >= t->requested_paths.count && t->ctx->config->hard_links &&
+	    !t->seeding_hard_links) {
+		t->seeding_hard_links = true;
+		t->next_path_to_seed = 0;
+	}
+	if (t->next_path_to_seed >= t->requested_paths.count)
 		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
 	c = &t->requested_paths.items[t->next_path_to_seed];
+	item = &t->items[t->next_path_to_seed++];
+	if (item->seeded || (!t->seeding_hard_links && belongs_to_hard_link_chunk(t, c)))
+		return PASS_SEED_STAGING_DIR;
+	item->seeded = true;
 	/* A queued large file would otherwise be transferred twice. */
-	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_file_size_limit(t))
+	if (c->kind == CHANGE_FILE && t->hard_linked_paths.count && !transfer_file_size_limit(t))
 		large_files_cancel_path(t->options->large_files, c->path);
-	seed_basis_file(t, c, &t->items[t->next_path_to_seed++]);
+	seed_basis_file(t, c, item);
 	changes_add(&t->chunk_paths, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -417,17 +441,16 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 		       NULL;
 }
 
-static void record_result(struct transfer *t, enum change_kind kind, const struct fs_entry *live,
+static void record_result(struct transfer *t, enum change_kind kind, const char *path, bool existed,
 			  int result)
 {
 	if (result < 0)
-		changes_add(&t->failed_paths, kind, live->path);
+		changes_add(&t->failed_paths, kind, path);
 	if (result <= 0)
 		return;
 	t->result->transferred_count++;
-	if (!live->st.stx_mode && !t->options->full_pass &&
-	    !t->options->large_file_options.work_dir_name)
-		history_record_path_arrival(t->past_passes, live->path);
+	if (!existed && !t->options->full_pass && !t->options->large_file_options.work_dir_name)
+		history_record_path_arrival(t->past_passes, path);
 }
 
 static void transfer_install_directory(struct transfer *t, const struct fs_entry *live)
@@ -445,7 +468,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	}
 	r = install_directory(t->installer, live->path);
 	t->result->repaired_path_count += r > 0 && entry_is_directory(live);
-	record_result(t, CHANGE_DIRECTORY, live, r);
+	record_result(t, CHANGE_DIRECTORY, live->path, live->st.stx_mode, r);
 }
 
 static bool is_large_local_file(const struct transfer *t, const char *path)
@@ -530,7 +553,8 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 			live->st.stx_mode &&
 			statx_time_ns(staged->st.stx_mtime) <
 				clock_ns(FILE_TIME_CLOCK) - COUNT_AS_REPAIR_MIN_AGE_NS;
-		record_result(t, CHANGE_FILE, live, install_entry(t->installer, live->path));
+		record_result(t, CHANGE_FILE, live->path, live->st.stx_mode,
+			      install_entry(t->installer, live->path));
 	}
 }
 
@@ -773,6 +797,38 @@ static void find_unannounced_deletions(struct transfer *t)
 		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 }
 
+static bool may_wait_for_more_files(const struct transfer *t)
+{
+	return t->options->may_defer_links_and_deletes && !t->deletions.replaced_by_deployment;
+}
+
+/* Marks one more path that has not arrived. Returns false if none was left. */
+static bool add_next_missing_path(struct transfer *t)
+{
+	const struct changes *sets[] = {&t->retry_paths, &t->skipped_large_files, &t->failed_paths,
+					t->options->failed_paths};
+	const size_t marked = t->pending_new_paths.count;
+	const struct changes *set;
+	const struct change *c;
+
+	if (t->missing_set_index == ARRAY_SIZE(sets) ||
+	    (!t->symlink_or_type_changes.count && !t->deletions.entries.count))
+		return false;
+	set = sets[t->missing_set_index];
+	if (!set || t->missing_path_index >= set->count) {
+		t->missing_set_index++;
+		t->missing_path_index = 0;
+		return true;
+	}
+	c = &set->items[t->missing_path_index++];
+	if (c->kind != CHANGE_DELETED)
+		add_pending_new_path(t, c->path);
+	if (set == &t->retry_paths && t->pending_new_paths.count > marked &&
+	    may_wait_for_more_files(t))
+		t->expects_more_files = true;
+	return true;
+}
+
 /* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
 void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory)
 {
@@ -794,15 +850,10 @@ void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *director
 			protect_symlink_target(t, &live);
 	if (options->may_defer_links_and_deletes && newer)
 		add_pending_new_paths(t, newer);
-	add_pending_new_paths(t, &t->retry_paths);
 	t->expects_more_files =
-		options->may_defer_links_and_deletes && !t->deletions.replaced_by_deployment &&
+		may_wait_for_more_files(t) &&
 		(t->path_vanished || t->pending_new_paths.count ||
 		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
-	add_pending_new_paths(t, &t->skipped_large_files);
-	add_pending_new_paths(t, &t->failed_paths);
-	if (options->failed_paths)
-		add_pending_new_paths(t, options->failed_paths);
 	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
 		add_pending_new_path(t, path);
 	large = large_files_get_status(options->large_files);
@@ -879,7 +930,6 @@ static void try_symlink_or_type_change(struct transfer *t, const struct change *
 {
 	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
 	bool exists;
-	int r;
 
 	if (changes_find(&t->symlink_or_type_handled, change->path) ||
 	    (phase == FINAL_INSTALL_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
@@ -897,11 +947,22 @@ static void try_symlink_or_type_change(struct transfer *t, const struct change *
 		protect_symlink_target(t, &live);
 		return;
 	}
-	r = install_entry(t->installer, change->path);
-	record_result(t, change->kind, &live, r);
+	t->change_being_installed = change;
+	t->change_replaces_entry = live.st.stx_mode != 0;
+	install_start_entry(t->installer, change->path);
+}
+
+static void finish_symlink_or_type_change(struct transfer *t)
+{
+	const struct change *change = TAKE_PTR(t->change_being_installed);
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+	const int r = t->installer->entry_result;
+
+	record_result(t, change->kind, change->path, t->change_replaces_entry, r);
 	if (r < 0) {
 		add_pending_new_path(t, change->path);
-		protect_symlink_target(t, &live);
+		if (!entry_open(t->installer->top_fd, change->path, &live))
+			protect_symlink_target(t, &live);
 	} else if (r) {
 		path_times_drop(&t->past_passes->symlink_or_delete_grace_starts, change->path);
 	}
@@ -978,12 +1039,18 @@ enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p)
 	const size_t count = t->symlink_or_type_changes.count;
 	const struct deletions *d = &t->deletions;
 
-	if (count && t->symlink_or_type_index < FINAL_INSTALL_PHASE_COUNT * count) {
+	if (add_next_missing_path(t))
+		return PASS_SYMLINKS_AND_DELETES;
+	if (t->change_being_installed) {
+		finish_symlink_or_type_change(t);
+	} else if (count && t->symlink_or_type_index < FINAL_INSTALL_PHASE_COUNT * count) {
 		try_symlink_or_type_change(
 			t, &t->symlink_or_type_changes.items[t->symlink_or_type_index % count],
 			(enum final_install_phase)(t->symlink_or_type_index / count));
 		t->symlink_or_type_index++;
 	} else if (t->scanning_symlinks) {
+		if (walk_is_seeking_replicated(&t->walk))
+			return PASS_SYMLINKS_AND_DELETES;
 		t->scanning_symlinks = walk_next_replicated(&t->walk);
 		if (t->scanning_symlinks)
 			defer_link_if_target_deleted(t, &t->walk.entry);
