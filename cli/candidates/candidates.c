@@ -24,6 +24,8 @@ int candidates_print(const struct cib *cib, const struct candidates_query *query
 {
 	const struct cib_primitive *primitive = query->primitive;
 	AUTO_TAKEOVER struct takeover takeover = takeover_make(cib, primitive, query->local_node);
+	const struct takeover_plan plan = {
+		.cib = cib, .simulations_max = SIZE_MAX, .deadline = deadline};
 	int r;
 
 	if (cib_unmanaged_nvpair(cib, primitive->element) ||
@@ -31,8 +33,8 @@ int candidates_print(const struct cib *cib, const struct candidates_query *query
 	    cib_node_attr_nvpair_if_true(cib, query->local_node, "maintenance"))
 		return 0;
 	for (size_t i = 0; i < query->skipped_count; i++)
-		takeover_exclude(&takeover, query->skipped_nodes[i], "it is skipped");
-	r = takeover_decide(cib, &takeover, 1, TAKEOVER_AFTER_REFUSAL, deadline, fault);
+		takeover_exclude(&takeover, query->skipped_nodes[i], "skipped");
+	r = takeover_decide(&plan, &takeover, 1, fault);
 	for (size_t i = 0; !r && i < takeover.node_count; i++)
 		if (takeover.nodes[i].verdict == TAKEOVER_POSSIBLE)
 			buf_addf(text, "%s %lld\n", takeover.nodes[i].name,

@@ -95,6 +95,21 @@ static int load_check_input(const struct command_line *line, struct check_input 
 	return 0;
 }
 
+/* Returns 0 or -ENOMEM. */
+static int run_rules_and_report(const struct check_input *input, bool json,
+				struct findings *findings, struct buf *text)
+{
+	AUTO_FINDINGS struct findings advice = {.use_crmsh = findings->use_crmsh};
+
+	rules_run(input, findings);
+	rules_run_table(advice_rules, input, &advice);
+	if (json)
+		return findings_report_json(findings, &advice, &input->corosync_settings, text);
+	findings_report_text(findings, &input->corosync_settings, text);
+	findings_print_notes("Advice", &advice, text);
+	return 0;
+}
+
 static int check_command_run(const struct command_line *line)
 {
 	CLEANUP(check_input_release)
@@ -115,15 +130,10 @@ static int check_command_run(const struct command_line *line)
 	if (r)
 		return fail_cluster_unreadable("quorate check",
 					       fault.kind ? fault.reason : strerror(-r));
-	if (facts) {
+	if (facts)
 		r = record_format_kv(&input.host_facts, &text);
-	} else {
-		rules_run(&input, &findings);
-		if (json)
-			r = findings_report_json(&findings, &input.corosync_settings, &text);
-		else
-			findings_report_text(&findings, &input.corosync_settings, &text);
-	}
+	else
+		r = run_rules_and_report(&input, json, &findings, &text);
 	if (r || buf_error(&text))
 		return fail_cluster_unreadable("quorate check", strerror(ENOMEM));
 	(void)fputs(text.data, stdout);

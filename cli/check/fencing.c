@@ -5,14 +5,10 @@
 #include <strings.h>
 
 #include "cli/check/rules.h"
+#include "cli/fencing/devices.h"
 #include "cli/memory.h"
 #include "cli/text.h"
 #include "ocf/fence_map.h"
-
-static bool uses_watchdog_fencing(const struct cib *cib)
-{
-	return cib_parse_score(cib_fencing_option(cib, "watchdog-timeout")) != 0;
-}
 
 /* Pacemaker sets have-watchdog when it starts, so a configuration that has never run lacks it. */
 static void rule_watchdog_missing(const struct check_input *input, struct findings *findings)
@@ -81,18 +77,6 @@ static void rule_fence_device_disabled(const struct resource_rule_context *check
 	findings_suggest_deletion(check->findings, role);
 }
 
-static const xmlNode *find_fence_device_ban(const struct check_input *input,
-					    const struct cib_primitive *device, const char *node)
-{
-	XML_EACH(ban, state_section(&input->cluster_state, "bans"), "ban")
-		if (xml_attr_equals(ban, "node", node) &&
-		    resource_or_ancestor_has_id(device->element,
-						xml_attr_or_empty(ban, "resource")) &&
-		    cib_parse_score(xml_get_attr(ban, "weight")) == -CIB_INFINITY)
-			return ban;
-	return NULL;
-}
-
 static void rule_fence_device_banned(const struct resource_rule_context *check)
 {
 	const struct cib_primitive *device = check->resource;
@@ -102,7 +86,8 @@ static void rule_fence_device_banned(const struct resource_rule_context *check)
 	XML_EACH(node, state_section(&check->input->cluster_state, "nodes"), "node") {
 		if (usable || !xml_attr_equals(node, "type", "member"))
 			continue;
-		ban = find_fence_device_ban(check->input, device, xml_attr_or_empty(node, "name"));
+		ban = find_fence_device_ban(&check->input->cluster_state, device,
+					    xml_attr_or_empty(node, "name"));
 		usable = !ban;
 	}
 	if (!ban)
@@ -135,39 +120,6 @@ static void rule_fence_level_invalid(const struct check_input *input, struct fin
 				xml_attr_or_empty(level, "id"));
 		}
 	}
-}
-
-/* Returns whether a list ("n1 n2", "n1,n2") or a map ("n1:7;n2=8,9") contains the node. */
-static bool host_list_contains(const char *list, const char *node)
-{
-	const size_t length = strlen(node);
-
-	while (list && *list) {
-		const size_t word = strcspn(list, " \t,;:=");
-
-		if (word == length && !strncasecmp(list, node, length))
-			return true;
-		list += word;
-		list += *list == ':' || *list == '=' ? strcspn(list, " \t;") :
-						       strspn(list, " \t,;");
-	}
-	return false;
-}
-
-/* Without a static list, Pacemaker queries the device for its targets. */
-static bool device_can_fence(const struct cib *cib, const struct cib_primitive *device,
-			     const char *node)
-{
-	const char *list, *map, *method;
-
-	if (!device->is_fence_device)
-		return false;
-	list = cib_parameter(cib, device, "pcmk_host_list");
-	map = cib_parameter(cib, device, "pcmk_host_map");
-	method = cib_parameter(cib, device, "pcmk_host_check");
-	if (method ? strcasecmp(method, "static-list") != 0 : !list && !map)
-		return true;
-	return host_list_contains(list, node) || host_list_contains(map, node);
 }
 
 static void rule_node_without_fencing(const struct check_input *input, struct findings *findings)

@@ -346,6 +346,13 @@ void findings_print(const struct findings *findings, struct buf *text)
 	}
 }
 
+void findings_print_notes(const char *heading, const struct findings *notes, struct buf *text)
+{
+	if (notes->count)
+		buf_addf(text, "\n%s:\n\n", heading);
+	findings_print(notes, text);
+}
+
 void findings_print_summary(size_t count, const char *not_examined, struct buf *text)
 {
 	if (count || not_examined)
@@ -410,12 +417,13 @@ json_t *findings_to_json(const struct findings *findings)
 	return list;
 }
 
-int findings_report_json(const struct findings *findings, const struct record *corosync,
-			 struct buf *text)
+int findings_report_json(const struct findings *findings, const struct findings *advice,
+			 const struct record *corosync, struct buf *text)
 {
 	const long long detection_ms = corosync_effective_timeouts(corosync).failure_detection_ms;
-	json_t *report = json_pack("{s:o, s:s*}", "findings", findings_to_json(findings),
-				   "not_examined", findings->skipped_checks_note);
+	json_t *report = json_pack("{s:o, s:o, s:s*}", "findings", findings_to_json(findings),
+				   "advice", findings_to_json(advice), "not_examined",
+				   findings->skipped_checks_note);
 
 	if (corosync_node_count(corosync)) {
 		json_put(report, "failure_detection_ms", json_integer(detection_ms));

@@ -119,6 +119,9 @@ void findings_release(struct findings *findings);
 void findings_print(const struct findings *findings, struct buf *text);
 void findings_print_summary(size_t count, const char *not_examined, struct buf *text);
 
+/* Appends findings that do not affect the exit status, if there are any, under a heading. */
+void findings_print_notes(const char *heading, const struct findings *notes, struct buf *text);
+
 /* Returns a new array of the findings. */
 json_t *findings_to_json(const struct findings *findings);
 
@@ -127,5 +130,5 @@ void findings_report_text(const struct findings *findings, const struct record *
 			  struct buf *text);
 
 /* Returns 0 or -ENOMEM. */
-int findings_report_json(const struct findings *findings, const struct record *corosync,
-			 struct buf *text);
+int findings_report_json(const struct findings *findings, const struct findings *advice,
+			 const struct record *corosync, struct buf *text);

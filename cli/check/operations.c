@@ -11,8 +11,13 @@
 #include "cli/check/rules.h"
 #include "cli/cluster/cib.h"
 #include "cli/json_members.h"
+#include "cli/takeover/obstacles.h"
 #include "cli/text.h"
 #include "ocf/recovery.h"
+
+/* Suggested intervals of a monitor with role=Stopped. That of floatip may query an API. */
+#define STOPPED_MONITOR_MS 2000
+#define STOPPED_CLOUD_MONITOR_MS 10000
 
 /* Pacemaker accepts more notations than duration_parse_ms(), so an unknown one does not prove a missing monitor. */
 static bool is_recurring_monitor(const xmlNode *op)
@@ -36,7 +41,7 @@ static const xmlNode *find_monitor(const struct resource_rule_context *check, co
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    op_has_promoted_role(op) == !!role && !xml_attr_equals(op, "role", "Stopped"))
+		    op_has_promoted_role(op) == !!role && !op_has_stopped_role(op))
 			return op;
 	return NULL;
 }
@@ -69,12 +74,14 @@ static void suggest_op_change(const struct resource_rule_context *check, const x
 		xml_attr_or_empty(op, "id"), name, value);
 }
 
-/* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
+/* `role` is NULL, "Promoted" or "Stopped". Returns whether `pcs resource op add` accepts a further operation of that name and role. */
 static bool pcs_can_add_op(const struct resource_rule_context *check, const char *name,
 			   const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && op_has_promoted_role(op) == !!role)
+		if (xml_attr_equals(op, "name", name) &&
+		    op_has_promoted_role(op) == role_is_promoted(role) &&
+		    op_has_stopped_role(op) == (role && !role_is_promoted(role)))
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
@@ -91,13 +98,17 @@ static void suggest_new_op(const struct resource_rule_context *check, const char
 	AUTO_BUF struct buf id = BUF_INIT, op = BUF_INIT;
 
 	if (!check->findings->use_crmsh && pcs_can_add_op(check, name, role)) {
-		findings_add_fix(
-			check->findings,
-			role ? "pcs resource op add %s %s interval=%s timeout=%s role=Promoted" :
-			restart ?
-			       "pcs resource op add %s %s interval=%s timeout=%s on-fail=restart" :
-			       "pcs resource op add %s %s interval=%s timeout=%s",
-			check->resource->id, name, interval, timeout);
+		if (role)
+			findings_add_fix(check->findings,
+					 "pcs resource op add %s %s interval=%s timeout=%s role=%s",
+					 check->resource->id, name, interval, timeout, role);
+		else
+			findings_add_fix(
+				check->findings,
+				restart ?
+					"pcs resource op add %s %s interval=%s timeout=%s on-fail=restart" :
+					"pcs resource op add %s %s interval=%s timeout=%s",
+				check->resource->id, name, interval, timeout);
 		return;
 	}
 	buf_addf(&id, "%s-%s-%s", xml_attr_or_empty(owner, "id"), name, interval);
@@ -105,7 +116,8 @@ static void suggest_new_op(const struct resource_rule_context *check, const char
 	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"%s", id.data, name,
 		 interval, timeout, restart ? " on-fail=\"restart\"" : "");
 	if (role)
-		buf_addf(&op, " role=\"%s\"", cib_promoted_role_name(check->cib));
+		buf_addf(&op, " role=\"%s\"",
+			 role_is_promoted(role) ? cib_promoted_role_name(check->cib) : role);
 	findings_add_fix(
 		check->findings,
 		"cibadmin --modify --scope resources --xml-text '<%s id=\"%s\"><operations><op %s/></operations></%s>'",
@@ -132,15 +144,23 @@ static void suggest_monitor(const struct resource_rule_context *check, json_t *i
 		       xml_attr_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
 }
 
-/* One pass makes all suggestions about intervals, so that they do not collide with each other. */
-static void rule_monitor_missing_or_clashing(const struct resource_rule_context *check)
+/* Returns a new set of the intervals of the resource's monitors. */
+static json_t *used_monitor_intervals(const struct resource_rule_context *check)
 {
-	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
+	json_t *intervals = json_object();
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op))
 			(void)reserve_monitor_interval(
 				intervals, duration_parse_ms(xml_get_attr(op, "interval")));
+	return intervals;
+}
+
+/* One pass makes all suggestions about intervals, so that they do not collide with each other. */
+static void rule_monitor_missing_or_clashing(const struct resource_rule_context *check)
+{
+	AUTO_JSON json_t *intervals = used_monitor_intervals(check), *seen = json_object();
+
 	check->findings->current_rule = "monitor-missing";
 	if (!find_monitor(check, NULL, true)) {
 		findings_add(check->findings,
@@ -406,5 +426,35 @@ const struct check_rule operation_rules[] = {
 	{"timeout-short", .check_resource = rule_op_timeout_too_short},
 	{"notify-missing", .check_resource = rule_notify_missing},
 	{"stays-down", .check_resource = rule_stays_down_after_failure},
+	{.name = NULL},
+};
+
+static void rule_stopped_monitor_missing(const struct resource_rule_context *check)
+{
+	const bool is_cloud_address = resource_has_agent(check->resource, "ocf:quorate:floatip");
+	const xmlNode *monitor = agent_metadata_action(check->metadata, "monitor", NULL);
+	AUTO_JSON json_t *intervals = NULL;
+	AUTO_BUF struct buf interval = BUF_INIT;
+
+	if (!reports_readiness_when_stopped(check->resource))
+		return;
+	/* One that is disabled is a deliberate choice. */
+	CIB_EACH_OPERATION(op, check->cib, check->resource)
+		if (is_recurring_monitor(op) && op_has_stopped_role(op))
+			return;
+	findings_add(
+		check->findings,
+		"%s has no monitor with role=Stopped: the other nodes do not report whether they could take it over",
+		check->resource->id);
+	intervals = used_monitor_intervals(check);
+	append_unused_interval(intervals,
+			       is_cloud_address ? STOPPED_CLOUD_MONITOR_MS : STOPPED_MONITOR_MS,
+			       &interval);
+	suggest_new_op(check, "monitor", "Stopped", interval.data,
+		       xml_attr_or(monitor, "timeout", DEFAULT_OP_TIMEOUT), false);
+}
+
+const struct check_rule advice_rules[] = {
+	{"stopped-monitor-missing", .check_resource = rule_stopped_monitor_missing},
 	{.name = NULL},
 };

@@ -50,3 +50,6 @@ void rules_run(const struct check_input *input, struct findings *findings);
 
 extern const struct check_rule fencing_rules[], operation_rules[], constraint_rules[],
 	parameter_rules[], leftover_setting_rules[], quorum_rules[], host_rules[];
+
+/* These are not part of rules_run(), because their findings do not affect the exit status. */
+extern const struct check_rule advice_rules[];

@@ -71,7 +71,7 @@ const xmlNode *agent_metadata_action(const xmlNode *metadata, const char *name, 
 {
 	XML_EACH(action, xml_child(metadata, "actions"), "action")
 		if (xml_attr_equals(action, "name", name) &&
-		    op_has_promoted_role(action) == (role != NULL))
+		    op_has_promoted_role(action) == (role != NULL) && !op_has_stopped_role(action))
 			return action;
 	return NULL;
 }

@@ -67,6 +67,17 @@ const char *state_node_attr(const struct cluster_state *state, const char *node,
 	return xml_get_attr(xml_find_child(entry, "attribute", "name", name), "value");
 }
 
+const char *state_resource_node_attr(const struct cluster_state *state, const char *node,
+				     const char *resource, const char *suffix)
+{
+	AUTO_BUF struct buf name = BUF_INIT;
+	const char *value;
+
+	buf_addf(&name, "%s%s", resource, suffix);
+	value = state_node_attr(state, node, name.data);
+	return value && *value ? value : NULL;
+}
+
 const struct resource_state *state_find_resource(const struct cluster_state *state, const char *id)
 {
 	for (size_t i = hash_index_first(&state->resources_by_id, hash_resource_id(id));
@@ -163,7 +174,8 @@ const char *unescape_xml_entities(const char *value, struct buf *plain)
 	return plain->data;
 }
 
-static bool failed_resource_is_promotable(const xmlNode *failure)
+/* Returns the first <resource> that the failure concerns, or NULL. */
+static const xmlNode *find_failed_resource(const xmlNode *failure)
 {
 	const char *key = state_failure_op_key(failure);
 	const size_t length = failed_resource_id_length(failure);
@@ -173,10 +185,23 @@ static bool failed_resource_is_promotable(const xmlNode *failure)
 
 		if (xml_has_tag(element, "resource") && strlen(id) == length &&
 		    !strncmp(id, key, length))
-			return xml_attr_is_true(xml_find_self_or_ancestor(element, "clone"),
-						"multi_state");
+			return element;
 	}
-	return false;
+	return NULL;
+}
+
+static bool failed_resource_is_promotable(const xmlNode *failure)
+{
+	return xml_attr_is_true(xml_find_self_or_ancestor(find_failed_resource(failure), "clone"),
+				"multi_state");
+}
+
+/* The watcher reports through `crm_resource --fail`, to which Pacemaker attaches "Simulated failure". */
+static bool is_report_of_database_watcher(const xmlNode *failure)
+{
+	return xml_attr_equals(failure, "task", "asyncmon") &&
+	       xml_attr_equals(find_failed_resource(failure), "resource_agent",
+			       "ocf:quorate:mysql");
 }
 
 /* A monitor also fails if it finds a healthy instance in the wrong role: exit code 0 or 8. */
@@ -198,6 +223,8 @@ const char *state_failure_reason(const xmlNode *failure)
 	const char *own = xml_attr_or_empty(failure, "exitreason");
 	const char *status = xml_attr_or(failure, "status", "complete");
 
+	if (is_report_of_database_watcher(failure))
+		return "the server died, or lost quorum as the primary, unless you ran crm_resource --fail; see that node's log";
 	if (*own && strcmp(own, "none") != 0)
 		return own;
 	/* The exit code means nothing unless the agent ran to completion. */

@@ -113,6 +113,10 @@ bool xml_attr_is_true(const xmlNode *element, const char *name);
 /* Returns a node attribute's value, or NULL. */
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name);
 
+/* Returns the node attribute named RESOURCE followed by the suffix; NULL if it is absent or empty. */
+const char *state_resource_node_attr(const struct cluster_state *state, const char *node,
+				     const char *resource, const char *suffix);
+
 /* Return a <failure>'s key ("db_monitor_10000"), and the length of the resource id at its start. */
 const char *state_failure_op_key(const xmlNode *failure);
 size_t failed_resource_id_length(const xmlNode *failure);

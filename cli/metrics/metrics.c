@@ -17,6 +17,7 @@
 #include "cli/json_members.h"
 #include "cli/metrics/samples.h"
 #include "cli/subcommands.h"
+#include "cli/takeover/failover.h"
 
 /* for each source, so that one that hangs does not hide the others */
 #define METRICS_SOURCE_TIMEOUT_MS 10000
@@ -24,7 +25,9 @@
 struct metrics_collector {
 	const struct command_line *command_line;
 	json_t *metric_families;
+	struct cib cib;
 	struct cluster_state cluster_state;
+	json_t *daemon_statuses; /* by resource */
 	char local_node[256];
 };
 
@@ -58,9 +61,8 @@ static void metrics_collect_cluster(struct metrics_collector *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
 	struct fault fault = FAULT_INIT;
-	AUTO_CIB struct cib cib = CIB_INIT;
-	/* Only the CIB's size is needed. crm_mon reports any other problem. */
-	int r = cib_load(NULL, &deadline, &fault, &cib, NULL);
+	/* crm_mon reports any problem other than the CIB's size. */
+	int r = cib_load(NULL, &deadline, &fault, &m->cib, NULL);
 
 	if (r != -E2BIG) {
 		fault = FAULT_INIT;
@@ -115,8 +117,10 @@ static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_
 	/* An rsync daemon of an older release may omit its node name. */
 	if (!r && !json_object_get(status, "node"))
 		json_put(status, "node", json_sanitized_string(m->local_node));
-	if (!r)
+	if (!r) {
 		samples_add_daemon(m->metric_families, agent, resource, status);
+		json_put(m->daemon_statuses, resource, json_incref(status));
+	}
 	if (agent == DAEMON_RSYNC)
 		metrics_count_rsync_conflicts(m, resource);
 }
@@ -140,6 +144,29 @@ static void metrics_collect_agent(struct metrics_collector *m, enum agent_with_d
 			    !daemon_find(&daemons, instance->id))
 				metrics_collect_daemon(m, agent, instance->id);
 	}
+}
+
+static void metrics_collect_failover(struct metrics_collector *m)
+{
+	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
+	AUTO_JSON json_t *services = NULL;
+	struct fault fault = FAULT_INIT;
+	int r = 0;
+
+	if (!m->cluster_state.root)
+		return;
+	if (m->cib.root)
+		services = failover_assess_live(&m->cib, &m->cluster_state, m->daemon_statuses,
+						&deadline);
+	else
+		r = fault_set(&fault, FAULT_GENERIC, -EIO, "cannot read the CIB");
+	JSON_EACH(service, services)
+		if (json_is_null(json_object_get(service, "possible")) &&
+		    !json_get_bool(service, "healthy"))
+			r = fault_set(&fault, FAULT_GENERIC, -EIO, "%s",
+				      json_string_or_empty(service, "reason"));
+	metrics_record_query_result(m, "scheduler", "", r, &fault);
+	samples_add_failover(m->metric_families, services);
 }
 
 /*
@@ -184,7 +211,9 @@ static void unlink_output_and_fail_on_oom(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics_collector m = {.command_line = line, .metric_families = json_object()};
+	struct metrics_collector m = {.command_line = line,
+				      .metric_families = json_object(),
+				      .daemon_statuses = json_object()};
 	const char *path = command_option_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
@@ -195,9 +224,12 @@ static int metrics_run(const struct command_line *line)
 	metrics_collect_cluster(&m);
 	for (enum agent_with_daemon agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
+	metrics_collect_failover(&m);
 	exposition_print(m.metric_families, &text);
 	json_decref(m.metric_families);
+	json_decref(m.daemon_statuses);
 	state_release(&m.cluster_state);
+	cib_release(&m.cib);
 	if (!path)
 		return command_print(line, &text);
 	r = metrics_write(path, &text);

@@ -70,6 +70,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.resource }} is degraded on {{ $labels.node }}; run quorate status"
+      - alert: QuorateFailoverImpossible
+        expr: >
+          min without (instance) (quorate_failover_possible
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
+          < max without (instance) (quorate_failover_intended
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No node could take {{ $labels.resource }} over; run quorate status"
 
       - alert: QuorateMysqlPrimaryStalled
         expr: quorate_mysql_waiting_commits > 0 and changes(quorate_mysql_transactions_total[1m]) == 0

@@ -144,6 +144,26 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 	}
 }
 
+void samples_add_failover(json_t *out, const json_t *services)
+{
+	JSON_EACH(service, services) {
+		const char *id = json_string_or_empty(service, "resource");
+		const char *const *labels = METRIC_LABELS("resource", id);
+
+		if (!json_is_boolean(json_object_get(service, "possible")))
+			continue;
+		exposition_add(out, "failover_intended", labels, json_get_bool(service, "intended"),
+			       "Whether the configuration provides another node for the resource.");
+		exposition_add(out, "failover_possible", labels, json_get_bool(service, "possible"),
+			       "Whether the resource would survive the loss of a node.");
+		JSON_EACH(node, json_object_get(service, "candidates"))
+			exposition_add(out, "failover_candidate",
+				       METRIC_LABELS("resource", id, "node",
+						     json_string_value(node)),
+				       1, "A node that could take the resource over now.");
+	}
+}
+
 static void add_daemon_sample(const struct daemon_sample_context *s, const char *name, double value,
 			      const char *help)
 {

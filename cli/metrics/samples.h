@@ -29,6 +29,9 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state);
 /* Takes the result of fencing_read_failures(). */
 void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures);
 
+/* Takes the result of failover_assess(). */
+void samples_add_failover(json_t *out, const json_t *services);
+
 /* Adds samples from the status of the resource's daemon on this node. */
 void samples_add_daemon(json_t *out, enum agent_with_daemon agent, const char *resource,
 			const json_t *status);

@@ -18,7 +18,7 @@ struct nagios_report {
 	const struct status_input *input;
 	struct buf problems[NAGIOS_STATE_COUNT];
 	size_t online_node_count, resource_count, serving_resource_count, down_resource_count,
-		disabled_resource_count, current_failure_count;
+		disabled_resource_count, current_failure_count, impossible_failover_count;
 };
 
 static void nagios_add_problem(struct nagios_report *n, enum nagios_state state, const char *name,
@@ -135,6 +135,8 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 				state = NAGIOS_WARNING;
 		} else if (!strcmp(list->json_path, "failures")) {
 			n->current_failure_count += !healthy;
+		} else if (!strcmp(list->json_path, "failover")) {
+			n->impossible_failover_count += !healthy;
 		} else if (!word_is_in(list->json_path, "notices fencing.devices")) {
 			state = nagios_check_resource(n, name, item);
 		}
@@ -214,9 +216,9 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 	nagios_append_sanitized(text.data, line);
 	buf_addf(
 		line,
-		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0\n",
+		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0 failovers_impossible=%zu;;;0\n",
 		n.online_node_count, json_array_size(json_object_get(summary, "nodes")),
 		n.serving_resource_count, n.down_resource_count, n.disabled_resource_count,
-		n.current_failure_count);
+		n.current_failure_count, n.impossible_failover_count);
 	return state;
 }

@@ -165,6 +165,29 @@ static void print_mysql_resource(const json_t *item, struct buf *text)
 	print_unpromoted_nodes(item, json_object_get(item, "replicas"), text);
 }
 
+static void print_failover(const json_t *item, struct buf *text)
+{
+	const json_t *nodes = json_object_get(item, "nodes");
+	const char *reason = json_string_or_empty(item, "reason");
+
+	if (json_is_false(json_object_get(item, "intended"))) {
+		buf_adds(text, "not configured");
+	} else if (json_is_false(json_object_get(item, "possible"))) {
+		buf_addf(text, "no node could take over: %s", reason);
+	} else if (!json_get_bool(item, "possible")) {
+		buf_addf(text, "unknown: %s", reason);
+	} else if (json_array_size(nodes) > 1) {
+		json_join(nodes, "serves on ", " ", text);
+	} else {
+		json_join(json_object_get(item, "candidates"), "to ", " or ", text);
+		if (json_get_bool(item, "unmonitored"))
+			buf_adds(text, " (readiness is not monitored)");
+		json_join(json_object_get(item, "unexamined"), "; not examined: ", " ", text);
+		JSON_EACH(exclusion, json_object_get(item, "excluded"))
+			buf_addf(text, "; %s", json_string_or_empty(exclusion, "reason"));
+	}
+}
+
 static void print_failure(const json_t *item, struct buf *text)
 {
 	buf_addf(text, "%s on %s: %s", json_string_or_empty(item, "task"),
@@ -179,6 +202,7 @@ const struct screen_section screen_sections[] = {
 	{"Directories", "directories", "resource", .print_item = print_rsync_resource},
 	{"Databases", "databases", "resource", .print_item = print_mysql_resource},
 	{"Others", "others", "resource", .print_item = print_other_resource},
+	{"Failover", "failover", "resource", .print_item = print_failover},
 	{"Failures", "failures", "resource", .print_item = print_failure},
 	{"Notices", "notices", "subject", .text_json_key = "text"},
 	{.heading = NULL},

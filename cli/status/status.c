@@ -19,6 +19,7 @@
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "cli/subcommands.h"
+#include "cli/takeover/failover.h"
 
 #define STATUS_TIMEOUT_MS 30000
 #define NAGIOS_TIMEOUT_S 40 /* also limits the queries of daemons, which have their own timeouts */
@@ -75,7 +76,7 @@ static int status_query_and_print(const struct command_line *line)
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *statuses = json_object();
 	struct daemon_statuses daemons = {.by_instance_id = statuses};
-	AUTO_JSON json_t *fencing = NULL;
+	AUTO_JSON json_t *fencing = NULL, *failover = NULL;
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(NULL, &deadline, &fault, &cib, NULL);
 
@@ -89,8 +90,9 @@ static int status_query_and_print(const struct command_line *line)
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_statuses_query(&daemons, &state.resources[i], &deadline);
+	failover = failover_assess_live(&cib, &state, statuses, &deadline);
 	return status_print(line, &(const struct status_input){&state, &cib, statuses, fencing,
-							       prefers_crm_shell(NULL)});
+							       prefers_crm_shell(NULL), failover});
 }
 
 static void on_nagios_timeout(int number)

@@ -104,17 +104,17 @@ static const char *row_parameter(const struct resource_row *row, const char *nam
 	return cib_parameter(row->input->cib, row->primitive, name) ?: "";
 }
 
-/* Returns a number that the resource's daemon publishes as a node attribute, or null. */
+/*
+ * Returns a number that the resource's daemon publishes as a node attribute, or null. Without a source,
+ * the last value is out of date.
+ */
 static json_t *row_node_attr_number(const struct resource_row *row, const char *node,
 				    const char *suffix)
 {
-	AUTO_BUF struct buf name = BUF_INIT;
-	const char *value;
+	const char *value = state_resource_node_attr(row->input->state, node, row->id, suffix);
 	long long number;
 
-	buf_addf(&name, "%s%s", row->id, suffix);
-	value = state_node_attr(row->input->state, node, name.data);
-	if (!value || !state_node_is_online(row->input->state, node) ||
+	if (!value || !row->resource->promoted || !state_node_is_online(row->input->state, node) ||
 	    num_parse(value, 0, LLONG_MAX, &number))
 		return json_null();
 	return json_integer(number);
@@ -601,11 +601,11 @@ json_t *summary_make(const struct status_input *input)
 				    "devices", "failures",
 				    json_incref(input->fencing_failures) ?: json_array());
 	json_t *json = json_pack(
-		"{s:b, s:s?, s:s, s:[], s:[], s:[], s:O, s:[], s:[], s:o, s:o, s:[], s:[]}",
+		"{s:b, s:s?, s:s, s:[], s:[], s:[], s:O, s:[], s:[], s:o, s:o, s:[], s:[], s:[]}",
 		"quorum", state->has_quorum, "dc", state->dc, "time",
 		xml_attr_or_empty(update, "time"), "nodes", "addresses", "balancers", "trees",
 		directories, "databases", "others", "directories", directories, "fencing", fencing,
-		"failures", "notices");
+		"failover", "failures", "notices");
 	struct status_summary summary = {input, json, state->has_quorum};
 
 	summary_add_nodes(state, &summary);
@@ -619,6 +619,9 @@ json_t *summary_make(const struct status_input *input)
 		if (first == instance)
 			summary_add_resource(&summary, instance);
 	}
+	JSON_EACH(service, input->failover)
+		summary_add_item(&summary, "failover", json_get_bool(service, "healthy"),
+				 json_deep_copy(service));
 	summary_add_failures(state, &summary);
 	add_degraded_attrs(state, &summary);
 	add_cluster_notices(state, &summary);

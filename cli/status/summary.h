@@ -12,6 +12,7 @@
  *	directories  resource, directory, node (the source), copies: node, lag, pending, in_sync
  *	databases    resource, node (the primary), replicas: node, lag, in_sync
  *	others       resource, agent
+ *	failover     see takeover/failover.h
  *	failures     resource, node, task, reason, degraded, healthy
  *	notices      subject, text, healthy, and for some remedy (the commands that fix it)
  *
@@ -33,6 +34,7 @@ struct status_input {
 	const json_t *daemon_statuses; /* by_instance_id of struct daemon_statuses */
 	json_t *fencing_failures;      /* the result of fencing_read_failures(), or NULL */
 	bool use_crmsh;		       /* suggest crm commands instead of pcs commands */
+	json_t *failover;	       /* the result of failover_assess(), or NULL */
 };
 
 /* Returns a new reference. */

@@ -2,7 +2,7 @@
 /*
  * Decides whether a node is a safe destination, without changing the cluster.
  *
- * The node must be online. A simulation must show that the resource moves there, that it stays there without
+ * The node must be online, and ready for every resource that would move there. A simulation must show that the resource moves there, that it stays there without
  * the temporary constraint, and that no other resource is left stopped. Every promoted role that would move,
  * including those that only follow through a colocation, must have an in-sync replica to move to.
  * The same holds for the writers of a database with two primaries.
@@ -14,12 +14,12 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/line.h"
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/writers.h"
+#include "cli/takeover/obstacles.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
 #define SUSPECT_CONSTRAINTS_MAX 12
@@ -136,9 +136,7 @@ static int check_moving_writers(const struct move *move, const struct cluster_st
 
 /*
  * Checks that the resource may be promoted on the node. An agent declines promotion with a score of
- * 0 or less, which the switchover's constraint would override, so the score is checked here. For
- * agents that report no replication status, the score and the RESOURCE-degraded attribute are the
- * only evidence.
+ * 0 or less, which the switchover's constraint would override, so the score is checked here.
  */
 static int check_promotion_allowed(const struct move *move, const char *id, const char *node,
 				   struct fault *fault)
@@ -148,7 +146,6 @@ static int check_promotion_allowed(const struct move *move, const char *id, cons
 		   *score = promotion_score_on(state, id, node);
 	const struct instance_state *standby = NULL;
 	enum agent_with_daemon agent;
-	char degraded[300];
 	int r = 0;
 
 	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
@@ -157,18 +154,27 @@ static int check_promotion_allowed(const struct move *move, const char *id, cons
 	if (!standby)
 		return candidate_reject(fault, "%s is not running on %s", id, node);
 	agent = daemon_agent_of(standby->agent);
-	(void)STR_CONCAT(degraded, id, "-degraded");
 	if (agent == DAEMON_MYSQL || agent == DAEMON_RSYNC)
 		r = check_replica_in_sync(move, agent, id, node, fault);
-	else if (state_node_attr(state, node, degraded) && !state_node_attr(state, from, degraded))
-		r = candidate_reject(fault, "%s is degraded on %s: %s", id, node,
-				     state_node_attr(state, node, degraded));
 	if (!r && (score || promotion_score_on(state, id, from)) && cib_parse_score(score) <= 0)
 		r = candidate_reject(
 			fault,
 			"the agent of %s does not allow a promotion on %s (promotion score: %s)",
 			id, node, score ? score : "none");
 	return r;
+}
+
+static int check_node_ready(const struct move *move, const struct cib_primitive *primitive,
+			    const char *node, struct fault *fault)
+{
+	const struct cluster_state *state = &move->before->state;
+	const char *from = first_serving_node(state, primitive->id);
+	AUTO_BUF struct buf reason = BUF_INIT;
+
+	if (!from || is_serving_on(state, primitive->id, node) ||
+	    !describe_unready_node(state, primitive, from, node, &reason))
+		return 0;
+	return candidate_reject(fault, "%s", reason.data);
 }
 
 static int check_affected_resources(const struct move *move, const struct cluster_state *predicted,
@@ -185,7 +191,9 @@ static int check_affected_resources(const struct move *move, const struct cluste
 	for (size_t i = 0; !r && i < cib->primitive_count; i++) {
 		const char *id = cib->primitives[i].id, *to = first_serving_node(predicted, id);
 
-		if (cib->primitives[i].promotable &&
+		if (to)
+			r = check_node_ready(move, &cib->primitives[i], to, fault);
+		if (!r && cib->primitives[i].promotable &&
 		    !move_includes_primitive(move, &cib->primitives[i]) && to &&
 		    first_serving_node(&move->before->state, id) &&
 		    !is_serving_on(&move->before->state, id, to))
@@ -283,9 +291,13 @@ int check_switchover_candidate(const struct move *move, struct move_constraint *
 		return candidate_reject(fault, "it is not a node of this cluster");
 	if (strcmp(state_node_status(node), "online") != 0)
 		return candidate_reject(fault, "its status is %s", state_node_status(node));
-	for (size_t i = 0; !r && move->promotable && i < cib->primitive_count; i++)
-		if (move_includes_primitive(move, &cib->primitives[i]))
+	for (size_t i = 0; !r && i < cib->primitive_count; i++) {
+		if (!move_includes_primitive(move, &cib->primitives[i]))
+			continue;
+		r = check_node_ready(move, &cib->primitives[i], move->to, fault);
+		if (!r && move->promotable)
 			r = check_promotion_allowed(move, cib->primitives[i].id, move->to, fault);
+	}
 	if (!r)
 		r = check_moving_writers(move, NULL, fault);
 	if (r)

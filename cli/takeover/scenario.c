@@ -5,6 +5,9 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
+/* Pacemaker gives 1 to a node from which a colocated resource is banned, so this must be higher. */
+#define RESTORED_PROMOTION_SCORE "100"
+
 struct scenario scenario_make(const struct cib *cib)
 {
 	return (struct scenario){.original = cib,
@@ -95,6 +98,63 @@ void scenario_clear_failures(struct scenario *scenario, const char *primitive, c
 		}
 	if (has_failed)
 		xml_remove(xml_find_child(histories, "lrm_resource", "id", primitive));
+}
+
+static void end_administrative_states(const struct scenario *scenario)
+{
+	const xmlNode *configuration = xml_child(scenario_root(scenario), "configuration");
+
+	XML_EACH_IN_TREE(pair, xml_child(configuration, "nodes"))
+		if (word_is_in(xml_attr_or_empty(pair, "name"), "standby maintenance"))
+			xml_set_attr(pair, "value", "off");
+	XML_EACH_IN_TREE(element, xml_child(configuration, "constraints"))
+		if (starts_with(xml_attr_or_empty(element, "id"), "cli-ban-") &&
+		    xml_get_attr(element, "score"))
+			xml_set_attr(element, "score", "0");
+}
+
+static void copy_node_attrs(struct scenario *scenario, const char *model_node, const char *node)
+{
+	const xmlNode *model =
+		xml_find_child(scenario->original->status, "node_state", "uname", model_node);
+
+	XML_EACH_IN_TREE(pair, xml_child(model, "transient_attributes")) {
+		const char *name = xml_get_attr(pair, "name");
+
+		if (!name || starts_with(name, "fail-count-") ||
+		    word_is_in(name, "standby maintenance shutdown terminate"))
+			continue;
+		scenario_set_node_attr(scenario, node, name,
+				       starts_with(name, "master-") ?
+					       RESTORED_PROMOTION_SCORE :
+					       xml_attr_or_empty(pair, "value"));
+	}
+}
+
+static void restore_node(struct scenario *scenario, const xmlNode *node, const char *model_node)
+{
+	const char *name = xml_attr_or_empty(node, "uname");
+	const xmlNode *state;
+
+	xml_remove(scenario_node_state(scenario, name));
+	state = xml_add_child(xml_child(scenario_root(scenario), "status"), "node_state", "id",
+			      xml_get_attr(node, "id"));
+	xml_set_attr(state, "uname", name);
+	xml_set_attr(state, "in_ccm", "true");
+	xml_set_attr(state, "crmd", "online");
+	xml_set_attr(state, "join", "member");
+	xml_set_attr(state, "expected", "member");
+	copy_node_attrs(scenario, model_node, name);
+}
+
+void scenario_restore_nodes(struct scenario *scenario, const char *model_node)
+{
+	end_administrative_states(scenario);
+	/* A remote node is online if its connection runs, which the scheduler arranges. */
+	XML_EACH(node, cib_section(scenario->original, "nodes"), "node")
+		if (!xml_attr_equals(node, "uname", model_node) &&
+		    !xml_attr_equals(node, "type", "remote"))
+			restore_node(scenario, node, model_node);
 }
 
 int scenario_simulate(const struct scenario *scenario, const struct deadline *deadline,

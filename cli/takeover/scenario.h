@@ -27,6 +27,12 @@ void scenario_set_node_attr(struct scenario *scenario, const char *node, const c
 /* Imitates a cleanup, if the primitive has a fail count on the node. */
 void scenario_clear_failures(struct scenario *scenario, const char *primitive, const char *node);
 
+/*
+ * Leaves only what the configuration intends. Every other node becomes online and idle, with the transient
+ * attributes of the model node and no failures. Standby, maintenance and the bans of crm_resource end.
+ */
+void scenario_restore_nodes(struct scenario *scenario, const char *model_node);
+
 /* Returns 0, or -errno with the fault set. */
 int scenario_simulate(const struct scenario *scenario, const struct deadline *deadline,
 		      struct fault *fault, struct scheduler_result *ret_schedule);

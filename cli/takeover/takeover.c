@@ -7,6 +7,7 @@
 #include "cli/memory.h"
 #include "cli/takeover/scenario.h"
 #include "cli/text.h"
+#include "ocf/readiness_report.h"
 
 /* Returns NULL if the node may be available; the scheduler has the last word. */
 static const char *describe_unavailable_node(const struct cib *cib, const char *node)
@@ -15,15 +16,15 @@ static const char *describe_unavailable_node(const struct cib *cib, const char *
 
 	/* Pacemaker 2.1.7 and later store the time at which the controller joined, or 0. */
 	if (!state || word_is_in(xml_attr_or_empty(state, "crmd"), "offline 0"))
-		return "it is offline";
+		return "offline";
 	if (cib_node_attr_nvpair_if_true(cib, node, "maintenance"))
-		return "it is in maintenance";
+		return "in maintenance";
 	if (cib_node_attr_nvpair_if_true(cib, node, "standby"))
-		return "it is in standby";
+		return "in standby";
 	return NULL;
 }
 
-static struct takeover_node *takeover_find_node(const struct takeover *takeover, const char *name)
+struct takeover_node *takeover_find_node(const struct takeover *takeover, const char *name)
 {
 	for (size_t i = 0; i < takeover->node_count; i++)
 		if (!strcmp(takeover->nodes[i].name, name))
@@ -40,7 +41,7 @@ static void takeover_add_node(struct takeover *takeover, const struct cib *cib, 
 	ARRAY_PUSH(takeover->nodes, takeover->node_count, (struct takeover_node){.name = name});
 	obstacle = describe_unavailable_node(cib, name);
 	if (obstacle)
-		takeover_exclude(takeover, name, "%s", obstacle);
+		takeover_exclude(takeover, name, "%s is %s", name, obstacle);
 }
 
 struct takeover takeover_make(const struct cib *cib, const struct cib_primitive *primitive,
@@ -97,7 +98,7 @@ static void prepare_scenario(struct scenario *scenario, const struct takeover *t
 		if (takeover->nodes[i].verdict != TAKEOVER_UNDECIDED)
 			scenario_ban(scenario, primitive, node);
 		else if (cib_resource_node_attr(scenario->original, node, primitive->id,
-						"-unready"))
+						UNREADY_ATTRIBUTE_SUFFIX))
 			scenario_clear_failures(scenario, primitive->id, node);
 	}
 }
@@ -141,21 +142,30 @@ static bool any_node_is_undecided(const struct takeover *takeovers, size_t count
 	return false;
 }
 
-int takeover_decide(const struct cib *cib, struct takeover *takeovers, size_t count,
-		    enum takeover_cause cause, const struct deadline *deadline, struct fault *fault)
+static struct scenario scenario_of_plan(const struct takeover_plan *plan, const char *from)
+{
+	struct scenario scenario = scenario_make(plan->cib);
+
+	/* Unlike a failure of the node, this does not make the result depend on its fencing. */
+	if (plan->node_is_lost)
+		scenario_set_node_attr(&scenario, from, "standby", "on");
+	return scenario;
+}
+
+int takeover_decide(const struct takeover_plan *plan, struct takeover *takeovers, size_t count,
+		    struct fault *fault)
 {
 	AUTO_SCENARIO struct scenario scenario = {.document = NULL};
 
-	if (!any_node_is_undecided(takeovers, count))
+	if (!plan->simulations_max || !any_node_is_undecided(takeovers, count))
 		return 0;
-	scenario = scenario_make(cib);
-	if (cause == TAKEOVER_AFTER_NODE_LOSS)
-		scenario_set_node_attr(&scenario, takeovers->from, "standby", "on");
+	scenario = scenario_of_plan(plan, takeovers->from);
 	for (size_t i = 0; i < count; i++)
 		prepare_scenario(&scenario, &takeovers[i]);
-	while (any_node_is_undecided(takeovers, count)) {
+	for (size_t left = plan->simulations_max; left && any_node_is_undecided(takeovers, count);
+	     left--) {
 		AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
-		const int r = scenario_simulate(&scenario, deadline, fault, &schedule);
+		const int r = scenario_simulate(&scenario, plan->deadline, fault, &schedule);
 
 		if (r)
 			return r;
@@ -163,4 +173,20 @@ int takeover_decide(const struct cib *cib, struct takeover *takeovers, size_t co
 			record_placement(&scenario, &schedule, &takeovers[i]);
 	}
 	return 0;
+}
+
+int takeover_decide_intention(const struct takeover_plan *plan, struct takeover *takeovers,
+			      size_t count, struct fault *fault)
+{
+	AUTO_SCENARIO struct scenario scenario = scenario_of_plan(plan, takeovers->from);
+	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
+	int r;
+
+	scenario_restore_nodes(&scenario, takeovers->from);
+	r = scenario_simulate(&scenario, plan->deadline, fault, &schedule);
+	for (struct takeover *one = takeovers; !r && one < takeovers + count; one++)
+		for (size_t i = 0; i < one->node_count; i++)
+			one->is_intended |=
+				schedule_hands_over(&schedule, one->primitive, one->nodes[i].name);
+	return r;
 }

@@ -29,6 +29,7 @@ struct takeover {
 	const char *from;
 	struct takeover_node *nodes; /* all others, in the order of the CIB; owned */
 	size_t node_count;
+	bool is_intended; /* set by takeover_decide_intention() */
 };
 
 /* Lists the other nodes, and excludes those that the CIB shows to be unavailable. */
@@ -38,23 +39,34 @@ void takeover_release(struct takeover *takeover);
 
 #define AUTO_TAKEOVER CLEANUP(takeover_release)
 
+/* Returns NULL if the name is not that of another node. */
+struct takeover_node *takeover_find_node(const struct takeover *takeover, const char *name);
+
 /* Excludes a node that is still undecided. Other names are ignored. */
 PRINTF_LIKE(3, 4)
 void takeover_exclude(struct takeover *takeover, const char *node, const char *format, ...);
 
 size_t takeover_count(const struct takeover *takeover, enum takeover_verdict verdict);
 
-enum takeover_cause {
-	TAKEOVER_AFTER_REFUSAL,	  /* the node refuses these resources, and keeps the others */
-	TAKEOVER_AFTER_NODE_LOSS, /* it runs nothing any more */
+struct takeover_plan {
+	const struct cib *cib;
+	bool node_is_lost; /* otherwise it refuses these resources, and keeps the others */
+	size_t simulations_max;
+	const struct deadline *deadline;
 };
 
 /*
- * Decides the remaining nodes of resources that all leave the same node. Each simulation finds at most one
- * more node for each resource. A resource's failures are ignored on a node that publishes RESOURCE-unready,
- * because its agent clears them when they matter. Returns 0, or -errno with the fault set; the verdicts
- * reached until then remain valid.
+ * Decides the remaining nodes of resources that all leave the same node. Each simulation finds one more
+ * node for each resource, so a limit on them can leave nodes undecided. A resource's failures are ignored
+ * on a node that publishes RESOURCE-unready, because its agent clears them when they matter. Returns 0, or
+ * -errno with the fault set; the verdicts reached until then remain valid.
  */
-int takeover_decide(const struct cib *cib, struct takeover *takeovers, size_t count,
-		    enum takeover_cause cause, const struct deadline *deadline,
+int takeover_decide(const struct takeover_plan *plan, struct takeover *takeovers, size_t count,
 		    struct fault *fault);
+
+/*
+ * Sets is_intended if another node would take the resource over, were all nodes in service and healthy.
+ * That takes one simulation. Returns 0, or -errno with the fault set.
+ */
+int takeover_decide_intention(const struct takeover_plan *plan, struct takeover *takeovers,
+			      size_t count, struct fault *fault);

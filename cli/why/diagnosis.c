@@ -104,7 +104,8 @@ void inactive_reason_release(struct inactive_reason *reason)
 	fixes_release(&reason->fixes);
 }
 
-void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reasons)
+void append_published_reasons(const struct diagnosis *diagnosis, const char *suffix,
+			      struct buf *reasons)
 {
 	const size_t length = strlen(diagnosis->rsc_id);
 
@@ -118,7 +119,7 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 			name += length;
 			if (*name == ':') /* an instance of a globally unique clone */
 				name += strspn(name, ":0123456789");
-			if (strcmp(name, "-degraded") != 0)
+			if (strcmp(name, suffix) != 0)
 				continue;
 			buf_addf(reasons, "%s %s: ", reasons->length ? ";" : "",
 				 xml_attr_or_empty(node, "name"));

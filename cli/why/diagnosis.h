@@ -94,8 +94,9 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis);
 /* Prints the CIB without diagnosis->blockers, and without the parts that cannot affect the resource. */
 void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text);
 
-/* Appends " NODE: REASON; ..." for each node with the attribute RESOURCE-degraded. */
-void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reasons);
+/* Appends " NODE: REASON; ..." for each node with the attribute named RESOURCE and the suffix. */
+void append_published_reasons(const struct diagnosis *diagnosis, const char *suffix,
+			      struct buf *reasons);
 
 /* Suggests the status command of the resource's agent, if it has one. Returns whether it does. */
 bool suggest_status_command(const struct diagnosis *diagnosis);

@@ -385,7 +385,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 			    cib_parse_score(xml_get_attr(attribute, "value")) >= 0)
 				return false;
 	}
-	append_degraded_reasons(diagnosis, &reasons);
+	append_published_reasons(diagnosis, "-degraded", &reasons);
 	append_latest_failures(diagnosis, &reasons);
 	findings_add(
 		diagnosis->findings,

@@ -16,6 +16,7 @@
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
 #include "cli/why/diagnosis.h"
+#include "ocf/readiness_report.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */
 #define VERIFIED_FIXES_MAX 16
@@ -135,6 +136,20 @@ static bool explain_withheld_address(const struct diagnosis *diagnosis)
 	return false;
 }
 
+/* Whether an unready node matters is decided by `quorate status`: the resource may not belong there. */
+static void explain_unready_nodes(const struct diagnosis *diagnosis, struct findings *notes)
+{
+	AUTO_BUF struct buf reasons = BUF_INIT;
+
+	append_published_reasons(diagnosis, UNREADY_ATTRIBUTE_SUFFIX, &reasons);
+	if (!reasons.length)
+		return;
+	notes->current_rule = "unready";
+	notes->current_resource = diagnosis->rsc_id;
+	findings_add(notes, "%s is not ready on%s", diagnosis->rsc_id, reasons.data);
+	notes->current_resource = NULL;
+}
+
 static void explain_resource(const struct diagnosis *diagnosis, struct explanation *explanation)
 {
 	AUTO_BUF struct buf reasons = BUF_INIT;
@@ -145,9 +160,10 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	else
 		explain_inactive_resource(*diagnosis, explanation);
 	explain_instance_problems(*diagnosis, explanation);
+	explain_unready_nodes(diagnosis, &explanation->unready_notes);
 	if (explain_withheld_address(diagnosis))
 		return;
-	append_degraded_reasons(diagnosis, &reasons);
+	append_published_reasons(diagnosis, "-degraded", &reasons);
 	if (!reasons.length)
 		return;
 	diagnosis->findings->current_rule = "degraded";
@@ -335,6 +351,7 @@ void explanation_release(struct explanation *explanation)
 	findings_release(&explanation->findings);
 	findings_release(&explanation->pending_stop_findings);
 	findings_release(&explanation->instance_findings);
+	findings_release(&explanation->unready_notes);
 	buf_release(&explanation->resource_status_text);
 }
 
@@ -346,11 +363,12 @@ static int print_explanation(const struct command_line *line, const struct expla
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command_has_option(line, "json")) {
-		json_t *json = json_pack("{s:o, s:o, s:o, s:s*}", "findings",
+		json_t *json = json_pack("{s:o, s:o, s:o, s:o, s:s*}", "findings",
 					 findings_to_json(&explanation->findings), "stopping",
 					 findings_to_json(&explanation->pending_stop_findings),
 					 "instances",
 					 findings_to_json(&explanation->instance_findings),
+					 "unready", findings_to_json(&explanation->unready_notes),
 					 "not_examined", explanation->findings.skipped_checks_note);
 
 		json_dump_and_free(json, JSON_INDENT(2), &text);
@@ -361,6 +379,8 @@ static int print_explanation(const struct command_line *line, const struct expla
 		findings_print(&explanation->pending_stop_findings, &text);
 		findings_print(&explanation->instance_findings, &text);
 		findings_print_summary(count, explanation->findings.skipped_checks_note, &text);
+		findings_print_notes("Nodes that are not ready", &explanation->unready_notes,
+				     &text);
 	}
 	if (command_print(line, &text))
 		return CLI_EXIT_CLUSTER_UNREADABLE;

@@ -69,6 +69,8 @@ static void check(const struct planted *mistake, struct findings *findings)
 	read_metadata(&input.agent_catalog);
 	check_input_load_state_and_deps(&input);
 	rules_run(&input, findings);
+	if (mistake && !strcmp(mistake->rule, "stopped-monitor-missing"))
+		rules_run_table(advice_rules, &input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);
 }
@@ -295,7 +297,7 @@ static void test_prints_findings_as_json(void **state)
 	findings_add_fix(&findings, "one");
 	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);
-	assert_int_equal(findings_report_json(&findings, &corosync, &text), 0);
+	assert_int_equal(findings_report_json(&findings, &FINDINGS_INIT, &corosync, &text), 0);
 	assert_int_equal(json_parse(text.data, text.length, NULL, &json), 0);
 	assert_string_equal(json_scalar_text_at(json, "findings[0].rule", value, sizeof(value)),
 			    "some-rule");

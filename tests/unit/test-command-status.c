@@ -39,7 +39,8 @@ static json_t *summarize(const struct planted *planted)
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &json), 0);
 	fencing = fencing_failures_to_json(&state, &EVENTS_INIT);
-	summary = summary_make(&(const struct status_input){&state, &cib, json, fencing, false});
+	summary = summary_make(
+		&(const struct status_input){&state, &cib, json, fencing, false, NULL});
 	assert_non_null(summary);
 	return summary;
 }
@@ -123,6 +124,25 @@ static void test_failing_track_check_is_noted_but_healthy(void **unused)
 	assert_non_null(strstr(screen.data, "check fails on n3"));
 }
 
+static void test_lag_attribute_is_ignored_without_a_source(void **unused)
+{
+	for (int has_source = 0; has_source <= 1; has_source++) {
+		AUTO_BUF struct buf monitor = BUF_INIT;
+		AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
+		AUTO_JSON json_t *summary = NULL;
+
+		planted_read("status.xml", NULL, &monitor);
+		assert_true(replace(&monitor, "master-web\" value=\"5", "www-lag\" value=\"0"));
+		assert_true(has_source ||
+			    replace(&monitor, "\"1\" online=\"true", "\"1\" online=\"false"));
+		assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
+		summary = summary_make(
+			&(const struct status_input){.state = &state, .cib = &CIB_INIT});
+		assert_int_equal(json_is_integer(json_at(summary, "directories[0].copies[0].lag")),
+				 has_source);
+	}
+}
+
 /* Prints the status of the cluster with two primaries and this agent for db-ip. Returns whether it is healthy. */
 static bool print_dual_primary_status(const char *agent, const char *daemon, struct buf *screen)
 {
@@ -180,7 +200,7 @@ static const struct nagios_case {
 	const char *text;
 } nagios_cases[] = {
 	{"n1", "n1", 0,
-	 "QUORATE OK - nodes online: 3, resources serving: 5, disabled: 0 | readable=1;;;0;1 nodes_online=3;;;0;3 resources_serving=5;;;0 resources_down=0;;;0 resources_disabled=0;;;0 failures=0;;;0\n"},
+	 "QUORATE OK - nodes online: 3, resources serving: 5, disabled: 0 | readable=1;;;0;1 nodes_online=3;;;0;3 resources_serving=5;;;0 resources_down=0;;;0 resources_disabled=0;;;0 failures=0;;;0 failovers_impossible=0;;;0\n"},
 	{DB_IP "\"Started\"", DB_IP "\"Stopped\" target_role=\"Stopped\"", 0, "disabled=1;"},
 	{"stonith-enabled=\"true", "stonith-enabled=\"false", 0, "fencing is off"},
 	{"\"3\" online=\"true\" standby=\"false", "\"3\" online=\"true\" standby=\"true", 1,
@@ -263,6 +283,7 @@ int main(void)
 		cmocka_unit_test(test_status_lines_fit_80_columns),
 		cmocka_unit_test(test_status_reports_abnormal_states),
 		cmocka_unit_test(test_failing_track_check_is_noted_but_healthy),
+		cmocka_unit_test(test_lag_attribute_is_ignored_without_a_source),
 		cmocka_unit_test(test_unprotected_address_is_reported_with_its_fix),
 		cmocka_unit_test(test_old_watcher_is_noted_but_healthy),
 		cmocka_unit_test(test_prints_status_in_nagios_format),

@@ -47,6 +47,23 @@ static void test_healthy_cluster_has_no_findings(void **state)
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
 }
 
+static void test_unready_node_is_noted_but_no_finding(void **state)
+{
+	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
+	AUTO_BUF struct buf from = BUF_INIT, to = BUF_INIT;
+
+	buf_adds(&from, "<nvpair id=\"status-2-db\"");
+	buf_addf(&to, "<nvpair id='a' name='web-ip-unready' value='unable: no carrier'/>%s",
+		 from.data);
+	assert_int_equal(run(&(const struct planted){.from = {from}, .to = {to}, .changes = 1},
+			     NULL, NULL, &explanation),
+			 0);
+	assert_int_equal(explanation.findings.count, 0);
+	assert_int_equal(explanation.unready_notes.count, 1);
+	assert_string_equal(explanation.unready_notes.items[0].text.data,
+			    "web-ip is not ready on n2: unable: no carrier");
+}
+
 static void test_why_command_rejects_unknown_resource(void **state)
 {
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
@@ -159,6 +176,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_healthy_cluster_has_no_findings),
+		cmocka_unit_test(test_unready_node_is_noted_but_no_finding),
 		cmocka_unit_test(test_why_command_rejects_unknown_resource),
 		cmocka_unit_test(test_explains_state_of_clone_instances),
 		cmocka_unit_test(test_explains_why_resource_is_inactive),

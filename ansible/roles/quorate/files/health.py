@@ -47,6 +47,17 @@ def stopped_services() -> List[str]:
             if not resource["disabled"] and (not resource["nodes"] or resource["promoted"] == [] or is_withheld(resource))]
 
 
+def services_bound_to_this_node() -> List[str]:
+    """Returns the services that would stop with this node. An earlier release does not report them."""
+    node = run("crm_node", "--name").stdout.strip()
+    result = run("quorate", "status", "--json")
+    if result.returncode not in (0, 1):
+        return ["quorate status failed: " + result.stderr]
+    return [f"no other node could take over {service['resource']}: {service['reason']}"
+            for service in json.loads(result.stdout).get("failover", [])
+            if service["nodes"] == [node] and service["possible"] is False]
+
+
 def describe(finding: Dict[str, Any]) -> str:
     lines = [f"{finding['rule']}: {finding['text']}"]
     if finding["rule"] == "fence-device-failed":  # the CIB does not contain the agent's message
@@ -77,9 +88,13 @@ def wait_for_none(query: Callable[[], List[str]], seconds: float, transient: str
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--degraded", action="store_true", help="require only that every service runs")
+    parser.add_argument("--leaving", action="store_true", help="require only that other nodes could take over")
     parser.add_argument("seconds", type=float)
     parser.add_argument("ignored", nargs="*", help="rules of quorate check")
     arguments = parser.parse_args()
+    if arguments.leaving:
+        wait_for_none(services_bound_to_this_node, arguments.seconds)
+        return
     if arguments.degraded:
         wait_for_none(stopped_services, arguments.seconds)
         return

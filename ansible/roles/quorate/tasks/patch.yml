@@ -10,6 +10,14 @@
     quorate_health_ignore: [daemon-replaced, mariadb-upgrade-pending]
     quorate_health_timeout: 10
 
+# The status is healthy with a service that is pinned to this node, but the standby would stop it.
+- name: Stop unless other nodes could take over the services of this one
+  ansible.builtin.script:
+    cmd: health.py --leaving 10
+    executable: "{{ quorate_python }}"
+  changed_when: false
+  check_mode: false
+
 - name: Find Quorate's packages and refresh the package lists
   ansible.builtin.include_tasks: fetch_packages.yml
   vars:

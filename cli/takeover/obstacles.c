@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/takeover/obstacles.h"
+
+#include <string.h>
+
+#include "cli/daemons.h"
+#include "cli/memory.h"
+#include "cli/text.h"
+#include "ocf/readiness_report.h"
+
+/* A clone's other instances are running, and have their ordinary monitor. */
+bool reports_readiness_when_stopped(const struct cib_primitive *primitive)
+{
+	return !primitive->clone &&
+	       word_is_in(primitive->agent, "ocf:quorate:vip ocf:quorate:floatip ocf:quorate:ipvs");
+}
+
+bool describe_unready_node(const struct cluster_state *state, const struct cib_primitive *primitive,
+			   const char *from, const char *node, struct buf *reason)
+{
+	const char *id = primitive->id;
+	const char *unready = state_resource_node_attr(state, node, id, UNREADY_ATTRIBUTE_SUFFIX);
+	const char *degraded = state_resource_node_attr(state, node, id, "-degraded");
+	const bool may_be_shared = state_resource_node_attr(state, from, id, "-degraded");
+	/* A replica's daemon tells precisely whether it can be promoted, and also publishes mere warnings. */
+	const enum agent_with_daemon agent = daemon_agent_of(primitive->agent);
+	const bool replicates = agent == DAEMON_MYSQL || agent == DAEMON_RSYNC;
+
+	if (unready && (!may_be_shared || readiness_parse(unready).level == READINESS_UNABLE)) {
+		buf_addf(reason, "%s is not ready on %s: ", id, node);
+		unescape_xml_entities(readiness_parse(unready).reason, reason);
+		return true;
+	}
+	if (!degraded || may_be_shared || replicates || !primitive->promotable)
+		return false;
+	buf_addf(reason, "%s is degraded on %s: ", id, node);
+	unescape_xml_entities(degraded, reason);
+	return true;
+}
+
+static const xmlNode *find_ban(const struct cluster_state *state,
+			       const struct cib_primitive *primitive, const char *node)
+{
+	XML_EACH(ban, state_section(state, "bans"), "ban")
+		if (xml_attr_equals(ban, "node", node) &&
+		    resource_or_ancestor_has_id(primitive->element,
+						xml_attr_or_empty(ban, "resource")))
+			return ban;
+	return NULL;
+}
+
+/* crm_mon names the rule of a constraint that has one. */
+static const char *constraint_of_ban(const struct cib *cib, const xmlNode *ban)
+{
+	const char *id = xml_attr_or_empty(ban, "id");
+
+	return xml_attr_or(xml_find_self_or_ancestor(cib_element(cib, id), "rsc_location"), "id",
+			   id);
+}
+
+static bool is_running_on(const struct cluster_state *state, const char *id, const char *node)
+{
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
+		if (instance->running && !strcmp(instance->node, node))
+			return true;
+	return false;
+}
+
+static bool describe_refused_promotion(const struct cluster_state *state, const char *id,
+				       const char *node, struct buf *reason)
+{
+	const char *degraded = state_resource_node_attr(state, node, id, "-degraded");
+	AUTO_BUF struct buf name = BUF_INIT;
+	const char *score;
+
+	buf_addf(&name, "master-%s", id);
+	score = state_node_attr(state, node, buf_text_or_exit(&name));
+	if (score && cib_parse_score(score) >= 0)
+		return false;
+	buf_addf(reason, "the agent of %s does not allow a promotion on %s%s", id, node,
+		 degraded ? ": " : "");
+	unescape_xml_entities(degraded ?: "", reason);
+	return true;
+}
+
+bool describe_placement_obstacle(const struct cib *cib, const struct cluster_state *state,
+				 const struct cib_primitive *primitive, const char *node,
+				 struct buf *reason)
+{
+	const char *id = primitive->id;
+	const xmlNode *ban = find_ban(state, primitive, node);
+	const xmlNode *failure = state_last_failure(state, id, node);
+	const bool is_running = is_running_on(state, id, node);
+
+	if (ban)
+		buf_addf(reason, "constraint %s bans %s from %s", constraint_of_ban(cib, ban), id,
+			 node);
+	else if (failure && !is_running)
+		buf_addf(reason, "%s has failed on %s: %s", id, node,
+			 state_failure_reason(failure));
+	else if (primitive->clone && !is_running)
+		buf_addf(reason, "%s is not running on %s", id, node);
+	else
+		return primitive->promotable && describe_refused_promotion(state, id, node, reason);
+	return true;
+}

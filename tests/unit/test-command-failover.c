@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Whether each service would survive the loss of a node. Pacemaker's scheduler runs on changed copies of
+ * tests/unit/command/sound.xml; most cases are in the file failovers there.
+ */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "base/deadline.h"
+#include "cli/json_members.h"
+#include "cli/metrics/samples.h"
+#include "cli/status/nagios.h"
+#include "cli/status/screen.h"
+#include "cli/status/summary.h"
+#include "cli/takeover/failover.h"
+#include "planted.h"
+
+#define TIME_MS 600000
+
+#define VOTES(expected, total, quorum, flags, members)                                             \
+	"Nodes: 3\nNode ID: 1\nExpected votes:   " #expected "\nHighest expected: " #expected      \
+	"\nTotal votes:      " #total "\nQuorum:           " #quorum                               \
+	"  \nFlags:            Quorate " flags " \n\n    Nodeid      Votes Name\n" members
+#define TWO_MEMBERS "         1          1 192.0.2.1 (local)\n         2          1 192.0.2.2\n"
+
+struct scene {
+	struct cib cib;
+	struct cluster_state state;
+	json_t *failover, *summary;
+	struct status_input status;
+};
+
+static void scene_release(struct scene *scene)
+{
+	json_decref(scene->summary);
+	json_decref(scene->failover);
+	state_release(&scene->state);
+	cib_release(&scene->cib);
+}
+
+#define AUTO_SCENE CLEANUP(scene_release) struct scene
+
+/* `input` supplies the votes, the daemons' statuses and, optionally, the deadline of the simulations. */
+static void assess(struct scene *scene, const struct planted *planted, struct failover_input input)
+{
+	const struct deadline deadline = deadline_in(TIME_MS);
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	planted_read("sound.xml", planted, &xml);
+	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &scene->cib), 0);
+	assert_int_equal(state_read(&scene->cib, &deadline, NULL, &scene->state), 0);
+	input.cib = &scene->cib;
+	input.state = &scene->state;
+	input.deadline = input.deadline ?: &deadline;
+	scene->failover = failover_assess(&input);
+	scene->status = (struct status_input){
+		.state = &scene->state, .cib = &scene->cib, .failover = scene->failover};
+	scene->summary = summary_make(&scene->status);
+}
+
+static void expect_row(const struct scene *scene, const char *id, bool healthy, const char *text)
+{
+	const struct screen_section *section = screen_sections;
+	AUTO_BUF struct buf row = BUF_INIT;
+
+	while (strcmp(section->json_path, "failover") != 0)
+		section++;
+	JSON_EACH(item, json_object_get(scene->summary, "failover")) {
+		if (!json_member_equals(item, "resource", id))
+			continue;
+		assert_string_equal(screen_item_text(scene->summary, section, item, &row), text);
+		assert_int_equal(json_get_bool(item, "healthy"), healthy);
+		assert_int_equal(json_get_bool(scene->summary, "healthy"), healthy);
+		return;
+	}
+	fail_msg("%s has no row", id);
+}
+
+static void expect_planted(const struct planted *planted)
+{
+	AUTO_SCENE scene = {.failover = NULL};
+
+	assess(&scene, planted, (struct failover_input){.cib = NULL});
+	expect_row(&scene, planted->subject, !strcmp(planted->rule, "yes"), planted->text.data);
+}
+
+static void test_names_the_candidates_or_the_obstacles(void **state)
+{
+	assert_true(planted_each("failovers", expect_planted) >= 12);
+}
+
+static void test_replica_that_is_out_of_sync_is_no_candidate(void **state)
+{
+	AUTO_SCENE scene = {.failover = NULL};
+	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_JSON json_t *daemons = NULL;
+
+	planted_read("status.json", NULL, &text);
+	assert_int_equal(json_parse(text.data, text.length, NULL, &daemons), 0);
+	assess(&scene, NULL, (struct failover_input){.daemon_statuses = daemons});
+	expect_row(
+		&scene, "db-ip", true,
+		"to n1 (readiness is not monitored); db is not in sync on n3: it is not in the in-sync set");
+}
+
+static void test_loss_of_quorum_reaches_nagios_and_the_metrics(void **state)
+{
+	AUTO_SCENE scene = {.failover = NULL};
+	AUTO_BUF struct buf line = BUF_INIT, metrics = BUF_INIT;
+	AUTO_JSON json_t *families = json_object();
+
+	assess(&scene, NULL,
+	       (struct failover_input){.votes = votes_parse(VOTES(3, 2, 2, "", TWO_MEMBERS))});
+	expect_row(&scene, "www", false,
+		   "no node could take over: the cluster would lose quorum without n1 or n2");
+	assert_int_equal(nagios_print(&scene.status, scene.summary, &line), NAGIOS_WARNING);
+	assert_non_null(strstr(line.data, "WARNING - db: no node could take over"));
+	assert_non_null(strstr(line.data, " resources_serving=5;"));
+	assert_non_null(strstr(line.data, " failovers_impossible=5;"));
+	samples_add_failover(families, scene.failover);
+	exposition_print(families, &metrics);
+	assert_non_null(strstr(metrics.data, "quorate_failover_possible{resource=\"db\"} 0\n"));
+	assert_non_null(strstr(metrics.data, "quorate_failover_intended{resource=\"db\"} 1\n"));
+	assert_null(strstr(metrics.data, "quorate_failover_candidate"));
+}
+
+static void test_failed_simulation_is_not_healthy(void **state)
+{
+	const struct deadline passed = deadline_in(0);
+	AUTO_SCENE scene = {.failover = NULL};
+
+	assess(&scene, NULL, (struct failover_input){.deadline = &passed});
+	assert_true(json_is_null(json_at(scene.summary, "failover[0].possible")));
+	assert_false(json_get_bool(scene.summary, "healthy"));
+}
+
+static void test_quorum_after_the_loss_of_a_node(void **state)
+{
+	static const struct {
+		const char *text;
+		bool needs_n1, needs_n2;
+	} cases[] = {
+		{"Cannot initialize QUORUM service\n", false, false},
+		{VOTES(2, 2, 2, "", TWO_MEMBERS), true, true},
+		{VOTES(2, 2, 1, "2Node WaitForAll", TWO_MEMBERS), false, false},
+		{VOTES(2, 2, 2, "AutoTieBreaker", TWO_MEMBERS), true, false},
+		{VOTES(3, 3, 2, "Qdevice", TWO_MEMBERS "   0   1   Qdevice\n"), false, false},
+		{VOTES(3, 2, 2, "Qdevice", TWO_MEMBERS "   0   0   Qdevice (votes 1)\n"), true,
+		 true},
+		{VOTES(3, 3, 2, "", "   1   1 a\n   2   2 b\n"), false, true},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const struct votes votes = votes_parse(cases[i].text);
+
+		assert_int_equal(votes_depend_on_node(&votes, 1), cases[i].needs_n1);
+		assert_int_equal(votes_depend_on_node(&votes, 2), cases[i].needs_n2);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_names_the_candidates_or_the_obstacles),
+		cmocka_unit_test(test_replica_that_is_out_of_sync_is_no_candidate),
+		cmocka_unit_test(test_loss_of_quorum_reaches_nagios_and_the_metrics),
+		cmocka_unit_test(test_failed_simulation_is_not_healthy),
+		cmocka_unit_test(test_quorum_after_the_loss_of_a_node),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
