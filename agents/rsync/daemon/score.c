@@ -84,14 +84,15 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node",
 				 d->instance.config->directory);
+	if (state == COPY_OUTDATED)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
+			instance_node_name(&d->instance,
+					   d->local_copy.state.unreceived_change_node));
 	return fault_set(
 		fault, FAULT_GENERIC, -ESTALE,
-		"this copy is %s: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-		condition,
-		state == COPY_OUTDATED ?
-			instance_node_name(&d->instance,
-					   d->local_copy.state.unreceived_change_node) :
-			"a node with a complete one");
+		"this copy is incomplete: waiting for a node with a complete one; to promote this node anyway, run quorate-rsync accept");
 }
 
 /* Returns whether no node is known to have been the source yet. */

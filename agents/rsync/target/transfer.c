@@ -829,6 +829,15 @@ static bool add_next_missing_path(struct transfer *t)
 	return true;
 }
 
+/* A large file that exists here, such as a busy log, could defer a deletion indefinitely. */
+static bool has_skipped_new_large_file(const struct transfer *t)
+{
+	for (size_t i = 0; i < t->skipped_large_files.count; i++)
+		if (!is_large_local_file(t, t->skipped_large_files.items[i].path))
+			return true;
+	return false;
+}
+
 /* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
 void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory)
 {
@@ -858,7 +867,7 @@ void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *director
 		add_pending_new_path(t, path);
 	large = large_files_get_status(options->large_files);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_files_outstanding = (large.pending_count || t->skipped_large_files.count) &&
+	t->large_files_outstanding = (large.missing_count || has_skipped_new_large_file(t)) &&
 				     !large.failing;
 }
 
