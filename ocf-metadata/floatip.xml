@@ -7,9 +7,9 @@ private address or route to the node where the resource is active, through the
 provider's API.
 
 start succeeds only after the API shows the address on this server. An API
-failure is never reported as "not running", and it fails a stop if the address
-may still be here. monitor queries the instance's metadata service if that
-lists the address, and the API once per api_interval.</longdesc>
+failure is reported as degraded. With stop=release, it fails a stop if the
+address may still be here. monitor queries the instance's metadata service if
+that lists the address, and the API once per api_interval.</longdesc>
   <shortdesc lang="en">a cloud's floating IP address</shortdesc>
   <parameters>
     <parameter name="provider" unique="0" required="1" reloadable="0">
@@ -183,20 +183,23 @@ readable only by root.</longdesc>
     <parameter name="api_interval" unique="0" required="0" reloadable="1">
       <longdesc lang="en">How often monitor queries the API for the owner of the address. In between, it
 uses the metadata service if that lists the address, or else the last result.
-Units: ms, s (the default), min, h. Range: 0 to 24h.</longdesc>
+A standby node checks its access to the API at the same interval. Units: ms, s
+(the default), min, h. Range: 0 to 24h.</longdesc>
       <shortdesc lang="en">interval between API queries</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
     <parameter name="api_grace" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">While the API is unavailable, monitor reports its last result for this long,
-and then fails. Units: ms, s (the default), min, h. Range: 0 to 24h.</longdesc>
-      <shortdesc lang="en">how long an API failure is tolerated</shortdesc>
+      <longdesc lang="en">An API failure alone never fails a monitor. After it has lasted this long,
+monitor fails if the metadata service has stopped listing the address, and
+reports degraded even if it still lists it. Units: ms, s (the default), min,
+h. Range: 0 to 24h.</longdesc>
+      <shortdesc lang="en">how long the last API response outweighs the metadata service</shortdesc>
       <content type="string" default="5min"/>
     </parameter>
     <parameter name="stop" unique="0" required="0" reloadable="1">
       <longdesc lang="en">release: stop unassigns the address from this server, and fails if it cannot.
-leave: stop does not use the API, and the next start moves the address. One
-of: release, leave.</longdesc>
+leave: stop does not use the API, and the next start moves the address. With
+leave, an API failure cannot get a node fenced. One of: release, leave.</longdesc>
       <shortdesc lang="en">whether stop releases the address</shortdesc>
       <content type="select" default="release">
         <option value="release"/>
@@ -205,7 +208,8 @@ of: release, leave.</longdesc>
     </parameter>
     <parameter name="interface" unique="0" required="0" reloadable="0">
       <longdesc lang="en">start adds the address to this interface as /32 or /128, and stop removes it.
-Needed if the provider does not translate the address. On a server with
+Needed at Hetzner, Linode, Scaleway, UpCloud and Vultr, for IPv6 and for
+private addresses, unless something else adds the address. On a server with
 several cloud interfaces it also selects one, by MAC address. With mode=route
 the default is eth0.</longdesc>
       <shortdesc lang="en">network interface that gets the address</shortdesc>
@@ -372,12 +376,12 @@ another role.</longdesc>
     </parameter>
   </parameters>
   <actions>
-    <action name="start" timeout="60s"/>
-    <action name="stop" timeout="60s"/>
+    <action name="start" timeout="300s"/>
+    <action name="stop" timeout="300s"/>
     <action name="monitor" timeout="30s" interval="20s" depth="0"/>
     <action name="monitor" timeout="30s" interval="21s" role="Promoted" depth="0"/>
-    <action name="promote" timeout="60s"/>
-    <action name="demote" timeout="60s"/>
+    <action name="promote" timeout="300s"/>
+    <action name="demote" timeout="300s"/>
     <action name="reload-agent" timeout="30s"/>
     <action name="validate-all" timeout="20s"/>
     <action name="meta-data" timeout="5s"/>

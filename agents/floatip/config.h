@@ -18,7 +18,7 @@ struct floatip_config {
 	struct cloud_config cloud;
 	const char *routing_table, *route_name; /* identify the routes, in place of ip_id */
 	long long api_interval_ms;		/* between API queries in monitors */
-	long long api_grace_ms;			/* how long an API outage is tolerated */
+	long long api_grace_ms;			/* see health_observation.api_grace_ms */
 	int stop_mode;				/* enum floatip_stop_mode */
 	const char *interface; /* as configured, or NULL; see floatip_interface() */
 	const char *iflabel;   /* label for the address, or NULL */

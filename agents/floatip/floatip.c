@@ -12,17 +12,22 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/line.h"
 #include "base/num.h"
 #include "cloud/address.h"
 #include "cloud/cloud.h"
 #include "cloud/metadata.h"
+#include "floatip/api_check.h"
 #include "floatip/config.h"
 #include "floatip/health.h"
 #include "net/addr.h"
 #include "net/link.h"
 #include "net/netlink.h"
+#include "net/route.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
+#include "ocf/params.h"
+#include "ocf/readiness.h"
 #include "ocf/role.h"
 
 /*
@@ -30,19 +35,31 @@
  * the time of that response in seconds since boot: "ours 86400" or "other 86400". It is "asked
  * 86400" while an assignment is unconfirmed. RECORD_KEY_IP_ID holds the provider's ID of the address.
  *
- * The address is appended to both keys, because stop handles the old and the new address after the
+ * RECORD_KEY_IN_METADATA is set once the metadata service has listed it, and RECORD_KEY_STARTED_AT holds
+ * the time at which a private address was assigned.
+ *
+ * The address is appended to the keys, because stop handles the old and the new address after the
  * `ip` parameter has changed.
  */
 #define RECORD_KEY_IP_OWNER "api"
 #define RECORD_KEY_IP_ID "ip_id"
+#define RECORD_KEY_IN_METADATA "listed"
+#define RECORD_KEY_STARTED_AT "since"
 #define RECORD_KEY_SIZE (INET_TEXT_MAX + 8)
 #define DEADLINE_MARGIN_MS 250		  /* reserved for the work after the last API request */
 #define FLOATIP_METADATA_TIMEOUT_MS 10000 /* how long errors of the metadata service are retried */
 /*
- * Time limit of the API query with which stop confirms that the address is elsewhere, if this node
- * never assigned the address to itself.
+ * Time limit of an API query that only confirms what the node already knows: that it never assigned the
+ * address to itself, or that the address is still here.
  */
-#define CONFIRM_UNASSIGNED_TIMEOUT_MS 8000
+#define CONFIRM_OWNER_TIMEOUT_MS 8000
+
+/* Limits of a check of API access on a node that does not serve. */
+#define API_CHECK_TIMEOUT_MS 25000
+#define API_CHECK_ATTEMPTS_MAX 3
+#define API_CHECK_FILE_EXTENSION "api-check"
+/* Time for a resource that starts afterwards to add a private address to the host. */
+#define HOST_ADDRESS_DELAY_S 10
 
 /* State shared by the requests of one action. It borrows the configuration's strings. */
 struct floatip_session {
@@ -163,6 +180,22 @@ static int check_local_address(struct call *call, const struct floatip_config *c
 	if (!r)
 		*ret_present = addr_list_find_next(&list, &config->ip, 0, NULL) != NULL;
 	return r;
+}
+
+/* Returns false if the kernel has no local route for the address, and thus drops or forwards its packets. */
+static bool host_accepts_address(const struct call *call, const struct inet *ip)
+{
+	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
+	AUTO_ROUTE_LIST struct route_list routes = ROUTE_LIST_INIT;
+	struct fault ignored = FAULT_INIT;
+
+	if (netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &ignored) ||
+	    route_list(&netlink, ip->family, RT_TABLE_LOCAL, &ignored, &routes))
+		return true;
+	for (const struct route *route = routes.items; route < routes.items + routes.count; route++)
+		if (route->type == RTN_LOCAL && inet_in_net(ip, &route->to, route->to.prefix))
+			return true;
+	return false;
 }
 
 /* Names a file next to the run record. Returns false if that is not possible. */
@@ -295,7 +328,7 @@ static int floatip_session_open(struct floatip_session *f, struct call *call,
 		f->cloud_config.mac = local_interface_mac(call, config, f->mac);
 	floatip_load_server_ids(f, call);
 	/* A probe or validate-all of a stopped resource does not cache its login. */
-	if ((record_get(&call->run_record, "role") ||
+	if ((record_get(&call->run_record, "role") || call->expects_stopped ||
 	     !action_is_either(call, "monitor", "validate-all")) &&
 	    state_file_path(call, "login", f->login_cache_path))
 		f->cloud_config.login_cache_path = f->login_cache_path;
@@ -420,8 +453,8 @@ static int floatip_query_owner(struct floatip_session *f, struct call *call,
 	int r = open_result;
 
 	if (unassigned && address_find_in_metadata_once(&f->cloud, query) != METADATA_LISTS_IP)
-		f->deadline = deadline_in(
-			MIN(deadline_left_ms(&outer) / 3, CONFIRM_UNASSIGNED_TIMEOUT_MS));
+		f->deadline =
+			deadline_in(MIN(deadline_left_ms(&outer) / 3, CONFIRM_OWNER_TIMEOUT_MS));
 	if (!r)
 		r = floatip_resolve_ids(f, call, config);
 	if (!r)
@@ -431,6 +464,9 @@ static int floatip_query_owner(struct floatip_session *f, struct call *call,
 	f->deadline = outer;
 	if (!r || !(stopping || stopped))
 		return r;
+	if (r == -EADDRNOTAVAIL &&
+	    address_find_in_metadata_once(&f->cloud, query) == METADATA_LISTS_IP)
+		return r; /* the credentials may belong to another account */
 	if (clear_deleted_address_error(call, r)) {
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
@@ -512,29 +548,45 @@ static int owner_unknown_error(struct call *call)
 	return -EIO;
 }
 
+static void floatip_query_metadata(struct floatip_session *f, struct call *call,
+				   const struct floatip_config *config,
+				   struct health_observation *observed)
+{
+	char key[RECORD_KEY_SIZE];
+
+	observed->metadata_result =
+		address_find_in_metadata_once(&f->cloud, &f->cloud.address_api->ip_metadata_query);
+	observed->was_in_metadata = per_ip_state_get(call, config, RECORD_KEY_IN_METADATA);
+	if (observed->metadata_result == METADATA_LISTS_IP && !observed->was_in_metadata)
+		call_store_in_record(call, per_ip_state_key(config, RECORD_KEY_IN_METADATA, key),
+				     "yes");
+}
+
+/* Sets *ret_blocked if the provider reports that traffic for the address does not arrive. */
 static int floatip_observe_cloud(struct call *call, const struct floatip_config *config,
-				 enum role_state *ret_state)
+				 enum role_state *ret_state, bool *ret_blocked)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	struct health_observation observed = {.metadata_result = METADATA_INCONCLUSIVE};
 	const bool recurring = !strcmp(call->action, "monitor") && !call->is_probe;
 	int r = floatip_session_open(&f, call, config);
 
-	if (r && recurring)
-		return owner_unknown_error(call);
+	observed.keeps_last_result = action_is_either(call, "monitor", "reload-agent");
 	floatip_load_owner(call, config, &observed);
 	if (config->api_grace_ms)
 		observed.api_grace_ms = config->api_interval_ms + config->api_grace_ms;
 	if (recurring)
-		observed.metadata_result = address_find_in_metadata_once(
-			&f.cloud, &f.cloud.address_api->ip_metadata_query);
-	if (!recurring || health_needs_api_query(&observed, config->api_interval_ms))
+		floatip_query_metadata(&f, call, config, &observed);
+	if (r || !recurring || health_needs_api_query(&observed, config->api_interval_ms))
 		floatip_query_api(&f, call, config, r, &observed);
-	if (r && observed.api_result == HEALTH_API_FAILED)
+	if (r && observed.api_result == HEALTH_API_FAILED && !observed.keeps_last_result)
 		return owner_unknown_error(call);
 	r = floatip_decide_role_state(&observed, ret_state);
+	*ret_blocked = f.cloud.ip_delivery_state >= IP_DELIVERY_NEEDS_REASSIGN;
 	if (observed.api_result == HEALTH_API_ASSIGNED_HERE)
 		*ret_state = role_state_of_assigned_ip(&f.cloud, call);
+	else if (!r && *ret_state == ROLE_ACTIVE_DEGRADED)
+		fault_prepend(&call->fault, "cannot verify the assignment: ");
 	return r == HEALTH_IP_OWNER_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 
@@ -576,13 +628,12 @@ static bool floatip_can_skip_api_query(const struct call *call, const struct flo
 	return action_is_either(call, "start", "promote") && !observed.assigned_or_requested;
 }
 
-static int floatip_observe(struct call *call, const void *config, void *observation)
+static int floatip_get_state(struct call *call, const struct floatip_config *c,
+			     enum role_state *ret_state)
 {
-	enum role_state *ret_state = observation;
-	const struct floatip_config *c = config;
 	const char *interface = floatip_interface(c);
 	char ip[INET_TEXT_MAX], login[PATH_MAX];
-	bool present, stopped;
+	bool present, stopped, serving, blocked = false;
 	int r = check_local_address(call, c, &present);
 
 	if (r)
@@ -593,13 +644,14 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	else if (floatip_can_skip_api_query(call, c))
 		*ret_state = ROLE_ABSENT;
 	else
-		r = floatip_observe_cloud(call, c, ret_state);
+		r = floatip_observe_cloud(call, c, ret_state, &blocked);
 	if (!r && *ret_state == ROLE_ABSENT && !strcmp(call->action, "stop") &&
 	    state_file_path(call, "login", login))
 		file_remove(login);
 	if (r || stopped)
 		return r;
 	(void)inet_text_no_prefix(&c->ip, ip);
+	serving = *ret_state == ROLE_ACTIVE || (*ret_state == ROLE_ACTIVE_DEGRADED && !blocked);
 	if (*ret_state == ROLE_ABSENT && interface && present) {
 		*ret_state = ROLE_FAILED;
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
@@ -608,45 +660,148 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	} else if (*ret_state == ROLE_ABSENT) {
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s is not assigned to this server",
 				ip);
-	} else if (*ret_state == ROLE_ACTIVE && !present) {
+	} else if (serving && !present) {
 		*ret_state = ROLE_FAILED;
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 				"%s is assigned to this server, but not on interface %s", ip,
 				interface);
-	} else if (*ret_state == ROLE_ACTIVE && local_interface_check_up(call, c)) {
+	} else if (serving && local_interface_check_up(call, c)) {
 		*ret_state = ROLE_FAILED;
 	}
 	return 0;
+}
+
+/* Returns whether packets for an address that the agent does not add to the host have no receiver. */
+static bool address_reaches_no_interface(const struct call *call,
+					 const struct floatip_config *config)
+{
+	const char *started = per_ip_state_get(call, config, RECORD_KEY_STARTED_AT);
+	const long long now = clock_sec(CLOCK_MONOTONIC);
+	long long when;
+
+	if (floatip_interface(config) || !floatip_address_api(config)->is_untranslated)
+		return false;
+	if (started && !num_parse(started, now - HOST_ADDRESS_DELAY_S, now, &when))
+		return false;
+	return !host_accepts_address(call, &config->ip);
+}
+
+static int floatip_observe(struct call *call, const void *config, void *observation)
+{
+	struct role_state_verdict *verdict = observation;
+	const struct floatip_config *c = config;
+	char ip[INET_TEXT_MAX];
+	int r;
+
+	*verdict = (struct role_state_verdict){.state = ROLE_ABSENT};
+	/*
+	 * The cloud may still, or again, assign the address here. Reporting that would make Pacemaker
+	 * stop the resource on the node that serves, too.
+	 */
+	if (call->expects_stopped && !record_get(&call->run_record, "role"))
+		return 0;
+	r = floatip_get_state(call, c, &verdict->state);
+	if (r || verdict->state != ROLE_ACTIVE || strcmp(call->action, "monitor") != 0 ||
+	    !address_reaches_no_interface(call, c))
+		return r;
+	(void)fault_set(
+		&call->fault, FAULT_GENERIC, 0,
+		"%s is on no interface of this host, and %s does not translate it; set the parameter interface",
+		inet_text_no_prefix(&c->ip, ip), floatip_provider(c)->display_name);
+	/* Only a warning: no other node would do better, and the host may translate the address itself. */
+	if (call_local_node_name())
+		*verdict = (struct role_state_verdict){ROLE_ACTIVE_DEGRADED, .warning_only = true};
+	else /* outside a cluster there is no attribute for it */
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	return 0;
+}
+
+static struct role_state_verdict floatip_decide_state(const void *config, const void *observation,
+						      struct fault *fault)
+{
+	return *(const struct role_state_verdict *)observation;
+}
+
+/* Returns whether the metadata service shows that an earlier stop has left the address assigned here. */
+static bool address_was_left_here(struct floatip_session *f, const struct floatip_config *config)
+{
+	return stop_leaves_ip_assigned(config) &&
+	       address_find_in_metadata_once(&f->cloud, &f->cloud.address_api->ip_metadata_query) ==
+		       METADATA_LISTS_IP;
+}
+
+/* Returns whether the API fails while the address is here anyway, so that a start needs no request. */
+static bool can_start_without_api(struct floatip_session *f, struct call *call,
+				  const struct floatip_config *config)
+{
+	const struct deadline outer = f->deadline;
+	enum address_owner owner;
+	bool possible;
+	int r;
+
+	if (!address_was_left_here(f, config))
+		return false;
+	f->deadline = deadline_in(MIN(deadline_left_ms(&outer) / 3, CONFIRM_OWNER_TIMEOUT_MS));
+	r = floatip_resolve_ids(f, call, config);
+	if (!r)
+		r = address_query_owner(&f->cloud, &call->fault, &owner);
+	f->deadline = outer;
+	possible = r && address_was_left_here(f, config);
+	if (possible)
+		log_line(
+			&call->log, LOG_WARNING,
+			"the metadata service shows the address on this server; cannot confirm that with the provider's API: %s",
+			call->fault.reason);
+	call->fault = FAULT_INIT;
+	return possible;
+}
+
+static int floatip_assign(struct floatip_session *f, struct call *call,
+			  const struct floatip_config *c)
+{
+	const bool unassigned = !stop_leaves_ip_assigned(c) && known_not_assigned_here(call, c);
+	const char *known = per_ip_state_get(call, c, RECORD_KEY_IP_OWNER);
+	AUTO_FREE char *before = known ? strdup(known) : NULL;
+	char key[RECORD_KEY_SIZE];
+	int r = floatip_resolve_ids(f, call, c);
+
+	if (r)
+		return r;
+	save_owner(call, c, "asked");
+	r = address_acquire(&f->cloud, &call->fault);
+	if (!r) {
+		save_owner(call, c, "ours");
+	} else if (unassigned && !f->cloud.assign_maybe_accepted) {
+		call_store_in_record(call, per_ip_state_key(c, RECORD_KEY_IP_OWNER, key), before);
+		unassigned_marker_create(call, c);
+	}
+	return r;
 }
 
 static int floatip_ensure_active(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	const bool unassigned = !stop_leaves_ip_assigned(c) && known_not_assigned_here(call, c);
-	const char *known = per_ip_state_get(call, c, RECORD_KEY_IP_OWNER);
-	AUTO_FREE char *before = known ? strdup(known) : NULL;
-	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
+	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE], now[24], path[PATH_MAX];
 	int r = local_interface_check_up(call, c);
 
+	/* If this start fails, the recovery must not rely on an earlier check. */
+	if (state_file_path(call, API_CHECK_FILE_EXTENSION, path))
+		file_remove(path);
 	if (!r)
 		r = floatip_session_open(&f, call, c);
-	if (!r)
-		r = floatip_resolve_ids(&f, call, c);
-	if (!r) {
+	if (!r && can_start_without_api(&f, call, c))
 		save_owner(call, c, "asked");
-		r = address_acquire(&f.cloud, &call->fault);
-		if (r && unassigned && !f.cloud.assign_maybe_accepted) {
-			call_store_in_record(call, per_ip_state_key(c, RECORD_KEY_IP_OWNER, key),
-					     before);
-			unassigned_marker_create(call, c);
-		}
-	}
+	else if (!r)
+		r = floatip_assign(&f, call, c);
 	if (!r)
 		r = local_address_add(call, c);
 	if (r)
 		return r;
-	save_owner(call, c, "ours");
+	if (floatip_mode(c) == ADDRESS_MODE_PRIVATE) {
+		(void)num_format((unsigned long long)clock_sec(CLOCK_MONOTONIC), now);
+		call_store_in_record(call, per_ip_state_key(c, RECORD_KEY_STARTED_AT, key), now);
+	}
 	log_line(&call->log, LOG_INFO, "%s is assigned to this server (%s) now",
 		 inet_text_no_prefix(&c->ip, ip), f.cloud.variables.server);
 	return 0;
@@ -727,11 +882,18 @@ static int floatip_ensure_standby(struct call *call, const void *config)
 		       0;
 }
 
+static int floatip_warn_about_params(struct call *call, const void *config)
+{
+	params_warn_about_empty_url(call->agent, params_getenv, NULL, &call->log);
+	return 0;
+}
+
 static int floatip_check_host(struct call *call, const void *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	int r = local_interface_check_up(call, config);
 
+	(void)floatip_warn_about_params(call, config);
 	if (!strcmp(call->action, "start") && !stop_leaves_ip_assigned(config) &&
 	    !per_ip_state_get(call, config, RECORD_KEY_IP_OWNER))
 		unassigned_marker_create(call, config);
@@ -740,22 +902,92 @@ static int floatip_check_host(struct call *call, const void *config)
 	return r ? r : metadata_identify_this_server(&f.cloud, &call->fault);
 }
 
+static bool api_check_has_failed_often(struct cloud *cloud)
+{
+	return cloud->failed_attempts >= API_CHECK_ATTEMPTS_MAX;
+}
+
+/* Reads the address from the API, as a start would first. Returns 0, or -errno with the call's fault set. */
+static int check_api_access(struct call *call, const struct floatip_config *config)
+{
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
+	enum address_owner owner;
+	int r = floatip_session_open(&f, call, config);
+
+	if (r)
+		return r;
+	f.deadline =
+		deadline_in(MIN(deadline_left_ms(&f.deadline) * 3LL / 4, API_CHECK_TIMEOUT_MS));
+	f.cloud.should_give_up = api_check_has_failed_often;
+	r = floatip_resolve_ids(&f, call, config);
+	if (!r)
+		r = address_query_owner(&f.cloud, &call->fault, &owner);
+	f.deadline = deadline_minus_ms(&call->deadline, DEADLINE_MARGIN_MS);
+	return r && address_was_left_here(&f, config) ? 0 : r;
+}
+
+static bool needs_api_check(const struct call *call, const struct floatip_config *config,
+			    enum readiness_occasion occasion, const struct api_check *last)
+{
+	struct health_observation observed = {.assigned_or_requested = false};
+
+	/* A probe delays the whole cluster, and a start is its own check unless it is likely to fail. */
+	if (occasion == READINESS_IN_PROBE)
+		return false;
+	if (occasion == READINESS_BEFORE_START)
+		return *last->error != '\0';
+	/* The monitor of an unpromoted instance may have just read the address. */
+	floatip_load_owner(call, config, &observed);
+	if (!*last->error && occasion == READINESS_IN_MONITOR &&
+	    observed.api_response_age_ms >= 0 &&
+	    observed.api_response_age_ms < config->api_interval_ms)
+		return false;
+	return api_check_is_due(last, config->api_interval_ms);
+}
+
+static int floatip_check_readiness(struct call *call, const void *config,
+				   enum readiness_occasion occasion, struct readiness *readiness)
+{
+	struct api_check last;
+	char path[PATH_MAX];
+	const int r = local_interface_check_up(call, config);
+
+	if (r || !state_file_path(call, API_CHECK_FILE_EXTENSION, path))
+		return r;
+	last = api_check_load(path);
+	if (needs_api_check(call, config, occasion, &last)) {
+		call->fault = FAULT_INIT;
+		*last.error = '\0';
+		if (check_api_access(call, config))
+			(void)STR_CONCAT(last.error, "cannot use the API: ", call->fault.reason);
+		(void)file_ensure_directory(call_run_directory());
+		api_check_save(path, last.error);
+	}
+	if (*last.error)
+		readiness_add_problem(readiness, READINESS_UNABLE, "%s", last.error);
+	return 0;
+}
+
 static const struct role_ops floatip_role_ops = {
+	.observation_size = sizeof(struct role_state_verdict),
 	.observe = floatip_observe,
+	.decide_state = floatip_decide_state,
 	.ensure_active = floatip_ensure_active,
 	.ensure_standby = floatip_ensure_standby,
 	.stop_instance = floatip_stop_resource,
 	.obeys_start_gates = true,
+	.check_readiness = floatip_check_readiness,
 };
 
+/* Azure may take minutes to update each of the two interfaces of a move. */
 static const struct action floatip_actions[] = {
-	{"start", role_start, .timeout = "60s"},
-	{"stop", role_stop, .timeout = "60s"},
+	{"start", role_start, .timeout = "300s"},
+	{"stop", role_stop, .timeout = "300s"},
 	{"monitor", role_monitor, .timeout = "30s", .interval = "20s", .depth = "0"},
 	{"monitor", role_monitor, .timeout = "30s", .interval = "21s", .role = "Promoted",
 	 .depth = "0"},
-	{"promote", role_promote, .timeout = "60s"},
-	{"demote", role_demote, .timeout = "60s"},
+	{"promote", role_promote, .timeout = "300s"},
+	{"demote", role_demote, .timeout = "300s"},
 	{"reload-agent", role_reload, .timeout = "30s"},
 	{"validate-all", .timeout = "20s"},
 	{"meta-data", .timeout = "5s"},
@@ -768,7 +1000,7 @@ const struct agent agent = {
 	.help = "Moves a cloud's floating IP address (reserved IP, elastic IP, flexible IP), private address "
 		"or route to the node where the resource is active, through the provider's API.\n\n"
 		"start succeeds only after the API shows the address on this server. An API failure is "
-		"never reported as \"not running\", and it fails a stop if the address may still be here. "
+		"reported as degraded. With stop=release, it fails a stop if the address may still be here. "
 		"monitor queries the instance's metadata service if that lists the address, and the API "
 		"once per api_interval.",
 	.example_params = "provider=digitalocean ip=203.0.113.7 token_file=/etc/quorate/do.token",
@@ -777,5 +1009,6 @@ const struct agent agent = {
 	.config_size = sizeof(struct floatip_config),
 	.role_ops = &floatip_role_ops,
 	.check_config = floatip_check_config,
+	.check_config_files = floatip_warn_about_params,
 	.check_host = floatip_check_host,
 };

@@ -21,6 +21,9 @@ struct health_observation {
 	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
 	bool assigned_or_requested;
+	bool was_in_metadata; /* the metadata service has listed the address since the start */
+	/* the action changes nothing, so the API's last result holds until something contradicts it */
+	bool keeps_last_result;
 	long long api_response_age_ms; /* -1 if there was no response */
 	long long api_grace_ms; /* from the last response, so it includes api_interval; 0: none */
 };
@@ -37,12 +40,12 @@ bool health_needs_api_query(const struct health_observation *observed, long long
  */
 bool health_expects_assigned_here(const struct health_observation *observed);
 
-#define HEALTH_IP_OWNER_UNKNOWN 1 /* the API has been failing for longer than api_grace */
+#define HEALTH_IP_OWNER_UNKNOWN 1
 
 /*
- * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_ACTIVE_DEGRADED (the API is failing, but its last
- * response is within api_grace); or HEALTH_IP_OWNER_UNKNOWN. An API failure never turns an active address
- * into ROLE_ABSENT.
+ * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_ACTIVE_DEGRADED (the API is failing); or
+ * HEALTH_IP_OWNER_UNKNOWN if the API is failing and no earlier result holds. An API failure never turns an
+ * active address into ROLE_ABSENT.
  */
 int floatip_decide_role_state(const struct health_observation *observed,
 			      enum role_state *ret_state);

@@ -201,7 +201,8 @@ const struct param floatip_params[] = {
 		.reloadable = true,
 		.brief = "interval between API queries",
 		.help = "How often monitor queries the API for the owner of the address. In between, it "
-			"uses the metadata service if that lists the address, or else the last result.",
+			"uses the metadata service if that lists the address, or else the last result. "
+			"A standby node checks its access to the API at the same interval.",
 	},
 	{
 		.name = "api_grace",
@@ -209,9 +210,10 @@ const struct param floatip_params[] = {
 		.default_value = "5min",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
-		.brief = "how long an API failure is tolerated",
-		.help = "While the API is unavailable, monitor reports its last result for this long, "
-			"and then fails.",
+		.brief = "how long the last API response outweighs the metadata service",
+		.help = "An API failure alone never fails a monitor. After it has lasted this long, "
+			"monitor fails if the metadata service has stopped listing the address, and "
+			"reports degraded even if it still lists it.",
 	},
 	{
 		.name = "stop",
@@ -221,13 +223,15 @@ const struct param floatip_params[] = {
 		.reloadable = true,
 		.brief = "whether stop releases the address",
 		.help = "release: stop unassigns the address from this server, and fails if it cannot. "
-			"leave: stop does not use the API, and the next start moves the address.",
+			"leave: stop does not use the API, and the next start moves the address. With "
+			"leave, an API failure cannot get a node fenced.",
 	},
 	{
 		CONFIG_PARAM(PARAM_STRING, interface),
 		.brief = "network interface that gets the address",
 		.help = "start adds the address to this interface as /32 or /128, and stop removes it. "
-			"Needed if the provider does not translate the address. On a server with "
+			"Needed at Hetzner, Linode, Scaleway, UpCloud and Vultr, for IPv6 and for private "
+			"addresses, unless something else adds the address. On a server with "
 			"several cloud interfaces it also selects one, by MAC address. With mode=route "
 			"the default is eth0.",
 	},

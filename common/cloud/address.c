@@ -26,6 +26,8 @@
 #define API_SILENCE_MIN_AT_DEADLINE_MS 2000
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
 #define METADATA_DEADLINE_GRACE_MS 200
+/* After this time, the connection of an unanswered unassign request counts as dead. */
+#define OPEN_UNASSIGN_WAIT_MS 45000
 
 static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
@@ -35,6 +37,14 @@ static int address_not_found_error(const struct cloud *cloud, struct fault *faul
 	return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 			 "%s: this account has no floating address %s",
 			 cloud->provider->display_name, cloud->variables.ip);
+}
+
+/* For a "not found" that may come from a gateway or a faulty API. The fault contains that error. */
+static int unproven_not_found_error(const struct cloud *cloud, struct fault *fault)
+{
+	fault_prepend(fault, "cannot look up %s: ", cloud->variables.ip);
+	fault->kind = FAULT_ARGS;
+	return -ENOENT;
 }
 
 /* Looks up the provider's ID for the address in all pages of the provider's `find_ip_id` request. */
@@ -50,6 +60,8 @@ static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 		AUTO_JSON json_t *response = NULL;
 
 		r = api_request(cloud, request, fault, &response);
+		if (r > 0 && !api->not_found_is_specific)
+			return unproven_not_found_error(cloud, fault);
 		if (r)
 			break;
 		if (!json_at(response, api->ip_id_response_required_field))
@@ -67,6 +79,31 @@ static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 			request = &api->ip_id_next_page_request;
 	}
 	return r < 0 ? r : address_not_found_error(cloud, fault);
+}
+
+/*
+ * Verifies a "not found" in response to `read_address`. It shows that the address is missing only
+ * if a list of addresses lacks it too or, without such a list, if the API finds other things.
+ * Returns -EADDRNOTAVAIL in that case, otherwise another -errno.
+ */
+static int verify_address_is_missing(struct cloud *cloud, struct fault *fault)
+{
+	const struct cloud_address_api *api = cloud->address_api;
+	const bool is_ipv6 = strchr(cloud->variables.ip, ':'); /* lists show only its network */
+	struct fault other = FAULT_INIT;
+	int r;
+
+	if (api->not_found_is_specific)
+		return address_not_found_error(cloud, fault);
+	if (api->read_address_override) /* the request was for a list */
+		return unproven_not_found_error(cloud, fault);
+	if (api->find_ip_id.method && !is_ipv6)
+		r = address_find_id_in_list(cloud, &other) == -EADDRNOTAVAIL ? 0 : -ENOENT;
+	else
+		r = api_request(cloud, &cloud->provider->power_api->check_login, &other, NULL);
+	/* Credentials for addresses need not permit a list of servers. */
+	return !r || r == -EACCES ? address_not_found_error(cloud, fault) :
+				    unproven_not_found_error(cloud, fault);
 }
 
 void address_set_template_vars(struct cloud *cloud, const struct inet *ip)
@@ -250,10 +287,11 @@ static int query_owner_of_ip_id(struct cloud *cloud, struct fault *fault,
 				api->read_address_override(cloud, fault, &response) :
 				api_request(cloud, &api->read_address, fault, &response);
 
-		if (r > 0)
-			return address_not_found_error(cloud, fault);
+		if (r > 0 && ++omissions <= STALE_READ_RETRIES &&
+		    !cloud_sleep(cloud, cloud_poll_interval_ms(cloud, 2), fault))
+			continue;
 		if (r)
-			return r;
+			return r > 0 ? verify_address_is_missing(cloud, fault) : r;
 		if (cloud_json_text_at(cloud, response, api->primary_ip_owner_field, server) &&
 		    *server)
 			return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
@@ -323,6 +361,21 @@ static void record_unassign_result(struct cloud *cloud, int result)
 }
 
 /*
+ * Waits for unanswered copies of an unassign request that names no owner. One that is held up on its
+ * way would take the address from the next server that gets it.
+ */
+static void await_open_unassign_requests(struct cloud *cloud)
+{
+	const struct deadline limit =
+		deadline_capped(cloud->deadline, MIN(OPEN_UNASSIGN_WAIT_MS,
+						     deadline_left_ms(cloud->deadline) * 3LL / 4));
+
+	if (cloud->unassign_was_sent && cloud->address_api->unassign_is_unconditional)
+		(void)http_await_open_changes(cloud->api_session, &limit);
+	cloud->unassign_was_sent = false;
+}
+
+/*
  * Sends an assign or unassign request and waits for the provider's operation; the caller reads the
  * owner afterwards. If the API is busy, this pauses and marks the request to be sent again.
  */
@@ -331,10 +384,15 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	AUTO_JSON json_t *response = NULL;
-	int r = api->change_assignment ?
-			api->change_assignment(cloud, request != &api->unassign, fault, &response) :
-			api_request(cloud, request, fault, &response);
+	int r;
 
+	if (request == &api->unassign)
+		cloud->unassign_was_sent = true;
+	else
+		await_open_unassign_requests(cloud);
+	r = api->change_assignment ?
+		    api->change_assignment(cloud, request != &api->unassign, fault, &response) :
+		    api_request(cloud, request, fault, &response);
 	change->last_error = *fault;
 	if (request == &api->unassign)
 		record_unassign_result(cloud, r);
@@ -738,6 +796,8 @@ int unassign_with_metadata_fallback(struct cloud *cloud, bool just_read, struct 
 	cloud->should_give_up = unassign_can_stop_retrying;
 	r = address_release(cloud, just_read, fault);
 	cloud->should_give_up = NULL;
+	if (!r)
+		await_open_unassign_requests(cloud);
 	if (r && (cloud->ip_release_progress.appears_released ||
 		  address_appears_released(cloud, query_metadata_during_unassign(cloud), true)))
 		return ADDRESS_RELEASE_UNCONFIRMED;

@@ -300,10 +300,15 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 {
 	for (unsigned int tries = 0;; tries++) {
 		long long delay_ms = -1;
-		const int r = api_request_once(cloud, request, tries, fault, ret_json, &delay_ms);
+		int r;
 
+		if (cloud->may_send_change && api_is_write(request) &&
+		    !cloud->may_send_change(cloud->may_send_change_data))
+			return API_BUSY;
+		r = api_request_once(cloud, request, tries, fault, ret_json, &delay_ms);
 		if (r != API_TRY_AGAIN)
 			return r;
+		cloud->failed_attempts++;
 		if ((cloud->should_give_up && cloud->should_give_up(cloud)) ||
 		    cloud_sleep(cloud, delay_ms < 0 ? api_backoff_ms(tries) : delay_ms, fault))
 			return -ETIMEDOUT;

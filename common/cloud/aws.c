@@ -5,10 +5,12 @@
  */
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/buf.h"
 #include "base/inet.h"
+#include "base/line.h"
 #include "cloud/api.h"
 #include "cloud/cloud.h"
 #include "text/json.h"
@@ -111,6 +113,7 @@ static const struct cloud_address_api aws_private_ip_api = {
 	.owner_if_assigned_here = "{nic}",
 	.vpc_metadata_query = {.path = NIC_METADATA_PATH "vpc-id"},
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "local-ipv4s", .wanted_line = "{ip}"},
+	.is_untranslated = true,
 };
 
 /*
@@ -168,6 +171,7 @@ static const struct cloud_address_api aws_route_api = {
 	.owner_if_assigned_here = "{nic}",
 	.default_host_interface = "eth0",
 	.required_params = "routing_table",
+	.not_found_is_specific = true,
 };
 
 static const struct cloud_address_api aws_floating_api = {
@@ -194,7 +198,26 @@ static const struct cloud_address_api aws_floating_api = {
 	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
 	.unassign_arg_source_field = ADDRESS_XML_PATH ".associationId",
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
+	.not_found_is_specific = true,
 };
+
+/*
+ * Returns whether the instance's type has instance store volumes, which a stop erases. DescribeInstances
+ * does not list them. In a type such as "m6idn.large", the series precedes the generation, and
+ * the option "d" follows it.
+ */
+static bool aws_has_instance_store(const json_t *instance)
+{
+	const char *type = json_string_at(instance, "instanceType") ?: "";
+	char family[32], series[32];
+
+	(void)snprintf(family, sizeof(family), "%.*s", (int)strcspn(type, ".-"), type);
+	(void)snprintf(series, sizeof(series), "%.*s", (int)strcspn(family, "0123456789"), family);
+	return *series && (strchr(family + strlen(series), 'd') ||
+			   word_list_contains("d dl f gr h i im is trn", " ", series) ||
+			   word_list_contains("c1 c3 g5 g6 g6e m1 m2 m3 p5 p5e p5en p6 r3 x1 x1e",
+					      " ", family));
+}
 
 static const struct cloud_power_api aws_power_api = {
 	.id_format = CLOUD_SERVER_ID_AWS,
@@ -218,6 +241,8 @@ static const struct cloud_power_api aws_power_api = {
 	.power_on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.power_off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
 						  "&InstanceId.1={server}"),
+	.power_off_erases_disks = aws_has_instance_store,
+	.read_server_returns_list = true, /* an hour after the instance was terminated */
 	.server_object_field = INSTANCE_XML_PATH,
 	.state_field = "instanceState.name",
 	.off_response_state_field = "StopInstancesResponse.instancesSet.item[0].currentState.name",
@@ -266,7 +291,8 @@ const struct cloud_provider cloud_aws = {
 			.help = "The plug is an instance's ID or Name tag. The credentials need "
 				"ec2:DescribeInstances, ec2:StopInstances and ec2:StartInstances. "
 				"missing_as_off also needs ec2:DescribeRegions, and ec2:DescribeInstances "
-				"in every enabled region.",
+				"in every enabled region. A power-off erases instance store volumes, so "
+				"method=cycle is refused for instance types that have them.",
 			.token_file_help =
 				"A regular file owned by root, mode 0600, with the lines "
 				"aws_access_key_id=..., aws_secret_access_key=... and optionally "

@@ -522,6 +522,7 @@ static const struct cloud_power_api azure_power_api = {
 		      "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
 		      .ok_statuses = {200, 202}},
 	.state_field = "statuses[code=PowerState/*].code",
+	.server_required_field = "statuses",
 	.on_states = CLOUD_STRING_LIST("PowerState/running"),
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),

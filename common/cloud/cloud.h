@@ -80,6 +80,8 @@ struct cloud {
 	bool address_in_last_response; /* as of the last read, with or without an owner */
 	bool acquiring_address;	       /* the address is being read in order to move it here */
 	bool assign_maybe_accepted; /* the provider may have accepted a request to assign the address here */
+	bool unassign_was_sent;		  /* and copies of that request may still be open */
+	unsigned int failed_attempts;	  /* of all requests, if they could be retried */
 	bool login_already_retried;	  /* a rejected login has already been discarded once */
 	long long last_api_latency_ms;	  /* of the API's last response */
 	long long last_api_success_at_ns; /* CLOCK_MONOTONIC ns */
@@ -87,6 +89,13 @@ struct cloud {
 	struct ip_release_progress ip_release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);
+	/*
+	 * Called before each attempt to send a change. If it returns false, the request ends with
+	 * API_BUSY and the fault that it has set. It may send reads. May be NULL.
+	 */
+	bool (*may_send_change)(void *data);
+	void *may_send_change_data;
+	bool must_keep_local_disks; /* a power-off stands in for a reset */
 };
 
 /*

@@ -21,6 +21,8 @@ static const struct cloud_address_api digitalocean_ipv6_api = {
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
 	.expected_metadata_value = "{ip}",
 	.active_flag_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_address_api digitalocean_floating_api = {
@@ -36,6 +38,7 @@ static const struct cloud_address_api digitalocean_floating_api = {
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
 	.expected_metadata_value = "{ip}",
 	.active_flag_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
+	.unassign_is_unconditional = true,
 };
 
 static const struct cloud_power_api digitalocean_power_api = {

@@ -46,6 +46,9 @@
 	PROJECT_PATH                                                                               \
 	"/aggregated/instances?returnPartialSuccess=true&fields=kind,nextPageToken,"               \
 	"items/*/instances(selfLink,networkInterfaces(name,network,subnetwork,aliasIpRanges))"
+/* A whole instance includes its metadata, of up to 512 kB. */
+#define SERVER_LIST_PATH                                                                           \
+	ZONE_PATH "/instances?maxResults=500&fields=kind,nextPageToken,items(name,status)"
 #define ALIAS_RANGE_JSON_PATH "aliasIpRanges[ipCidrRange={ip_cidr}]"
 #define API_BASE_URL "https://www.googleapis.com/compute/v1"
 #define NETWORK_URL API_BASE_URL "/projects/{network_project}/global/networks/{network}"
@@ -476,6 +479,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.must_unassign_first = true,
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "/?recursive=true",
 			      .json_path = "ipAliases[={ip_cidr}]"},
+	.is_untranslated = true,
 };
 
 /* The project of {network} holds its routes. In a shared VPC that is the host project. */
@@ -656,6 +660,7 @@ static const struct cloud_address_api gcp_route_api = {
 	.must_unassign_first = true,
 	.vpc_metadata_query = {.path = NIC_METADATA_PATH "/network", .value_follows = "/networks/"},
 	.default_host_interface = "eth0",
+	.unassign_is_unconditional = true,
 };
 
 static int gcp_find_instance_zone(struct cloud *cloud, struct fault *fault)
@@ -715,9 +720,8 @@ static const struct cloud_address_api gcp_floating_api = {
 
 static const struct cloud_power_api gcp_power_api = {
 	.id_format = CLOUD_SERVER_ID_IS_NAME,
-	.list_servers = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
-	.next_page_request = {"GET",
-			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page_token}"},
+	.list_servers = {"GET", .path = SERVER_LIST_PATH},
+	.next_page_request = {"GET", .path = SERVER_LIST_PATH "&pageToken={page_token}"},
 	.list_response_required_field = "kind",
 	.next_page_field = "nextPageToken",
 	.check_login = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
@@ -727,6 +731,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.read_server = {"GET", .path = INSTANCE_PATH},
 	.power_on = {"POST", .path = INSTANCE_PATH "/start"},
 	.power_off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
+	.power_off_keeping_disks = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=false"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
 	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{operation_id}"},
 	.state_field = "status",

@@ -34,6 +34,8 @@ static const struct cloud_address_api hetzner_floating_api = {
 	.address_field = "floating_ip.ip",
 	.traffic_blocked_field = "floating_ip.blocked",
 	.owner_field = "floating_ip.server",
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_power_api hetzner_power_api = {

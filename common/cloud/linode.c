@@ -37,6 +37,7 @@ static const struct cloud_address_api linode_floating_api = {
 			   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
 	.address_field = "address",
 	.owner_field = "linode_id",
+	.is_untranslated = true,
 };
 
 static const struct cloud_power_api linode_power_api = {

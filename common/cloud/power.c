@@ -16,6 +16,8 @@
 #define SERVER_LIST_PAGES_MAX 1000
 /* limit for the optional poll of an operation, beyond the API's response time */
 #define SINGLE_POLL_TIMEOUT_MS 2000
+/* How often a reset is tried where the power-off that would replace it must first save local disks. */
+#define RESET_ATTEMPTS_MAX 3
 
 struct server_scan {
 	const struct cloud_request *request;
@@ -232,6 +234,14 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 	return scan_servers(cloud, &scan, fault);
 }
 
+/* Returns whether a successful response to `read_server` shows that there is no such server. */
+static bool response_is_empty_list(const struct cloud_power_api *api, const json_t *response)
+{
+	return api->read_server_returns_list &&
+	       json_at(response, api->list_response_required_field) &&
+	       !json_at(response, api->server_object_field);
+}
+
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
@@ -244,7 +254,7 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 		if (r < 0 || r == API_OUTCOME_UNKNOWN)
 			return r < 0 ? r : -EIO;
-		if (r == API_NOT_FOUND) {
+		if (r == API_NOT_FOUND || response_is_empty_list(api, response)) {
 			*fault = FAULT_INIT;
 			*ret_state = POWER_NOT_FOUND;
 			return 0;
@@ -255,6 +265,10 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 			if (api->id_format == CLOUD_SERVER_ID_IS_NAME &&
 			    cloud_json_text_at(cloud, server, api->id_field, text))
 				return template_var_set(cloud->variables.server, text);
+			return 0;
+		}
+		if (json_at(server, api->server_required_field ?: api->id_field)) {
+			*ret_state = POWER_NOT_REPORTED;
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response contains no power state",
@@ -356,13 +370,24 @@ enum api_async_state power_poll_operation(struct cloud *cloud, const struct powe
 	return state;
 }
 
+static const struct cloud_request *choose_power_request(const struct cloud *cloud,
+							enum power_state wanted)
+{
+	const struct cloud_power_api *api = cloud->provider->power_api;
+
+	if (wanted != POWER_OFF)
+		return &api->power_on;
+	if (cloud->must_keep_local_disks && api->power_off_keeping_disks.method)
+		return &api->power_off_keeping_disks;
+	return &api->power_off;
+}
+
 int power_request_state(struct cloud *cloud, enum power_state wanted,
 			struct power_operation *ret_operation, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
-	int r = api_request(cloud, wanted == POWER_OFF ? &api->power_off : &api->power_on, fault,
-			    &response);
+	int r = api_request(cloud, choose_power_request(cloud, wanted), fault, &response);
 	char text[TEMPLATE_VAR_SIZE];
 	const char *state =
 		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
@@ -391,14 +416,37 @@ int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault)
 			 cloud->provider->display_name);
 }
 
+/* For a provider without a reset. Returns -ENOTSUP if a power-off may replace it, or another -errno. */
+static int check_power_off_can_replace_reset(struct cloud *cloud, struct fault *fault)
+{
+	const struct cloud_power_api *api = cloud->provider->power_api;
+	AUTO_JSON json_t *response = NULL;
+	const json_t *server;
+	int r;
+
+	if (!api->power_off_erases_disks)
+		return -ENOTSUP;
+	r = api_request(cloud, &api->read_server, fault, &response);
+	if (r < 0)
+		return r;
+	server = json_at(response, api->server_object_field ?: "");
+	if (!api->power_off_erases_disks(server) || power_parse_state(cloud, server) == POWER_OFF)
+		return -ENOTSUP;
+	return fault_set(
+		fault, FAULT_CONFIGURED, -EPERM,
+		"cannot reset %.60s: %s offers no verifiable reset, and a power-off would erase its local disks; set method=onoff to accept that",
+		cloud->variables.server, cloud->provider->display_name);
+}
+
 int power_cycle(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
+	int attempts_left = api->power_off_keeping_disks.method ? RESET_ATTEMPTS_MAX : 1;
 	enum power_state state;
 	int r;
 
 	if (!api->reset.method || !api->poll_operation.method)
-		return -ENOTSUP;
+		return check_power_off_can_replace_reset(cloud, fault);
 	do {
 		AUTO_JSON json_t *response = NULL;
 
@@ -413,7 +461,7 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 			r = api_await_operation(cloud, &api->poll_operation, response, fault);
 		if (r <= 0)
 			return r;
-		if (r != API_BUSY) /* after a failed or unknown reset, fall back to off and on */
+		if (r != API_BUSY && !--attempts_left) /* the reset has failed, or may have */
 			return -ENOTSUP;
 	} while (!cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault));
 	return -ETIMEDOUT;

@@ -19,6 +19,7 @@ enum power_state {
 	POWER_OFF_BUT_BUSY, /* off, but an operation is in progress, which may be a power-on */
 	POWER_NOT_FOUND,    /* the account is readable and has no such server */
 	POWER_PAUSED,	    /* paused, suspended or hibernated: it would resume with its memory */
+	POWER_NOT_REPORTED, /* the API describes the server, but not its power state */
 };
 
 struct power_operation {
@@ -37,7 +38,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug);
 int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *fault,
 		       enum power_state *ret_state);
 
-/* Reads the state of {server}. Returns 0 or -errno; a response without a state is an error. */
+/* Reads the state of {server}. Returns 0 or -errno. */
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state);
 
 /* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_OUTCOME_UNKNOWN with the fault set; or -errno. */
@@ -55,8 +56,8 @@ enum api_async_state power_poll_operation(struct cloud *cloud, const struct powe
 					  struct fault *fault);
 
 /*
- * Requests the provider's reset and waits for it. Returns 0; -ENOTSUP if its completion cannot be verified
- * or the server is not on; or -errno.
+ * Requests the provider's reset and waits for it. Returns 0; -ENOTSUP if the caller must power the server
+ * off and on instead; -EPERM if that would erase its local disks; or -errno.
  */
 int power_cycle(struct cloud *cloud, struct fault *fault);
 

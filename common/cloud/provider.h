@@ -145,6 +145,11 @@ struct cloud_address_api {
 	const char *op_in_progress_field; /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
 	const char *unassign_arg_source_field;
+	/* `unassign` takes the address from whichever server has it when the request arrives */
+	bool unassign_is_unconditional;
+	/* a "not found" error has a code that only a missing address causes */
+	bool not_found_is_specific;
+	bool is_untranslated; /* packets arrive for the address itself, so the host must have it */
 	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
 
 	struct metadata_query vpc_metadata_query; /* this server's {network}, if requests need it */
@@ -219,11 +224,21 @@ struct cloud_power_api {
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
 	struct cloud_request read_server, power_on, power_off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
+	/*
+	 * For providers whose `power_off` erases local disks, which a reset keeps. method=cycle falls
+	 * back to this request. Without one, it is refused for a server that has such disks.
+	 */
+	struct cloud_request power_off_keeping_disks;
+	bool (*power_off_erases_disks)(const json_t *server); /* or NULL */
 	bool send_power_on_once; /* a repeated "on" would restart a booting server, so it is sent once */
 	/* power-off is accepted even for a server that is off, so "busy" means a pending operation */
 	bool off_is_idempotent;
 	const char *server_object_field; /* in the response to `read_server`; NULL: all of it */
 	const char *state_field; /* path of the state within a server, there and in a list */
+	/* identifies a response to `read_server` that lacks the state as valid; NULL: id_field */
+	const char *server_required_field;
+	/* `read_server` returns a list, which is empty if the server no longer exists */
+	bool read_server_returns_list;
 	const char *off_response_state_field;		  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
 	/* values at `state_field` or `busy_field` that indicate a power-off in progress, or NULL */

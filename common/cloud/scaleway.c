@@ -41,6 +41,8 @@ static const struct cloud_address_api scaleway_ipv6_api = {
 	.pending_status = "pending",
 	.failed_status = "error",
 	.owner_field = "ip.server.id",
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_address_api scaleway_floating_api = {
@@ -55,6 +57,8 @@ static const struct cloud_address_api scaleway_floating_api = {
 	.ip_metadata_query = {.path = "/conf?format=json",
 			      .json_path = "public_ips_v4[address={ip}].address"},
 	.expected_metadata_value = "{ip}",
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_power_api scaleway_power_api = {

@@ -19,6 +19,8 @@ static const struct cloud_address_api upcloud_floating_api = {
 	.address_field = "ip_address.address",
 	.owner_field = "ip_address.mac",
 	.owner_if_assigned_here = "{nic}",
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_power_api upcloud_power_api = {

@@ -32,6 +32,8 @@ static const struct cloud_address_api vultr_floating_api = {
 	.owner_field = "reserved_ip.instance_id",
 	.implied_ipv6_prefix_length = 64,
 	.must_unassign_first = true,
+	.unassign_is_unconditional = true,
+	.is_untranslated = true,
 };
 
 static const struct cloud_power_api vultr_power_api = {

@@ -664,6 +664,26 @@ int http_perform(struct http_session *http, const struct http_request *request,
 	return r;
 }
 
+static bool has_open_change(const struct http_session *http)
+{
+	for (const struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++)
+		if (t->curl_handle && t->is_write && !t->is_finished)
+			return true;
+	return false;
+}
+
+bool http_await_open_changes(struct http_session *http, const struct deadline *deadline)
+{
+	while (http && has_open_change(http)) {
+		if (deadline_passed(deadline))
+			return false;
+		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0,
+					       deadline_left_ms(deadline), NULL);
+		(void)http_poll_transfers(http, 0, NULL);
+	}
+	return true;
+}
+
 long long http_latency_ms(const struct http_session *http)
 {
 	return http ? http->last_latency_ms : 0;

@@ -23,7 +23,7 @@
 struct deadline;
 struct fault;
 
-#define HTTP_BODY_MAX (4U << 20)     /* maximum response size; beyond it, -EMSGSIZE */
+#define HTTP_BODY_MAX (32U << 20)    /* fits 1,000 servers of 30 kB; beyond it, -EMSGSIZE */
 #define HTTP_CONNECT_TIMEOUT_MS 2000 /* default of http_options.connect_timeout_ms */
 #define HTTP_REQUEST_TIMEOUT_MS 5000 /* default of http_options.request_timeout_ms */
 
@@ -80,6 +80,12 @@ int http_perform(struct http_session *http, const struct http_request *request,
 		 const struct deadline *deadline, struct fault *fault,
 		 struct http_response *ret_response);
 void http_response_release(struct http_response *response);
+
+/*
+ * Waits until no attempt at a change is open any more, because the server may still act on one although
+ * it has answered another. Returns false if the deadline passes first. http may be NULL.
+ */
+bool http_await_open_changes(struct http_session *http, const struct deadline *deadline);
 
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
 long long http_latency_ms(const struct http_session *http);

@@ -62,6 +62,7 @@ struct fence {
 	const char *action;
 	void *config; /* the agent's struct, whose first member is a struct fence_config */
 	struct deadline deadline;
+	bool power_timeout_is_set; /* the administrator has chosen the deadline of a power action */
 	struct log log;
 	struct fault fault;
 	void *agent_session;   /* private to the agent, between open and close */
@@ -133,7 +134,10 @@ struct fence_ops {
 	/* Searches all zones for an unknown plug. Returns 0 if none has it. May be NULL. */
 	int (*confirm_plug_absent)(struct fence *fence, const char *plug);
 
-	/* Runs a verified power cycle. -ENOTSUP falls back to off, then on. May be NULL. */
+	/*
+	 * Runs a verified power cycle. -ENOTSUP falls back to off, then on, which must then destroy no
+	 * more than the cycle would have. May be NULL.
+	 */
 	int (*power_cycle)(struct fence *fence, const char *plug);
 
 	/* For the actions diag and list. Either may be NULL. */

@@ -181,6 +181,7 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 				 "unrecognised action '%.20s'", fence->action);
 	if (params_read(fence->agent, fence_input_get, input, &fence->config, &fence->fault))
 		return FENCE_EXIT_FAILED;
+	params_warn_about_empty_url(fence->agent, fence_input_get, input, &fence->log);
 	if (!strcmp(fence->action, "validate-all"))
 		return main_validate(fence, input);
 	main_set_alarm(fence, fence_config(fence)->delay + main_timeout_ms(fence, input));
@@ -188,6 +189,8 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 	if (!strcmp(fence->action, "off") || !strcmp(fence->action, "reboot"))
 		(void)deadline_poll_fd(&delay_end, -1, 0); /* only sleeps */
 	fence->deadline = deadline_in(main_timeout_ms(fence, input));
+	fence->power_timeout_is_set = supplied_param_value(input, "power_timeout") &&
+				      !main_timeout_is_disabled(fence, input);
 	fence->failure_logs_left = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
 	/* Only a node that the action takes down must be verified. */
 	if (main_is_power_action(fence->action) && strcmp(fence->action, "on") != 0)

@@ -49,6 +49,7 @@
 #define POWER_OFF_CONFIRM_DELAY_MS 10000
 #define REBOOT_POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
 #define REBOOT_POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
+#define REFUSED_POWER_ON_RETRY_MAX_MS 60000  /* further time for it, within power_timeout */
 
 static const char *const power_state_names[] = {
 	[FENCE_ON] = "on",
@@ -68,6 +69,7 @@ enum power_goal {
 struct plug_progress {
 	char name[PLUG_NAME_MAX];
 	bool goal_reached, machine_missing;
+	enum fence_power_state last_state;
 	bool identity_verified;	 /* see verify_target_identity() */
 	bool request_attempted;	 /* a request was attempted */
 	bool off_sent_while_off; /* an off request was sent although the machine was off */
@@ -325,6 +327,7 @@ static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 	if (r)
 		return r;
 	plug->identity_verified = true;
+	plug->last_state = *ret_state;
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
 		    power_state_names[*ret_state]);
 	if (*ret_state == FENCE_ON)
@@ -499,7 +502,8 @@ static enum fence_power_state power_goal_state(enum power_goal goal)
 static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
-	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->request_attempted;
+	const bool known = goal == GOAL_ON_FOR_REBOOT && !plug->request_attempted &&
+			   (plug->last_state == FENCE_OFF || plug->machine_missing);
 	enum fence_power_state state = FENCE_OFF;
 	int r = known ? 0 : plug_read_state(run, plug, &state);
 
@@ -612,24 +616,75 @@ static int request_for_each_plug(struct fence_run *run,
 	return r;
 }
 
+static bool any_plug_is(const struct fence_run *run, enum fence_power_state state)
+{
+	for (size_t i = 0; i < run->plug_count; i++)
+		if (run->plugs[i].last_state == state)
+			return true;
+	return false;
+}
+
+static bool all_plugs_are_on(const struct fence_run *run)
+{
+	for (size_t i = 0; i < run->plug_count; i++)
+		if (run->plugs[i].last_state != FENCE_ON)
+			return false;
+	return true;
+}
+
+static bool power_on_was_refused(const struct fence_run *run)
+{
+	for (size_t i = 0; i < run->plug_count; i++)
+		if (!run->plugs[i].goal_reached && run->plugs[i].request_result != FENCE_ACCEPTED)
+			return true;
+	return false;
+}
+
 /*
  * Powers the node on after the power-off phase of a reboot. The node is already fenced, and
- * Pacemaker delays recovery until this action ends, so the time limit is short.
+ * Pacemaker delays recovery until this action ends, so the time limit is short. Some BMCs refuse a
+ * power-on for up to a minute. Waiting for that is safe only within a configured power_timeout,
+ * because the agent does not know when Pacemaker would end it and count the fencing as failed.
  */
-static void power_back_on(struct fence_run *run)
+static int power_back_on(struct fence_run *run)
 {
 	struct fence *fence = run->fence;
+	const struct deadline outer = fence->deadline;
 	const struct deadline earliest = deadline_in(REBOOT_POWER_ON_TIMEOUT_MIN_MS);
+	int r;
 
-	fence->deadline = deadline_capped(&fence->deadline, MAX(REBOOT_POWER_ON_TIMEOUT_MAX_MS,
-								run->status_latency_ms * 3 / 2));
+	fence->deadline = deadline_capped(&outer, MAX(REBOOT_POWER_ON_TIMEOUT_MAX_MS,
+						      run->status_latency_ms * 3 / 2));
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
-	if (switch_plugs_and_wait(run, GOAL_ON_FOR_REBOOT)) {
+	r = switch_plugs_and_wait(run, GOAL_ON_FOR_REBOOT);
+	if (r == -ETIMEDOUT && fence->power_timeout_is_set && power_on_was_refused(run) &&
+	    deadline_left_ms(&outer) > REBOOT_POWER_ON_TIMEOUT_MIN_MS) {
+		fence->fault = FAULT_INIT;
+		fence->deadline = deadline_capped(&outer, REFUSED_POWER_ON_RETRY_MAX_MS);
+		r = switch_plugs_and_wait(run, GOAL_ON_FOR_REBOOT);
+	}
+	if (r) {
 		fault_prepend(&fence->fault,
 			      "the node is fenced, but power-on was not confirmed: ");
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
 	}
+	return r;
+}
+
+/* Reads the states after a power cycle, briefly. The node is already fenced, so an error is ignored. */
+static void read_states_after_cycle(struct fence_run *run)
+{
+	struct fence *fence = run->fence;
+	const struct deadline outer = fence->deadline;
+	enum fence_power_state state;
+
+	fence->deadline = deadline_capped(&outer, REBOOT_POWER_ON_TIMEOUT_MIN_MS);
+	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++)
+		if (plug_read_state(run, p, &state))
+			p->last_state = FENCE_IN_TRANSITION;
+	fence->fault = FAULT_INIT;
+	fence->deadline = outer;
 }
 
 static int action_reboot(struct fence_run *run)
@@ -637,16 +692,23 @@ static int action_reboot(struct fence_run *run)
 	const bool cycle = fence_config(run->fence)->method == FENCE_METHOD_CYCLE &&
 			   run->ops->power_cycle;
 	int r = cycle ? request_for_each_plug(run, run->ops->power_cycle) : -ENOTSUP;
+	const bool was_reset = !r;
 
 	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
 		r = switch_plugs_and_wait(run, GOAL_POWER_OFF);
-		if (!r)
-			power_back_on(run);
 	}
-	if (!r)
+	if (r)
+		return r;
+	if (was_reset)
+		read_states_after_cycle(run);
+	if ((!was_reset || any_plug_is(run, FENCE_OFF)) && power_back_on(run))
+		(void)printf("Success: Powered OFF; power-on was not confirmed\n");
+	else if (all_plugs_are_on(run))
 		(void)printf("Success: Rebooted\n");
-	return r;
+	else
+		(void)printf("Success: Power cycled; the machine is not reported as on yet\n");
+	return 0;
 }
 
 /* Reports "on" if any of the plugs is on. */

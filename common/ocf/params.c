@@ -11,6 +11,7 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "base/line.h"
+#include "base/log.h"
 #include "base/num.h"
 #include "base/secret.h"
 #include "ocf/agent.h"
@@ -241,6 +242,17 @@ const char *params_nth_warning(const struct agent *agent, param_lookup_fn source
 		return text;
 	}
 	return NULL;
+}
+
+void params_warn_about_empty_url(const struct agent *agent, param_lookup_fn source,
+				 const void *context, const struct log *log)
+{
+	const char *url = source("api_url", context);
+
+	if (url && !*url && params_find(agent, "api_url"))
+		log_line(
+			log, LOG_WARNING,
+			"api_url is set but empty, so the provider's default endpoint is used; set a URL or remove the parameter");
 }
 
 int params_check_secret_files(const struct agent *agent, const void *config, struct fault *fault)

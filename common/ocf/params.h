@@ -6,6 +6,7 @@
 
 struct agent;
 struct fault;
+struct log;
 
 /* A source of parameter values. Returns the text of the named parameter, or NULL. */
 typedef const char *(*param_lookup_fn)(const char *name, const void *context);
@@ -54,3 +55,10 @@ const char *params_getenv(const char *name, const void *context);
  */
 int params_read_valid_subset(const struct agent *agent, param_lookup_fn source, const void *context,
 			     void **ret_config);
+
+/*
+ * Logs a warning if the agent's api_url is given but empty. That usually results from an unset
+ * variable, and sends requests and credentials to another endpoint than the intended one.
+ */
+void params_warn_about_empty_url(const struct agent *agent, param_lookup_fn source,
+				 const void *context, const struct log *log);

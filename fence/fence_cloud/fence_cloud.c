@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/param.h>
@@ -27,6 +28,10 @@
 #define REGION_SEARCH_TIMEOUT_MS 5000	  /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define LOCAL_INSTANCE_BUSY_DELAY_MS 10000
+/* After this node has seen its own server stopping, a response that shows it running may be stale. */
+#define LOCAL_STOP_DOUBT_MS 20000
+/* A node that still runs this long after it has seen its own server stopping is not being stopped. */
+#define LOCAL_STOP_MEMORY_S 600
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
@@ -65,6 +70,9 @@ struct session {
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
 	/* end of the LOCAL_INSTANCE_BUSY_DELAY_MS delay; 0 if it has not started */
 	struct deadline local_instance_busy_deadline;
+	/* when this node last saw its own server stopping, in seconds of CLOCK_MONOTONIC; 0: it has not */
+	long long local_stop_seen_at;
+	struct deadline local_stop_doubt_deadline; /* end of LOCAL_STOP_DOUBT_MS */
 };
 
 /*
@@ -332,6 +340,7 @@ static const enum fence_power_state fence_state_by_power_state[] = {
 	[POWER_OFF] = FENCE_OFF,
 	[POWER_OFF_BUT_BUSY] = FENCE_IN_TRANSITION,
 	[POWER_IN_TRANSITION] = FENCE_IN_TRANSITION,
+	[POWER_NOT_REPORTED] = FENCE_IN_TRANSITION,
 	[POWER_STOPPING] = FENCE_IN_TRANSITION,
 	[POWER_PAUSED] = FENCE_PAUSED,
 	[POWER_NOT_FOUND] = FENCE_NOT_FOUND,
@@ -404,12 +413,52 @@ static const struct local_instance *session_local_instance(struct fence *fence)
 }
 
 /*
- * Returns whether this node may fence {server}. In a split cluster both nodes try, and the one that
- * is already being stopped must not also stop the survivor. An unknown state does not prevent
- * fencing.
+ * Updates what this node knows about a stop of its own server with the latest state, and returns
+ * whether it is being stopped. Pacemaker retries a failed action with a new process, so the time of
+ * the last evidence is also kept in a file of the run directory, which a reboot empties.
  */
-static bool local_node_may_fence(struct fence *fence)
+static bool local_instance_is_stopping(struct session *session, enum power_state state)
 {
+	const long long now = clock_sec(CLOCK_MONOTONIC);
+	AUTO_BUF struct buf recorded = BUF_INIT;
+	char path[PATH_MAX], text[24];
+
+	(void)STR_CONCAT(path, call_run_directory(), "/fence-", session->cloud.provider->name,
+			 ".stopping");
+	if (state == POWER_STOPPING || state == POWER_OFF || state == POWER_OFF_BUT_BUSY ||
+	    state == POWER_PAUSED) {
+		session->local_stop_seen_at = now;
+		session->local_stop_doubt_deadline = deadline_in(LOCAL_STOP_DOUBT_MS);
+		(void)num_format((unsigned long long)now, text);
+		(void)file_replace(path, text, strlen(text));
+	} else if (state == POWER_ON && deadline_passed(&session->local_stop_doubt_deadline)) {
+		session->local_stop_seen_at = 0;
+		file_remove(path);
+	} else if (!session->local_stop_seen_at && !file_read(path, sizeof(text), &recorded)) {
+		(void)num_parse(recorded.data, 0, now, &session->local_stop_seen_at);
+	}
+	return session->local_stop_seen_at &&
+	       now - session->local_stop_seen_at < LOCAL_STOP_MEMORY_S;
+}
+
+/* Returns whether to wait for an unidentified operation on this node's own server. */
+static bool local_instance_is_busy(struct session *session, enum power_state state)
+{
+	if (state != POWER_ON_BUT_BUSY && state != POWER_IN_TRANSITION)
+		return false;
+	if (!session->local_instance_busy_deadline.at_ns)
+		session->local_instance_busy_deadline = deadline_in(LOCAL_INSTANCE_BUSY_DELAY_MS);
+	return !deadline_passed(&session->local_instance_busy_deadline);
+}
+
+/*
+ * Returns whether this node may fence {server}; `data` is the struct fence. In a split cluster both
+ * nodes try, and the one that is already being stopped must not also stop the survivor. An unknown
+ * state does not prevent fencing, unless an earlier one has.
+ */
+static bool local_node_may_fence(void *data)
+{
+	struct fence *fence = data;
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	const struct local_instance *self = session_local_instance(fence);
@@ -417,31 +466,33 @@ static bool local_node_may_fence(struct fence *fence)
 		deadline_capped(&fence->deadline,
 				LOCAL_POWER_STATE_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
 	struct fault fault = FAULT_INIT;
-	enum power_state state = POWER_NOT_FOUND;
-	int r;
+	enum power_state state = POWER_NOT_REPORTED;
 
-	if (!*self->id || local_instance_matches(self, cloud->variables.server))
+	if (*self->id && local_instance_matches(self, cloud->variables.server))
 		return true;
 	cloud->deadline = &limit;
-	r = local_instance_read_power(cloud, self, &fault, &state);
-	cloud->deadline = &fence->deadline;
-	if (r)
+	if (*self->id && local_instance_read_power(cloud, self, &fault, &state)) {
+		state = POWER_NOT_REPORTED;
 		fence_trace(fence, "cannot read the state of this node's own server: %s",
 			    fault.reason);
-	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
-		return true;
-	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->local_instance_busy_deadline.at_ns)
-			session->local_instance_busy_deadline =
-				deadline_in(LOCAL_INSTANCE_BUSY_DELAY_MS);
-		if (deadline_passed(&session->local_instance_busy_deadline))
-			return true;
 	}
+	cloud->deadline = &fence->deadline;
+	if (!local_instance_is_stopping(session, state) && !local_instance_is_busy(session, state))
+		return true;
 	(void)fault_set(
 		&fence->fault, FAULT_GENERIC, 0,
 		"not fencing another node while this node's own server (%.60s) may be stopping",
-		self->id);
+		*self->id ? self->id : "ID unknown");
 	return false;
+}
+
+/* Makes each following attempt to send a change depend on local_node_may_fence(), or ends that. */
+static void session_guard_changes(struct fence *fence, bool guarded)
+{
+	struct cloud *cloud = &((struct session *)fence->agent_session)->cloud;
+
+	cloud->may_send_change = guarded ? local_node_may_fence : NULL;
+	cloud->may_send_change_data = fence;
 }
 
 static int session_set_power(struct fence *fence, const char *name, enum fence_power_state wanted)
@@ -449,7 +500,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	struct resolved_plug *plug = session_find_plug(session, name);
-	int r = API_BUSY;
+	int r = 0;
 
 	if (!plug)
 		return fault_set(&fence->fault, FAULT_GENERIC, -ENOENT, "unknown plug '%.60s'",
@@ -463,10 +514,9 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_p
 	plug->requested_state = wanted;
 	plug->operation_done = false;
 	(void)template_var_set(cloud->variables.server, plug->server_id);
-	if (wanted == FENCE_ON || local_node_may_fence(fence))
-		r = wanted == FENCE_OFF && plug->is_paused ?
-			    power_prepare_paused_for_off(cloud, &fence->fault) :
-			    0;
+	session_guard_changes(fence, wanted == FENCE_OFF);
+	if (wanted == FENCE_OFF && plug->is_paused)
+		r = power_prepare_paused_for_off(cloud, &fence->fault);
 	if (!r)
 		r = power_request_state(cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
 					&plug->last_operation, &fence->fault);
@@ -602,11 +652,12 @@ static int session_power_cycle(struct fence *fence, const char *name)
 	enum fence_power_state state;
 	int r = session_read_power(fence, name, &state);
 
+	session->cloud.must_keep_local_disks = true;
 	if (r)
 		return r;
-	if (state == FENCE_NOT_FOUND || !local_node_may_fence(fence))
-		/* the caller falls back to off and on, which retries until this node may fence */
+	if (state == FENCE_NOT_FOUND)
 		return -ENOTSUP;
+	session_guard_changes(fence, true);
 	return power_cycle(&session->cloud, &fence->fault);
 }
 

@@ -50,7 +50,9 @@ int bmc_open(struct bmc *bmc, struct fence *fence, const char *host, const char 
 	char name[CONNECTION_BASE_URL_MAX];
 	int port;
 
-	*bmc = (struct bmc){.config = c};
+	*bmc = (struct bmc){.config = c,
+			    .accepts_missing_power_state =
+				    word_list_contains("off reboot", " ", fence->action)};
 	*connection = (struct connection){
 		.user = c->username, .password = password, .deadline = &fence->deadline};
 	(void)snprintf(bmc->host, sizeof(bmc->host), "%s", host);
@@ -275,6 +277,13 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, const ch
 	return r;
 }
 
+static int bmc_set_power_state_unknown(struct bmc *bmc, const json_t *system,
+				       char power[REDFISH_ENUM_TEXT_MAX], struct fault *fault)
+{
+	(void)snprintf(power, REDFISH_ENUM_TEXT_MAX, "Unknown");
+	return bmc_read_reset_action(bmc, system, power, fault);
+}
+
 static void bmc_logout(struct bmc *bmc)
 {
 	redfish_logout(&bmc->session, &bmc->connection);
@@ -302,6 +311,8 @@ int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[REDFIS
 		else if (json_scalar_text_at(json, "PowerState", power, REDFISH_ENUM_TEXT_MAX) &&
 			 *power)
 			return bmc_read_reset_action(bmc, json, power, fault);
+		else if (bmc->accepts_missing_power_state && json_object_get(json, "Actions"))
+			return bmc_set_power_state_unknown(bmc, json, power, fault);
 		else
 			(void)fault_set(fault, FAULT_GENERIC, 0,
 					"the BMC's response contains no PowerState");

@@ -23,7 +23,8 @@ struct bmc {
 	/* a name or an address, optionally with ":port"; brackets around IPv6 are optional */
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
-	bool login_and_discovery_done; /* logged in, and the system is found */
+	bool accepts_missing_power_state; /* the action sends a power-off even then */
+	bool login_and_discovery_done;	  /* logged in, and the system is found */
 	bool login_failed_temporarily; /* if set, basic authentication is used only because of that */
 	bool reset_is_queued;	       /* the last reset was accepted as a task */
 	/*

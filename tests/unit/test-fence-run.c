@@ -281,6 +281,59 @@ static void test_reboot_succeeds_even_if_power_on_fails(void **state)
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_string_equal(device.fence.fault.reason,
 			    "the node is fenced, but power-on was not confirmed: no current");
+	assert_string_equal(device.said, "Success: Powered OFF; power-on was not confirmed\n");
+}
+
+static int start_slowly(struct fence *fence, const char *name, enum fence_power_state wanted)
+{
+	return device_set_power(fence, name, wanted == FENCE_ON ? FENCE_IN_TRANSITION : wanted);
+}
+
+static void test_reboot_reports_rebooted_only_for_a_machine_that_is_on(void **state)
+{
+	device.ops.set_power = start_slowly;
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
+	assert_string_equal(device.said,
+			    "Success: Power cycled; the machine is not reported as on yet\n");
+	setup(state);
+	device.config.method = FENCE_METHOD_CYCLE;
+	device.ops.power_cycle = device_cycle;
+	device.plugs[0].state = FENCE_OFF; /* as the cycle leaves it */
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
+	assert_int_equal(device.plugs[0].state, FENCE_ON);
+	assert_string_equal(device.said, "Success: Rebooted\n");
+}
+
+static struct deadline accepts_power_on_at;
+
+static int refuse_on_for_a_while(struct fence *fence, const char *name,
+				 enum fence_power_state wanted)
+{
+	if (wanted == FENCE_ON && !deadline_passed(&accepts_power_on_at))
+		return fault_set(&fence->fault, FAULT_GENERIC, FENCE_BUSY, "not possible now");
+	return device_set_power(fence, name, wanted);
+}
+
+/* Returns the machine's state after a reboot through a device that refuses a power-on for so long. */
+static enum fence_power_state reboot_with_refusals(bool power_timeout_is_set, long long refusal_ms)
+{
+	struct deadline limit;
+
+	setup(NULL);
+	limit = deadline_in(power_timeout_is_set ? 75000 : 12000);
+	device.ops.set_power = refuse_on_for_a_while;
+	device.fence.power_timeout_is_set = power_timeout_is_set;
+	accepts_power_on_at = deadline_in(refusal_ms);
+	assert_int_equal(act("reboot", "a", 300000), FENCE_EXIT_OK);
+	assert_false(deadline_passed(&limit));
+	return device.plugs[0].state;
+}
+
+static void test_reboot_retries_refused_power_on_only_within_power_timeout(void **state)
+{
+	assert_int_equal(reboot_with_refusals(true, 60000), FENCE_ON);
+	assert_int_equal(reboot_with_refusals(true, 200000), FENCE_OFF);
+	assert_int_equal(reboot_with_refusals(false, 60000), FENCE_OFF);
 }
 
 static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_power_state wanted)
@@ -482,6 +535,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_power_off_waits_for_pending_power_on_from_this_node, scratch_setup,
 			scratch_teardown),
+		cmocka_unit_test_setup(test_reboot_reports_rebooted_only_for_a_machine_that_is_on,
+				       setup),
+		cmocka_unit_test(test_reboot_retries_refused_power_on_only_within_power_timeout),
 		cmocka_unit_test_setup(test_reboot_uses_power_cycle_only_if_supported, setup),
 		cmocka_unit_test_setup(test_status_reports_power_state, setup),
 		cmocka_unit_test_setup(test_missing_machine_fails_unless_missing_as_off, setup),

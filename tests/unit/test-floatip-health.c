@@ -44,8 +44,8 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		{METADATA_INCONCLUSIVE, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
 		/* The API fails, but the metadata service shows the address here. */
-		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE},
-		{METADATA_LISTS_IP, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
+		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE_DEGRADED},
+		{METADATA_LISTS_IP, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE_DEGRADED},
 		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
 		/* The API fails, and its last result remains valid during the grace period. */
 		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, 0, 0, ROLE_ACTIVE_DEGRADED},
@@ -53,7 +53,7 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, 10, 0, ROLE_ACTIVE_DEGRADED},
 		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
-		/* There is no valid result. */
+		/* There is no result on which a change could rely. */
 		{METADATA_INCONCLUSIVE, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_IP_OWNER_UNKNOWN,
 		 0},
 		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_IP_OWNER_UNKNOWN, 0},
@@ -79,7 +79,31 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 	}
 }
 
-/* With a grace period of 0, no API failure is tolerated. */
+/* However long the API fails, a monitor fails only if the metadata service has dropped the address. */
+static void test_monitor_keeps_last_result_until_it_is_contradicted(void **state)
+{
+	struct health_observation view = {.api_result = HEALTH_API_FAILED,
+					  .metadata_result = METADATA_LACKS_IP,
+					  .assigned_or_requested = true,
+					  .keeps_last_result = true,
+					  .api_response_age_ms = GRACE + 1,
+					  .api_grace_ms = GRACE};
+	enum role_state reached = ROLE_FAILED;
+
+	assert_int_equal(floatip_decide_role_state(&view, &reached), 0);
+	assert_int_equal(reached, ROLE_ACTIVE_DEGRADED);
+	view.was_in_metadata = true;
+	assert_int_equal(floatip_decide_role_state(&view, &reached), HEALTH_IP_OWNER_UNKNOWN);
+	view.assigned_or_requested = false;
+	assert_int_equal(floatip_decide_role_state(&view, &reached), 0);
+	assert_int_equal(reached, ROLE_ABSENT);
+	view.assigned_or_requested = true;
+	view.metadata_result = METADATA_INCONCLUSIVE;
+	assert_int_equal(floatip_decide_role_state(&view, &reached), 0);
+	assert_int_equal(reached, ROLE_ACTIVE_DEGRADED);
+}
+
+/* With a grace period of 0, a start or stop tolerates no API failure. */
 static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 {
 	const struct health_observation view = {.api_result = HEALTH_API_FAILED,
@@ -130,6 +154,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_derives_resource_state_from_api_and_metadata),
+		cmocka_unit_test(test_monitor_keeps_last_result_until_it_is_contradicted),
 		cmocka_unit_test(test_zero_api_grace_tolerates_no_api_failure),
 		cmocka_unit_test(
 			test_monitor_skips_api_if_last_answer_is_recent_and_not_contradicted),

@@ -8,10 +8,13 @@ export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form tha
 cd "$(dirname "$0")"
 . ./settings
 
+# A stop that needs no API cannot fail during an API outage, which would get the node fenced.
+[[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
+
 fence_device=
 # Diskless sbd needs no device, and another recipe may have created it.
 if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
-	fence_device="primitive power stonith:$fence params ${login[*]@Q} pcmk_host_map=${servers@Q} \
+	fence_device="primitive power stonith:$fence params ${login[*]@Q} ${fence_options[*]@Q} pcmk_host_map=${servers@Q} \
 		op monitor interval=60s timeout=30s"
 fi
 
@@ -22,9 +25,11 @@ $fence_device
 rsc_defaults resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
 
 primitive address ocf:quorate:floatip params provider=${provider@Q} ${address[*]@Q} ${login[*]@Q} \
-	op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=30s
-primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
-	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+	op start timeout=300s op stop timeout=300s op monitor interval=20s timeout=30s \
+	op monitor interval=10s timeout=30s role=Stopped
+primitive nginx ocf:heartbeat:nginx params external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
+	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
+alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx interval=60
 group web address nginx meta priority=10
-location web-home web 50: $home
+location web-home web rule 50: #uname eq $home and not_defined address-unready
 END

@@ -241,6 +241,9 @@ class Emulator:
         prefix = f"/{name}{provider.base if provider.mount is None else provider.mount}"
         if (request.path + "/").startswith(prefix + "/"):
             provider.classify(request.below(prefix))
+        stuck = self.faults.take("gateway", provider.name, request.kind, request.path)
+        if stuck:
+            time.sleep(stuck.number / 1000)
         route = self.faults.take("route", provider.name, request.kind, request.path)
         if route and provider.name in route.cut_off:
             return Answer(200), route

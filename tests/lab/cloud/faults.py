@@ -8,7 +8,7 @@ Each fault acts at one stage:
     act       changes an action's outcome       hold      delays an action
     late      fails an action after its effect  guest     delays an action that needs the guest
     view      changes what a read returns       metadata  affects the metadata service
-    route     cuts the client off from the API
+    route     cuts the client off from the API  gateway   delays a request
 
 It applies to some kinds of requests:
 
@@ -49,6 +49,7 @@ KINDS = {
     "not-ready": Kind("refuse", API, "a BMC answers STATUS:MESSAGE-ID", "400:IDRAC.1.6.SWC0700"),
     "only-route": Kind("route", API, "no response after an unassign request, which is 'answered' or 'lost'",
                        "answered"),
+    "stuck": Kind("gateway", API, "the request reaches the API MILLISECONDS late", 1000),
     "hang": Kind("wire", API, "takes the request and never answers"),
     "close": Kind("wire", API, "takes the request and closes the connection"),
     "cut": Kind("wire", API, "closes the connection in the middle of the body", applied=True),
@@ -68,6 +69,7 @@ KINDS = {
     "stale-owner": Kind("view", ("show", "status"), "reads show SERVER as the address's owner", "n2"),
     "unknown-status": Kind("view", ("poll", "status", "list"), "reports the undocumented status WORD",
                            "wobbling"),
+    "no-power-state": Kind("view", ("status",), "a running server is described without a power state"),
     "lost-action": Kind("view", ("poll",), "no such action, although the change happened"),
     "partial": Kind("view", ("find", "list"), "lists omit SERVER, with the provider's sign of that, if any", "n2"),
     "crowded": Kind("view", ("list",), "even Nova's unfiltered list needs several pages"),

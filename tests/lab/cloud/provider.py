@@ -217,6 +217,8 @@ class Provider:
 
     def power(self, server, request):
         state = server.former if self.sees_stale(request) else server.power
+        if state == "on" and self.faults.take("view", self.name, request.kind, request.path, "no-power-state"):
+            return ""
         return self.unknown_word(request) or self.power_words[state]
 
     def look(self, ident, request):

@@ -9,7 +9,7 @@ quorate_known_recipes:
   cloud-pair:
     needs: [nginx]
     required: [provider, address]
-    derived: {home: first_node, fence: fence_agent, login: fence_parameters, servers: host_map}
+    derived: {home: first_node, fence: fence_agent, fence_options: fence_options, login: fence_login, servers: host_map}
   content:
     needs: [nginx, content]
     required: [address]

@@ -10,7 +10,8 @@ interface's first address is used. A private address belongs to one interface in
 addresses can move. ReplaceRoute returns InvalidParameterValue if the route does not exist (getmoto/moto 6425).
 
 Settings: instance-bytes=N (minimum size of an instance in a list), checked=NAMES (instances with the
-source/destination check enabled, joined by +), terminating=NAME (an instance in the state shutting-down).
+source/destination check enabled, joined by +), terminating=NAME (an instance in the state shutting-down),
+expired=ID (an instance that was terminated long ago), NAME.type=TYPE (an instance's type).
 """
 
 import re
@@ -335,6 +336,7 @@ class Aws(Provider):
             state = self.state_name(server)
         held = [a.ip for a in self.account.owned_by(server)][:1]
         return {"instanceId": server.id, "privateIpAddress": server.ip,
+                "instanceType": self.settings.get(f"{server.name}.type", "t3.micro"),
                 **{"ipAddress": ip for ip in held},
                 "instanceState": {"code": CODES.get(state, 48), "name": state},
                 **({"stateReason": {"code": "Client.UserInitiatedHibernate"}} if server.power == "paused" else {}),
@@ -354,6 +356,8 @@ class Aws(Provider):
 
     def do_DescribeInstances(self, request, form):
         self.fields(form, (), r"InstanceId\.\d+", r"Filter\.\d+\..*", "MaxResults", "NextToken")
+        if self.many(form, "InstanceId") == [self.settings.get("expired")]:
+            return element("reservationSet", [])
         items = [self.account.server(i) for i in self.many(form, "InstanceId")] \
             or list(self.account.servers.values())
         if Signature(request).region == FAR_REGION:

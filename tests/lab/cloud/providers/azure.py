@@ -154,7 +154,7 @@ class Azure(Provider):
         return json_answer(200, {"computerName": name, "osName": "debian", "statuses": [
             {"code": "ProvisioningState/succeeded", "level": "Info",
              "displayStatus": "Provisioning succeeded", "time": "2025-05-05T15:45:57.1+00:00"},
-            {"code": f"PowerState/{word}", "level": "Info", "displayStatus": f"VM {word}"},
+            *[{"code": f"PowerState/{word}", "level": "Info", "displayStatus": f"VM {word}"}] * bool(word),
             *[{"code": "HibernationState/Hibernated"}] * (self.machine(name).power == "paused")]})
 
     def turn(self, request, name, verb, polite=False):

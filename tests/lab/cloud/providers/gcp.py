@@ -53,6 +53,7 @@ PREFIX = "https://www.googleapis.com/compute/v1/"
 
 class Gcp(Provider):
     name = "gcp"
+    erased: tuple[str, ...] = ()  # the instances whose local SSDs a stop has discarded
     base = "/compute/v1"
     mount = ""
     zone = "us-east1-b"
@@ -204,7 +205,7 @@ class Gcp(Provider):
             value["items"] = shown
         if following:
             value["nextPageToken"] = str(following)
-        return json_answer(200, value)
+        return json_answer(200, masked(value, request.query.get("fields", "*")))
 
     # Addresses.
 
@@ -363,7 +364,7 @@ class Gcp(Provider):
 
     # Instances.
 
-    @route("list", "GET", PROJECT + "/zones/{zone}/instances", LIST)
+    @route("list", "GET", PROJECT + "/zones/{zone}/instances", (*LIST, "fields"))
     def list_instances(self, request, project, zone):
         self.inside(project, zone)
         return self.listed(request, "compute#instanceList",
@@ -391,7 +392,12 @@ class Gcp(Provider):
         if name in self.settings.get("local-ssd", "").split("+") \
                 and "discardLocalSsd" not in request.query:
             raise Refusal("invalid", "The instance has local SSDs: discardLocalSsd is required.")
+        if request.query.get("discardLocalSsd") == "true":
+            self.erased += (name,)
         return self.turn(request, project, zone, name, "off")
+
+    def described(self) -> dict[str, object]:
+        return {"erased": self.erased}
 
     @route("on", "POST", INSTANCE + "/start", ("requestId",))
     def start(self, request, project, zone, name):
