@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Callable
 
 from node import Node, Violation, wait_until_clear
-from operations import LocalWorkload, Workload, is_directory, remove
+from operations import LARGE, SIZES, LocalWorkload, Workload, is_directory, remove
 from oracle import EXCLUDED, RELEASE_FILES, Visitor, Witness, difference, excluded_files, local_records, picture, read
 
 PROFILES = {'inotify': {}, 'fanotify': {'fanotify': 'yes'}, 'snapshot': {'mode': 'snapshot', 'keep': '1'},
@@ -142,13 +142,13 @@ class Run:
 
     def all_sizes(self) -> None:
         """Displaces files of all sizes, first by announcements and then by a full comparison."""
-        self.work.displace_all_sizes()
+        self.work.displace_all_sizes(SIZES)
         self.check()
-        self.work.displace_all_sizes()
+        self.work.displace_all_sizes(SIZES)
         self.await_batches()
         self.check()
         self.target.agent('stop')
-        self.work.displace_all_sizes()
+        self.work.displace_all_sizes([LARGE] * 3)  # each is paired with a deleted file as its origin
         self.target.agent('start')
         self.check()
         remove(self.source.tree / 'sizes')

@@ -194,8 +194,8 @@ class Workload:
             file.write(self.record())
             file.truncate(size)
 
-    def displace_all_sizes(self) -> None:
-        """Deletes, renames or overwrites each file in sizes/, and adds one of each size."""
+    def displace_all_sizes(self, new_sizes: list[int]) -> None:
+        """Deletes, renames or overwrites each file in sizes/, and adds new ones."""
         top = self.tree / 'sizes'
         for path in sorted(top.glob('*/*')):
             action = self.random.choice(['delete', 'delete', 'rename', 'overwrite'])
@@ -206,7 +206,7 @@ class Workload:
                 path.rename(path.with_name(f'{self.count}'))
             else:
                 self.write_sized(path, self.random.choice(SIZES))
-        for size in self.random.sample(SIZES, len(SIZES)):
+        for size in self.random.sample(new_sizes, len(new_sizes)):
             self.write_sized(top / f'{self.random.randrange(3)}/{self.count}', size)
 
     def rename_archive(self) -> None:
