@@ -19,9 +19,11 @@
 #include "daemon/ready.h"
 #include "rsync/config.h"
 #include "rsync/source/source.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/target/snapshot.h"
 #include "text/json.h"
 
 #define DAEMON_READY_TIMEOUT_MS 5000 /* reports ready even without a cluster */
@@ -385,6 +387,9 @@ static void daemon_on_tick(void *data)
 	trash_enforce_limits(&d->instance.ctx);
 	conflicts_find_newest_set(d->instance.config,
 				  d->local_copy.pass_history.newest_conflict_dir);
+	conflict_backup_update_if_due(&d->instance.ctx);
+	if (d->instance.config->mode == CONFIG_MODE_SNAPSHOT)
+		snapshot_hide_old(d->instance.config->directory);
 	publish_attributes(d);
 }
 

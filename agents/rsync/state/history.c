@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/deadline.h"
+#include "daemon/blocking_job.h"
 
 /* a deployment may add this many paths to a directory of any size */
 #define DEPLOYMENT_EXTRA_PATHS_ALLOWED 10
@@ -17,6 +18,7 @@ void history_release(struct pass_history *history)
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->deferred_deletions);
 	changes_clear(&history->content_unverified_files);
+	blocking_job_abandon(&history->conflict_backup.job);
 	trash_release(&history->trash);
 }
 

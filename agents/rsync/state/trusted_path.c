@@ -306,6 +306,16 @@ int private_dir_make_subdir(int parent, const char *name, int *ret_dir)
 	return r;
 }
 
+void private_dir_hide_from_git(int dir)
+{
+	static const char everything[] = "*\n";
+	struct stat st;
+
+	if (fstatat(dir, GIT_IGNORE_FILE, &st, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT)
+		(void)untrusted_dir_replace_file(dir, GIT_IGNORE_FILE, everything,
+						 strlen(everything));
+}
+
 int private_dir_make(const char *directory, int *ret_dir, struct fault *fault)
 {
 	AUTO_CLOSE int top_fd = -1;
@@ -314,5 +324,7 @@ int private_dir_make(const char *directory, int *ret_dir, struct fault *fault)
 	if (r)
 		return r;
 	r = private_dir_make_subdir(top_fd, CONFIG_PRIVATE_DIR, ret_dir);
+	if (!r)
+		private_dir_hide_from_git(*ret_dir);
 	return private_dir_set_fault(directory, "", r, fault);
 }

@@ -45,7 +45,12 @@ char *trusted_path_resolve(const char *path);
 /* `path` is below .quorate, or "" for .quorate itself. */
 int private_dir_open(const char *directory, const char *path, int *ret_dir, struct fault *fault);
 
-/* Opens .quorate, and creates it if it is missing. */
+#define GIT_IGNORE_FILE ".gitignore"
+
+/* Makes git ignore everything in a directory, unless it has a GIT_IGNORE_FILE already. */
+void private_dir_hide_from_git(int dir);
+
+/* Opens .quorate, and creates it and its GIT_IGNORE_FILE if they are missing. */
 int private_dir_make(const char *directory, int *ret_dir, struct fault *fault);
 
 /*

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -223,10 +224,46 @@ int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *pa
 		       0;
 }
 
+void snapshot_hide_old(const char *directory)
+{
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	struct stat st;
+
+	if (snapshots_load(directory, &s, NULL) || s.current_index < 0)
+		return;
+	private_dir_hide_from_git(s.store_fd);
+	if (fstatat(s.link_dir_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+	    llabs(time(NULL) - st.st_mtime) < SNAPSHOT_HIDE_DELAY_S)
+		return;
+	for (int i = 0; i < s.count; i++) {
+		AUTO_CLOSE int old = -1;
+
+		if (i != s.current_index &&
+		    !untrusted_dir_open_subdir(s.store_fd, s.entries[i]->d_name, &old) &&
+		    !fstat(old, &st) && st.st_mode & 07777)
+			(void)fchmod(old, 0);
+	}
+}
+
+/* Gives a hidden snapshot the mode of the current one. Returns 0 or -errno. */
+static int snapshot_unhide(const struct snapshots *s, const char *name)
+{
+	AUTO_CLOSE int old = -1;
+	struct stat st, current;
+	const int r = untrusted_dir_open_subdir(s->store_fd, name, &old);
+
+	if (r)
+		return r;
+	if (fstat(old, &st) < 0 || fstatat(s->store_fd, s->entries[s->current_index]->d_name,
+					   &current, AT_SYMLINK_NOFOLLOW) < 0)
+		return -errno;
+	return !(st.st_mode & 07777) && fchmod(old, current.st_mode & 07777) < 0 ? -errno : 0;
+}
+
 int snapshot_roll_back(const char *directory, struct fault *fault)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
-	const int r = snapshots_load(directory, &s, fault);
+	int r = snapshots_load(directory, &s, fault);
 
 	if (r)
 		return r;
@@ -234,8 +271,10 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "%s has no snapshot older than %s",
 				 directory,
 				 s.current_index ? "the current one" : s.entries[0]->d_name);
-	return fault_set_errno(fault, snapshot_set_link(&s, s.entries[s.current_index - 1]->d_name),
-			       "cannot switch the current snapshot of %s", directory);
+	r = snapshot_unhide(&s, s.entries[s.current_index - 1]->d_name);
+	if (!r)
+		r = snapshot_set_link(&s, s.entries[s.current_index - 1]->d_name);
+	return fault_set_errno(fault, r, "cannot switch the current snapshot of %s", directory);
 }
 
 static bool snapshot_shares_inode(int top_fd, const struct fs_entry *e)

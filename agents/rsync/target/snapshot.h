@@ -46,6 +46,13 @@ int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *pa
 int snapshot_check_rollback(const char *directory, const struct filter *filter,
 			    struct fault *fault);
 
+/*
+ * Makes the old snapshots inaccessible to other users, by mode 0, once the link has not changed for this
+ * long. Until then programs may still use a path that they have resolved; PHP caches one for 120 s.
+ */
+#define SNAPSHOT_HIDE_DELAY_S 150
+void snapshot_hide_old(const char *directory);
+
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
 
