@@ -4,6 +4,7 @@
 
 #include <linux/if_addr.h>
 #include <linux/neighbour.h>
+#include <stdio.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -16,14 +17,19 @@
 #include "vip/config.h"
 #include "vip/snapshot.h"
 
-#define SILENT_FILE_SUFFIX ".silent-"
-#define SILENT_FILE_PATH_MAX (RUN_FILE_PATH_MAX + sizeof(SILENT_FILE_SUFFIX) + LINK_NAME_MAX)
+#define RESULT_FILE_PATH_MAX (RUN_FILE_PATH_MAX + 16 + LINK_NAME_MAX)
 
 #define CHECK_INTERVAL_MIN_MS 500
 #define CHECK_INTERVAL_MAX_MS 20000 /* keeps evidence younger than NEIGHBOR_INITIAL_AGE_MS */
 #define MONITOR_DELAY_MS 200	    /* by which a monitor may be late */
 #define PROBE_DURATION_MS 600
 #define WITNESSES_MAX 16
+
+enum forwarding_result {
+	FORWARDING_UNKNOWN,
+	FORWARDING_ANSWERED,
+	FORWARDING_SILENT,
+};
 
 /* The hosts whose answer would prove that the interface forwards. */
 struct witnesses {
@@ -178,7 +184,7 @@ static int witnesses_probe(struct witnesses *witnesses)
 	return r;
 }
 
-/* Lets the kernel confirm a host that has answered, so that the next check need not send probes. */
+/* Lets the kernel confirm a host, so that the next check need not send probes. */
 static void hand_witness_to_kernel(const struct forwarding_check *check,
 				   const struct neighbor_list *neighbors, const struct inet *host)
 {
@@ -190,32 +196,71 @@ static void hand_witness_to_kernel(const struct forwarding_check *check,
 					     neighbor_list_find(neighbors, host) ?: &unknown);
 }
 
-static bool silent_when_probed(const struct forwarding_check *check,
-			       struct neighbor_list *neighbors, bool was_silent)
+static enum forwarding_result result_without_evidence(const struct forwarding_check *check,
+						      struct neighbor_list *neighbors,
+						      enum forwarding_result previous)
 {
 	struct witnesses witnesses = {.check = check};
 
-	witnesses_collect(&witnesses, neighbors, was_silent);
-	if ((!witnesses.count && !was_silent) || witnesses_probe(&witnesses))
-		return false;
-	if (witnesses.answered.family)
-		hand_witness_to_kernel(check, neighbors, &witnesses.answered);
-	return !witnesses.answered.family;
+	witnesses_collect(&witnesses, neighbors, previous == FORWARDING_SILENT);
+	if (!witnesses.count && previous != FORWARDING_SILENT)
+		return previous;
+	if (previous == FORWARDING_UNKNOWN && !check->demands_answer) {
+		hand_witness_to_kernel(check, neighbors, &witnesses.addresses[0]);
+		return previous;
+	}
+	if (witnesses_probe(&witnesses))
+		return previous;
+	if (!witnesses.answered.family)
+		return FORWARDING_SILENT;
+	hand_witness_to_kernel(check, neighbors, &witnesses.answered);
+	return FORWARDING_ANSWERED;
+}
+
+static const char *result_file_path(const struct forwarding_check *check,
+				    enum forwarding_result result, char path[RESULT_FILE_PATH_MAX])
+{
+	const char *suffix = result == FORWARDING_SILENT ? ".silent-" : ".answered-";
+
+	(void)str_concat(path, RESULT_FILE_PATH_MAX,
+			 (const char *const[]){check->call->record_path, suffix, check->link->name,
+					       NULL});
+	return path;
+}
+
+static enum forwarding_result load_result(const struct forwarding_check *check)
+{
+	char path[RESULT_FILE_PATH_MAX];
+
+	if (!access(result_file_path(check, FORWARDING_ANSWERED, path), F_OK))
+		return FORWARDING_ANSWERED;
+	if (!access(result_file_path(check, FORWARDING_SILENT, path), F_OK))
+		return FORWARDING_SILENT;
+	return FORWARDING_UNKNOWN;
+}
+
+static void save_result(const struct forwarding_check *check, enum forwarding_result previous,
+			enum forwarding_result result)
+{
+	char old_path[RESULT_FILE_PATH_MAX], path[RESULT_FILE_PATH_MAX];
+
+	(void)result_file_path(check, result, path);
+	if (previous != FORWARDING_UNKNOWN)
+		(void)rename(result_file_path(check, previous, old_path), path);
+	else if (!file_ensure_directory(call_run_directory()))
+		(void)file_create_exclusive(path, "", 0);
 }
 
 bool forwarding_is_silent(const struct forwarding_check *check)
 {
 	const long long interval_ms = check_interval_ms(check->call);
+	const enum forwarding_result previous = load_result(check);
 	AUTO_NEIGHBOR_LIST struct neighbor_list neighbors = NEIGHBOR_LIST_INIT;
-	char path[SILENT_FILE_PATH_MAX];
+	enum forwarding_result result = previous;
 	const struct neighbor *latest;
-	bool was_silent, silent;
 
-	if (!link_uses_arp_or_ndp(check->link))
-		return false;
-	(void)STR_CONCAT(path, check->call->record_path, SILENT_FILE_SUFFIX, check->link->name);
-	was_silent = !access(path, F_OK);
-	if ((!was_silent && !check->may_wait) ||
+	if (!link_uses_arp_or_ndp(check->link) ||
+	    (previous != FORWARDING_SILENT && !check->may_wait) ||
 	    neighbor_list(&check->snapshot->netlink, check->link->index, NULL, &neighbors))
 		return false;
 	/* Resources on one interface share a probe, so the evidence may be half an interval older. */
@@ -223,12 +268,10 @@ bool forwarding_is_silent(const struct forwarding_check *check)
 	if (latest && latest->confirmed_age_ms > interval_ms / 2)
 		(void)neighbor_request_probe(&check->snapshot->netlink, latest);
 	if (latest && latest->confirmed_age_ms <= interval_ms * 3 / 2 + MONITOR_DELAY_MS)
-		silent = false;
-	else
-		silent = !check->may_wait || silent_when_probed(check, &neighbors, was_silent);
-	if (silent && !was_silent && !file_ensure_directory(call_run_directory()))
-		(void)file_create_exclusive(path, "", 0);
-	if (!silent && was_silent)
-		(void)unlink(path);
-	return silent;
+		result = FORWARDING_ANSWERED;
+	else if (check->may_wait)
+		result = result_without_evidence(check, &neighbors, previous);
+	if (result != previous)
+		save_result(check, previous, result);
+	return result == FORWARDING_SILENT;
 }

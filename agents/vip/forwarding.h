@@ -7,8 +7,9 @@
  * kernel to probe one neighbor, and the next check reads the result. Only without such evidence does it send
  * its own probes and wait: to the gateway, the known neighbors and the virtual IP on another node.
  *
- * An interface without any of these is not suspected. One that has been found silent remains so until a
- * neighbor answers or is heard; the empty file AGENT-RESOURCE.state.silent-INTERFACE records that.
+ * Silence counts only if there is somebody to ask, and the interface is known to have had answers, or the
+ * caller demands them. It then lasts until a neighbor answers or is heard. The last result is the name of an
+ * empty file: AGENT-RESOURCE.state.answered-INTERFACE or AGENT-RESOURCE.state.silent-INTERFACE.
  */
 #pragma once
 
@@ -25,6 +26,7 @@ struct forwarding_check {
 	const struct link *link;
 	const struct inet *virtual_ip; /* one of the resource's addresses on that interface */
 	bool served_elsewhere;	       /* another node should answer for that address */
+	bool demands_answer;	       /* even on an interface that has never had one */
 	bool may_wait;		       /* otherwise the result of the previous check stands in */
 };
 

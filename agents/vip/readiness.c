@@ -16,7 +16,7 @@
 /* What is checked on each interface of the addresses. */
 struct link_checks {
 	bool forwarding;
-	bool served_elsewhere, may_wait; /* see struct forwarding_check */
+	bool served_elsewhere, demands_answer, may_wait; /* see struct forwarding_check */
 	/* A start brings up an interface that is down, and waits for a missing one. */
 	bool starting;
 	bool selects_links; /* in the same way as a start, even if that is expensive */
@@ -33,6 +33,7 @@ static void check_link(struct call *call, struct net_snapshot *snapshot, size_t 
 						    .link = link,
 						    .virtual_ip = &config->ip.items[address_index],
 						    .served_elsewhere = checks->served_elsewhere,
+						    .demands_answer = checks->demands_answer,
 						    .may_wait = checks->may_wait};
 	struct fault fault = FAULT_INIT;
 
@@ -158,18 +159,18 @@ enum readiness_level vip_readiness_without_waiting(struct call *call,
 int vip_check_readiness(struct call *call, const void *config, enum readiness_occasion occasion,
 			struct readiness *readiness)
 {
-	static const struct link_checks checks[] = {
-		[READINESS_IN_PROBE] = {.may_wait = true},
-		[READINESS_IN_MONITOR] = {.may_wait = true,
-					  .served_elsewhere = true,
-					  .learns_routes = true},
-		[READINESS_BEFORE_START] = {.starting = true},
-		[READINESS_IN_RECOVERY] = {.may_wait = true,
-					   .served_elsewhere = true,
-					   .selects_links = true},
-	};
+	const bool recurring = occasion == READINESS_IN_MONITOR;
+	const bool recovering = occasion == READINESS_IN_RECOVERY;
+	const struct link_checks checks = {
+		.served_elsewhere = recurring || recovering,
+		/* Only a configuration that asks for readiness reports is held to that standard. */
+		.demands_answer = call->expects_stopped || occasion == READINESS_IN_PROBE,
+		.may_wait = occasion != READINESS_BEFORE_START,
+		.starting = occasion == READINESS_BEFORE_START,
+		.selects_links = recovering,
+		.learns_routes = recurring};
 
 	if (occasion == READINESS_BEFORE_RETRY)
 		return start_check_addresses_unused(call, config);
-	return check_idle_node(call, config, checks[occasion], readiness);
+	return check_idle_node(call, config, checks, readiness);
 }

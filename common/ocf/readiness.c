@@ -109,11 +109,12 @@ void readiness_report_idle(struct call *call, const void *config)
 
 	if (!call->agent->role_ops->check_readiness || !call_local_node_name())
 		return;
+	/* Without such a monitor, nothing would withdraw a problem that a probe has published. */
+	if (call->is_probe && !has_monitor_for_stopped_role(call))
+		return;
 	readiness = readiness_check(call, config,
 				    call->is_probe ? READINESS_IN_PROBE : READINESS_IN_MONITOR);
-	if (readiness.level == READINESS_READY || !call->is_probe ||
-	    has_monitor_for_stopped_role(call))
-		readiness_publish(call, &readiness);
+	readiness_publish(call, &readiness);
 }
 
 /* Reads RESOURCE-unready of the other nodes that have set it, by node name. */
@@ -187,7 +188,7 @@ static void find_better_nodes(struct call *call, const struct readiness *own,
 
 		if (!line || num_parse(line, 0, INT_MAX, &interval_ms))
 			continue;
-		if (!interval_ms && !record_get(&reports, node) && own->level == READINESS_ISOLATED)
+		if (!interval_ms && !record_get(&reports, node) && readiness_is_uncertain(own))
 			continue;
 		buf_addf(&better->names, "%s ", node);
 		better->report_interval_ms = MAX(better->report_interval_ms, interval_ms);

@@ -4,8 +4,8 @@
  *
  * The invariant: a problem makes a node give up or refuse a resource only if a better node could take it.
  * A node is better if Pacemaker could place the resource there, and it reports a better readiness. A node
- * on which nothing reports counts as better until it has been tried, except against READINESS_ISOLATED,
- * which is too uncertain for that. Outside a cluster every problem is a failure. These functions may leave
+ * on which nothing reports counts as better until it has been tried, unless the problem is uncertain.
+ * Outside a cluster every problem is a failure. These functions may leave
  * the resource's network namespace.
  *
  * A node that serves although better ones exist, because they did not take the resource, stores their names
@@ -40,7 +40,7 @@ bool readiness_is_published(const struct call *call);
 
 /*
  * Checks and publishes the readiness in a monitor or probe of an instance that does not serve. A probe
- * publishes a problem only if a monitor is configured that will withdraw it.
+ * does so only if the resource has a monitor for the Stopped role.
  */
 void readiness_report_idle(struct call *call, const void *config);
 

@@ -26,11 +26,15 @@ struct readiness {
 	enum readiness_level level;
 	unsigned int problem_count;    /* of that level */
 	char reason[FAULT_REASON_MAX]; /* the first of them */
+	bool also_impaired;	       /* whatever the level; not part of the text */
 };
 
 /* Adds a problem. Only those of the worst level count. */
 void readiness_add_problem(struct readiness *readiness, enum readiness_level level,
 			   const char *format, ...) PRINTF_LIKE(3, 4);
+
+/* Returns whether the only problems are of the level READINESS_ISOLATED, which is a lack of evidence. */
+bool readiness_is_uncertain(const struct readiness *readiness);
 
 /* Returns whether `a` has a better level than `b`, or fewer problems of the same level. */
 bool readiness_is_better(const struct readiness *a, const struct readiness *b);
