@@ -165,26 +165,36 @@ static void print_mysql_resource(const json_t *item, struct buf *text)
 	print_unpromoted_nodes(item, json_object_get(item, "replicas"), text);
 }
 
-static void print_failover(const json_t *item, struct buf *text)
+static void print_candidates(const json_t *item, struct buf *text)
 {
 	const json_t *nodes = json_object_get(item, "nodes");
+
+	if (json_array_size(nodes) > 1) {
+		json_join(nodes, "serves on ", " ", text);
+		return;
+	}
+	json_join(json_object_get(item, "candidates"), "to ", " or ", text);
+	if (json_get_bool(item, "unmonitored"))
+		buf_adds(text, " (readiness is not monitored)");
+	json_join(json_object_get(item, "unexamined"), "; not examined: ", " ", text);
+	JSON_EACH(exclusion, json_object_get(item, "excluded"))
+		buf_addf(text, "; %s", json_string_or_empty(exclusion, "reason"));
+}
+
+static void print_failover(const json_t *item, struct buf *text)
+{
 	const char *reason = json_string_or_empty(item, "reason");
 
-	if (json_is_false(json_object_get(item, "intended"))) {
+	if (json_array_size(json_object_get(item, "candidates"))) {
+		print_candidates(item, text);
+		if (*reason)
+			buf_addf(text, "; but %s", reason);
+	} else if (json_is_false(json_object_get(item, "intended"))) {
 		buf_adds(text, "not configured");
 	} else if (json_is_false(json_object_get(item, "possible"))) {
 		buf_addf(text, "no node could take over: %s", reason);
-	} else if (!json_get_bool(item, "possible")) {
-		buf_addf(text, "unknown: %s", reason);
-	} else if (json_array_size(nodes) > 1) {
-		json_join(nodes, "serves on ", " ", text);
 	} else {
-		json_join(json_object_get(item, "candidates"), "to ", " or ", text);
-		if (json_get_bool(item, "unmonitored"))
-			buf_adds(text, " (readiness is not monitored)");
-		json_join(json_object_get(item, "unexamined"), "; not examined: ", " ", text);
-		JSON_EACH(exclusion, json_object_get(item, "excluded"))
-			buf_addf(text, "; %s", json_string_or_empty(exclusion, "reason"));
+		buf_addf(text, "unknown: %s", reason);
 	}
 }
 

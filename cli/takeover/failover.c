@@ -26,6 +26,7 @@ struct assessment {
 	json_t *serving_nodes;	    /* an array for each service, by its id */
 	json_t *results;	    /* an object for each service, by its id */
 	struct buf quorum_obstacle; /* empty if quorum survives the loss of any node */
+	bool has_all_votes;	    /* a quorum obstacle then lies in Corosync's configuration */
 	size_t simulations_per_node;
 };
 
@@ -33,8 +34,8 @@ struct assessment {
 struct node_loss {
 	struct takeover *takeovers; /* owned */
 	size_t count;
-	struct buf obstacle; /* empty unless quorum or fencing would prevent any recovery */
-	struct fault fault;  /* of a simulation */
+	struct buf fencing_obstacle; /* empty unless the node could not be fenced */
+	struct fault fault;	     /* of a simulation */
 };
 
 static void node_loss_release(struct node_loss *loss)
@@ -42,7 +43,7 @@ static void node_loss_release(struct node_loss *loss)
 	for (size_t i = 0; i < loss->count; i++)
 		takeover_release(&loss->takeovers[i]);
 	free(loss->takeovers);
-	buf_release(&loss->obstacle);
+	buf_release(&loss->fencing_obstacle);
 }
 
 /* Pacemaker places a bundle's primitive together with its container. */
@@ -101,6 +102,18 @@ static const char *find_replica_problem(const struct failover_input *input,
 	return daemon_status_replica_problem(agent, status, report);
 }
 
+/* A database's primary reports the replicas that refuse a login. An election needs all of them. */
+static bool describe_reported_obstacle(const struct cluster_state *state,
+				       const struct takeover *takeover, const char *node,
+				       struct buf *reason)
+{
+	const char *id = takeover->primitive->id;
+
+	return describe_unready_node(state, takeover->primitive, takeover->from, node, reason) ||
+	       describe_unusable_credentials(state, id, node, reason) ||
+	       describe_unusable_credentials(state, id, takeover->from, reason);
+}
+
 static void exclude_unsuitable_nodes(const struct failover_input *input, struct takeover *takeover)
 {
 	const struct cib_primitive *primitive = takeover->primitive;
@@ -120,8 +133,7 @@ static void exclude_unsuitable_nodes(const struct failover_input *input, struct 
 					 state_node_status(node));
 		else if (!is_managed)
 			takeover_exclude(takeover, name, "%s is unmanaged", primitive->id);
-		else if (describe_unready_node(input->state, primitive, takeover->from, name,
-					       &reason))
+		else if (describe_reported_obstacle(input->state, takeover, name, &reason))
 			takeover_exclude(takeover, name, "%s", reason.data);
 		else if (problem)
 			takeover_exclude(takeover, name, "%s is not in sync on %s: %s",
@@ -190,6 +202,19 @@ static void result_set_impossible(json_t *result, bool is_intended, const char *
 	json_put(result, "healthy", json_boolean(!is_intended));
 }
 
+/* If no vote is missing, the configuration intends no more. A resource can then still leave a live node. */
+static void result_apply_quorum(const struct assessment *assessment, json_t *result)
+{
+	const char *obstacle = assessment->quorum_obstacle.data;
+	json_t *candidates = json_object_get(result, "candidates");
+
+	if (!*obstacle)
+		return;
+	candidates = assessment->has_all_votes ? json_incref(candidates) : json_array();
+	result_set_impossible(result, !assessment->has_all_votes, obstacle);
+	json_put(result, "candidates", candidates);
+}
+
 static void result_set_unknown(json_t *result, const struct fault *fault)
 {
 	json_put(result, "candidates", json_array());
@@ -251,8 +276,10 @@ static void add_takeover_result(struct assessment *assessment, const struct node
 		result_set_impossible(result, false, "the configuration provides no other node");
 	else if (!is_placed)
 		result_set_impossible(result, true, reasons.data);
-	else if (loss->obstacle.length)
-		result_set_impossible(result, true, loss->obstacle.data);
+	else if (loss->fencing_obstacle.length)
+		result_set_impossible(result, true, loss->fencing_obstacle.data);
+	else
+		result_apply_quorum(assessment, result);
 }
 
 static bool needs_intention(const struct node_loss *loss)
@@ -271,7 +298,7 @@ static void assess_node_loss(struct assessment *assessment, const char *node)
 					   .simulations_max = assessment->simulations_per_node,
 					   .deadline = input->deadline};
 	CLEANUP(node_loss_release)
-	struct node_loss loss = {.obstacle = BUF_INIT, .fault = FAULT_INIT};
+	struct node_loss loss = {.fencing_obstacle = BUF_INIT, .fault = FAULT_INIT};
 
 	CIB_EACH_PRIMITIVE(primitive, input->cib) {
 		if (strcmp(only_serving_node(assessment, primitive->id) ?: "", node) != 0)
@@ -279,9 +306,7 @@ static void assess_node_loss(struct assessment *assessment, const char *node)
 		ARRAY_PUSH(loss.takeovers, loss.count, takeover_make(input->cib, primitive, node));
 		exclude_unsuitable_nodes(input, &loss.takeovers[loss.count - 1]);
 	}
-	buf_adds(&loss.obstacle, assessment->quorum_obstacle.data);
-	if (!loss.obstacle.length)
-		(void)describe_fencing_obstacle(input->cib, input->state, node, &loss.obstacle);
+	(void)describe_fencing_obstacle(input->cib, input->state, node, &loss.fencing_obstacle);
 	if (!takeover_decide(&plan, loss.takeovers, loss.count, &loss.fault) &&
 	    needs_intention(&loss))
 		(void)takeover_decide_intention(&plan, loss.takeovers, loss.count, &loss.fault);
@@ -295,8 +320,7 @@ static void assess_redundant_service(struct assessment *assessment, const char *
 	json_t *result = add_result(assessment, id);
 
 	json_put(result, "candidates", json_incref(json_object_get(result, "nodes")));
-	if (assessment->quorum_obstacle.length)
-		result_set_impossible(result, true, assessment->quorum_obstacle.data);
+	result_apply_quorum(assessment, result);
 }
 
 static void assess_services(struct assessment *assessment)
@@ -337,7 +361,9 @@ json_t *failover_assess(const struct failover_input *input)
 					.links = DEPENDENCIES_INIT,
 					.serving_nodes = serving_nodes,
 					.results = results,
-					.quorum_obstacle = BUF_INIT};
+					.quorum_obstacle = BUF_INIT,
+					.has_all_votes = input->votes.total >=
+							 input->votes.expected};
 	json_t *list = json_array();
 
 	if (!can_be_assessed(input->state))

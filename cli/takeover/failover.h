@@ -10,7 +10,8 @@
  *	unexamined  the remaining nodes, in a cluster that is too large to simulate them all
  *	unmonitored whether the candidates lack the monitor with which they would report their readiness
  *	possible    whether it would survive; null if that is unknown
- *	intended    false if the configuration provides no other node, as for a pinned resource; null if unknown
+ *	intended    false if the configuration provides no other node, as for a pinned resource, or no spare
+ *	            vote; null if unknown
  *	reason      why it would not survive, or why that is unknown; otherwise null
  *	healthy     false if a failover is intended but impossible, or the simulation has failed
  *

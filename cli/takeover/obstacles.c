@@ -16,6 +16,18 @@ bool reports_readiness_when_stopped(const struct cib_primitive *primitive)
 	       word_is_in(primitive->agent, "ocf:quorate:vip ocf:quorate:floatip ocf:quorate:ipvs");
 }
 
+bool describe_unusable_credentials(const struct cluster_state *state, const char *id,
+				   const char *node, struct buf *reason)
+{
+	const char *degraded = state_resource_node_attr(state, node, id, "-degraded");
+
+	if (!degraded || !strstr(degraded, NEEDED_FOR_FAILOVER_PHRASE))
+		return false;
+	buf_addf(reason, "%s on %s reports: ", id, node);
+	unescape_xml_entities(degraded, reason);
+	return true;
+}
+
 bool describe_unready_node(const struct cluster_state *state, const struct cib_primitive *primitive,
 			   const char *from, const char *node, struct buf *reason)
 {

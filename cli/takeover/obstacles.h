@@ -15,6 +15,13 @@ bool describe_unready_node(const struct cluster_state *state, const struct cib_p
 			   const char *from, const char *node, struct buf *reason);
 
 /*
+ * Returns whether the resource's instance on the node reports a problem with the login or the certificate
+ * that replication needs after a failover. If so, appends the reason.
+ */
+bool describe_unusable_credentials(const struct cluster_state *state, const char *id,
+				   const char *node, struct buf *reason);
+
+/*
  * Returns whether a ban, a failure, a missing instance or a promotion score may keep the resource from
  * serving on the node. If so, appends the reason. This only explains a decision of the scheduler.
  */

@@ -11,6 +11,8 @@
 #include "base/fault.h"
 
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"
+/* Marks a text in RESOURCE-degraded that `quorate status` treats as an obstacle to a failover. */
+#define NEEDED_FOR_FAILOVER_PHRASE "which a failover needs"
 #define READINESS_TEXT_MAX FAULT_REASON_MAX
 
 /* From best to worst. */

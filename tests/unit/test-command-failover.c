@@ -130,6 +130,17 @@ static void test_loss_of_quorum_reaches_nagios_and_the_metrics(void **state)
 	assert_null(strstr(metrics.data, "quorate_failover_candidate"));
 }
 
+static void test_configuration_without_a_spare_vote_is_only_shown(void **state)
+{
+	AUTO_SCENE scene = {.failover = NULL};
+
+	assess(&scene, NULL,
+	       (struct failover_input){.votes = votes_parse(VOTES(2, 2, 2, "", TWO_MEMBERS))});
+	expect_row(&scene, "www", true,
+		   "to n2 or n3; but the cluster would lose quorum without n1 or n2");
+	assert_true(json_is_false(json_at(scene.summary, "failover[0].possible")));
+}
+
 static void test_failed_simulation_is_not_healthy(void **state)
 {
 	const struct deadline passed = deadline_in(0);
@@ -170,6 +181,7 @@ int main(void)
 		cmocka_unit_test(test_names_the_candidates_or_the_obstacles),
 		cmocka_unit_test(test_replica_that_is_out_of_sync_is_no_candidate),
 		cmocka_unit_test(test_loss_of_quorum_reaches_nagios_and_the_metrics),
+		cmocka_unit_test(test_configuration_without_a_spare_vote_is_only_shown),
 		cmocka_unit_test(test_failed_simulation_is_not_healthy),
 		cmocka_unit_test(test_quorum_after_the_loss_of_a_node),
 	};
