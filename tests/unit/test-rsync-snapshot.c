@@ -71,6 +71,9 @@ static void test_creates_and_switches_directory_snapshots(void **state)
 	make_new(scratch, "3");
 	assert_int_equal(snapshot_switch(www, 13, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000013.000000003");
+	/* The snapshots that rollbacks have left were not in use before it. */
+	assert_int_equal(snapshot_roll_back(www, &fault), 0);
+	assert_string_equal(current(scratch, "www"), "000000000.000000000");
 }
 
 static void test_directory_that_replaces_the_link_becomes_newest_snapshot(void **state)

@@ -30,6 +30,8 @@
 
 #define SNAPSHOT_NUMBER_DIGITS 9 /* of the generation and the number, so that names sort by age */
 #define SNAPSHOT_NAME_MAX 64
+#define ROLLED_BACK_MARKER                                                                         \
+	"rolled-back" /* in the .quorate of a snapshot that a rollback has left */
 
 struct snapshots {
 	int link_dir_fd, store_fd; /* the directories that contain the link and the snapshots */
@@ -229,7 +231,9 @@ void snapshot_hide_old(const char *directory)
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	struct stat st;
 
-	if (snapshots_load(directory, &s, NULL) || s.current_index < 0)
+	/* Loading would create the store, perhaps in a mount that covers the real one. */
+	if (access(directory, F_OK) < 0 || snapshots_load(directory, &s, NULL) ||
+	    s.current_index < 0)
 		return;
 	private_dir_hide_from_git(s.store_fd);
 	if (fstatat(s.link_dir_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
@@ -260,20 +264,46 @@ static int snapshot_unhide(const struct snapshots *s, const char *name)
 	return !(st.st_mode & 07777) && fchmod(old, current.st_mode & 07777) < 0 ? -errno : 0;
 }
 
+/* Returns the index of the snapshot that was in use before the current one, or -1. */
+static int find_previous_snapshot(const struct snapshots *s)
+{
+	for (int i = s->current_index - 1; i >= 0; i--) {
+		AUTO_FS_ENTRY struct fs_entry marker = FS_ENTRY_INIT;
+		AUTO_CLOSE int snapshot = -1;
+
+		if (untrusted_dir_open_subdir(s->store_fd, s->entries[i]->d_name, &snapshot) ||
+		    entry_open(snapshot, CONFIG_PRIVATE_DIR "/" ROLLED_BACK_MARKER, &marker))
+			return i;
+	}
+	return -1;
+}
+
+static void mark_rolled_back(const struct snapshots *s, const char *name)
+{
+	AUTO_CLOSE int snapshot = -1, private_dir = -1, marker = -1;
+
+	if (!untrusted_dir_open_subdir(s->store_fd, name, &snapshot) &&
+	    !untrusted_dir_make_subdir(snapshot, CONFIG_PRIVATE_DIR, &private_dir))
+		(void)untrusted_dir_create_file(private_dir, ROLLED_BACK_MARKER, &marker);
+}
+
 int snapshot_roll_back(const char *directory, struct fault *fault)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	int r = snapshots_load(directory, &s, fault);
+	const int previous_index = find_previous_snapshot(&s);
 
 	if (r)
 		return r;
-	if (s.current_index < 1)
+	if (previous_index < 0)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "%s has no snapshot older than %s",
 				 directory,
 				 s.current_index ? "the current one" : s.entries[0]->d_name);
-	r = snapshot_unhide(&s, s.entries[s.current_index - 1]->d_name);
+	r = snapshot_unhide(&s, s.entries[previous_index]->d_name);
 	if (!r)
-		r = snapshot_set_link(&s, s.entries[s.current_index - 1]->d_name);
+		r = snapshot_set_link(&s, s.entries[previous_index]->d_name);
+	if (!r)
+		mark_rolled_back(&s, s.entries[s.current_index]->d_name);
 	return fault_set_errno(fault, r, "cannot switch the current snapshot of %s", directory);
 }
 
@@ -311,16 +341,20 @@ int snapshot_check_rollback(const char *directory, const struct filter *filter, 
 	AUTO_CLOSE int current = -1, previous = -1, receipts = -1;
 	size_t changed = 0;
 	int r = snapshots_load(directory, &s, fault);
+	const int previous_index = find_previous_snapshot(&s);
 
-	if (r || s.current_index < 1)
+	if (r || previous_index < 0)
 		return r;
-	r = snapshot_path(directory, s.entries[s.current_index - 1]->d_name, &path);
+	r = snapshot_path(directory, s.entries[previous_index]->d_name, &path);
 	if (!r)
 		r = trusted_path_open(directory, &current, fault);
 	if (!r)
 		r = trusted_path_open(path.data, &previous, fault);
 	if (r)
 		return r;
+	if (replicated_dir_is_empty(path.data, filter))
+		return fault_set(fault, FAULT_GENERIC, -ENOENT,
+				 "cannot roll back: the previous snapshot %s is empty", path.data);
 	receipts = receipts_open(path.data, false);
 	for (walk_start(&walk, previous, "", filter); walk_next_replicated(&walk);)
 		if (entry_is_file(&walk.entry) &&
@@ -400,6 +434,8 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 
 	if (s->snapshot_fd < 0)
 		return start_snapshot_copy(s, directory, fault);
+	if (walk_is_seeking(&s->walk))
+		return 1;
 	if (walk_next(&s->walk)) {
 		path = s->walk.entry.path;
 		r = snapshot_copy_entry(s, &s->walk.entry);
@@ -534,6 +570,8 @@ bool snapshot_conflict_scan_step(struct snapshot_walk *s)
 {
 	struct fs_entry *old = &s->walk.entry;
 
+	if (walk_is_seeking(&s->walk))
+		return true;
 	if (!walk_next(&s->walk)) {
 		if (s->walk.error)
 			(void)installer_set_error(s->installer, "read", "an old snapshot",
