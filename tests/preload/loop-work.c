@@ -20,7 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define ORIGINAL(name) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))
+#define ORIGINAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
 
 struct counts {
 	unsigned long in_iteration, most, total, children;
@@ -76,14 +76,18 @@ pid_t waitpid(pid_t pid, int *status, int options)
 
 struct dirent *readdir(DIR *directory)
 {
+	struct dirent *entry = ORIGINAL(readdir)(directory);
+
 	count_operation();
-	return ORIGINAL(readdir)(directory);
+	return entry;
 }
 
 struct dirent64 *readdir64(DIR *directory)
 {
+	struct dirent64 *entry = ORIGINAL(readdir64)(directory);
+
 	count_operation();
-	return ORIGINAL(readdir64)(directory);
+	return entry;
 }
 
 int statx(int directory, const char *path, int flags, unsigned mask, struct statx *result)
