@@ -35,3 +35,9 @@ directors_recovered()
 	holder=$(holders "$directors_address")
 	[[ $(holders "$directors_gateway") == "$holder" ]] && lab wait promoted balancer "$holder" 1
 }
+
+# The site has no data. Only the node that Pacemaker names may hold the addresses.
+directors_content()
+{
+	node_of addresses && [[ $(holders "$directors_address") == "$REPLY" ]] && directors_recovered
+}

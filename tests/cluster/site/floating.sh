@@ -11,8 +11,10 @@ floating_choose()
 	choose cloud_provider digitalocean hetzner
 	choose stickiness 100 100 0
 	anchors+=(address)
-	events+=(sees_the_address_reassigned is_switched_over gets_a_new_cloud_token is_patched_before_the_others)
-	weight_of[loses_the_cloud_api]=4
+	events+=(sees_the_address_reassigned is_switched_over gets_a_new_cloud_token is_patched_before_the_others
+		has_an_expired_cloud_token has_a_hung_web_server has_a_truncated_web_configuration)
+	outside_detection+=([cloud]=100 [token]=100) # api_interval, and a monitor that waits for its timeout
+	weight_of+=([loses_the_cloud_api]=4 [has_an_expired_cloud_token]=2)
 	((stickiness)) || usual_failovers=2 # the recipe's page: it fails back automatically
 }
 
@@ -38,6 +40,11 @@ floating_clients()
 floating_recovered()
 {
 	node_of address && [[ $(lab cloud owner "$floating_address") == "$REPLY" ]]
+}
+
+floating_content()
+{
+	floating_recovered && only_web_server_is_on "$REPLY"
 }
 
 # Someone assigns the address in the provider's console. The monitor queries the API once a minute (api_interval).

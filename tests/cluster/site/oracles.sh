@@ -26,7 +26,7 @@ exec {report}>&1
 
 reset_allowances()
 {
-	ended='' affected=() failovers=${usual_failovers:-1} failover_seconds=$usual_failover_seconds
+	ended='' stops_before='' affected=() failovers=${usual_failovers:-1} failover_seconds=$usual_failover_seconds
 }
 
 # The fault ends when the event returns, unless it calls this earlier. It also lasts until a node has booted.
@@ -45,6 +45,24 @@ affects()
 allow_failovers()
 {
 	failovers=$1 failover_seconds=${2:-$failover_seconds}
+}
+
+# Prints the number of stops and demotions so far, and when each node booted. The fence device does not count.
+stops_and_boots()
+{
+	local one
+
+	for one in "${nodes[@]}"; do
+		lab log "$one"
+	done | grep -E 'Result of (stop|demote) operation for ' | grep -cv ' for power '
+	boots
+}
+
+# No node can do better than the active one: nothing may be stopped, even briefly, and no node may be fenced.
+moves_nothing()
+{
+	allow_failovers 0
+	stops_before=$(stops_and_boots)
 }
 
 is_affected()
@@ -133,6 +151,9 @@ no_harm()
 	for name in "${client_names[@]}"; do
 		unharmed "$name" "$1" || status=1
 	done
+	if [[ $stops_before && $(stops_and_boots) != "$stops_before" ]]; then
+		echo "a resource was stopped or a node was fenced, although no node could do better" && status=1
+	fi
 	each_module unharmed "$1" || status=1
 	return "$status"
 }
@@ -162,7 +183,7 @@ fault_lasts()
 
 	sleep "$seconds"
 	[[ -n $cut ]] && ((seconds >= return_seconds)) && healthy >/dev/null || return 0
-	cut='' failovers=$((failovers + 1))
+	cut='' stops_before='' failovers=$((failovers + 1))
 	oracle status "every service survives a power loss while the status is healthy during $event" \
 		survives_power_loss "$victim" "${affected[@]}" || :
 }

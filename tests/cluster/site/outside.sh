@@ -8,9 +8,10 @@
 #
 #	outside_users[SERVICE]		they need it for each request
 #	outside_start_users[SERVICE]	they need it when their server starts
+#	outside_detection[SERVICE]	seconds after which the status must account for the fault
 #	outside_companions		events that may happen during a fault
 
-declare -A outside_users=() outside_start_users=()
+declare -A outside_users=() outside_start_users=() outside_detection=()
 outside_companions=(loses_power)
 readonly remote_client=2001:db8:ffff::100 # the nodes reach it through the router
 
@@ -58,6 +59,16 @@ cloud_api_fault()
 	esac
 }
 
+# cloud_token_fault refuse|hang|ok NODE: the API rejects the node's token in both modes.
+cloud_token_fault()
+{
+	if [[ $1 == ok ]]; then
+		until_true 120 on "$2" sh -c 'cd /etc/quorate && cp cloud.token.valid cloud.token'
+	else
+		on "$2" sh -c 'cd /etc/quorate && cp cloud.token cloud.token.valid && sync -f . && echo expired >cloud.token'
+	fi
+}
+
 # outside_fault SERVICE refuse|hang|ok NODE...
 outside_fault()
 {
@@ -72,11 +83,11 @@ outside_fault()
 		return
 	fi
 	for one in "${@:3}"; do
-		if [[ $1 == cloud ]]; then
-			cloud_api_fault "$2" "$one" || return
-		else
-			echo "$2" >"$work/faults/$1.$one" || return
-		fi
+		case $1 in
+		cloud) cloud_api_fault "$2" "$one" ;;
+		token) cloud_token_fault "$2" "$one" ;;
+		*) echo "$2" >"$work/faults/$1.$one" ;;
+		esac || return
 	done
 }
 
@@ -105,6 +116,7 @@ outside_fails()
 	echo "$service: $mode for ${hit[*]} during $seconds s${companion:+, while $node $companion}"
 
 	affects_users "${outside_users[$service]:-}"
+	[[ -n $companion ]] || ((failovers > 0)) || moves_nothing
 	outside_fault "$service" "$mode" "${hit[@]}" || return
 	until=$(($(now) + seconds * 1000))
 	{ sleep "$seconds" && outside_fault "$service" ok "${hit[@]}"; } &
@@ -114,6 +126,8 @@ outside_fails()
 		affects_users "${outside_start_users[$service]:-}"
 		"$companion" || status=$?
 		[[ -n $ended ]] || fault_ends
+	elif ((seconds > ${outside_detection[$service]:-seconds})); then
+		fault_lasts "${outside_detection[$service]}"
 	fi
 	wait "$timer" || status=$?
 	((${ended:-0} > until)) || ended=$until
@@ -134,4 +148,9 @@ loses_the_router()
 loses_the_cloud_api()
 {
 	outside_fails cloud "${cloud_api_long_seconds:-70}"
+}
+
+has_an_expired_cloud_token()
+{
+	outside_fails token "${cloud_api_long_seconds:-70}"
 }

@@ -13,9 +13,10 @@ proxy_choose()
 	choose proxied_path / / /app/
 	choose stickiness 100 100 0
 	anchors+=(addresses)
-	events+=(loses_the_backends)
+	events+=(loses_the_backends has_a_hung_web_server has_a_truncated_web_configuration)
 	weight_of+=([loses_the_backends]=3 [loses_the_name_server]=3 [loses_the_router]=3)
 	outside_users+=([backend]='app*' [router]='*remote')
+	outside_detection+=([backend]=15 [router]=20)
 	[[ $upstream == address ]] || outside_start_users[dns]='*' # nginx resolves the name when it starts
 	((stickiness)) || usual_failovers=2                        # the recipe's page: it fails back automatically
 }
@@ -56,6 +57,11 @@ proxy_recovered()
 	node_of nginx && [[ $(holders "$proxy_outer") == "$REPLY" && $(holders "$proxy_inner") == "$REPLY" ]]
 }
 
+proxy_content()
+{
+	proxy_recovered && only_web_server_is_on "$REPLY"
+}
+
 proxy_clients()
 {
 	visitor app "$proxy_outer" /app/ application
@@ -64,7 +70,7 @@ proxy_clients()
 	[[ $ipv6 == no ]] || visitor static-remote "$proxy_outer6" /static static "$remote_client"
 }
 
-# Monitors of nginx that time out reach the migration threshold of both nodes after about four minutes.
+# A monitor that waited for the backends would reach the migration threshold of both nodes after about four minutes.
 loses_the_backends()
 {
 	outside_fails backend 280 loses_power loses_its_web_server

@@ -5,11 +5,13 @@
 
 . "$site_lib/outside.sh"
 . "$site_lib/addresses.sh"
+. "$site_lib/ports.sh"
 . "$site_lib/balancer.sh"
 . "$site_lib/directors.sh"
 
-modules=(outside addresses balancer directors)
+modules=(outside addresses ports balancer directors)
 node_counts=(2)
 addresses_resource=addresses
 addresses_exclusive=("$directors_address" "$directors_gateway")
 addresses_networks=2
+ports_outer_clients=(visitor)
