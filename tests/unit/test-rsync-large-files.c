@@ -52,7 +52,7 @@ struct world {
 static struct pull query;
 static struct sync_pass passes[SLOTS];
 static uint64_t room;
-static struct loop_timer *timer;
+static struct loop_timer *timer, *pause_timer;
 static unsigned again;
 
 int pull_start(const struct daemon_context *ctx, const struct pull_options *options,
@@ -125,6 +125,7 @@ const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_TEXT_MAX])
 void loop_timer_init(struct loop_timer *t, struct loop *loop, void (*fire)(void *), void *data)
 {
 	*t = (struct loop_timer){.fire = fire, .data = data};
+	pause_timer = timer; /* the queue initializes it first */
 	timer = t;
 }
 
@@ -400,9 +401,14 @@ static void test_bwlimit_pauses_large_file_transfer_while_a_sync_runs(void **sta
 	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_DIFFERS, NULL);
 	measure(&film, 1);
 	begin_pass(w, 0, "");
-	assert_false(running("film")->paused);
+	assert_false(pause_timer->is_armed);
 	w->config.bwlimit = 100;
 	begin_pass(w, 0, "");
+	large_files_after_pass(w->large_files, false); /* a short pass */
+	assert_false(running("film")->paused || pause_timer->is_armed);
+	begin_pass(w, 0, "");
+	assert_true(pause_timer->is_armed);
+	pause_timer->fire(pause_timer->data);
 	assert_true(running("film")->paused);
 	large_files_after_pass(w->large_files, false);
 	assert_false(running("film")->paused);

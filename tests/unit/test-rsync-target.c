@@ -15,6 +15,7 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "daemon/blocking_job.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
@@ -90,6 +91,10 @@ void pass_progress(const struct sync_pass *pass, size_t *ret_named, size_t *ret_
 }
 
 void pull_kill(struct pull **pull)
+{
+}
+
+void blocking_job_abandon(struct blocking_job **job)
 {
 }
 
@@ -475,6 +480,35 @@ static void test_busy_large_file_bounds_the_lag_while_it_arrives(void **state)
 	assert_true(facts(w).lag_s >= 100);
 }
 
+static void ends_deferring(const char *path)
+{
+	AUTO_CHANGES struct changes deferred = CHANGES_INIT(0);
+
+	changes_add(&deferred, CHANGE_DELETED, path);
+	assert_true(the_pass.runs);
+	the_pass.runs = false;
+	the_pass.done(&(struct pass_result){.deferred_paths = &deferred}, the_pass.data);
+}
+
+static void test_copy_completes_although_every_pass_defers_another_path(void **state)
+{
+	struct world *w = *state;
+
+	whole_copies = 0;
+	fire(verify);
+	ends_deferring("session1");
+	announce(w, "page");
+	ends_deferring("session1");
+	assert_int_equal(whole_copies, 0);
+	announce(w, "page");
+	ends_deferring("session2");
+	assert_int_equal(whole_copies, 1);
+	assert_int_equal(facts(w).applied_sequence, 0);
+	announce(w, "page");
+	ends_deferring("session3");
+	assert_int_equal(facts(w).applied_sequence, 2);
+}
+
 /* Returns whether a first copy of 5000 paths is completed although this many keep failing. */
 static bool first_copy_completes(struct world *w, uint64_t generation, unsigned blocked)
 {
@@ -732,6 +766,7 @@ int main(void)
 		WITH_WORLD(test_pending_large_file_keeps_target_out_of_sync),
 		WITH_WORLD(test_copy_is_complete_after_large_files_arrive),
 		WITH_WORLD(test_busy_large_file_bounds_the_lag_while_it_arrives),
+		WITH_WORLD(test_copy_completes_although_every_pass_defers_another_path),
 		WITH_WORLD(test_first_copy_is_complete_despite_a_few_blocked_paths),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
 		WITH_WORLD(test_sync_request_fails_without_source),

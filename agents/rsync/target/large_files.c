@@ -22,6 +22,8 @@
 
 #define LARGE_FILES_THRESHOLD_MIN 65536 /* lower bound of large_files_size_threshold(), in bytes */
 #define LARGE_FILES_TICK_INTERVAL_MS 10000
+/* A busy source causes one short pass after another. Pausing for those would starve the transfers. */
+#define LARGE_FILES_PAUSE_DELAY_MS 1000
 #define LARGE_FILES_SLOT_COUNT 2 /* for files up to and above LARGE_FILES_HUGE_THRESHOLD */
 
 struct large_file {
@@ -67,7 +69,7 @@ struct large_files {
 	struct large_file_transfer transfers[LARGE_FILES_SLOT_COUNT];
 	struct pull *size_query; /* for the sizes of the `size_query_paths` files */
 	struct changes size_query_paths;
-	struct loop_timer run_queue_timer;
+	struct loop_timer run_queue_timer, pause_timer;
 	struct deadline next_progress_report; /* the earliest time for it */
 };
 
@@ -310,6 +312,22 @@ static void large_files_run_queue(void *data)
 	queue->on_status_change(false, queue->callback_data);
 }
 
+static void large_files_pause(struct large_files *queue, bool pause)
+{
+	if (queue->paused == pause)
+		return;
+	queue->paused = pause;
+	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
+		if (queue->transfers[i].pass)
+			pass_pause(queue->transfers[i].pass, pause);
+	loop_timer_set(&queue->run_queue_timer, 0);
+}
+
+static void large_files_on_pause_timer(void *data)
+{
+	large_files_pause(data, true);
+}
+
 int large_files_open(const struct daemon_context *ctx, void (*changed)(bool overflowed, void *data),
 		     void *data, struct large_files **ret_queue)
 {
@@ -322,6 +340,7 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 				      .callback_data = data,
 				      .transfers = {{.queue = queue, .work_dir_name = "big0"},
 						    {.queue = queue, .work_dir_name = "big1"}}};
+	loop_timer_init(&queue->pause_timer, ctx->loop, large_files_on_pause_timer, queue);
 	loop_timer_init(&queue->run_queue_timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;
@@ -332,6 +351,7 @@ void large_files_clear(struct large_files *queue)
 	if (!queue)
 		return;
 	loop_timer_clear(&queue->run_queue_timer);
+	loop_timer_clear(&queue->pause_timer);
 	pull_kill(&queue->size_query);
 	changes_clear(&queue->size_query_paths);
 	while (queue->count)
@@ -400,17 +420,6 @@ void large_files_cancel_path(struct large_files *queue, const char *path)
 			large_files_remove(queue, i);
 }
 
-static void large_files_pause(struct large_files *queue, bool pause)
-{
-	if (queue->paused == pause)
-		return;
-	queue->paused = pause;
-	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		if (queue->transfers[i].pass)
-			pass_pause(queue->transfers[i].pass, pause);
-	loop_timer_set(&queue->run_queue_timer, 0);
-}
-
 void large_files_before_pass(struct large_files *queue, const struct pass_options *options,
 			     uint64_t sequence)
 {
@@ -424,7 +433,8 @@ void large_files_before_pass(struct large_files *queue, const struct pass_option
 		    changes_find_removed_parent(options->announced_paths, queue->items[i]->path))
 			large_files_remove(queue, i);
 	}
-	large_files_pause(queue, queue->ctx->config->bwlimit != 0);
+	if (queue->ctx->config->bwlimit)
+		loop_timer_set(&queue->pause_timer, LARGE_FILES_PAUSE_DELAY_MS);
 }
 
 void large_files_after_pass(struct large_files *queue, bool compared)
@@ -434,6 +444,7 @@ void large_files_after_pass(struct large_files *queue, bool compared)
 	for (size_t i = queue->count; compared && i--;)
 		if (!queue->items[i]->added_in_latest_pass && queue->items[i]->needs_transfer)
 			large_files_remove(queue, i);
+	loop_timer_clear(&queue->pause_timer);
 	large_files_pause(queue, false);
 }
 

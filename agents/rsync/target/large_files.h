@@ -55,7 +55,7 @@ void large_files_clear(struct large_files *queue); /* also kills running transfe
 /*
  * Call when a pass starts. Transfers use its source from now on. Files that it adds hold
  * back the reported sequence number at `sequence` until they have arrived. With bwlimit, transfers
- * are suspended until it ends.
+ * are suspended after a second, until it ends.
  */
 void large_files_before_pass(struct large_files *queue, const struct pass_options *options,
 			     uint64_t sequence);

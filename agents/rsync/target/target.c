@@ -84,7 +84,10 @@ struct sync_target {
 	struct changes pending_paths; /* announced, but not yet part of a pass */
 	struct changes paths_in_pass;
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
-	struct changes failed_paths;   /* paths that could not be replicated */
+	/* The deferred paths that keep the copy before `overdue_sequence`; see target_advance_position(). */
+	struct changes overdue_paths;
+	uint64_t overdue_sequence;
+	struct changes failed_paths; /* paths that could not be replicated */
 	bool has_missed_changes; /* paths that `pending_paths` does not list may have changed too */
 	long long changes_missed_since_s; /* for the next full pass */
 	uint64_t latest_sequence;	  /* sequence number of the latest change message */
@@ -96,7 +99,8 @@ struct sync_target {
 	struct pass_options pass_options; /* of the running or last pass */
 	struct pass_result last_result;	  /* its result, without the sets */
 	bool deletions_held;		  /* deletions wait for the administrator */
-	bool disk_was_full; /* single paths or the whole pass have failed for lack of space */
+	bool disk_was_full;	/* single paths or the whole pass have failed for lack of space */
+	bool full_pass_overdue; /* `overdue_paths` is from the last full pass */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, failed on the same paths, deferred, or repaired. */
 	unsigned failed_passes, path_failure_passes, passes_with_deferrals, unconverged_passes;
@@ -243,7 +247,7 @@ struct target_status target_get_status(const struct sync_target *t)
 		.copy_complete = !large.missing_count &&
 				 (t->completeness == TARGET_COPY_COMPLETE ||
 				  (t->completeness == TARGET_COPY_PATHS_LEFT &&
-				   !has_failed_or_deferred_paths(t))),
+				   !t->path_failure_passes && !t->full_pass_overdue)),
 		.in_sync = target_in_sync(t),
 		.deletions_held = t->deletions_held,
 		.dir_check_failed = rejected,
@@ -348,6 +352,29 @@ static void target_update_failed_paths(struct sync_target *t, const struct pass_
 		t->due_work |= TARGET_DUE_FAILED_PATHS;
 }
 
+/*
+ * With a busy source, some path is always deferred. The position therefore reaches that of an earlier
+ * pass as soon as the paths that this one had deferred are applied.
+ */
+static void target_advance_position(struct sync_target *t)
+{
+	bool overdue = t->path_failure_passes;
+
+	for (size_t i = 0; !overdue && i < t->overdue_paths.count; i++)
+		overdue = changes_find(&t->deferred_paths, t->overdue_paths.items[i].path);
+	if (overdue && !t->pass_options.full_pass)
+		return;
+	if (!overdue)
+		t->applied_sequence = MAX(t->applied_sequence, t->overdue_sequence);
+	if (!has_failed_or_deferred_paths(t))
+		t->applied_sequence = t->sequence_at_pass_start;
+	changes_clear(&t->overdue_paths);
+	changes_add_all(&t->overdue_paths, &t->deferred_paths);
+	changes_add_all(&t->overdue_paths, &t->failed_paths);
+	t->overdue_sequence = t->sequence_at_pass_start;
+	t->full_pass_overdue = t->pass_options.full_pass && has_failed_or_deferred_paths(t);
+}
+
 static void target_on_pass_succeeded(struct sync_target *t, const struct pass_result *result)
 {
 	t->failed_passes = 0;
@@ -361,8 +388,7 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 		t->passes_with_deferrals++;
 	else
 		t->passes_with_deferrals = 0;
-	if (!has_failed_or_deferred_paths(t))
-		t->applied_sequence = t->sequence_at_pass_start;
+	target_advance_position(t);
 	if (result->was_full_pass)
 		t->source_path_count = result->source_path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
@@ -619,6 +645,7 @@ static void target_unfollow(struct sync_target *t)
 
 	/* The queue of large files is dropped, so first record that this copy still lacks them. */
 	t->applied_sequence = status.applied_sequence;
+	t->overdue_sequence = 0;
 	if (!status.copy_complete)
 		t->completeness = TARGET_COPY_UNCOMPARED;
 	t->state = TARGET_NO_SOURCE;
@@ -647,6 +674,7 @@ void target_stop(struct sync_target **target)
 	changes_clear(&t->pending_paths);
 	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
+	changes_clear(&t->overdue_paths);
 	changes_clear(&t->failed_paths);
 	free(t);
 }
@@ -674,6 +702,8 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 		t->completeness = local->copy_complete ? TARGET_COPY_COMPLETE :
 							 TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
+		changes_clear(&t->overdue_paths);
+		t->overdue_sequence = 0;
 		t->lag_sample_sequence = local->sequence + 1;
 		t->last_result.outnumbers_source = false;
 		t->failed_passes = t->path_failure_passes = t->unconverged_passes = 0;
