@@ -51,6 +51,8 @@ struct ipvs_config {
 	long ip_forward, expire_nodest_conn, expire_quiescent_template, conn_reuse_mode;
 };
 
+#define IPVS_DAEMON "quorate-ipvsd"
+
 /* The daemon's answer to a reload that would serve less. It keeps the running configuration. */
 #define RELOAD_REFUSED (-EDOM)
 

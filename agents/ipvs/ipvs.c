@@ -21,11 +21,10 @@
 #include "cluster/quorum_query.h"
 #include "daemon/control.h"
 #include "daemon/daemon_ctl.h"
-#include "daemon/ready.h"
-#include "host/spawn.h"
 #include "ipvs/config.h"
 #include "ipvs/health.h"
 #include "ipvs/kernel_needs.h"
+#include "ipvs/readiness.h"
 #include "ipvs/shared_state.h"
 #include "lvs/ipvs_change.h"
 #include "lvs/ipvs_kernel.h"
@@ -36,7 +35,6 @@
 #include "ocf/params.h"
 #include "ocf/role.h"
 
-#define IPVS_DAEMON "quorate-ipvsd"
 #define IPVS_PATH_MAX 600
 #define IPVS_SERVICE_PROBE_CHECK_LEVEL 10 /* OCF_CHECK_LEVEL that sends test requests */
 
@@ -73,6 +71,7 @@ struct ipvs_observation {
 	struct fault daemon_fault, kernel_setting_diff;
 	struct buf daemon_reply, unresponsive_service;
 	struct ipvs_repairs repairs;
+	struct readiness readiness;
 };
 
 static void ipvs_release_observation(void *observation)
@@ -256,6 +255,10 @@ static int observe_with_daemon(struct call *call, const void *config, struct ipv
 	 */
 	if (r || !strcmp(call->action, "reload-agent"))
 		return r;
+	/* Outside a cluster, no other node could do better. */
+	if (!call->promotable && !strcmp(call->action, "monitor") && call_local_node_name())
+		readiness_of_primitive(call, paths->path_prefix, paths->daemon_ctl.socket_path,
+				       health->down_server_count, &findings->readiness);
 	r = query_desired_table(call, paths, &want, &call->fault);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, &have);
@@ -334,6 +337,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		return r;
 	ipvs_release_observation(findings);
 	findings->conn_sync_problem[0] = '\0';
+	findings->readiness = (struct readiness){.level = READINESS_READY};
 	*health = (struct health_inputs){.daemon_state = daemon_ctl_ping(&paths.daemon_ctl,
 									 &timeout, &fault),
 					 .daemon_down_reason = findings->daemon_fault.reason,
@@ -368,11 +372,13 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 static struct role_state_verdict ipvs_decide_state(const void *config, const void *observation,
 						   struct fault *fault)
 {
-	const struct health_inputs *health =
-		&((const struct ipvs_observation *)observation)->health;
+	const struct ipvs_observation *findings = observation;
+	const struct health_inputs *health = &findings->health;
 	struct role_state_verdict verdict = {.state = health_decide_role_state(health, fault),
 					     .needs_repair = health_needs_repair(health)};
 
+	if (findings->readiness.level != READINESS_READY)
+		verdict.readiness = &findings->readiness;
 	if (health->config_warning &&
 	    (verdict.state == ROLE_ACTIVE || verdict.state == ROLE_STANDBY)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", health->config_warning);
@@ -680,42 +686,37 @@ static int ipvs_check_host(struct call *call, const void *config)
 	return r ? r : ipvs_open(&ipvs, &call->deadline, &call->fault);
 }
 
-/*
- * Checks everything on this node that a start or promotion depends on, which excludes real servers,
- * their names and the sync interface. The daemon checks the configuration, because the agent cannot
- * load certificates or regular expressions. Returns 0 or -errno.
- */
-static int ipvs_check_ready_to_start(struct call *call, const void *config)
+/* Checks what a start depends on, except for the configuration, which only the daemon can load. */
+static int ipvs_check_start_conditions(struct call *call, const void *config)
 {
 	AUTO_IPVS_SOCKET struct ipvs_socket ipvs = IPVS_SOCKET_INIT;
-	char program[DAEMON_PROGRAM_PATH_MAX];
-	struct ipvs_paths paths;
-	const char *const argv[] = {program, "check", paths.path_prefix, NULL};
-	int status = 0,
-	    r = ipvs_require_quorum(call, call->config_at_start ? call->config_at_start : config);
+	int r = ipvs_require_quorum(call, config);
 
-	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
-	if (r || call->config_at_start)
-		return r;
-	r = params_check_secret_files(call->agent, config, &call->fault);
 	if (!r)
-		r = ipvs_open(&ipvs, &call->deadline, &call->fault);
-	if (!r)
-		r = ipvs_make_paths(call, &paths);
-	if (!r)
-		r = daemon_find_program(IPVS_DAEMON, program, &call->fault);
-	if (!r)
-		r = spawn_run(argv, &call->deadline, NULL, &status);
-	if (!r && status)
-		return fault_set(&call->fault, FAULT_GENERIC, -EINVAL,
-				 "the configuration is invalid on this node");
-	return r;
+		r = params_check_secret_files(call->agent, config, &call->fault);
+	return r ? r : ipvs_open(&ipvs, &call->deadline, &call->fault);
 }
 
 static int ipvs_check_readiness(struct call *call, const void *config,
 				enum readiness_occasion occasion, struct readiness *readiness)
 {
-	return occasion == READINESS_IN_RECOVERY ? ipvs_check_ready_to_start(call, config) : 0;
+	const bool recurs = occasion == READINESS_IN_MONITOR || occasion == READINESS_IN_RECOVERY;
+	struct ipvs_paths paths;
+	int r = ipvs_make_paths(call, &paths);
+
+	if (r)
+		return r;
+	if (!call->config_at_start) {
+		r = recurs ? ipvs_check_start_conditions(call, config) : 0;
+		return r ? r :
+			   readiness_while_stopped(call, paths.path_prefix, occasion, readiness);
+	}
+	if (call->promotable && recurs)
+		readiness_of_standby(call, paths.daemon_ctl.socket_path, readiness);
+	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
+	return occasion == READINESS_IN_RECOVERY ?
+		       ipvs_require_quorum(call, call->config_at_start) :
+		       0;
 }
 
 static const struct role_ops ipvs_role_ops = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Fuzzes the director's untrusted input: the prober's results, the file of manual overrides, and
- * the reports of other directors.
+ * Fuzzes the director's untrusted input: the prober's results, the file of manual overrides, the
+ * reports of other directors, and the report of unserved services.
  */
 
 #include <errno.h>
@@ -14,6 +14,7 @@
 #include "ipvs/director/overrides.h"
 #include "ipvs/director/ranking.h"
 #include "ipvs/prober/prober.h"
+#include "ipvs/reach.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -64,7 +65,21 @@ static void fuzz_reports(const uint8_t *data, size_t size)
 	buf_add(&other, data + size / 2, size - size / 2);
 	demand(ranking_prefers_local_node(&own, &other, 1) ==
 	       ranking_prefers_local_node(&own, (const struct buf[]){other, other}, 2));
+	(void)ranking_active_director_is_healthier(&own, &other, 1);
 	(void)health_reports_have_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
+}
+
+static void fuzz_reach_report(const char *text)
+{
+	AUTO_BUF struct buf line = BUF_INIT;
+	struct reach_report report, again;
+
+	if (!reach_report_parse(text, &report))
+		return;
+	reach_report_format(&report, &line);
+	demand(reach_report_parse(line.data, &again));
+	demand(again.unserved_count == report.unserved_count);
+	demand(!strcmp(again.first_unserved, report.first_unserved));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -76,6 +91,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	text[size] = '\0';
 	fuzz_gauge(data, size);
 	fuzz_manual(text);
+	fuzz_reach_report(text);
 	fuzz_reports(data, size);
 	return 0;
 }

@@ -102,6 +102,8 @@ void director_broadcast_health_report(struct director *d, struct buf *report);
  *			(ipvs/director/service_probe.h)
  *	preferred	"yes" if this director should be the active one (ipvs/director/ranking.h),
  *			otherwise "no"
+ *	unserved [lost]	the services without enough real servers (ipvs/reach.h); with "lost", only for
+ *			servers that were up before; on a standby, only if the active director is healthier
  *	repair		rereads and corrects the kernel's table; the number of changes
  *	reload		rereads the configuration; replies when it is in effect, or with
  *			RELOAD_REFUSED (ipvs/config.h) if it would serve less

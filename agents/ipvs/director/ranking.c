@@ -38,8 +38,7 @@ static int compare_entry_keys(const void *a, const void *b)
 
 /* Writing a report ---------------------------------------------------------------------------- */
 
-/* Returns the time in which every director notices a change of the server's state, in ms. */
-static long long health_settle_time_ms(const struct lb_server *server)
+long long health_settle_time_ms(const struct lb_server *server)
 {
 	long long longest = HEALTH_SETTLE_TIME_MIN_MS;
 
@@ -243,4 +242,15 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 		healthier |= is_healthier_in_any_service(own, other);
 	}
 	return healthier;
+}
+
+bool ranking_active_director_is_healthier(const struct buf *own, const struct buf *others,
+					  size_t count)
+{
+	for (size_t i = 0; health_report_is_valid(own) && i < count; i++)
+		if (health_report_is_valid(&others[i]) &&
+		    health_report_header(&others[i])->role_is_active &&
+		    is_healthier_in_any_service(&others[i], own))
+			return true;
+	return false;
 }

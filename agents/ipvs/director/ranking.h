@@ -25,9 +25,13 @@
 struct buf;
 struct config_generation;
 struct inet;
+struct lb_server;
 
 #define HEALTH_REPORT_VERSION 1
 #define HEALTH_SETTLE_TIME_MIN_MS 10000
+
+/* Returns the time in which every director notices a change of the server's state, in ms. */
+long long health_settle_time_ms(const struct lb_server *server);
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
@@ -54,3 +58,7 @@ bool health_reports_have_interface(const struct buf *others, size_t count,
  * director might be the active one, so no standby is preferred then.
  */
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count);
+
+/* Returns whether an active director among `others` is healthier than the one with the report `own`. */
+bool ranking_active_director_is_healthier(const struct buf *own, const struct buf *others,
+					  size_t count);

@@ -17,6 +17,7 @@
 #include "ipvs/director/director.h"
 #include "ipvs/director/generation.h"
 #include "ipvs/director/ranking.h"
+#include "ipvs/director/unserved.h"
 #include "lvs/ipvs_text.h"
 #include "net/addr.h"
 #include "net/link.h"
@@ -484,6 +485,27 @@ static void answer_is_preferred_director(struct director *d, struct control_requ
 	control_send_answer(request, 0, preferred ? "yes" : "no");
 }
 
+static void answer_unserved(struct director *d, struct control_request *request, bool only_lost)
+{
+	AUTO_BUF struct buf own = BUF_INIT, text = BUF_INIT;
+	struct reach_report report = {.unserved_count = 0};
+	size_t count;
+	const struct buf *others = membership_get_health_reports(&d->membership, &count);
+
+	if (!d->local_host.is_standby) {
+		report = find_unserved_services(d->active_generation,
+						FAILURE_SETTLED |
+							(only_lost ? FAILURE_AFTER_SUCCESS : 0));
+	} else {
+		director_broadcast_health_report(d, &own);
+		if (ranking_active_director_is_healthier(&own, others, count))
+			report = find_unserved_services(d->active_generation,
+							FAILURE_SETTLED | FAILURE_CONCLUSIVE);
+	}
+	reach_report_format(&report, &text);
+	control_send_answer(request, buf_error(&text), text.data);
+}
+
 static void answer_repair(struct director *d, struct control_request *request)
 {
 	struct fault fault = FAULT_INIT;
@@ -561,6 +583,8 @@ void director_answer_request(struct control_request *request, const char *line, 
 		answer_monitor(d, request);
 	else if (!strcmp(words[0], "preferred"))
 		answer_is_preferred_director(d, request);
+	else if (!strcmp(words[0], "unserved"))
+		answer_unserved(d, request, words[1] && !strcmp(words[1], "lost"));
 	else if (!strcmp(words[0], "repair"))
 		answer_repair(d, request);
 	else if (!strcmp(words[0], "reload"))

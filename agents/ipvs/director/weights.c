@@ -107,6 +107,7 @@ unsigned int server_state_update(const struct planned_server *server,
 	int weight;
 
 	combine_check_results(server, results, state);
+	state->was_alive |= state->alive;
 	if (state->alive && before.state_known && !before.alive)
 		state->recovered_at = now;
 	if (!before.alive_changed_at || !before.state_known || state->alive != before.alive)

@@ -16,6 +16,7 @@ struct planned_server;
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
 	bool state_known, alive;
+	bool was_alive;		    /* at some time since the daemon started */
 	long long alive_changed_at; /* last up/down change, in CLOCK_MONOTONIC nanoseconds */
 	long long recovered_at;	    /* time of the last recovery; 0 if it was never down */
 	/* outcome of the first failed check; if none failed, of the last check */

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "ipvs/director/unserved.h"
+
+#include <errno.h>
+#include <linux/netlink.h>
+#include <sys/param.h>
+
+#include "base/deadline.h"
+#include "ipvs/director/generation.h"
+#include "ipvs/director/ranking.h"
+#include "net/netlink.h"
+#include "net/route.h"
+
+#define ROUTE_LOOKUP_TIMEOUT_MS 1000
+
+static bool is_off_link(const struct lb_server *server)
+{
+	const struct deadline deadline = deadline_in(ROUTE_LOOKUP_TIMEOUT_MS);
+	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
+	struct inet address = server->ipvs.address;
+	struct route route;
+	int r;
+
+	if (server->unresolved || server->ipvs.forward_method == IPVS_TUNNEL)
+		return false;
+	address.prefix = inet_address_bits(address.family);
+	r = netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL);
+	if (!r)
+		r = route_lookup(&netlink, &address, &route);
+	/* Other errors come from a route that rejects the server, and no address would change that. */
+	return r ? r == -ENETUNREACH : route.gateway.family != 0;
+}
+
+bool any_server_is_off_link(const struct lb_config *lb_config)
+{
+	for (size_t i = 0; i < lb_config->service_count; i++)
+		for (size_t n = 0; n < lb_config->services[i].server_count; n++)
+			if (is_off_link(&lb_config->services[i].servers[n]))
+				return true;
+	return false;
+}
+
+static bool may_be_unreachable(enum outcome_code outcome)
+{
+	return outcome == OUTCOME_NONE || outcome == OUTCOME_CONNECT_TIMEOUT ||
+	       outcome == OUTCOME_UNREACHABLE || outcome == OUTCOME_TIMEOUT ||
+	       outcome == OUTCOME_PROGRAM_FAILED;
+}
+
+static bool counts_as_failed(const struct lb_server *server, const struct server_state *state,
+			     unsigned int conditions)
+{
+	if (state->alive || state->override)
+		return false;
+	if ((conditions & FAILURE_AFTER_SUCCESS) && !state->was_alive)
+		return false;
+	if ((conditions & FAILURE_SETTLED) &&
+	    (clock_ns(CLOCK_MONOTONIC) - state->alive_changed_at) / NS_PER_MS <
+		    health_settle_time_ms(server))
+		return false;
+	return !(conditions & FAILURE_CONCLUSIVE) || !may_be_unreachable(state->check_outcome) ||
+	       !is_off_link(server);
+}
+
+static bool is_unserved(const struct config_generation *g, const struct lb_service *service,
+			unsigned int conditions)
+{
+	const long needed = MAX((long)service->quorum_weight - service->hysteresis, 1);
+	long total = 0, remaining = 0;
+
+	for (size_t i = 0; remaining < needed && i < service->server_count; i++) {
+		const struct lb_server *server = &service->servers[i];
+
+		total += server->ipvs.weight;
+		if (!counts_as_failed(server, &g->server_states[server->id], conditions))
+			remaining += server->ipvs.weight;
+	}
+	return remaining < needed && total >= needed;
+}
+
+struct reach_report find_unserved_services(const struct config_generation *g,
+					   unsigned int conditions)
+{
+	struct reach_report report = {.unserved_count = 0};
+
+	for (size_t i = 0; i < g->lb_config.service_count; i++) {
+		const struct lb_service *service = &g->lb_config.services[i];
+
+		if (!is_unserved(g, service, conditions))
+			continue;
+		if (!report.unserved_count++)
+			(void)ipvs_key_text(&service->ipvs.key, report.first_unserved);
+		for (size_t n = 0; n < service->server_count; n++)
+			report.settle_time_ms = MAX(report.settle_time_ms,
+						    health_settle_time_ms(&service->servers[n]));
+	}
+	return report;
+}
