@@ -172,7 +172,8 @@ static void probe_socket_close(struct probe *probe, bool graceful)
 	tls_session_close(&probe->tls);
 	if (fd < 0 || graceful)
 		return;
-	if (pool && pool->count < ARRAY_SIZE(pool->fds) &&
+	/* After a failed connect, an ICMP message may stay in the error queue and raise EPOLLERR forever. */
+	if (pool && probe->stage != PROBE_CONNECTING && pool->count < ARRAY_SIZE(pool->fds) &&
 	    !connect(fd, &disconnect, sizeof(disconnect))) {
 		(void)epoll_ctl(probe->loop->epoll, EPOLL_CTL_DEL, fd, NULL);
 		pool->fds[pool->count++] = TAKE_FD(fd);
@@ -382,6 +383,8 @@ static enum exchange_progress probe_advance_io(struct probe *probe, uint32_t eve
 			error = errno;
 		if (error)
 			return probe_fail(probe, error, false);
+		if (!(events & EPOLLOUT))
+			return EXCHANGE_IN_PROGRESS;
 		if (probe_on_connected(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 	}
