@@ -47,9 +47,10 @@ struct context {
 	struct repl_state repl;
 	struct node_names same_repl_state_nodes; /* their attribute holds this version of `repl` */
 	struct node_names no_newer_repl_state_nodes; /* known to have written no later version */
-	bool cib_repl_state_stale;	     /* the cluster option in the CIB differs from `repl` */
-	struct node_names login_denied_by;   /* replicas that denied the login of the primary */
-	struct node_names partition_members; /* from context_require_quorum() */
+	bool cib_repl_state_stale;	   /* the cluster option in the CIB differs from `repl` */
+	struct node_names login_denied_by; /* replicas that denied the login of the primary */
+	struct node_names unsafe_login_nodes; /* replicas with which it cannot set up a safe one */
+	struct node_names partition_members;  /* from context_require_quorum() */
 };
 
 /* context.c ------------------------------------------------------------------------------------ */

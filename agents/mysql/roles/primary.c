@@ -147,6 +147,8 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->login_denied_by, node->name);
+	if (r == -EKEYREJECTED || r == -EPERM)
+		(void)node_names_add(&ctx->unsafe_login_nodes, node->name);
 	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
 		(void)node_names_add(&facts->running_nodes, node->name);
 	else if (!member && !node_names_has(&facts->unclean_nodes, node->name))
@@ -630,6 +632,25 @@ static int release_stalled_applier(struct context *ctx)
 	return r;
 }
 
+/*
+ * Established replication connections survive a change of the account and the expiry of a certificate, so
+ * nothing else reveals these before a failover. The messages contain NEEDED_FOR_FAILOVER_PHRASE.
+ */
+static int report_refused_logins(struct context *ctx)
+{
+	if (ctx->login_denied_by.count)
+		return context_fail(
+			ctx, -EACCES,
+			"%s denies access to replication_user, which a failover needs; check the account and the password file",
+			ctx->login_denied_by.names[0]);
+	if (ctx->unsafe_login_nodes.count)
+		return context_fail(
+			ctx, -EACCES,
+			"cannot log in securely to %s, which a failover needs; check its TLS certificate and the account's authentication plugin",
+			ctx->unsafe_login_nodes.names[0]);
+	return 0;
+}
+
 int primary_reconcile(struct context *ctx, bool thorough)
 {
 	/* A primary without a source can lack transactions only after a reset of its GTID history. */
@@ -676,14 +697,5 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (!r && ctx->nodes.count > 1 &&
 	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
 		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_ACKS_MESSAGE);
-	if (r || !ctx->login_denied_by.count)
-		return r;
-	/*
-	 * Report a refused login: established replication connections survive a change of the
-	 * account, so nothing else reveals it before a failover.
-	 */
-	return context_fail(
-		ctx, -EACCES,
-		"%s denies access to replication_user, which a failover needs; check the account and the password file",
-		ctx->login_denied_by.names[0]);
+	return r ? r : report_refused_logins(ctx);
 }

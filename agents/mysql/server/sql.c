@@ -318,8 +318,10 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	SQL_AWAIT_ASYNC_CALL(sql, deadline, status, mysql_real_connect_cont, &connected);
 	if (unreachable)
 		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "the connection timed out");
-	if (!connected)
-		return sql_set_fault(sql, fault);
+	if (!connected) {
+		r = sql_set_fault(sql, fault);
+		return r == -EREMOTEIO && sql->error_number == SQL_TLS_ERROR ? -EKEYREJECTED : r;
+	}
 	if (target->tls && target->tls_ca_file && !sql->libmariadb.mysql_get_ssl_cipher(sql->mysql))
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,

@@ -85,6 +85,7 @@ struct sql_target {
 #define SQL_PRIVILEGE_MISSING 1227
 #define SQL_DEADLOCK 1213
 #define SQL_UNKNOWN_VARIABLE 1193
+#define SQL_TLS_ERROR 2026
 
 /*
  * Connects and logs in. Returns 0 with *ret_sql owned by the caller, or one of the following
@@ -94,7 +95,8 @@ struct sql_target {
  * connect_timeout_ms has passed. -EUSERS:
  * all connections are in use, including the one reserved for administrators. -EACCES: wrong user or
  * password. -EPERM: the password could be exposed, because the server requests it in clear text or
- * offers no TLS. -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.
+ * offers no TLS. -EKEYREJECTED: the TLS handshake has failed, as with an expired certificate.
+ * -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.
  */
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
 	     struct sql_connection **ret_sql);
