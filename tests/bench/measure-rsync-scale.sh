@@ -81,9 +81,16 @@ scale_format() {
 	return $status
 }
 
-scale_rsyncd_conf() {
-	printf '%s\n' "port = $rsync_port" 'socket options = TCP_NODELAY' 'uid = 0' 'gid = 0' 'use chroot = yes' \
-		'[peer]' "path = $rsync_mounts/n1/$size/us"
+# Starts the peer's server on n1, with a module for each size.
+scale_start_peer_server() {
+	local config=$rsync_mounts/n1/rsyncd.conf size
+	printf '%s\n' "port = $rsync_port" 'socket options = TCP_NODELAY' 'uid = 0' 'gid = 0' 'use chroot = yes' >"$config"
+	for size in "${scale_sizes[@]}"; do
+		printf '%s\n' "[peer$size]" "path = $rsync_mounts/n1/$size/us"
+	done >>"$config"
+	on n1 setsid -f rsync --daemon --config="$config" </dev/null
+	within 10 on n2 rsync "rsync://192.0.2.1:$rsync_port/" || return
+	peer_server=$(pgrep -o -f "rsync --daemon --config=$config")
 }
 
 scale_start() {
@@ -102,6 +109,7 @@ scale_start() {
 	for size in "${scale_sizes[@]}"; do
 		on n1 cibadmin --create --scope resources --xml-text "$(scale_resource_xml)" || return
 	done
+	scale_start_peer_server
 }
 
 # scale_status: "SOURCE TARGET" if the target has a complete copy of everything that the source has announced.
@@ -227,7 +235,7 @@ scale_peer_run() {
 	local before key
 	before=$(spent "$peer_server")
 	printf 'peer\t/usr/bin/rsync\t-a\t--delete\t--exclude=/.quorate\t--sockopts=TCP_NODELAY\t%s\t%s\n' \
-		"rsync://192.0.2.1:$rsync_port/peer/" "$rsync_mounts/n2/$size/peer/" |
+		"rsync://192.0.2.1:$rsync_port/peer$size/" "$rsync_mounts/n2/$size/peer/" |
 		on n2 "$BUILD/tests/bench/toll" -f >"$WORK/peer" || return
 	rest 0.2
 	for key; do
@@ -239,12 +247,7 @@ scale_peer_run() {
 }
 
 scale_peer() {
-	local config=$rsync_mounts/n1/rsyncd.conf
-	scale_rsyncd_conf >"$config"
-	on n1 setsid -f rsync --daemon --config="$config" </dev/null
-	within 10 on n2 rsync "rsync://192.0.2.1:$rsync_port/" || return
-	peer_server=$(pgrep -o -f "rsync --daemon --config=$config")
-	scale_peer_run copy && sync -f "$rsync_mounts/n2/$size" && scale_peer_run restart switchover failover && kill "$peer_server"
+	scale_peer_run copy && sync -f "$rsync_mounts/n2/$size" && scale_peer_run restart switchover failover
 }
 
 # scale_logged PATTERN: the number of the resource's log lines that match.
