@@ -389,6 +389,17 @@ static struct role_state_verdict ipvs_decide_state(const void *config, const voi
 	return verdict;
 }
 
+static int ipvs_publish_state(struct call *call, const void *config, const void *observation,
+			      enum role_state state)
+{
+	struct ipvs_paths paths;
+
+	if (call->is_probe && state == ROLE_ABSENT && !call->promotable && call_local_node_name() &&
+	    !ipvs_make_paths(call, &paths))
+		readiness_record_routes(call, paths.path_prefix);
+	return 0;
+}
+
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
 static int ipvs_promotion_score(struct call *call, const void *config, enum role_state state)
 {
@@ -725,6 +736,7 @@ static const struct role_ops ipvs_role_ops = {
 	.observe = ipvs_observe,
 	.decide_state = ipvs_decide_state,
 	.repair = ipvs_repair,
+	.publish_state = ipvs_publish_state,
 	.ensure_active = ipvs_ensure_active,
 	.ensure_standby = ipvs_ensure_standby,
 	.stop_instance = ipvs_stop_instance,

@@ -101,16 +101,18 @@ static int run_inspection(struct call *call, const char *command, const char *ba
 	return r;
 }
 
-/* Notes whether a stopped node can test the servers. Without a monitor for the Stopped role, nothing else does. */
-static void record_routes(struct call *call, const char *base, struct reach_history *history)
+void readiness_record_routes(struct call *call, const char *base)
 {
+	struct reach_history history = reach_history_load(base, clock_ms(CLOCK_MONOTONIC));
 	struct reach_report report = {.unserved_count = 0};
+	const struct fault fault = call->fault;
+	const int r = run_inspection(call, "routes", base, ROUTES_TIME_LIMIT_MS, &report);
 
-	if (run_inspection(call, "routes", base, ROUTES_TIME_LIMIT_MS, &report) ||
-	    report.needs_active_node == history->report.needs_active_node)
+	call->fault = fault;
+	if (r || report.needs_active_node == history.report.needs_active_node)
 		return;
-	history->report.needs_active_node = report.needs_active_node;
-	reach_history_save(base, history);
+	history.report.needs_active_node = report.needs_active_node;
+	reach_history_save(base, &history);
 }
 
 static int survey_and_record(struct call *call, const char *base, struct reach_history *history)
@@ -142,9 +144,6 @@ int readiness_while_stopped(struct call *call, const char *base, enum readiness_
 			       run_inspection(call, "check", base, 0, NULL) :
 			       0;
 	switch (occasion) {
-	case READINESS_IN_PROBE:
-		record_routes(call, base, &history);
-		break;
 	case READINESS_IN_MONITOR:
 		r = survey_and_record(call, base, &history);
 		break;
@@ -158,6 +157,7 @@ int readiness_while_stopped(struct call *call, const char *base, enum readiness_
 		    now_ms - history.served_at_ms > REACH_RESULT_MAX_AGE_MS)
 			return 0;
 		break;
+	case READINESS_IN_PROBE:
 	case READINESS_BEFORE_RETRY:
 		break;
 	}

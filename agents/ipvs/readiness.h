@@ -22,6 +22,12 @@ void readiness_of_standby(const struct call *call, const char *socket_path,
 			  struct readiness *readiness);
 
 /*
+ * Notes whether this node can test the real servers while the primitive is stopped. A probe calls it,
+ * because without a monitor for the Stopped role nothing else runs before the first start.
+ */
+void readiness_record_routes(struct call *call, const char *base);
+
+/*
  * For a stopped instance. In a monitor or in recovery, fails if the daemon could not load the
  * configuration. Returns 0, or -errno with the call's fault set.
  */
