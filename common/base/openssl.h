@@ -65,6 +65,9 @@ struct fault;
 	FUNCTION(EVP_DigestSign)                                                                   \
 	FUNCTION(PEM_read_X509)                                                                    \
 	FUNCTION(X509_free)                                                                        \
+	FUNCTION(X509_get0_notAfter)                                                               \
+	FUNCTION(X509_cmp_current_time)                                                            \
+	FUNCTION(X509_check_purpose)                                                               \
 	FUNCTION(X509_check_host)                                                                  \
 	FUNCTION(X509_check_ip_asc)                                                                \
 	FUNCTION(X509_VERIFY_PARAM_set1_ip)                                                        \

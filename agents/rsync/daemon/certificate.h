@@ -18,6 +18,9 @@
 /* Returns NODE_FLAG_CERT_HAS_NAME, NODE_FLAG_CERT_HAS_ADDRESS, or 0 if neither applies or the file cannot be read. */
 uint32_t certificate_identity_flags(const char *path, const char *name, const struct inet *address);
 
+/* Returns why targets would reject this certificate as a source's, such as "has expired", or NULL. */
+const char *certificate_serving_problem(const char *path);
+
 /* Builds the `openssl s_client` option that verifies the identity in these flags; "" if there is none. */
 void certificate_format_verify_option(uint32_t flags, const char *name, const struct inet *address,
 				      char option[TLS_VERIFY_OPTION_MAX]);

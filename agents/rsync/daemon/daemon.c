@@ -18,6 +18,7 @@
 #include "command/query.h"
 #include "daemon/ready.h"
 #include "rsync/config.h"
+#include "rsync/daemon/certificate.h"
 #include "rsync/source/source.h"
 #include "rsync/state/conflict_backup.h"
 #include "rsync/state/guard.h"
@@ -390,6 +391,9 @@ static void daemon_on_tick(void *data)
 	conflict_backup_update_if_due(&d->instance.ctx);
 	if (d->instance.config->mode == CONFIG_MODE_SNAPSHOT)
 		snapshot_hide_old(d->instance.config->directory);
+	if (d->instance.config->transport == CONFIG_TRANSPORT_TLS)
+		d->certificate_problem =
+			certificate_serving_problem(d->instance.config->tls_certificate_file);
 	publish_attributes(d);
 }
 

@@ -70,9 +70,10 @@ struct daemon {
 
 	/* role_change.c */
 	enum node_role role;
-	struct source *local_source;	/* while the node is the source and there is quorum */
-	uint32_t own_cert_match_flags;	/* from certificate_identity_flags() */
-	bool checkpoint_on_next_change; /* because the membership has changed */
+	struct source *local_source;	 /* while the node is the source and there is quorum */
+	uint32_t own_cert_match_flags;	 /* from certificate_identity_flags() */
+	const char *certificate_problem; /* from certificate_serving_problem() */
+	bool checkpoint_on_next_change;	 /* because the membership has changed */
 	bool local_source_failing; /* the source has a problem, described in local_copy.source_role_error */
 	bool source_stop_due; /* it has lost its directory, or refuses the path to it */
 	bool generation_pending; /* promoted while its path was refused, so no generation has started */

@@ -10,6 +10,7 @@
 
 #include "base/fault.h"
 #include "daemon/ready.h"
+#include "ocf/readiness_report.h"
 #include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
 #include "rsync/source/source.h"
@@ -82,6 +83,10 @@ struct rsync_status daemon_status(const struct daemon *d)
 
 	if (!serves && score_check_promotable(d, &fault))
 		(void)snprintf(status.obstacle, sizeof(status.obstacle), "%.150s", fault.reason);
+	else if (!serves && d->certificate_problem)
+		(void)snprintf(status.obstacle, sizeof(status.obstacle),
+			       "tls_certificate_file, " NEEDED_FOR_FAILOVER_PHRASE ", %s",
+			       d->certificate_problem);
 	select_status_text(d, target.error, &status);
 	return status;
 }
