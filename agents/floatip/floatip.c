@@ -56,6 +56,7 @@
 
 /* Limits of a check of API access on a node that does not serve. */
 #define API_CHECK_TIMEOUT_MS 25000
+#define API_CHECK_PROBE_TIMEOUT_MS 8000 /* a probe delays the whole cluster */
 #define API_CHECK_ATTEMPTS_MAX 3
 #define API_CHECK_FILE_EXTENSION "api-check"
 /* Time for a resource that starts afterwards to add a private address to the host. */
@@ -911,13 +912,13 @@ static bool api_check_has_failed_often(struct cloud *cloud)
 static int check_api_access(struct call *call, const struct floatip_config *config)
 {
 	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
+	const int limit_ms = call->is_probe ? API_CHECK_PROBE_TIMEOUT_MS : API_CHECK_TIMEOUT_MS;
 	enum address_owner owner;
 	int r = floatip_session_open(&f, call, config);
 
 	if (r)
 		return r;
-	f.deadline =
-		deadline_in(MIN(deadline_left_ms(&f.deadline) * 3LL / 4, API_CHECK_TIMEOUT_MS));
+	f.deadline = deadline_in(MIN(deadline_left_ms(&f.deadline) * 3LL / 4, limit_ms));
 	f.cloud.should_give_up = api_check_has_failed_often;
 	r = floatip_resolve_ids(&f, call, config);
 	if (!r)
@@ -931,9 +932,7 @@ static bool needs_api_check(const struct call *call, const struct floatip_config
 {
 	struct health_observation observed = {.assigned_or_requested = false};
 
-	/* A probe delays the whole cluster, and a start is its own check unless it is likely to fail. */
-	if (occasion == READINESS_IN_PROBE)
-		return false;
+	/* A start is its own check, unless it is likely to fail. */
 	if (occasion == READINESS_BEFORE_START)
 		return *last->error != '\0';
 	/* The monitor of an unpromoted instance may have just read the address. */
