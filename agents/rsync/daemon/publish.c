@@ -62,6 +62,8 @@ struct rsync_status daemon_status(const struct daemon *d)
 	const bool deploying = d->follows_source && entry &&
 			       entry->state.flags & NODE_FLAG_IN_DEPLOYMENT;
 	const struct target_status target = target_get_status(d->local_target);
+	const bool target_has_error = target.failing || target.deletions_held ||
+				      target.dir_check_failed;
 	const struct source_status source = source_get_status(d->local_source);
 	struct rsync_status status = {
 		.is_source = serves,
@@ -87,7 +89,8 @@ struct rsync_status daemon_status(const struct daemon *d)
 		(void)snprintf(status.obstacle, sizeof(status.obstacle),
 			       "tls_certificate_file, " NEEDED_FOR_FAILOVER_PHRASE ", %s",
 			       d->certificate_problem);
-	select_status_text(d, target.error, &status);
+	/* The text of a degraded node becomes an attribute, which a transfer's progress must not replace. */
+	select_status_text(d, status.failing && !target_has_error ? "" : target.error, &status);
 	return status;
 }
 
