@@ -146,34 +146,38 @@ static void query_links(struct net_snapshot *snapshot, const struct addr_placeme
 
 /*
  * Finds the link-local address of each interface. A probe sent from that address does not change any
- * neighbor's cache. Returns an allocated array parallel to snapshot->links, or NULL if out of memory.
+ * neighbor's cache. Returns an allocated array parallel to `links`, or NULL if out of memory.
  */
-static const struct inet **link_local_addr_per_link(const struct net_snapshot *snapshot)
+static const struct inet **link_local_addr_per_link(const struct net_snapshot *snapshot,
+						    const struct link_list *links)
 {
-	const struct inet **locals = calloc(snapshot->links.count + 1, sizeof(struct inet *));
+	const struct inet **locals = calloc(links->count + 1, sizeof(struct inet *));
 
 	for (size_t i = 0; locals && i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
-		const struct link *link = link_list_find(&snapshot->links, addr->ifindex);
+		const struct link *link = link_list_find(links, addr->ifindex);
 
-		if (link && inet_is_ipv6_link_local(&addr->inet) &&
-		    !locals[link - snapshot->links.items])
-			locals[link - snapshot->links.items] = &addr->inet;
+		if (link && inet_is_ipv6_link_local(&addr->inet) && !locals[link - links->items])
+			locals[link - links->items] = &addr->inet;
 	}
 	return locals;
 }
 
 /* Probes for split-brain. Returns 0, 1 with the fault set if another host answers, or -errno. */
 static int monitor_check_addr_conflicts(struct call *call, const struct vip_config *config,
-					const struct net_snapshot *snapshot)
+					struct net_snapshot *snapshot)
 {
+	/* The probe needs all local hardware addresses: another interface on the same switch answers too. */
+	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
+	int r = link_list(&snapshot->netlink, &call->fault, &links);
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = {
-		.local_links = &snapshot->links, .assigned_locally = true, .fd = -1};
-	AUTO_FREE const struct inet **locals = link_local_addr_per_link(snapshot);
+		.local_links = &links, .assigned_locally = true, .fd = -1};
+	AUTO_FREE const struct inet **locals = link_local_addr_per_link(snapshot, &links);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct address_claim *owner;
-	int r = locals ? 0 : fault_no_memory(&call->fault);
 
+	if (!locals)
+		return fault_no_memory(&call->fault);
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct inet *address = &config->ip.items[i];
 		const bool enabled = call->check_level >= CONFLICT_PROBE_CHECK_LEVEL ||
@@ -181,9 +185,8 @@ static int monitor_check_addr_conflicts(struct call *call, const struct vip_conf
 		const struct addr *a = NULL;
 
 		while (!r && (a = addr_list_find_next(&snapshot->addrs, address, 0, a))) {
-			const struct link *link = link_list_find(&snapshot->links, a->ifindex);
-			const struct inet *source = link ? locals[link - snapshot->links.items] :
-							   NULL;
+			const struct link *link = link_list_find(&links, a->ifindex);
+			const struct inet *source = link ? locals[link - links.items] : NULL;
 
 			if (enabled && a->ifindex != LOOPBACK_LINK_INDEX &&
 			    (address->family == AF_INET || source))
