@@ -206,7 +206,9 @@ static enum forwarding_result result_without_evidence(const struct forwarding_ch
 	if (!witnesses.count && previous != FORWARDING_SILENT)
 		return previous;
 	if (previous == FORWARDING_UNKNOWN && !check->demands_answer) {
-		hand_witness_to_kernel(check, neighbors, &witnesses.addresses[0]);
+		/* This node answers for the virtual IP itself once it is promoted. */
+		if (!inet_same_address(&witnesses.addresses[0], check->virtual_ip))
+			hand_witness_to_kernel(check, neighbors, &witnesses.addresses[0]);
 		return previous;
 	}
 	if (witnesses_probe(&witnesses))
