@@ -27,7 +27,7 @@
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/params.h"
-#include "ocf/readiness.h"
+#include "ocf/readiness_report.h"
 #include "ocf/role.h"
 
 /*
@@ -975,7 +975,6 @@ static const struct role_ops floatip_role_ops = {
 	.ensure_standby = floatip_ensure_standby,
 	.stop_instance = floatip_stop_resource,
 	.obeys_start_gates = true,
-	.check_readiness = floatip_check_readiness,
 };
 
 /* Azure may take minutes to update each of the two interfaces of a move. */
@@ -1007,6 +1006,7 @@ const struct agent agent = {
 	.actions = floatip_actions,
 	.config_size = sizeof(struct floatip_config),
 	.role_ops = &floatip_role_ops,
+	.check_readiness = floatip_check_readiness,
 	.check_config = floatip_check_config,
 	.check_config_files = floatip_warn_about_params,
 	.check_host = floatip_check_host,

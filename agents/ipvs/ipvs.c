@@ -742,7 +742,6 @@ static const struct role_ops ipvs_role_ops = {
 	.stop_instance = ipvs_stop_instance,
 	.reload = ipvs_reload,
 	.promotion_score = ipvs_promotion_score,
-	.check_readiness = ipvs_check_readiness,
 };
 
 static const struct action ipvs_actions[] = {
@@ -781,6 +780,7 @@ const struct agent agent = {
 	.actions = ipvs_actions,
 	.config_size = sizeof(struct ipvs_config),
 	.role_ops = &ipvs_role_ops,
+	.check_readiness = ipvs_check_readiness,
 	.check_config = ipvs_validate_params,
 	.check_config_files = ipvs_check_config_file,
 	.check_host = ipvs_check_host,

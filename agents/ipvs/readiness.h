@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "ocf/readiness.h"
+#include "ocf/readiness_report.h"
 
 struct call;
 

@@ -6,8 +6,9 @@
  */
 #pragma once
 
-#include "ocf/readiness.h"
+#include "ocf/readiness_report.h"
 
+struct call;
 struct net_snapshot;
 struct vip_config;
 
@@ -19,6 +20,6 @@ int vip_check_serving(struct call *call, struct net_snapshot *snapshot,
 enum readiness_level vip_readiness_without_waiting(struct call *call,
 						   const struct vip_config *config);
 
-/* Implements role_ops.check_readiness. */
+/* Implements agent.check_readiness. */
 int vip_check_readiness(struct call *call, const void *config, enum readiness_occasion occasion,
 			struct readiness *readiness);

@@ -567,7 +567,6 @@ static const struct role_ops vip_role_ops = {
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
 	.obeys_start_gates = true,
-	.check_readiness = vip_check_readiness,
 };
 
 static const struct action vip_actions[] = {
@@ -603,6 +602,7 @@ const struct agent agent = {
 	.actions = vip_actions,
 	.config_size = sizeof(struct vip_config),
 	.role_ops = &vip_role_ops,
+	.check_readiness = vip_check_readiness,
 	.check_config = vip_check_params,
 	.check_config_files = routing_check_tables,
 	.check_host = vip_check_host,

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "ocf/param.h"
+#include "ocf/readiness_report.h"
 
 struct symlink_agent;
 struct call;
@@ -69,6 +70,14 @@ struct agent {
 	 * NULL.
 	 */
 	int (*check_host)(struct call *call, const void *config);
+
+	/*
+	 * Adds the problems that this node would have in serving, and changes nothing about the service.
+	 * Returns 0, or -errno with the call's fault set, which means READINESS_UNABLE. If set, the result
+	 * is published (ocf/readiness.h), and transient failures are cleared (ocf/recovery.h). May be NULL.
+	 */
+	int (*check_readiness)(struct call *call, const void *config,
+			       enum readiness_occasion occasion, struct readiness *readiness);
 
 	/*
 	 * Chooses defaults that depend on the host, with call_set_param_default(). `config` is a temporary

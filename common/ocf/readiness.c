@@ -16,7 +16,6 @@
 #include "ocf/attribute_cache.h"
 #include "ocf/call.h"
 #include "ocf/cluster_query.h"
-#include "ocf/role.h"
 
 #define RECORD_KEY_DECLINED "readiness-v1.declined"
 #define LAST_RESORT_FILE_SUFFIX ".last-resort" /* an empty file */
@@ -66,7 +65,7 @@ struct readiness readiness_check(struct call *call, const void *config,
 	int r = call_enter_namespace(call, config);
 
 	if (!r)
-		r = call->agent->role_ops->check_readiness(call, config, occasion, &readiness);
+		r = call->agent->check_readiness(call, config, occasion, &readiness);
 	if (r)
 		readiness_add_problem(&readiness, READINESS_UNABLE, "%s", call->fault.reason);
 	call->fault = fault;
@@ -107,7 +106,7 @@ void readiness_report_idle(struct call *call, const void *config)
 {
 	struct readiness readiness;
 
-	if (!call->agent->role_ops->check_readiness || !call_local_node_name())
+	if (!call->agent->check_readiness || !call_local_node_name())
 		return;
 	/* Without such a monitor, nothing would withdraw a problem that a probe has published. */
 	if (call->is_probe && !has_monitor_for_stopped_role(call))
@@ -295,7 +294,7 @@ int readiness_admit(struct call *call)
 	struct readiness own;
 	bool last_resort, refused;
 
-	if (!call->agent->role_ops->check_readiness)
+	if (!call->agent->check_readiness)
 		return 0;
 	last_resort = !unlink(last_resort_path(call, path)) || call->promotable;
 	own = readiness_check(call, call->config, READINESS_BEFORE_START);

@@ -19,16 +19,7 @@ struct call;
 
 #define READINESS_CANDIDATES_COMMAND "__candidates"
 
-/* Why the readiness of a node that does not serve is checked. */
-enum readiness_occasion {
-	READINESS_IN_PROBE,	/* the resource may not run anywhere yet */
-	READINESS_IN_MONITOR,	/* role=Stopped, or unpromoted; it recurs, so it must be cheap */
-	READINESS_BEFORE_START, /* or promotion; clients are waiting */
-	READINESS_IN_RECOVERY,	/* must find what a monitor finds, and why a start would fail */
-	READINESS_BEFORE_RETRY, /* in addition, if it runs nowhere; only "unable" counts */
-};
-
-/* Calls role_ops.check_readiness in the resource's network namespace. Does not change call->fault. */
+/* Calls agent.check_readiness in the resource's network namespace. Does not change call->fault. */
 struct readiness readiness_check(struct call *call, const void *config,
 				 enum readiness_occasion occasion);
 

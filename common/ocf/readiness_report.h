@@ -23,6 +23,15 @@ enum readiness_level {
 	READINESS_UNABLE,   /* would not start, or would serve nobody */
 };
 
+/* Why the readiness of a node that does not serve is checked. */
+enum readiness_occasion {
+	READINESS_IN_PROBE,	/* the resource may not run anywhere yet */
+	READINESS_IN_MONITOR,	/* role=Stopped, or unpromoted; it recurs, so it must be cheap */
+	READINESS_BEFORE_START, /* or promotion; clients are waiting */
+	READINESS_IN_RECOVERY,	/* must find what a monitor finds, and why a start would fail */
+	READINESS_BEFORE_RETRY, /* in addition, if it runs nowhere; only "unable" counts */
+};
+
 /* A zeroed struct means ready. */
 struct readiness {
 	enum readiness_level level;

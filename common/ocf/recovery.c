@@ -23,7 +23,7 @@
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/exit.h"
-#include "ocf/role.h"
+#include "ocf/readiness.h"
 
 #define CRM_RESOURCE_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 
@@ -32,7 +32,7 @@
 /* Appended to the resource's name. The attribute holds the time at which a fault ended. */
 #define NODE_RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 
-#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of role_ops.check_readiness */
+#define READINESS_POLL_INTERVAL_MS 250	    /* between calls of agent.check_readiness */
 #define READINESS_POLL_INTERVAL_MAX_MS 2000 /* if the calls are expensive */
 #define PAUSE_TO_CHECK_DURATION_RATIO 50    /* the pause is this many times as long as the call */
 #define PACEMAKER_RECHECK_DELAY_MS 1000	    /* before a query that confirms the previous one */
@@ -393,8 +393,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 /* Returns whether Pacemaker runs this action, and the agent can recover. */
 static bool failure_cleanup_applies(const struct call *call)
 {
-	return call->agent->role_ops && call->agent->role_ops->check_readiness && call->config &&
-	       call_local_node_name();
+	return call->agent->check_readiness && call->config && call_local_node_name();
 }
 
 void failure_cleaner_on_action_start(const struct call *call)

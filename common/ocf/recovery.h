@@ -4,7 +4,7 @@
  *
  * Pacemaker bans a resource from a node after a failed start or at the migration-threshold, and then runs
  * nothing there that could notice the end of the fault. A failed action of an agent with
- * role_ops.check_readiness therefore leaves a process, the failure cleaner, that polls that
+ * agent.check_readiness therefore leaves a process, the failure cleaner, that polls that
  * callback, publishes its result (ocf/readiness.h), and clears the resource's failures on this node:
  *
  *	- as soon as the node is ready, if it was not ready before;

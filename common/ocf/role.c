@@ -16,6 +16,7 @@
 #include "ocf/deferred_start.h"
 #include "ocf/exit.h"
 #include "ocf/params.h"
+#include "ocf/readiness.h"
 #include "ocf/start_gate.h"
 
 #define ROLE_SCORE_PROMOTED 10
@@ -784,7 +785,7 @@ int role_monitor(struct call *call)
 	if (!call->expects_stopped || recorded_role(call) != ROLE_ABSENT ||
 	    (r >= 0 && r != OCF_NOT_RUNNING))
 		return r;
-	if (r < 0 && call->agent->role_ops->check_readiness) {
+	if (r < 0 && call->agent->check_readiness) {
 		readiness_add_problem(&readiness, READINESS_UNABLE, "%s", call->fault.reason);
 		readiness_publish(call, &readiness);
 	}

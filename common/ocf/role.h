@@ -24,10 +24,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "ocf/readiness.h"
-
 struct call;
 struct fault;
+struct readiness;
 
 enum role_state {
 	ROLE_ABSENT,	       /* not running */
@@ -130,14 +129,6 @@ struct role_ops {
 	 * which may be after the action has returned (ocf/deferred_start.h).
 	 */
 	bool obeys_start_gates;
-
-	/*
-	 * Adds the problems that this node would have in serving, and changes nothing about the service.
-	 * Returns 0, or -errno with the call's fault set, which means READINESS_UNABLE. If set, the result
-	 * is published (ocf/readiness.h), and transient failures are cleared (ocf/recovery.h). May be NULL.
-	 */
-	int (*check_readiness)(struct call *call, const void *config,
-			       enum readiness_occasion occasion, struct readiness *readiness);
 };
 
 int role_start(struct call *call);
