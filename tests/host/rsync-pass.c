@@ -14,8 +14,8 @@
  *		runs the batch with a prewarmed rsync, after SIGUSR1
  *
  * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
- * replaces 127.0.0.1 as the source's address; generation, known, files, since and gone set the
- * fields of struct pass_options; and peer sets that of struct daemon_context. unfinished_hooks names the
+ * replaces 127.0.0.1 as the source's address; generation, known, files, since, next_since and gone
+ * set the fields of struct pass_options; and peer sets that of struct daemon_context. unfinished_hooks names the
  * file of struct hook_runner, and power_lost=1 declares all files unflushed. A source prints "ready" when
  * the module is served. A pass prints its result in one line and runs its hooks.
  */
@@ -52,7 +52,7 @@ struct here {
 	struct changes paths;
 	struct inet address;
 	struct log log;
-	long long generation, known, files, since, gone, refilled;
+	long long generation, known, files, since, next_since, gone, refilled;
 	struct pass_history history;
 	struct receipt_context receipts;
 	struct hook_runner hooks;
@@ -234,6 +234,7 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.local_generation = (uint64_t)here->known,
 		.last_source_path_count = (uint64_t)here->files,
 		.changes_missed_since_s = here->since,
+		.next_changes_missed_since_s = &here->next_since,
 		.recent_deletions_toward_limit = (size_t)here->gone,
 		.source_node_addr = here->address,
 		.port = here->config->port,
@@ -243,6 +244,8 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 	if (!r)
 		loop_run(here->ctx.loop);
 	pull_kill(&here->idle);
+	if (here->next_since)
+		(void)printf("next_since=%lld\n", here->next_since);
 	return r;
 }
 
@@ -277,6 +280,8 @@ static int take_word(struct here *here, char *word, struct fault *fault)
 		return num_parse(value, 0, INT64_MAX, &here->known);
 	if (!strcmp(word, "files"))
 		return num_parse(value, 0, INT64_MAX, &here->files);
+	if (!strcmp(word, "next_since"))
+		return num_parse(value, 0, INT64_MAX, &here->next_since);
 	if (!strcmp(word, "since"))
 		return num_parse(value, 0, INT64_MAX, &here->since);
 	if (!strcmp(word, "refilled"))

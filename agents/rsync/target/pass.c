@@ -349,6 +349,18 @@ static void on_source_replacements_listed(const struct pull_result *result, void
 	loop_timer_set(&p->step_timer, replaced->scanning ? delay : 0);
 }
 
+/*
+ * No content has been compared or fetched before the source's list is requested, so this pass also finds what
+ * was missed until now. A new source's first full announcement would otherwise repeat all checksums.
+ */
+static void pass_take_over_missed_changes(const struct pass_options *options)
+{
+	long long *next_since = options->next_changes_missed_since_s;
+
+	if (next_since && *next_since >= options->changes_missed_since_s)
+		*next_since = 0;
+}
+
 static enum pass_step pass_list_replaced_on_source(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.done = on_source_replacements_listed};
@@ -356,8 +368,10 @@ static enum pass_step pass_list_replaced_on_source(struct sync_pass *p)
 	if (p->options.changes_missed_since_s || p->ctx->config->checksum_files_percent)
 		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	p->replaced_on_source.scanning = false;
-	if (p->options.changes_missed_since_s)
+	if (p->options.changes_missed_since_s) {
+		pass_take_over_missed_changes(&p->options);
 		pass_start_pull(p, PULL_FETCH_PATHS, &p->checksum_files, &ops);
+	}
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 

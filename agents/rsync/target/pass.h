@@ -55,6 +55,8 @@ struct pass_options {
 	const struct changes *failed_paths;
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long changes_missed_since_s;
+	/* the same for the next pass, which this one sets to 0 if it covers those changes too; may be NULL */
+	long long *next_changes_missed_since_s;
 	struct pass_large_file_options large_file_options;
 	struct pull **prewarmed_pull;	 /* see pull_prewarm_rsync(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */

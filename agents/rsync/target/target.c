@@ -498,6 +498,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 		.mid_pass_changes_missed = &t->has_missed_changes,
 		.failed_paths = &t->failed_paths,
 		.changes_missed_since_s = full ? t->changes_missed_since_s : 0,
+		.next_changes_missed_since_s = &t->changes_missed_since_s,
 		.prewarmed_pull = &t->prewarmed_pull,
 		.large_files = t->large_files,
 		.checksum_sample_round = t->checksum_sample_round,
