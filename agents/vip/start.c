@@ -29,6 +29,8 @@
 #define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
 #define NETWORK_WAIT_FILE_EXPIRY_MS 15000
+/* The default of conflict_wait. An administrator who has raised it expects hosts that answer slowly. */
+#define SHORTENED_PROBE_WAIT_MAX_MS 150
 #define RECENT_RELEASE_S 30 /* covers the other steps of a move */
 
 struct start_context {
@@ -385,13 +387,17 @@ int start_addresses(struct call *call, const struct vip_config *config)
 
 	if (!r)
 		r = start_set_links_up(&start);
-	if (call_local_node_name())
+	if (call_local_node_name() && config->conflict_wait <= SHORTENED_PROBE_WAIT_MAX_MS)
 		start.conflict_probe.shortcut =
 			(struct probe_shortcut){released_by_cluster_node, call};
 	if (!r)
 		r = start_check_addr_conflicts(&start);
 	(void)record_set(&call->run_record, RECORD_KEY_CONFLICT_PROBE_DUE,
 			 r == PROBE_SHORTENED ? "yes" : NULL);
+	if (r == PROBE_SHORTENED)
+		log_line(
+			&call->log, LOG_INFO,
+			"the cluster has just released the resource; the first monitor completes the conflict probe");
 	if (r >= 0)
 		r = call_enter_namespace(call, config);
 	if (!r)
