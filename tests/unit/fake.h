@@ -102,4 +102,9 @@ int fake_tell(const char *resource, const char *score, struct fault *fault);
 			       const struct deadline *deadline, struct fault *fault)               \
 	{                                                                                          \
 		return fake_tell(name, value ? value : "-", fault);                                \
+	}                                                                                          \
+	bool node_attribute_parse_next(char **output, const char **ret_node,                       \
+				       const char **ret_value)                                     \
+	{                                                                                          \
+		return false;                                                                      \
 	}
