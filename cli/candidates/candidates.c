@@ -16,6 +16,7 @@
 #include "cli/cluster/cib_load.h"
 #include "cli/subcommands.h"
 #include "cli/takeover/takeover.h"
+#include "ocf/readiness_report.h"
 
 #define CANDIDATES_TIMEOUT_MS 30000
 
@@ -37,8 +38,9 @@ int candidates_print(const struct cib *cib, const struct candidates_query *query
 	r = takeover_decide(&plan, &takeover, 1, fault);
 	for (size_t i = 0; !r && i < takeover.node_count; i++)
 		if (takeover.nodes[i].verdict == TAKEOVER_POSSIBLE)
-			buf_addf(text, "%s %lld\n", takeover.nodes[i].name,
-				 cib_idle_monitor_interval_ms(cib, primitive));
+			buf_addf(text, "%s %lld%s\n", takeover.nodes[i].name,
+				 cib_idle_monitor_interval_ms(cib, primitive),
+				 takeover.nodes[i].stops_others ? " " CANDIDATE_STOPS_OTHERS : "");
 	return r;
 }
 

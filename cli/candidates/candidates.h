@@ -16,6 +16,7 @@ struct candidates_query {
 /*
  * Appends "NODE INTERVAL_MS" for each node to which Pacemaker could move the resource if the local node
  * refused it. The interval is that of the monitor that reports readiness there, or 0 if there is none.
+ * CANDIDATE_STOPS_OTHERS follows if the move would leave another resource stopped or unpromoted.
  * Returns 0, or -errno with the fault set.
  */
 int candidates_print(const struct cib *cib, const struct candidates_query *query,

@@ -113,6 +113,32 @@ static bool schedule_hands_over(const struct scheduler_result *schedule,
 	return schedule_serves_after(schedule, primitive->id, node, primitive->promotable);
 }
 
+static bool schedule_ends_service(const struct scheduler_result *schedule,
+				  const struct takeover *takeover,
+				  const struct cib_primitive *primitive)
+{
+	const bool promoted = primitive->promotable;
+
+	if (!schedule_serves_before(schedule, primitive->id, takeover->from, promoted) ||
+	    schedule_serves_after(schedule, primitive->id, takeover->from, promoted))
+		return false;
+	for (size_t i = 0; i < takeover->node_count; i++)
+		if (schedule_serves_after(schedule, primitive->id, takeover->nodes[i].name,
+					  promoted))
+			return false;
+	return true;
+}
+
+/* Returns whether a resource that serves on the node being left would afterwards serve nowhere. */
+static bool schedule_stops_others(const struct scheduler_result *schedule, const struct cib *cib,
+				  const struct takeover *takeover)
+{
+	for (size_t i = 0; i < cib->primitive_count; i++)
+		if (schedule_ends_service(schedule, takeover, &cib->primitives[i]))
+			return true;
+	return false;
+}
+
 /* Accepts the node that the scheduler chose, and bans it so that the next simulation reveals another. */
 static void record_placement(struct scenario *scenario, const struct scheduler_result *schedule,
 			     struct takeover *takeover)
@@ -126,6 +152,7 @@ static void record_placement(struct scenario *scenario, const struct scheduler_r
 		    !schedule_hands_over(schedule, takeover->primitive, node->name))
 			continue;
 		node->verdict = TAKEOVER_POSSIBLE;
+		node->stops_others = schedule_stops_others(schedule, scenario->original, takeover);
 		scenario_ban(scenario, takeover->primitive, node->name);
 		is_placed = true;
 	}

@@ -22,6 +22,7 @@ struct takeover_node {
 	const char *name;
 	enum takeover_verdict verdict;
 	char *obstacle; /* why it is excluded; owned */
+	bool stops_others; /* a resource that serves now, such as a member of the group, would serve nowhere */
 };
 
 struct takeover {

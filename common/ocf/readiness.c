@@ -183,9 +183,14 @@ static void find_better_nodes(struct call *call, const struct readiness *own,
 	}
 	for (rest = candidates.length ? candidates.data : NULL; (line = strsep(&rest, "\n"));) {
 		const char *node = strsep(&line, " ");
+		const char *interval = strsep(&line, " ");
+		const bool stops_others = line && !strcmp(line, CANDIDATE_STOPS_OTHERS);
 		long long interval_ms;
 
-		if (!line || num_parse(line, 0, INT_MAX, &interval_ms))
+		if (!interval || num_parse(interval, 0, INT_MAX, &interval_ms))
+			continue;
+		/* A service that reaches some clients is better than one that cannot start. */
+		if (stops_others && own->level == READINESS_IMPAIRED)
 			continue;
 		if (!interval_ms && !record_get(&reports, node) && readiness_is_uncertain(own))
 			continue;

@@ -13,6 +13,8 @@
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"
 /* Marks a text in RESOURCE-degraded that `quorate status` treats as an obstacle to a failover. */
 #define NEEDED_FOR_FAILOVER_PHRASE "which a failover needs"
+/* Marks a node in the output of `quorate __candidates` on which a dependent resource cannot run. */
+#define CANDIDATE_STOPS_OTHERS "stops-others"
 #define READINESS_TEXT_MAX FAULT_REASON_MAX
 
 /* From best to worst. */
