@@ -328,7 +328,8 @@ static int start_or_promote(struct call *call, enum role_state before)
 	r = readiness_admit(call);
 	if (!r && !role_is_serving(state) && call->agent->role_ops->obeys_start_gates)
 		r = deferred_start_wait_or_defer(call);
-	if (!r)
+	/* Both steps leave the network namespace if they query the cluster. */
+	if (!r && call->original_netns_fd >= 0)
 		r = call_enter_namespace(call, call->config);
 	if (!r)
 		r = record_role_and_params(call, ROLE_ACTIVE);
