@@ -11,9 +11,11 @@
 #include "base/file.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "cluster/node_attribute.h"
 #include "neighbor/probe.h"
 #include "net/neighbor_table.h"
 #include "ocf/call.h"
+#include "ocf/cluster_query.h"
 #include "vip/config.h"
 #include "vip/snapshot.h"
 
@@ -24,6 +26,9 @@
 #define MONITOR_DELAY_MS 200	    /* by which a monitor may be late */
 #define PROBE_DURATION_MS 600
 #define WITNESSES_MAX 16
+#define SHARED_WITNESSES_MAX 5 /* fit into an attribute's value */
+#define SHARED_WITNESSES_SUFFIX "-neighbors-v1"
+#define ATTRIBUTE_TIMEOUT_MS 2000
 
 enum forwarding_result {
 	FORWARDING_UNKNOWN,
@@ -115,6 +120,43 @@ static void witnesses_add(struct witnesses *witnesses, const struct inet *host)
 		witnesses->addresses[witnesses->count++] = *host;
 }
 
+static void witnesses_add_shared(struct witnesses *witnesses)
+{
+	struct call *call = witnesses->check->call;
+	const struct deadline deadline = deadline_capped(&call->deadline, ATTRIBUTE_TIMEOUT_MS);
+	AUTO_RECORD struct record lists = RECORD_INIT;
+	char name[sizeof(call->instance) + sizeof(SHARED_WITNESSES_SUFFIX)];
+
+	(void)STR_CONCAT(name, call->instance, SHARED_WITNESSES_SUFFIX);
+	cluster_query_attribute(call, name, &deadline, &lists);
+	for (size_t i = 0; i < lists.count; i++) {
+		AUTO_INET_LIST struct inet_list hosts = INET_LIST_INIT;
+		const char *invalid;
+		size_t length;
+
+		if (inet_list_parse(lists.entries[i].value, &hosts, &invalid, &length))
+			continue;
+		for (size_t k = 0; k < hosts.count; k++)
+			witnesses_add(witnesses, &hosts.items[k]);
+	}
+}
+
+static void witnesses_share(const struct witnesses *witnesses)
+{
+	struct call *call = witnesses->check->call;
+	const struct deadline deadline = deadline_capped(&call->deadline, ATTRIBUTE_TIMEOUT_MS);
+	char name[sizeof(call->instance) + sizeof(SHARED_WITNESSES_SUFFIX)], text[INET_TEXT_MAX];
+	AUTO_BUF struct buf list = BUF_INIT;
+
+	for (size_t i = 0; i < MIN(witnesses->count, SHARED_WITNESSES_MAX); i++)
+		buf_addf(&list, "%s%s", i ? " " : "",
+			 inet_text_no_prefix(&witnesses->addresses[i], text));
+	(void)STR_CONCAT(name, call->instance, SHARED_WITNESSES_SUFFIX);
+	call_leave_namespace(call);
+	(void)node_attribute_set_private(name, list.data, &deadline);
+	(void)call_enter_namespace(call, witnesses->check->snapshot->config);
+}
+
 static int compare_confirmed_age(const void *a, const void *b)
 {
 	const long long first = ((const struct neighbor *)a)->confirmed_age_ms;
@@ -138,6 +180,8 @@ static void witnesses_collect(struct witnesses *witnesses, struct neighbor_list 
 	}
 	if (check->served_elsewhere)
 		witnesses_add(witnesses, check->virtual_ip);
+	if (was_silent)
+		witnesses_add_shared(witnesses);
 	if (neighbors->count > 1)
 		qsort(neighbors->items, neighbors->count, sizeof(*neighbors->items),
 		      compare_confirmed_age);
@@ -171,7 +215,7 @@ static int witnesses_probe(struct witnesses *witnesses)
 {
 	const struct forwarding_check *check = witnesses->check;
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = CONFLICT_PROBE_INIT;
-	int r = 0;
+	int r = call_enter_namespace(check->call, check->snapshot->config);
 
 	probe.local_links = &check->snapshot->links;
 	for (size_t i = 0; !r && i < witnesses->count; i++)
@@ -213,10 +257,13 @@ static enum forwarding_result result_without_evidence(const struct forwarding_ch
 	}
 	if (witnesses_probe(&witnesses))
 		return previous;
-	if (!witnesses.answered.family)
-		return FORWARDING_SILENT;
-	hand_witness_to_kernel(check, neighbors, &witnesses.answered);
-	return FORWARDING_ANSWERED;
+	if (witnesses.answered.family) {
+		hand_witness_to_kernel(check, neighbors, &witnesses.answered);
+		return FORWARDING_ANSWERED;
+	}
+	if (previous != FORWARDING_SILENT)
+		witnesses_share(&witnesses);
+	return FORWARDING_SILENT;
 }
 
 static const char *result_file_path(const struct forwarding_check *check,

@@ -7,6 +7,9 @@
  * kernel to probe one neighbor, and the next check reads the result. Only without such evidence does it send
  * its own probes and wait: to the gateway, the known neighbors and the virtual IP on another node.
  *
+ * A standby may know no other host than the active node. A node that falls silent therefore lists the hosts that
+ * it has probed in the private attribute RESOURCE-neighbors-v1, and other silent nodes probe these too.
+ *
  * Silence counts only if there is somebody to ask, and the interface is known to have had answers, or the
  * caller demands them. It then lasts until a neighbor answers or is heard. The last result is the name of an
  * empty file: AGENT-RESOURCE.state.answered-INTERFACE or AGENT-RESOURCE.state.silent-INTERFACE.

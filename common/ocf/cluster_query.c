@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "cluster/node_attribute.h"
 #include "daemon/ready.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
@@ -78,6 +79,20 @@ int cluster_query_quorate(const struct call *call, const struct quorate_query *q
 	if (!r && status && spawn_exit_code(status) == query->expected_status)
 		return query->expected_status;
 	return spawn_check_exit_status("quorate", r ?: buf_error(output), status, output, fault);
+}
+
+void cluster_query_attribute(const struct call *call, const char *name,
+			     const struct deadline *deadline, struct record *values)
+{
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name);
+	const char *local_node = call_local_node_name() ?: "", *node, *value;
+	AUTO_BUF struct buf output = BUF_INIT;
+	int status;
+
+	(void)run_query(call, argv, deadline, &output, &status);
+	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
+		if (*value && strcmp(value, "(null)") != 0 && strcmp(node, local_node) != 0)
+			(void)record_set(values, node, value);
 }
 
 bool cluster_query_matches(const struct call *call, const struct deadline *deadline,

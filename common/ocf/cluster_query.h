@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Lets an agent read the CIB without linking an XML library, by running cibadmin or a hidden subcommand of
- * quorate. These functions leave the resource's network namespace, in which Pacemaker is unreachable.
+ * Lets an agent read the cluster's state without linking an XML library, by running Pacemaker's tools or a hidden
+ * subcommand of quorate. These functions leave the resource's network namespace, in which Pacemaker is unreachable.
  */
 #pragma once
 
@@ -13,6 +13,7 @@ struct buf;
 struct call;
 struct deadline;
 struct fault;
+struct record;
 
 struct quorate_query {
 	const char *command;
@@ -26,6 +27,10 @@ struct quorate_query {
  */
 int cluster_query_quorate(const struct call *call, const struct quorate_query *query,
 			  const struct deadline *deadline, struct buf *output, struct fault *fault);
+
+/* Adds the values that the other nodes have for an attribute, by node name; none after an error. */
+void cluster_query_attribute(const struct call *call, const char *name,
+			     const struct deadline *deadline, struct record *values);
 
 /* Returns whether the XPath expression selects an element of the CIB; false if that is unknown. */
 bool cluster_query_matches(const struct call *call, const struct deadline *deadline,

@@ -10,8 +10,6 @@
 #include "base/file.h"
 #include "base/line.h"
 #include "base/num.h"
-#include "cluster/node_attribute.h"
-#include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/attribute_cache.h"
 #include "ocf/call.h"
@@ -121,18 +119,8 @@ static void read_reports(const struct call *call, struct record *reports)
 {
 	const struct deadline deadline = query_deadline(call);
 	char name[UNREADY_NAME_MAX];
-	const char *const argv[] =
-		NODE_ATTRIBUTE_QUERY_ALL_ARGV(unready_attribute_name(call, name));
-	AUTO_BUF struct buf output = BUF_INIT;
-	const char *node, *value;
-	int status;
 
-	call_leave_namespace(call);
-	call_unsetenv_secrets(call);
-	(void)spawn_run(argv, &deadline, &output, &status);
-	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
-		if (*value && strcmp(value, "(null)") != 0)
-			(void)record_set(reports, node, value);
+	cluster_query_attribute(call, unready_attribute_name(call, name), &deadline, reports);
 }
 
 static bool reports_better(const struct record *reports, const char *node,

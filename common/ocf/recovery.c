@@ -22,6 +22,7 @@
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
+#include "ocf/cluster_query.h"
 #include "ocf/exit.h"
 #include "ocf/readiness.h"
 
@@ -116,20 +117,16 @@ static unsigned long long sum_peer_failure_timestamps(const struct failure_clean
 {
 	const struct call *call = cleaner->call;
 	char name[sizeof(call->instance) + 64];
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL_ARGV(name);
-	AUTO_BUF struct buf output = BUF_INIT;
-	const char *node, *value;
+	AUTO_RECORD struct record times = RECORD_INIT;
 	unsigned long long sum = 0;
-	int status;
 
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
 	if (strcmp(call->action, "start") != 0 || call_get_meta("clone_max"))
 		return 0;
 	(void)STR_CONCAT(name, "last-failure-", call->instance, "#start_0");
-	(void)spawn_run(argv, &call->deadline, &output, &status);
-	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
-		if (strcmp(node, cleaner->node) != 0)
-			sum += strtoull(value, NULL, 10);
+	cluster_query_attribute(call, name, &call->deadline, &times);
+	for (size_t i = 0; i < times.count; i++)
+		sum += strtoull(times.entries[i].value, NULL, 10);
 	return sum;
 }
 
