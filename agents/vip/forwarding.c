@@ -25,6 +25,7 @@
 #define CHECK_INTERVAL_MAX_MS 20000 /* keeps evidence younger than NEIGHBOR_INITIAL_AGE_MS */
 #define MONITOR_DELAY_MS 200	    /* by which a monitor may be late */
 #define PROBE_DURATION_MS 600
+#define PROBE_WITHOUT_ROUTERS_MS 150
 #define WITNESSES_MAX 16
 #define SHARED_WITNESSES_MAX 5 /* fit into an attribute's value */
 #define SHARED_WITNESSES_SUFFIX "-neighbors-v1"
@@ -41,6 +42,7 @@ struct witnesses {
 	const struct forwarding_check *check;
 	struct inet addresses[WITNESSES_MAX];
 	size_t count;
+	size_t first_router;  /* the IPv6 routers are at the end */
 	struct inet gateway;  /* family 0: none */
 	struct inet answered; /* likewise */
 };
@@ -74,6 +76,8 @@ static const struct neighbor *most_recently_confirmed(const struct forwarding_ch
 	for (size_t i = 0; i < neighbors->count; i++) {
 		const struct neighbor *neighbor = &neighbors->items[i];
 
+		if (neighbor->is_router && neighbor->confirmed_age_ms >= NEIGHBOR_INITIAL_AGE_MS)
+			continue;
 		if ((!best || neighbor->confirmed_age_ms < best->confirmed_age_ms) &&
 		    neighbor_should_answer(check, neighbor))
 			best = neighbor;
@@ -165,19 +169,33 @@ static int compare_confirmed_age(const void *a, const void *b)
 	return (first > second) - (first < second);
 }
 
+static void witnesses_add_neighbors(struct witnesses *witnesses,
+				    const struct neighbor_list *neighbors, bool routers,
+				    bool was_silent)
+{
+	for (size_t i = 0; i < neighbors->count; i++) {
+		const struct neighbor *neighbor = &neighbors->items[i];
+
+		if (neighbor->is_router == routers &&
+		    (neighbor_should_answer(witnesses->check, neighbor) ||
+		     (was_silent && neighbor->state == NUD_FAILED)))
+			witnesses_add(witnesses, &neighbor->address);
+	}
+}
+
 static void witnesses_collect(struct witnesses *witnesses, struct neighbor_list *neighbors,
 			      bool was_silent)
 {
 	const struct forwarding_check *check = witnesses->check;
 	const struct inet anywhere = inet_subnet(check->virtual_ip, 0);
+	const int ifindex = check->link->index;
 	struct route route;
 
-	if (!route_lookup_with_oif(&check->snapshot->netlink, &anywhere, check->link->index,
-				   &route) &&
-	    route.gateway.family && route.ifindex == check->link->index) {
+	if (!route_lookup_with_oif(&check->snapshot->netlink, &anywhere, ifindex, &route) &&
+	    route.ifindex == ifindex)
 		witnesses->gateway = route.gateway;
-		witnesses_add(witnesses, &route.gateway);
-	}
+	if (witnesses->gateway.family == AF_INET)
+		witnesses_add(witnesses, &witnesses->gateway);
 	if (check->served_elsewhere)
 		witnesses_add(witnesses, check->virtual_ip);
 	if (was_silent)
@@ -185,13 +203,12 @@ static void witnesses_collect(struct witnesses *witnesses, struct neighbor_list 
 	if (neighbors->count > 1)
 		qsort(neighbors->items, neighbors->count, sizeof(*neighbors->items),
 		      compare_confirmed_age);
-	for (size_t i = 0; i < neighbors->count; i++) {
-		const struct neighbor *neighbor = &neighbors->items[i];
-
-		if (neighbor_should_answer(check, neighbor) ||
-		    (was_silent && neighbor->state == NUD_FAILED))
-			witnesses_add(witnesses, &neighbor->address);
-	}
+	witnesses_add_neighbors(witnesses, neighbors, false, was_silent);
+	witnesses->count = MIN(witnesses->count, WITNESSES_MAX - 1); /* room for the gateway */
+	witnesses->first_router = witnesses->count;
+	if (witnesses->gateway.family == AF_INET6)
+		witnesses_add(witnesses, &witnesses->gateway);
+	witnesses_add_neighbors(witnesses, neighbors, true, was_silent);
 }
 
 /* Accepts a packet of a witness, or of any host in the right subnet: another VLAN has hosts too. */
@@ -210,21 +227,33 @@ static bool claim_proves_forwarding(const struct address_claim *claim, void *dat
 	return proves;
 }
 
-/* Probes the witnesses and listens. Returns 0, also if nobody answers, or -errno. */
-static int witnesses_probe(struct witnesses *witnesses)
+/* Probes the first `count` witnesses and listens. Returns 0, also if nobody answers, or -errno. */
+static int witnesses_probe_first(struct witnesses *witnesses, size_t count, long long duration_ms)
 {
 	const struct forwarding_check *check = witnesses->check;
 	AUTO_CONFLICT_PROBE struct conflict_probe probe = CONFLICT_PROBE_INIT;
 	int r = call_enter_namespace(check->call, check->snapshot->config);
 
 	probe.local_links = &check->snapshot->links;
-	for (size_t i = 0; !r && i < witnesses->count; i++)
+	for (size_t i = 0; !r && i < count; i++)
 		r = probe_add_target(&probe, check->link, &witnesses->addresses[i],
 				     probe_source(check, &witnesses->addresses[i]), NULL);
 	if (!r)
 		r = probe_until_accepted(&probe, check->link,
 					 &(struct claim_filter){claim_proves_forwarding, witnesses},
-					 PROBE_DURATION_MS, &check->call->deadline);
+					 duration_ms, &check->call->deadline);
+	return r;
+}
+
+static int witnesses_probe(struct witnesses *witnesses)
+{
+	int r = 0;
+
+	if (witnesses->first_router && witnesses->first_router < witnesses->count)
+		r = witnesses_probe_first(witnesses, witnesses->first_router,
+					  PROBE_WITHOUT_ROUTERS_MS);
+	if (!r && !witnesses->answered.family)
+		r = witnesses_probe_first(witnesses, witnesses->count, PROBE_DURATION_MS);
 	return r;
 }
 

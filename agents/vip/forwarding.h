@@ -7,6 +7,9 @@
  * kernel to probe one neighbor, and the next check reads the result. Only without such evidence does it send
  * its own probes and wait: to the gateway, the known neighbors and the virtual IP on another node.
  *
+ * IPv6 routers are probed last. Some hosts advertise a route without setting the Router flag in their answer,
+ * upon which the kernel deletes that route (RFC 4861, section 7.2.5).
+ *
  * A standby may know no other host than the active node. A node that falls silent therefore lists the hosts that
  * it has probed in the private attribute RESOURCE-neighbors-v1, and other silent nodes probe these too.
  *

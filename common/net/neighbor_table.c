@@ -33,6 +33,7 @@ int neighbor_decode(const struct nlmsghdr *message, struct neighbor *ret_neighbo
 		return -EBADMSG;
 	neighbor.ifindex = header->ndm_ifindex;
 	neighbor.state = header->ndm_state;
+	neighbor.is_router = header->ndm_flags & NTF_ROUTER;
 	neighbor.is_static = (header->ndm_state & (NUD_PERMANENT | NUD_NOARP)) ||
 			     (header->ndm_flags & NTF_EXT_LEARNED) ||
 			     nlattr_u32(table[NDA_EXTENDED_FLAGS], 0);

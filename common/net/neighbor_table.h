@@ -21,6 +21,7 @@ struct neighbor {
 	unsigned int state; /* NUD_REACHABLE, NUD_STALE, NUD_FAILED ... */
 	long long
 		confirmed_age_ms; /* since a reply, or a TCP acknowledgement, proved it reachable */
+	bool is_router;		  /* IPv6 only */
 	bool is_static; /* configured or learned by a program, so the kernel never probes it */
 };
 
