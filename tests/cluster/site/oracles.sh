@@ -183,7 +183,7 @@ fault_lasts()
 
 	sleep "$seconds"
 	[[ -n $cut ]] && ((seconds >= return_seconds)) && healthy >/dev/null || return 0
-	cut='' stops_before='' failovers=$((failovers + 1))
+	cut='' stops_before='' failovers=$((failovers + ${usual_failovers:-1}))
 	oracle status "every service survives a power loss while the status is healthy during $event" \
 		survives_power_loss "$victim" "${affected[@]}" || :
 }
