@@ -167,6 +167,20 @@ static void test_reports_written_renamed_and_deleted_files(void **state)
 	expect(w, "+slow");
 }
 
+/* git and mail servers publish a file with link() and unlink(), so its final name is never closed. */
+static void test_reports_file_that_was_linked_into_place(void **state)
+{
+	struct watch *w = *state;
+	AUTO_FREE char *temporary = strdup(scratch_path(w->scratch, "temporary"));
+
+	assert_non_null(temporary);
+	watch_open(w, NULL);
+	scratch_write(w->scratch, "temporary", "1");
+	assert_int_equal(link(temporary, scratch_path(w->scratch, "object")), 0);
+	assert_int_equal(unlink(temporary), 0);
+	expect(w, "-temporary +object");
+}
+
 static void test_reports_created_renamed_and_deleted_directories(void **state)
 {
 	struct watch *w = *state;
@@ -490,6 +504,7 @@ int main(void)
 	static bool inotify = false, fanotify = true;
 	const struct CMUnitTest tests[] = {
 		OF_BOTH(test_reports_written_renamed_and_deleted_files),
+		OF_BOTH(test_reports_file_that_was_linked_into_place),
 		OF_BOTH(test_reports_created_renamed_and_deleted_directories),
 		OF_BOTH(test_directories_stay_watched_after_swapping_names),
 		OF_BOTH(test_reports_moves_into_and_out_of_watched_directory),

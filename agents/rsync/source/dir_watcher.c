@@ -53,12 +53,17 @@ static struct statx dir_watcher_stat(const struct dir_watcher *watcher, const ch
 	return e.st;
 }
 
-/* Returns whether a close event will follow the creation, as for a file but not for a link or a device. */
+/*
+ * Returns whether a close event will follow the creation, as for a file but not for a link or a device. A hard
+ * link whose other name is gone has content, but is not open. An empty file's creation may still be running.
+ */
 static bool dir_watcher_expects_close_event(const struct dir_watcher *watcher, const char *path)
 {
-	const struct statx st = dir_watcher_stat(watcher, path);
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
-	return S_ISREG(st.stx_mode) && st.stx_nlink == 1;
+	if (entry_open(watcher->top_dir_fd, path, &e) || !entry_is_file(&e) || e.st.stx_nlink != 1)
+		return false;
+	return !e.st.stx_size || entry_is_open_for_writing(&e);
 }
 
 void top_level_entry_add(struct dir_watcher *watcher, const char *path)
