@@ -13,6 +13,7 @@
 #include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
 #include "rsync/state/guard.h"
+#include "rsync/state/path_sample.h"
 #include "rsync/target/hooks.h"
 
 #define FOLLOWER_HOOKS_DELAY_MS 500 /* idle time that ends a burst of passes */
@@ -39,6 +40,8 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 static void follower_record_complete_copy(struct daemon *d, const struct target_status *status)
 {
 	struct local_copy *copy = &d->local_copy;
+	const char *directory = d->instance.config->directory;
+	struct changes *sample = &copy->pass_history.path_sample;
 	struct lineage lineage = copy->receipt_context.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
@@ -46,14 +49,16 @@ static void follower_record_complete_copy(struct daemon *d, const struct target_
 			    copy->state.lacks_blocked_paths;
 	struct fault fault = FAULT_INIT;
 
-	if (guard_write_generation_file(d->instance.config->directory, lineage.position.generation,
-					&fault)) {
+	if (guard_write_generation_file(directory, lineage.position.generation, &fault)) {
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 		return;
 	}
 	lineage_set_sequence(&lineage, status->applied_sequence);
 	local_copy_mark_complete(copy, &lineage);
 	copy->state.lacks_blocked_paths = status->only_failed_paths_left;
+	/* Content that was deleted during the pass must still be noticed. */
+	if (!path_sample_is_mostly_missing(sample, directory))
+		path_sample_take(sample, directory, &d->instance.filter);
 	if (urgent)
 		local_copy_checkpoint_soon(copy, true);
 	if (changed)
@@ -160,6 +165,7 @@ int follower_start(struct daemon *d, struct fault *fault)
 void follower_stop(struct daemon *d)
 {
 	target_stop(&d->local_target);
+	changes_clear(&d->local_copy.pass_history.path_sample);
 	d->follows_source = false;
 }
 
@@ -228,6 +234,19 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 					    NEWER_COPY_PROMOTE_TIMEOUT_S;
 }
 
+/* Returns whether most content was deleted locally. An empty or unmounted directory is rejected instead. */
+static bool follower_content_was_deleted(struct daemon *d)
+{
+	struct local_copy *copy = &d->local_copy;
+
+	if (!path_sample_is_mostly_missing(&copy->pass_history.path_sample,
+					   d->instance.config->directory))
+		return false;
+	if (local_copy_update_promotable(copy))
+		publish_to_peers_soon(d);
+	return !copy->rejected_as_source;
+}
+
 /* The target follows no source without quorum, or if the state file is corrupt. */
 void follower_update_source(struct daemon *d)
 {
@@ -237,6 +256,8 @@ void follower_update_source(struct daemon *d)
 	bool same;
 
 	if (!d->local_target || d->role != ROLE_TARGET)
+		return;
+	if (follower_content_was_deleted(d) && follower_forget_position(d, NULL))
 		return;
 	if (!follower_accepts_source(d, entry)) {
 		if (d->follows_source)

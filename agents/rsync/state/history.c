@@ -18,6 +18,7 @@ void history_release(struct pass_history *history)
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->deferred_deletions);
 	changes_clear(&history->content_unverified_files);
+	changes_clear(&history->path_sample);
 	blocking_job_abandon(&history->conflict_backup.job);
 	trash_release(&history->trash);
 }

@@ -30,6 +30,7 @@ struct pass_history {
 	struct changes deferred_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes content_unverified_files;
+	struct changes path_sample; /* from the last full pass (rsync/state/path_sample.h) */
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t paths_when_deletions_held;
 	long long deletions_held_since;	   /* in monotonic seconds */

@@ -18,6 +18,7 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/history.h"
 #include "rsync/state/inode_receipt.h"
+#include "rsync/state/path_sample.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/slice.h"
 #include "rsync/state/trash.h"
@@ -454,6 +455,7 @@ static int back_up_next_child(struct installer *in)
 	if (walk->is_mount || walk->excluded)
 		return -EBUSY;
 	hooks_expect_change(in->ctx->hooks, walk->entry.path);
+	path_sample_forget(&in->ctx->pass_history->path_sample, walk->entry.path);
 	if (in->replacement.phase == DIR_REPLACE_SAVE_CONFLICTS)
 		r = save_if_conflict(in, &walk->entry, NULL, CONFLICT_FACTOR_ON_OVERWRITE);
 	else if (in->replacement.phase == DIR_REPLACE_SAVE_TO_TRASH)
@@ -866,6 +868,7 @@ int installer_remove_path(struct installer *in, const char *path, bool renamed)
 	    S_ISSOCK(live.st.stx_mode))
 		return 0;
 	hooks_expect_change(in->ctx->hooks, path);
+	path_sample_forget(&in->ctx->pass_history->path_sample, path);
 	if (!r)
 		r = entry_is_directory(&live) ? remove_live_directory(in, &live) :
 						remove_live_file(in, &live, renamed);
