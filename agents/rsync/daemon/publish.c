@@ -14,6 +14,7 @@
 #include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
 #include "rsync/source/source.h"
+#include "rsync/state/guard.h"
 
 #define PUBLISH_STATE_DELAY_MS 100  /* changes within this time are sent as one message */
 #define PUBLISH_SCORE_DELAY_MS 1000 /* the nodes' ranking fluctuates during a burst of changes */
@@ -91,6 +92,13 @@ struct rsync_status daemon_status(const struct daemon *d)
 			       d->certificate_problem);
 	/* The text of a degraded node becomes an attribute, which a transfer's progress must not replace. */
 	select_status_text(d, status.failing && !target_has_error ? "" : target.error, &status);
+	if (source.serving && replicated_dir_is_read_only(d->instance.config->directory)) {
+		status.failing = true;
+		(void)snprintf(
+			status.message, sizeof(status.message),
+			"%.80s is on a read-only filesystem: repair it, or run quorate switchover",
+			d->instance.config->directory);
+	}
 	return status;
 }
 

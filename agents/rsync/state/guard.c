@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/sysmacros.h>
 
 #include "base/attr.h"
@@ -37,6 +38,13 @@ bool replicated_dir_is_empty(const char *path, const struct filter *filter)
 		    strcmp(walk.entry.name, "lost+found") != 0)
 			return false;
 	return true;
+}
+
+bool replicated_dir_is_read_only(const char *directory)
+{
+	struct statvfs st;
+
+	return !statvfs(directory, &st) && st.f_flag & ST_RDONLY;
 }
 
 static int read_generation_file(const char *directory, int fd, struct directory_state *dir,
@@ -94,6 +102,7 @@ int guard_inspect_directory(const struct rsync_config *config, const struct dire
 					    .mount_id = st.stx_mnt_id,
 					    .exists = !r};
 	ret_dir->is_mountpoint = !r && ret_dir->device != parent.st_dev;
+	ret_dir->read_only = replicated_dir_is_read_only(config->directory);
 	ret_dir->remounted =
 		prev && (ret_dir->device != prev->device || ret_dir->mount_id != prev->mount_id);
 	ret_dir->was_replaced = prev && (r || ret_dir->remounted || ret_dir->inode != prev->inode);
@@ -112,6 +121,9 @@ int guard_check_target_dir(const struct rsync_config *config, const struct direc
 	if (config->require_mountpoint && !dir->is_mountpoint)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "nothing is mounted on %s, but mountpoint=yes is set", d);
+	if (dir->read_only)
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s is on a read-only filesystem",
+				 d);
 	if (generation && !dir->has_generation_file)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
@@ -155,7 +167,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 		now.has_generation_file = true;
 		now.generation = dir->has_generation_file ? dir->generation : generation;
 	}
-	now.empty = false;
+	now.empty = now.read_only = false; /* the site can still be read */
 	r = guard_check_source_dir(config, &now, generation, fault);
 	if (r)
 		return r;

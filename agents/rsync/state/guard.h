@@ -29,6 +29,7 @@ struct directory_state {
 	bool was_replaced; /* it is not the previous directory */
 	bool remounted;	   /* it is on another mount than before */
 	bool is_mountpoint;
+	bool read_only; /* its filesystem is mounted so */
 	bool empty; /* it contains no replicated entry */
 	bool has_generation_file;
 	uint64_t generation; /* read from the generation file */
@@ -43,6 +44,9 @@ int guard_inspect_directory(const struct rsync_config *config, const struct dire
 
 /* Returns whether the directory is missing or contains only excluded entries. */
 bool replicated_dir_is_empty(const char *directory, const struct filter *filter);
+
+/* Returns whether the filesystem is mounted read-only, as after a disk error. */
+bool replicated_dir_is_read_only(const char *directory);
 
 /*
  * guard_check_source_dir() checks that the directory may be the source, and guard_check_target_dir() that
