@@ -113,9 +113,16 @@ bool primary_is_stale(enum agent_with_daemon agent, const json_t *status)
 	return json_get_bool(primary_node_status(agent, status), "stale");
 }
 
+bool source_reports_problem(enum agent_with_daemon agent, const json_t *status)
+{
+	return agent == DAEMON_RSYNC &&
+	       *json_string_or_empty(primary_node_status(agent, status), "problem");
+}
+
 json_t *node_status_lag(enum agent_with_daemon agent, const json_t *status, const json_t *node)
 {
-	if (!primary_node_status(agent, status) || primary_is_stale(agent, status))
+	if (!primary_node_status(agent, status) || primary_is_stale(agent, status) ||
+	    source_reports_problem(agent, status))
 		return NULL;
 	return json_object_get(node, "lag");
 }

@@ -43,6 +43,9 @@ const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *st
 /* Returns whether the primary or source has stopped reporting, so that no replica can know what it lacks. */
 bool primary_is_stale(enum agent_with_daemon agent, const json_t *status);
 
+/* Such an rsync source announces no changes, so its targets cannot know what they lack. */
+bool source_reports_problem(enum agent_with_daemon agent, const json_t *status);
+
 /* Returns the lag in an element of "nodes", or NULL if no primary or source reports, or it is not known. */
 json_t *node_status_lag(enum agent_with_daemon agent, const json_t *status, const json_t *node);
 

@@ -165,7 +165,8 @@ static json_t *summarize_in_sync(enum agent_with_daemon agent, const json_t *sta
 {
 	const bool incomplete = agent == DAEMON_MYSQL && !json_object_get(report, "in_sync");
 
-	if (!report || incomplete || primary_is_stale(agent, status))
+	if (!report || incomplete || primary_is_stale(agent, status) ||
+	    source_reports_problem(agent, status))
 		return json_null();
 	return json_boolean(!daemon_status_replica_problem(agent, status, report));
 }

@@ -74,7 +74,7 @@ static uint64_t displayed_sequence(const struct node_table_entry *e)
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
 }
 
-/* Returns why the node cannot take over without the administrator, or "". */
+/* Returns what keeps a target from taking over or a source from replicating, or "". */
 static const char *copy_problem(const struct node_table_entry *e)
 {
 	static const char *const problems[] = {[COPY_REJECTED] = "directory rejected",
@@ -83,8 +83,11 @@ static const char *copy_problem(const struct node_table_entry *e)
 					       [COPY_FILLING] = "copy incomplete",
 					       [COPY_OUTDATED] = "copy outdated",
 					       [COPY_COMPLETE] = ""};
+	const char *problem = problems[node_table_entry_copy_state(e)];
+	const bool source_not_serving = e->state.role == MESSAGE_ROLE_SOURCE &&
+					!e->state.address.family;
 
-	return problems[node_table_entry_copy_state(e)];
+	return !*problem && source_not_serving ? "changes are not replicated" : problem;
 }
 
 static void print_unreplicated_warnings(const struct unreplicated_scan *scan, struct buf *text)

@@ -30,7 +30,7 @@ struct directory_state {
 	bool remounted;	   /* it is on another mount than before */
 	bool is_mountpoint;
 	bool read_only; /* its filesystem is mounted so */
-	bool empty; /* it contains no replicated entry */
+	bool empty;	/* it contains no replicated entry */
 	bool has_generation_file;
 	uint64_t generation; /* read from the generation file */
 };

@@ -24,7 +24,8 @@ static void sample_directory(struct changes *sample, int top_fd, const char *pat
 	for (int i = 0; i < SAMPLE_NAMES_PER_DIRECTORY && walk_next(&walk); i++) {
 		const bool is_directory = entry_is_directory(&walk.entry);
 
-		if (!walk.excluded && !walk.is_mount && (is_directory || entry_is_file(&walk.entry)))
+		if (!walk.excluded && !walk.is_mount &&
+		    (is_directory || entry_is_file(&walk.entry)))
 			changes_add(sample, is_directory ? CHANGE_DIRECTORY : CHANGE_FILE,
 				    walk.entry.path);
 		walk.descend = false;
