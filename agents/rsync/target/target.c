@@ -26,6 +26,7 @@
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_UNCONVERGED_PASSES_MAX 4
 #define DIR_CHECK_RETRY_DELAY_MS 10000
+#define REFILL_VERIFY_DELAY_MS 5000
 #define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
 /* A first copy is complete without this many blocked paths, or without one in a hundred. */
 #define FIRST_COPY_BLOCKED_PATHS_MAX 10
@@ -375,6 +376,17 @@ static void target_advance_position(struct sync_target *t)
 	t->full_pass_overdue = t->pass_options.full_pass && has_failed_or_deferred_paths(t);
 }
 
+/* The `rm -r` that has cost a copy its position may still have been running during the comparison. */
+static long long target_verify_delay_ms(const struct sync_target *t)
+{
+	const long long interval = t->ctx->config->full_sync_interval_ms;
+	const bool refilled = !t->pass_options.local_generation &&
+			      t->pass_options.was_in_sync_before &&
+			      t->last_result.found_differences;
+
+	return refilled ? MIN(interval, REFILL_VERIFY_DELAY_MS) : interval;
+}
+
 static void target_on_pass_succeeded(struct sync_target *t, const struct pass_result *result)
 {
 	t->failed_passes = 0;
@@ -403,7 +415,7 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 	t->completeness = TARGET_COPY_PATHS_LEFT;
 	t->local_state.may_have_unique_files = false;
 	t->checksum_sample_round++;
-	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval_ms);
+	loop_timer_set(&t->verify_timer, target_verify_delay_ms(t));
 }
 
 /*
