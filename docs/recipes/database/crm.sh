@@ -36,7 +36,8 @@ order db-before-writer Mandatory: db-clone:promote writer:start
 
 primitive reader ocf:quorate:vip params ip=${reader@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
-	op monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=0
+	op monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=1
 location reader-reads reader rule -inf: readable ne 1
+location reader-ready reader rule -100: defined reader-unready
 colocation reader-elsewhere -50: reader writer
 END

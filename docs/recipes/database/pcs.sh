@@ -35,8 +35,9 @@ pcs -f new.cib constraint order promote db-clone then start writer
 
 pcs -f new.cib resource create reader ocf:quorate:vip ip="$reader" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s \
-	monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=0
+	monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=1
 pcs -f new.cib constraint location reader rule score=-INFINITY readable ne 1
+pcs -f new.cib constraint location reader rule score=-100 defined reader-unready
 pcs -f new.cib constraint colocation add reader with writer score=-50
 
 pcs cluster cib-push new.cib diff-against=old.cib
