@@ -15,7 +15,7 @@ fence_device=
 # Diskless sbd needs no device, and another recipe may have created it.
 if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
 	fence_device="primitive power stonith:$fence params ${login[*]@Q} ${fence_options[*]@Q} pcmk_host_map=${servers@Q} \
-		op monitor interval=60s timeout=30s"
+		op monitor interval=60s timeout=30s meta failure-timeout=60s"
 fi
 
 # ${NAME@Q} quotes a value, so that crm takes it as it is.

@@ -21,7 +21,7 @@ pcs -f new.cib property set stonith-enabled=true priority-fencing-delay=10s
 # Diskless sbd needs no device, and another recipe may have created it.
 if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
 	pcs -f new.cib stonith create power "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" \
-		op monitor interval=60s timeout=30s
+		op monitor interval=60s timeout=30s meta failure-timeout=60s
 fi
 pcs -f new.cib resource defaults update \
 	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
