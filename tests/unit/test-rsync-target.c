@@ -576,6 +576,24 @@ static void test_sync_request_waits_for_large_files(void **state)
 	assert_int_equal(result, -EIO);
 }
 
+static void test_sync_request_ends_although_a_large_file_keeps_changing(void **state)
+{
+	struct world *w = *state;
+	int result = 1;
+
+	target_start_manual_sync(w->target, false, answered, &result);
+	scripted_large_files.facts =
+		(struct large_files_status){.pending_count = 1, .applied_sequence = w->sequence};
+	ends_with(OUTCOME_DONE);
+	announce(w, "log");
+	ends_with(OUTCOME_DONE);
+	assert_int_equal(result, 1);
+	scripted_large_files.facts.applied_sequence =
+		w->sequence; /* it has arrived, and is queued again */
+	scripted_large_files.changed(false, scripted_large_files.data);
+	assert_int_equal(result, 0);
+}
+
 static void test_sync_request_fails_without_source(void **state)
 {
 	struct world *w = *state;
@@ -769,6 +787,7 @@ int main(void)
 		WITH_WORLD(test_copy_completes_although_every_pass_defers_another_path),
 		WITH_WORLD(test_first_copy_is_complete_despite_a_few_blocked_paths),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
+		WITH_WORLD(test_sync_request_ends_although_a_large_file_keeps_changing),
 		WITH_WORLD(test_sync_request_fails_without_source),
 		WITH_WORLD(test_sync_fails_if_every_pass_still_repairs_files),
 		WITH_WORLD(test_failing_path_does_not_block_sync_of_other_paths),

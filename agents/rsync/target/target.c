@@ -181,11 +181,16 @@ static void target_answer_manual_sync(struct sync_target *t, int error, const ch
 		sync.done(error, &fault, sync.callback_data);
 }
 
-/* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
+/*
+ * Answers the request when its pass has ended and nothing of that is outstanding, or at the first error. A busy
+ * source always leaves some path outstanding, so a position beyond that pass is enough too.
+ */
 static void target_advance_manual_sync(struct sync_target *t, const struct target_status *status)
 {
 	const bool outstanding = has_failed_or_deferred_paths(t) ||
 				 large_files_pending_count(t->large_files);
+	const bool overtaken = status->copy_complete &&
+			       status->applied_sequence > t->manual_sync.sequence_at_pass_start;
 
 	if (t->manual_sync.stage != MANUAL_SYNC_FINISHING)
 		return;
@@ -198,7 +203,7 @@ static void target_advance_manual_sync(struct sync_target *t, const struct targe
 		    t->manual_sync.repeated_passes++ < MANUAL_SYNC_REPEATS_MAX)) {
 		t->manual_sync.stage = MANUAL_SYNC_WAITING;
 		t->manual_sync.ignore_delete_limits = false;
-	} else if (!outstanding) {
+	} else if (!outstanding || overtaken) {
 		target_answer_manual_sync(t, 0, NULL);
 	}
 }
