@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <sched.h>
 #include <stdio.h>
-#include <strings.h>
 #include <sys/param.h>
 
 #include "base/buf.h"
@@ -188,7 +187,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 			      .original_netns_fd = -1};
 	call->is_probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
 	call->expects_stopped = !strcmp(action, "monitor") && !call->is_probe &&
-				!strcasecmp(call_get_meta("role") ?: "", "Stopped");
+				!strcmp(call_get_meta("role") ?: "", "Stopped");
 	/* Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only promotable. */
 	call->promotable = (promotable && !strcmp(promotable, "true")) ||
 			   call_get_meta("promoted_max") || call_get_meta("master_max");
