@@ -123,7 +123,7 @@ measure_monitor() {
 			line monitor "$who" monitor "${one4[@]}" "${clustered[@]}"
 		done
 	done | toll | samples || return
-	for who in peer us floor; do
+	for who in us floor peer; do # ours first, while the kernel's evidence of the gateway is fresh
 		count "$who" monitor "${one4[@]}" "${clustered[@]}"
 	done
 	act us stop "${one4[@]}"
