@@ -231,6 +231,21 @@ static bool already_declined(struct call *call, const struct better_nodes *bette
 	return false;
 }
 
+/*
+ * Returns whether another node has only a failure of the resource against it. Its recovery clears that once the
+ * resource runs nowhere (ocf/recovery.h).
+ */
+static bool failed_node_is_ready(const struct call *call)
+{
+	const struct deadline deadline = query_deadline(call);
+
+	return cluster_query_matches(call, &deadline,
+				     "//node_state[@crmd='online' and @uname!='%s']"
+				     "[.//nvpair[starts-with(@name,'fail-count-%s#')]]"
+				     "[not(.//nvpair[@name='%s" UNREADY_ATTRIBUTE_SUFFIX "'])]",
+				     call_local_node_name() ?: "", call->instance, call->instance);
+}
+
 bool readiness_should_give_way(struct call *call, const struct readiness *own,
 			       const struct readiness_recheck *recheck)
 {
@@ -245,8 +260,10 @@ bool readiness_should_give_way(struct call *call, const struct readiness *own,
 		return false;
 	if (own)
 		find_better_nodes(call, own, &better);
-	if (already_declined(call, &better) || !own || !better.names.length)
+	if (already_declined(call, &better) || !own)
 		return false;
+	if (!better.names.length)
+		return own->level == READINESS_UNABLE && failed_node_is_ready(call);
 	wait_ms = time_for_reports_ms(&better, own);
 	if (!wait_ms)
 		return true;

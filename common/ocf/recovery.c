@@ -360,6 +360,8 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
 		.total_yield_deadline = deadline_in(YIELD_TO_PEER_TOTAL_MAX_MS),
 		.hard_error_retry_at = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
+		/* The cause of a refused start is known, even if it ends before the first poll. */
+		.readiness_check_failed = readiness_is_published(call),
 		.is_hard_error = hard};
 	pid_t child;
 
