@@ -227,7 +227,7 @@ static bool claim_proves_forwarding(const struct address_claim *claim, void *dat
 	return proves;
 }
 
-/* Probes the first `count` witnesses and listens. Returns 0, also if nobody answers, or -errno. */
+/* Probes the first `count` witnesses and listens. Returns 0, also if no host answers, or -errno. */
 static int witnesses_probe_first(struct witnesses *witnesses, size_t count, long long duration_ms)
 {
 	const struct forwarding_check *check = witnesses->check;

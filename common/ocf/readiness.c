@@ -22,7 +22,7 @@
 
 #define QUERY_TIMEOUT_DIVISOR 4 /* a query gets this part of the remaining time */
 #define REPORT_DELAY_MS 1000	/* for another node's check and attribute update */
-/* A node that serves nobody hurries, and does not wait for a slow monitor at all. */
+/* An unable node serves no client, so it uses a shorter delay and does not wait for a slow monitor. */
 #define URGENT_REPORT_DELAY_MS 250
 #define URGENT_MONITOR_INTERVAL_MAX_MS 2000
 #define TIME_FOR_RECHECK_MS 4000

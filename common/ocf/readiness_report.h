@@ -22,7 +22,7 @@ enum readiness_level {
 	READINESS_READY,
 	READINESS_IMPAIRED, /* would serve only some clients */
 	READINESS_ISOLATED, /* nothing shows that it reaches its network */
-	READINESS_UNABLE,   /* would not start, or would serve nobody */
+	READINESS_UNABLE,   /* would not start, or would serve no client */
 };
 
 /* Why the readiness of a node that does not serve is checked. */

@@ -79,7 +79,7 @@ static bool is_replicated_directory(int directory)
 	       S_ISDIR(st.st_mode) && is_privileged_user(st.st_uid);
 }
 
-/* Returns whether the path ends in a directory to which the doubtful link gives nobody new access. */
+/* Returns whether the path ends in a directory to which the doubtful link gives no user new access. */
 static bool destination_is_harmless(const struct path_resolution *at)
 {
 	struct stat destination;

@@ -5,7 +5,7 @@
  * user no new access:
  *
  * - only root can change the directories that lead to it; or
- * - root owns it. If another user can rename it, its times must show that nobody has, or it must lead
+ * - root owns it. If another user can rename it, its times must show that no user has, or it must lead
  *   to a directory that this user can write to, or to one that is already replicated; or
  * - the path ends in a directory that the link's owner owns and can reach; or
  * - it is the link of mode=snapshot, which grants no more than renaming the snapshot would.
