@@ -10,6 +10,8 @@
 #include "base/num.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/cib.h"
+#include "cli/cluster/floatip.h"
+#include "cli/cluster/writers.h"
 #include "cli/json_members.h"
 #include "cli/takeover/obstacles.h"
 #include "cli/text.h"
@@ -18,6 +20,8 @@
 /* Suggested intervals of a monitor with role=Stopped. That of floatip may query an API. */
 #define STOPPED_MONITOR_MS 2000
 #define STOPPED_CLOUD_MONITOR_MS 10000
+/* floatip recommends the time that Azure needs for a move. This suffices at the other providers. */
+#define CLOUD_MOVE_TIMEOUT "60s"
 
 /* Pacemaker accepts more notations than duration_parse_ms(), so an unknown one does not prove a missing monitor. */
 static bool is_recurring_monitor(const xmlNode *op)
@@ -253,6 +257,18 @@ static bool resource_uses_action(const struct resource_rule_context *check,
 	       cib_parse_bool(cib_meta_attr(check->cib, check->resource, "notify"), false);
 }
 
+static const char *required_timeout(const struct resource_rule_context *check,
+				    const xmlNode *recommended)
+{
+	const bool moves_cloud_address =
+		resource_has_agent(check->resource, "ocf:quorate:floatip") &&
+		word_is_in(xml_attr_or_empty(recommended, "name"), "start stop promote demote");
+
+	if (moves_cloud_address && !is_floatip_at(check->cib, check->resource, "azure"))
+		return CLOUD_MOVE_TIMEOUT;
+	return xml_attr_or_empty(recommended, "timeout");
+}
+
 static void rule_op_timeout_too_short(const struct resource_rule_context *check)
 {
 	size_t count = 0;
@@ -260,7 +276,7 @@ static void rule_op_timeout_too_short(const struct resource_rule_context *check)
 	XML_EACH(recommended, xml_child(check->metadata, "actions"), "action") {
 		const xmlNode *op = find_configured_op(check, recommended);
 		const char *timeout = operation_timeout(check->cib, op);
-		const char *wanted = xml_attr_or_empty(recommended, "timeout");
+		const char *wanted = required_timeout(check, recommended);
 		const char *name = xml_attr_or_empty(recommended, "name");
 		const bool recurs = !strcmp(name, "monitor");
 
@@ -454,7 +470,39 @@ static void rule_stopped_monitor_missing(const struct resource_rule_context *che
 		       xml_attr_or(monitor, "timeout", DEFAULT_OP_TIMEOUT), false);
 }
 
+static bool is_address_of_two_primaries(const struct resource_rule_context *check)
+{
+	CIB_EACH_PRIMITIVE(database, check->cib) {
+		AUTO_WRITER_ADDRESSES struct writer_addresses addresses = writer_addresses_find(
+			check->cib, &check->input->resource_dependencies, database);
+
+		for (size_t i = 0; i < addresses.count; i++)
+			if (addresses.items[i].primitive == check->resource)
+				return true;
+	}
+	return false;
+}
+
+static void rule_stop_needs_api(const struct resource_rule_context *check)
+{
+	if (!floatip_stop_needs_api(check->cib, check->resource))
+		return;
+	findings_add(
+		check->findings,
+		"%s releases its address when it stops: during an API fault the stop fails, and Pacemaker fences the node or blocks the resource",
+		check->resource->id);
+	if (floatip_is_translated(check->cib, check->resource) &&
+	    is_address_of_two_primaries(check))
+		findings_append_text(
+			check->findings,
+			". With two primaries, stop=leave is safe only for an address that the provider does not translate");
+	else
+		findings_suggest_parameter(check->findings, check->resource->element, "stop",
+					   "leave");
+}
+
 const struct check_rule advice_rules[] = {
 	{"stopped-monitor-missing", .check_resource = rule_stopped_monitor_missing},
+	{"stop-needs-api", .check_resource = rule_stop_needs_api},
 	{.name = NULL},
 };

@@ -36,6 +36,16 @@ static void rule_parameter_unknown(const struct resource_rule_context *check)
 	}
 }
 
+/* A deprecated parameter stands in for the one that replaces it. */
+static bool parameter_or_alias_is_set(const struct resource_rule_context *check, const char *name)
+{
+	XML_EACH(alias, xml_child(check->metadata, "parameters"), "parameter")
+		if (xml_find_child(xml_child(alias, "deprecated"), "replaced-with", "name", name) &&
+		    cib_parameter(check->cib, check->resource, xml_attr_or_empty(alias, "name")))
+			return true;
+	return cib_parameter(check->cib, check->resource, name);
+}
+
 static void rule_parameter_missing(const struct resource_rule_context *check)
 {
 	const struct cib_primitive *resource = check->resource;
@@ -44,7 +54,7 @@ static void rule_parameter_missing(const struct resource_rule_context *check)
 		const char *name = xml_attr_or_empty(parameter, "name");
 
 		if (!xml_attr_equals(parameter, "required", "1") ||
-		    xml_child(parameter, "deprecated") || cib_parameter(check->cib, resource, name))
+		    xml_child(parameter, "deprecated") || parameter_or_alias_is_set(check, name))
 			continue;
 		findings_add(check->findings, "%s lacks required parameter %s and cannot start",
 			     resource->id, name);

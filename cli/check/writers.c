@@ -99,6 +99,13 @@ static void report_address(const struct cib *cib, const struct writer_address *a
 		findings,
 		"%s can move to a primary of %s that has not applied the other's commits, which loses them: ",
 		resource->id, database->id);
+	if (address->protection == ADDRESS_LEFT_TRANSLATED) {
+		findings_append_text(
+			findings,
+			"the provider translates it, so with stop=leave its clients keep writing to the old primary");
+		findings_suggest_parameter(findings, resource->element, "stop", "release");
+		return;
+	}
 	if (other_agent)
 		findings_append_text(findings, "%s does not wait for the database",
 				     resource->agent);

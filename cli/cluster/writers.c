@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "cli/cluster/floatip.h"
 #include "cli/cluster/follows.h"
 #include "cli/memory.h"
 #include "cli/text.h"
@@ -125,6 +126,20 @@ static bool is_exempt(const struct address_search *search, const struct writer_a
 	       (!address->follows_database && !is_tied_to_primary(search, address->primitive));
 }
 
+static enum address_protection protection_of(const struct cib *cib,
+					     const struct writer_address *address)
+{
+	const struct cib_primitive *primitive = address->primitive;
+
+	if (!is_quorate_address(primitive))
+		return ADDRESS_OF_OTHER_AGENT;
+	if (!address->follows_database)
+		return ADDRESS_NOT_COLOCATED;
+	if (floatip_is_translated(cib, primitive) && !floatip_stop_needs_api(cib, primitive))
+		return ADDRESS_LEFT_TRANSLATED;
+	return ADDRESS_PROTECTED;
+}
+
 struct writer_addresses writer_addresses_find(const struct cib *cib,
 					      const struct dependencies *links,
 					      const struct cib_primitive *database)
@@ -136,16 +151,14 @@ struct writer_addresses writer_addresses_find(const struct cib *cib,
 	if (!is_dual_primary_database(cib, database))
 		return list;
 	CIB_EACH_PRIMITIVE(primitive, cib) {
-		struct writer_address address = {primitive, ADDRESS_OF_OTHER_AGENT, false};
+		struct writer_address address = {.primitive = primitive};
 
 		if (!is_quorate_address(primitive) &&
 		    !has_heartbeat_agent(primitive, address_agents) &&
 		    !has_heartbeat_agent(primitive, routing_agents))
 			continue;
 		address.follows_database = resource_follows(cib, links, primitive->id, database);
-		if (is_quorate_address(primitive))
-			address.protection = address.follows_database ? ADDRESS_PROTECTED :
-									ADDRESS_NOT_COLOCATED;
+		address.protection = protection_of(cib, &address);
 		search.has_following_address |= address.follows_database;
 		search.has_following_vip |= address.follows_database &&
 					    resource_has_agent(primitive, "ocf:quorate:vip");

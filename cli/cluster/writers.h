@@ -18,6 +18,8 @@ enum address_protection {
 	ADDRESS_PROTECTED,
 	ADDRESS_OF_OTHER_AGENT, /* its agent does not ask the database */
 	ADDRESS_NOT_COLOCATED,	/* it is a vip or floatip, but cannot find the database */
+	/* After a stop, it still reaches the old primary, which cannot recognize the sessions that use it. */
+	ADDRESS_LEFT_TRANSLATED,
 };
 
 struct writer_address {

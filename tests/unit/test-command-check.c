@@ -69,8 +69,10 @@ static void check(const struct planted *mistake, struct findings *findings)
 	read_metadata(&input.agent_catalog);
 	check_input_load_state_and_deps(&input);
 	rules_run(&input, findings);
-	if (mistake && !strcmp(mistake->rule, "stopped-monitor-missing"))
-		rules_run_table(advice_rules, &input, findings);
+	for (const struct check_rule *rule = advice_rules; mistake && rule->name; rule++)
+		if (!strcmp(mistake->rule, rule->name))
+			rules_run_table((const struct check_rule[]){*rule, {.name = NULL}}, &input,
+					findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);
 }
@@ -105,6 +107,65 @@ static void expect(const struct planted *mistake)
 static void test_each_check_rule_reports_its_misconfiguration(void **state)
 {
 	assert_true(planted_each("mistakes", expect) > 40);
+}
+
+/*
+ * Checks a floatip with the timeouts of release 0.2.0 that follows two primaries. `parameters` is a list of
+ * NAME=VALUE, and `rules` lists the findings and the advice about it, each with its number of fixes.
+ */
+static void expect_floatip(const char *parameters, const char *rules)
+{
+	CLEANUP(check_input_release) struct check_input input = {.cib_read_at_s = NOW};
+	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
+	AUTO_BUF struct buf text = BUF_INIT, found = BUF_INIT;
+	AUTO_FREE char *copy = strdup(parameters);
+
+	buf_adds(
+		&text,
+		"<cib><configuration><resources><clone id='c'><meta_attributes id='m'>"
+		"<nvpair id='a' name='promotable' value='true'/><nvpair id='b' name='promoted-max' value='2'/>"
+		"</meta_attributes><primitive id='db' class='ocf' provider='quorate' type='mysql'/></clone>"
+		"<primitive id='cloud' class='ocf' provider='quorate' type='floatip'><instance_attributes id='i'>");
+	for (char *rest = copy, *value; (value = strsep(&rest, " "));) {
+		const char *name = strsep(&value, "=");
+
+		buf_addf(&text, "<nvpair id='%s' name='%s' value='%s'/>", name, name, value);
+	}
+	buf_adds(
+		&text,
+		"</instance_attributes><operations><op id='o1' name='start' interval='0' timeout='60s'/>"
+		"<op id='o2' name='stop' interval='0' timeout='60s'/>"
+		"<op id='o3' name='monitor' interval='20s' timeout='30s'/>"
+		"<op id='o4' name='monitor' interval='10s' timeout='30s' role='Stopped'/>"
+		"</operations></primitive></resources><constraints>"
+		"<rsc_colocation id='w' rsc='cloud' with-rsc='c' with-rsc-role='Promoted' score='INFINITY'/>"
+		"<rsc_order id='o' first='c' first-action='promote' then='cloud' then-action='start'/>"
+		"</constraints></configuration></cib>");
+	assert_int_equal(cib_parse(text.data, text.length, NULL, &input.cib), 0);
+	read_metadata(&input.agent_catalog);
+	dependencies_read(&input.cib, &input.resource_dependencies);
+	rules_run(&input, &findings);
+	rules_run_table(advice_rules, &input, &findings);
+	for (size_t i = 0; i < findings.count; i++)
+		if (!strncmp(findings.items[i].text.data, "cloud ", strlen("cloud ")))
+			buf_addf(&found, "%s%s:%zu", found.length ? " " : "",
+				 findings.items[i].rule_name, findings.items[i].fixes.count);
+	assert_string_equal(found.data, rules);
+}
+
+static void test_floatip_rules_depend_on_provider_and_mode(void **state)
+{
+	expect_floatip("provider=hetzner ip=203.0.113.7", "stop-needs-api:1");
+	expect_floatip("provider=hetzner ip=203.0.113.7 stop=leave", "");
+	expect_floatip("provider=linode ip=203.0.113.7", "");
+	expect_floatip("provider=aws ip=192.168.10.7 routing_table=rtb-1", "");
+	expect_floatip("provider=gcp ip=203.0.113.7 mode=route", "stop-needs-api:1");
+	expect_floatip("provider=gcp alias_ip=10.0.0.7/32 stop=leave", "");
+	expect_floatip("provider=digitalocean ip=2001:db8::7 stop=leave", "");
+	/* The advice must not suggest what the finding reports. */
+	expect_floatip("provider=aws elastic_ip=203.0.113.7", "stop-needs-api:0");
+	expect_floatip("provider=aws elastic_ip=203.0.113.7 stop=leave", "address-unprotected:1");
+	expect_floatip("provider=openstack ip=10.0.0.7 stop=leave", "address-unprotected:1");
 }
 
 #define DEEP                                                                                       \
@@ -380,6 +441,7 @@ int main(void)
 		cmocka_unit_test(test_prints_findings_as_json),
 		cmocka_unit_test(test_computes_effective_corosync_timeouts),
 		cmocka_unit_test(test_rejects_input_that_is_not_a_cib),
+		cmocka_unit_test(test_floatip_rules_depend_on_provider_and_mode),
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
 		cmocka_unit_test(test_interface_address_list_includes_alias_labeled_addresses),

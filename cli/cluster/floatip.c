@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * This repeats a few facts of agents/floatip/params.c and of the providers' tables, which would bring the
+ * whole cloud engine into the command.
+ */
+
+#include "cli/cluster/floatip.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/inet.h"
+#include "cli/text.h"
+
+static const char *first_parameter(const struct cib *cib, const struct cib_primitive *resource,
+				   const char *const names[])
+{
+	for (; *names; names++) {
+		const char *value = cib_parameter(cib, resource, *names);
+
+		if (value && *value)
+			return value;
+	}
+	return NULL;
+}
+
+#define FIRST_PARAMETER(cib, resource, ...)                                                        \
+	first_parameter(cib, resource, (const char *const[]){__VA_ARGS__, NULL})
+
+bool is_floatip_at(const struct cib *cib, const struct cib_primitive *resource,
+		   const char *providers)
+{
+	const char *provider = FIRST_PARAMETER(cib, resource, "provider");
+
+	return resource_has_agent(resource, "ocf:quorate:floatip") && provider &&
+	       word_is_in(provider, providers);
+}
+
+/* Returns whether the resource has a valid IPv4 address. */
+static bool read_ipv4(const struct cib *cib, const struct cib_primitive *resource,
+		      struct inet *ret_ip)
+{
+	const char *text = FIRST_PARAMETER(cib, resource, "ip", "address", "secondary_private_ip",
+					   "alias_ip", "elastic_ip");
+
+	return text && !inet_parse(text, ret_ip) && ret_ip->family == AF_INET;
+}
+
+static bool has_private_address(const struct cib *cib, const struct cib_primitive *resource)
+{
+	static const char *const ranges[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16",
+					     "100.64.0.0/10"};
+	struct inet ip, net;
+
+	if (!read_ipv4(cib, resource, &ip))
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(ranges); i++)
+		if (!inet_parse(ranges[i], &net) && inet_in_net(&ip, &net, net.prefix))
+			return true;
+	return false;
+}
+
+/* Returns the parameter mode, or its default. */
+static const char *address_mode(const struct cib *cib, const struct cib_primitive *resource)
+{
+	const char *mode = FIRST_PARAMETER(cib, resource, "mode");
+
+	if (mode)
+		return mode;
+	if (FIRST_PARAMETER(cib, resource, "routing_table", "route_name", "vpc_network"))
+		return "route";
+	if (is_floatip_at(cib, resource, "aws gcp") && has_private_address(cib, resource))
+		return "private";
+	return "floating";
+}
+
+bool floatip_stop_needs_api(const struct cib *cib, const struct cib_primitive *resource)
+{
+	const char *stop = FIRST_PARAMETER(cib, resource, "stop") ?: "release";
+	const bool is_aws_route = is_floatip_at(cib, resource, "aws") &&
+				  !strcmp(address_mode(cib, resource), "route");
+	const bool can_release = !is_aws_route && !is_floatip_at(cib, resource, "linode");
+
+	return resource_has_agent(resource, "ocf:quorate:floatip") && can_release &&
+	       strcmp(stop, "leave") != 0;
+}
+
+bool floatip_is_translated(const struct cib *cib, const struct cib_primitive *resource)
+{
+	struct inet ip;
+
+	return is_floatip_at(cib, resource, "aws azure digitalocean gcp openstack") &&
+	       !strcmp(address_mode(cib, resource), "floating") && read_ipv4(cib, resource, &ip);
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* What the parameters of a floatip resource imply. Each function returns false for another agent. */
+#pragma once
+
+#include "cli/cluster/cib.h"
+
+/* `providers` is a list of names, separated by spaces. */
+bool is_floatip_at(const struct cib *cib, const struct cib_primitive *resource,
+		   const char *providers);
+
+/* Returns whether stop releases the address, and therefore fails if the API does. */
+bool floatip_stop_needs_api(const struct cib *cib, const struct cib_primitive *resource);
+
+/* Returns whether the provider translates the address to one that the host always has. */
+bool floatip_is_translated(const struct cib *cib, const struct cib_primitive *resource);
