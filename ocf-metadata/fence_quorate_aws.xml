@@ -12,8 +12,8 @@ another node is refused.
 The plug is an instance's ID or Name tag. The credentials need
 ec2:DescribeInstances, ec2:StopInstances and ec2:StartInstances.
 missing_as_off also needs ec2:DescribeRegions, and ec2:DescribeInstances in
-every enabled region. A power-off erases instance store volumes, so
-method=cycle is refused for instance types that have them.</longdesc>
+every enabled region. A power-off erases instance store volumes, so reboot and
+monitor fail with method=cycle for instance types that have them.</longdesc>
   <vendor-url>https://aws.amazon.com/ec2</vendor-url>
   <parameters>
     <parameter name="action" unique="0" required="0" obsoletes="option">

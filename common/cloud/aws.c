@@ -213,10 +213,12 @@ static bool aws_has_instance_store(const json_t *instance)
 
 	(void)snprintf(family, sizeof(family), "%.*s", (int)strcspn(type, ".-"), type);
 	(void)snprintf(series, sizeof(series), "%.*s", (int)strcspn(family, "0123456789"), family);
-	return *series && (strchr(family + strlen(series), 'd') ||
-			   word_list_contains("d dl f gr h i im is trn", " ", series) ||
-			   word_list_contains("c1 c3 g5 g6 g6e m1 m2 m3 p5 p5e p5en p6 r3 x1 x1e",
-					      " ", family));
+	return *series &&
+	       (strchr(family + strlen(series), 'd') ||
+		word_list_contains("d f gr h i im is trn", " ", series) ||
+		word_list_contains(
+			"c1 c3 dl1 g5 g6 g6e g6f g7e m1 m2 m3 mac p5 p5e p5en p6 p6e r3 x1 x1e",
+			" ", family));
 }
 
 static const struct cloud_power_api aws_power_api = {
@@ -292,7 +294,7 @@ const struct cloud_provider cloud_aws = {
 				"ec2:DescribeInstances, ec2:StopInstances and ec2:StartInstances. "
 				"missing_as_off also needs ec2:DescribeRegions, and ec2:DescribeInstances "
 				"in every enabled region. A power-off erases instance store volumes, so "
-				"method=cycle is refused for instance types that have them.",
+				"reboot and monitor fail with method=cycle for instance types that have them.",
 			.token_file_help =
 				"A regular file owned by root, mode 0600, with the lines "
 				"aws_access_key_id=..., aws_secret_access_key=... and optionally "

@@ -416,22 +416,26 @@ int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault)
 			 cloud->provider->display_name);
 }
 
-/* For a provider without a reset. Returns -ENOTSUP if a power-off may replace it, or another -errno. */
-static int check_power_off_can_replace_reset(struct cloud *cloud, struct fault *fault)
+static bool has_verifiable_reset(const struct cloud_power_api *api)
+{
+	return api->reset.method && api->poll_operation.method;
+}
+
+int power_check_cycle(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power_api;
 	AUTO_JSON json_t *response = NULL;
 	const json_t *server;
 	int r;
 
-	if (!api->power_off_erases_disks)
-		return -ENOTSUP;
+	if (has_verifiable_reset(api) || !api->power_off_erases_disks)
+		return 0;
 	r = api_request(cloud, &api->read_server, fault, &response);
 	if (r < 0)
 		return r;
 	server = json_at(response, api->server_object_field ?: "");
 	if (!api->power_off_erases_disks(server) || power_parse_state(cloud, server) == POWER_OFF)
-		return -ENOTSUP;
+		return 0;
 	return fault_set(
 		fault, FAULT_CONFIGURED, -EPERM,
 		"cannot reset %.60s: %s offers no verifiable reset, and a power-off would erase its local disks; set method=onoff to accept that",
@@ -445,8 +449,8 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 	enum power_state state;
 	int r;
 
-	if (!api->reset.method || !api->poll_operation.method)
-		return check_power_off_can_replace_reset(cloud, fault);
+	if (!has_verifiable_reset(api))
+		return power_check_cycle(cloud, fault) ?: -ENOTSUP;
 	do {
 		AUTO_JSON json_t *response = NULL;
 

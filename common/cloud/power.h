@@ -61,6 +61,9 @@ enum api_async_state power_poll_operation(struct cloud *cloud, const struct powe
  */
 int power_cycle(struct cloud *cloud, struct fault *fault);
 
+/* Returns -EPERM if power_cycle() would, otherwise 0 or another -errno. Changes nothing. */
+int power_check_cycle(struct cloud *cloud, struct fault *fault);
+
 typedef void (*listed_server_fn)(const char *id, const char *name, enum power_state state,
 				 void *data);
 

@@ -140,6 +140,12 @@ struct fence_ops {
 	 */
 	int (*power_cycle)(struct fence *fence, const char *plug);
 
+	/*
+	 * Returns -errno with the fault set if power_cycle would refuse the plug, and changes nothing.
+	 * The status of `plug` has been read. May be NULL.
+	 */
+	int (*check_power_cycle)(struct fence *fence, const char *plug);
+
 	/* For the actions diag and list. Either may be NULL. */
 	int (*send_nmi)(struct fence *fence, const char *plug);
 	int (*list_plugs)(struct fence *fence, fence_list_fn callback, void *data);

@@ -27,7 +27,8 @@
 	"login_timeout disable_timeout stonith_status_sleep retry_on quiet verbose verbose_level " \
 	"debug_file ca_file ssl_insecure password password_file password_script"
 #define FENCING_CONFIG_XPATH                                                                       \
-	"//crm_config//nvpair[@name='dc-version' or @name='symmetric-cluster'] | //nodes/node | "  \
+	"//crm_config//nvpair[@name='dc-version' or @name='symmetric-cluster' or "                 \
+	"@name='stonith-action' or @name='fencing-action'] | //nodes/node | "                      \
 	"//fencing-level | //rsc_location[@rsc-pattern or "                                        \
 	"(@rsc | */resource_ref/@id)=//resources//primitive[@class='stonith']/@id] | "             \
 	"//resources//primitive[@type='remote' or @class='stonith' and @type='%s']"
@@ -469,6 +470,9 @@ static void map_read_element(struct fence_map *map, struct cib_fencing_settings 
 		read_xml_attribute(tag, "node", &cib->bans);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
 		cib->is_opt_in_cluster = nvpair_is_false(tag);
+	} else if (nvpair && (xml_attribute_equals(tag, "name", "stonith-action") ||
+			      xml_attribute_equals(tag, "name", "fencing-action"))) {
+		map->fences_by_power_off = !xml_attribute_equals(tag, "value", "reboot");
 	} else if (nvpair && xml_attribute_equals(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 
@@ -598,6 +602,13 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 	log_line_no_stderr(
 		&fence->log, LOG_WARNING,
 		"cannot query the CIB with cibadmin: the nodes in pcmk_host_map and pcmk_host_list were not verified");
+}
+
+bool fence_device_reboots(const struct fence_map *map, const struct fence_device *device)
+{
+	const char *action = fence_device_param(device, "pcmk_reboot_action") ?: "reboot";
+
+	return !map->fences_by_power_off && !strcmp(action, "reboot");
 }
 
 void fence_map_release(struct fence_map *map)

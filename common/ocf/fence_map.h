@@ -49,7 +49,8 @@ struct fence_map {
 	struct fence_device *devices;  /* owned */
 	struct plug_mapping *mappings; /* owned */
 	size_t device_count, mapping_count;
-	struct buf nodes; /* a sequence of NAME NUL */
+	struct buf nodes;	  /* a sequence of NAME NUL */
+	bool fences_by_power_off; /* stonith-action is not reboot */
 };
 
 #define FENCE_MAP_INIT ((struct fence_map){.nodes = BUF_INIT})
@@ -78,6 +79,9 @@ const char *fence_device_param(const struct fence_device *device, const char *na
  * because pcmk_host_argument is "none" or the device sets that parameter itself.
  */
 const char *fence_device_host_argument(const struct fence_device *device);
+
+/* Returns whether Pacemaker fences with the action reboot of this device. */
+bool fence_device_reboots(const struct fence_map *map, const struct fence_device *device);
 
 void fence_map_release(struct fence_map *map);
 

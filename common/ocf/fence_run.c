@@ -732,13 +732,19 @@ static int action_status(struct fence_run *run)
 	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_STATUS_OFF;
 }
 
-static int verify_plugs_exist(struct fence_run *run, const char *text)
+/* Verifies that the machines exist and, if they would be rebooted, that the configured method can do so. */
+static int verify_plugs(struct fence_run *run, const char *text, bool for_reboot)
 {
+	const bool cycles = for_reboot && fence_config(run->fence)->method == FENCE_METHOD_CYCLE &&
+			    run->ops->check_power_cycle;
 	enum fence_power_state state;
 	int r = parse_plug_list(run, text);
 
-	for (size_t i = 0; !r && i < run->plug_count; i++)
+	for (size_t i = 0; !r && i < run->plug_count; i++) {
 		r = plug_read_state(run, &run->plugs[i], &state);
+		if (!r && cycles)
+			r = run->ops->check_power_cycle(run->fence, run->plugs[i].name);
+	}
 	return r;
 }
 
@@ -752,6 +758,8 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 	const bool selects = plug_selects_machine(fence);
 	const bool optional = !mapping->is_statically_listed && selects &&
 			      !fence_config(fence)->plug;
+	const bool for_reboot = mapping->can_fence_node &&
+				fence_device_reboots(fence->plug_map, mapping->device);
 	int r;
 
 	if (selects && !*mapping->plug)
@@ -762,7 +770,7 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 	if (optional && !run->ops->list_plugs)
 		return 0;
 	fence->target_node = mapping->can_fence_node ? mapping->node : NULL;
-	r = verify_plugs_exist(run, mapping->plug);
+	r = verify_plugs(run, mapping->plug, for_reboot);
 	fence->target_node = NULL;
 	if (!r || !optional || !run->plugs[0].machine_missing)
 		return r;
@@ -794,7 +802,7 @@ static int action_monitor(struct fence_run *run)
 	}
 	if (r || queried)
 		return r;
-	return fence_config(fence)->plug ? verify_plugs_exist(run, fence_config(fence)->plug) :
+	return fence_config(fence)->plug ? verify_plugs(run, fence_config(fence)->plug, true) :
 					   run->ops->check_access(fence);
 }
 

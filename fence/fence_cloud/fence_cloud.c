@@ -661,6 +661,17 @@ static int session_power_cycle(struct fence *fence, const char *name)
 	return power_cycle(&session->cloud, &fence->fault);
 }
 
+static int session_check_power_cycle(struct fence *fence, const char *name)
+{
+	struct session *session = fence->agent_session;
+	const struct resolved_plug *plug = session_find_plug(session, name);
+
+	if (!plug)
+		return 0;
+	(void)template_var_set(session->cloud.variables.server, plug->server_id);
+	return power_check_cycle(&session->cloud, &fence->fault);
+}
+
 static int session_check_access(struct fence *fence)
 {
 	struct session *session = fence->agent_session;
@@ -704,6 +715,7 @@ static const struct fence_ops fence_cloud_ops = {
 	.is_local_machine = plug_is_local_machine,
 	.confirm_plug_absent = session_confirm_plug_absent,
 	.power_cycle = session_power_cycle,
+	.check_power_cycle = session_check_power_cycle,
 	.list_plugs = session_list_plugs,
 };
 
