@@ -380,7 +380,7 @@ static void list_lost_routes(struct call *call, struct net_snapshot *snapshot,
 		(void)call_store_in_record(call, lost.entries[i].key, NULL);
 }
 
-void prereq_routes_check(struct call *call, struct net_snapshot *snapshot,
+void prereq_routes_check(struct call *call, struct net_snapshot *snapshot, bool starting,
 			 struct readiness *readiness)
 {
 	const struct vip_config *config = snapshot->config;
@@ -392,7 +392,8 @@ void prereq_routes_check(struct call *call, struct net_snapshot *snapshot,
 	if (!config->check_link_status)
 		return;
 	load_routes_file(call, NEXT_START_ROUTES_FILE_SUFFIX, &listed);
-	list_lost_routes(call, snapshot, &listed);
+	if (!starting)
+		list_lost_routes(call, snapshot, &listed);
 	for (size_t next = 0; (name = next_missing_route(&listed, snapshot, &next, &network));) {
 		const struct link *link = net_snapshot_link_by_name(snapshot, name);
 		const bool down = link && !link_is_up(link);

@@ -12,6 +12,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct call;
 struct net_snapshot;
 struct readiness;
@@ -34,7 +36,9 @@ void prereq_routes_learn_defaults(struct call *call, struct net_snapshot *snapsh
 
 /*
  * Adds a problem for each missing route that a start would not create. The node is unable if the interface
- * of a default route is down: bringing it up would not restore that route.
+ * of a default route is down: bringing it up would not restore that route. With `starting`, routes that a
+ * running instance has lost do not count: the kernel deletes those of `src` with the address, and the start
+ * restores both.
  */
-void prereq_routes_check(struct call *call, struct net_snapshot *snapshot,
+void prereq_routes_check(struct call *call, struct net_snapshot *snapshot, bool starting,
 			 struct readiness *readiness);

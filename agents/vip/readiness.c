@@ -69,7 +69,7 @@ static void check_links_and_routes(struct call *call, struct net_snapshot *snaps
 				    config->check_neighbors && link_count++ < FORWARDING_CHECKS_MAX;
 		check_link(call, snapshot, i, ifindexes[i], &checks, readiness);
 	}
-	prereq_routes_check(call, snapshot, readiness);
+	prereq_routes_check(call, snapshot, checks.starting, readiness);
 }
 
 int vip_check_serving(struct call *call, struct net_snapshot *snapshot, struct readiness *readiness)
