@@ -89,8 +89,11 @@ static const char *action_marker_file_path(const struct call *call, const char *
 static int run_crm_resource(const struct failure_cleaner *cleaner, bool cleanup, struct buf *output)
 {
 	const struct call *call = cleaner->call;
-	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
-	const char *const force = call->promotable ? NULL : "--force";
+	/*
+	 * --force leaves out the other members of a group. In a clone it would select the first instance, and
+	 * keep the failed action if Pacemaker has given this node another one.
+	 */
+	const char *const force = call->promotable || call_get_meta("clone_max") ? NULL : "--force";
 	const char *const clear[] = {CRM_RESOURCE_PATH, "--resource",  call->instance, "--cleanup",
 				     "--node",		cleaner->node, force,	       NULL};
 	const char *const locate[] = {CRM_RESOURCE_PATH, "--resource", call->instance, "--locate",
