@@ -22,6 +22,8 @@
 #include "rsync/state/trusted_path.h"
 
 #define DIR_WATCHER_READ_BYTES 16384 /* bytes read per step: at least 50 events */
+#define UNCLOSED_FILE_RECHECKS_MAX                                                                 \
+	120 /* afterwards only its close event or a full comparison finds it */
 
 /* Opens the watched directory. Returns false if its path now leads elsewhere. */
 static bool dir_watcher_open_root(struct dir_watcher *watcher)
@@ -53,17 +55,70 @@ static struct statx dir_watcher_stat(const struct dir_watcher *watcher, const ch
 	return e.st;
 }
 
-/*
- * Returns whether a close event will follow the creation, as for a file but not for a link or a device. A hard
- * link whose other name is gone has content, but is not open. An empty file's creation may still be running.
- */
-static bool dir_watcher_expects_close_event(const struct dir_watcher *watcher, const char *path)
+static void unclosed_file_remove(struct dir_watcher *watcher, size_t index)
+{
+	struct unclosed_file *file = &watcher->unclosed_files[index];
+
+	free(file->path);
+	memmove(file, file + 1, (--watcher->status.unclosed_files - index) * sizeof(*file));
+}
+
+static void unclosed_file_forget(struct dir_watcher *watcher, const char *path)
+{
+	for (size_t i = watcher->status.unclosed_files; i--;)
+		if (!strcmp(watcher->unclosed_files[i].path, path))
+			unclosed_file_remove(watcher, i);
+}
+
+/* Reports the file if it exists and is closed. Returns whether it is still open. */
+static bool unclosed_file_recheck(struct dir_watcher *watcher, const char *path,
+				  struct changes *changes)
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
-	if (entry_open(watcher->top_dir_fd, path, &e) || !entry_is_file(&e) || e.st.stx_nlink != 1)
+	if (entry_open(watcher->top_dir_fd, path, &e) || !entry_is_file(&e))
 		return false;
-	return !e.st.stx_size || entry_is_open_for_writing(&e);
+	if (entry_is_open_for_writing(&e))
+		return true;
+	top_level_entry_add(watcher, path);
+	changes_add(changes, CHANGE_FILE, path);
+	return false;
+}
+
+static void unclosed_files_recheck_all(struct dir_watcher *watcher, struct changes *changes)
+{
+	watcher->recheck_due = false;
+	for (size_t i = watcher->status.unclosed_files; i--;) {
+		struct unclosed_file *file = &watcher->unclosed_files[i];
+
+		/* The first time, the call that creates the file may not have opened it yet. */
+		if (file->rechecks++ && (!unclosed_file_recheck(watcher, file->path, changes) ||
+					 file->rechecks > UNCLOSED_FILE_RECHECKS_MAX))
+			unclosed_file_remove(watcher, i);
+	}
+}
+
+/*
+ * Returns whether a new entry is reported later: a file, but not a link or a device. A hard link whose other
+ * name is gone has content, but is not open. An empty file's creation may still be running.
+ */
+static bool dir_watcher_defer_if_unclosed(struct dir_watcher *watcher, const char *path,
+					  struct changes *changes)
+{
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+	char *copy;
+
+	if (entry_open(watcher->top_dir_fd, path, &e) || !entry_is_file(&e) ||
+	    e.st.stx_nlink != 1 || (e.st.stx_size && !entry_is_open_for_writing(&e)))
+		return false;
+	if (watcher->status.unclosed_files == DIR_WATCHER_UNCLOSED_FILES_MAX) {
+		(void)unclosed_file_recheck(watcher, watcher->unclosed_files[0].path, changes);
+		unclosed_file_remove(watcher, 0);
+	}
+	if ((copy = strdup(path)))
+		watcher->unclosed_files[watcher->status.unclosed_files++] =
+			(struct unclosed_file){.path = copy};
+	return true;
 }
 
 void top_level_entry_add(struct dir_watcher *watcher, const char *path)
@@ -381,8 +436,10 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	inotify_append_path(watcher, parent, &path);
 	buf_adds(&path, event->name);
 	if (filter_excludes_leaf(watcher->filter, path.data, directory) ||
-	    (event->mask & IN_CREATE && dir_watcher_expects_close_event(watcher, path.data)))
+	    (event->mask & IN_CREATE && dir_watcher_defer_if_unclosed(watcher, path.data, changes)))
 		return;
+	if (event->mask & IN_CLOSE_WRITE)
+		unclosed_file_forget(watcher, path.data);
 	if (gone) {
 		top_level_entry_remove(watcher, path.data, directory);
 		changes_add(changes, CHANGE_DELETED, path.data);
@@ -534,8 +591,10 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 	top_level_entry_add(watcher, path);
 	/* A new file is reported when it is closed. */
 	if (!(mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
-	    dir_watcher_expects_close_event(watcher, path))
+	    dir_watcher_defer_if_unclosed(watcher, path, changes))
 		return;
+	if (mask & FAN_CLOSE_WRITE)
+		unclosed_file_forget(watcher, path);
 	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	if (S_ISDIR(mode) && mask & FAN_MOVED_TO)
 		fanotify_queue_directory(&watcher->pending_dirs, path, changes);
@@ -694,6 +753,8 @@ void dir_watcher_close(struct dir_watcher **watcher)
 	if (!w)
 		return;
 	inotify_free_dirs(w);
+	for (size_t i = 0; i < w->status.unclosed_files; i++)
+		free(w->unclosed_files[i].path);
 	walk_release(&w->listing.walk);
 	buf_release(&w->pending_dirs);
 	cleanup_close(&w->top_dir_fd);
@@ -711,6 +772,8 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 	if (dir_watcher_open_root(watcher))
 		r = watcher->uses_fanotify ? fanotify_read_events(watcher, changes) :
 					     inotify_read_events(watcher, changes);
+	if (r != DIR_WATCHER_ROOT_LOST && watcher->recheck_due)
+		unclosed_files_recheck_all(watcher, changes);
 	if (!r)
 		r = dir_watcher_scan_queued_dirs(watcher, changes);
 	if (!r && watcher->status.scanning) { /* changes made before the scan caused no event */
@@ -721,6 +784,11 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 	cleanup_close(&watcher->top_dir_fd);
 	watcher->top_dir_fd = -1;
 	return r;
+}
+
+void dir_watcher_request_recheck(struct dir_watcher *watcher)
+{
+	watcher->recheck_due = true;
 }
 
 struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watcher)

@@ -24,10 +24,11 @@ struct changes;
 struct fault;
 
 struct dir_watcher_status {
-	size_t watches;	     /* directories watched */
-	size_t memory_bytes; /* approximate, for the watches */
-	size_t overflows;    /* overflows of the kernel's event queue; each restarts the scan */
-	bool scanning;	     /* not everything is watched yet */
+	size_t watches;	       /* directories watched */
+	size_t memory_bytes;   /* approximate, for the watches */
+	size_t overflows;      /* overflows of the kernel's event queue; each restarts the scan */
+	size_t unclosed_files; /* new files that dir_watcher_request_recheck() is for */
+	bool scanning;	       /* not everything is watched yet */
 	bool content_replaced; /* all top-level entries were deleted since dir_watcher_set_baseline() */
 	int watch_error;       /* errno of a failed watch, which leaves a part unwatched; or 0 */
 };
@@ -52,6 +53,15 @@ struct dir_listing {
 	bool reports_entries;
 };
 
+#define DIR_WATCHER_RECHECK_INTERVAL_MS 500
+#define DIR_WATCHER_UNCLOSED_FILES_MAX 128
+
+/* A new file that has not been reported yet, because it may still be open. */
+struct unclosed_file {
+	char *path; /* owned */
+	unsigned rechecks;
+};
+
 struct dir_watcher {
 	bool uses_fanotify;
 	const struct filter *filter;
@@ -62,6 +72,9 @@ struct dir_watcher {
 	struct dir_watcher_status status;
 	struct top_level_entries top_level_entries;
 	struct dir_listing listing;
+	/* oldest first; status.unclosed_files is their number */
+	struct unclosed_file unclosed_files[DIR_WATCHER_UNCLOSED_FILES_MAX];
+	bool recheck_due;
 
 	/* inotify: sorted by wd; the kernel assigns them in increasing order */
 	struct watched_dir *dirs;
@@ -92,6 +105,14 @@ enum dir_watcher_outcome {
  * been missed.
  */
 int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes);
+
+/*
+ * A new file is reported when it is closed. One that got its name from link(2), as after O_TMPFILE, causes no
+ * such event. Call this every DIR_WATCHER_RECHECK_INTERVAL_MS while there are unclosed files: the next step
+ * then reports those that are no longer open.
+ */
+void dir_watcher_request_recheck(struct dir_watcher *watcher);
+
 /*
  * Call when no changes are pending. Makes the current top-level entries the baseline for
  * dir_watcher_status.content_replaced.

@@ -97,6 +97,7 @@ struct source {
 	struct directory_state served_dir;
 	uint64_t generation;		      /* in the first directory's generation file */
 	struct loop_timer watcher_step_timer; /* set while the directory watcher has more work */
+	struct loop_timer recheck_timer;      /* set while it knows unclosed files */
 	struct loop_timer announce_timer;     /* the end of the debounce */
 	/*
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
@@ -324,6 +325,7 @@ static int reopen_replaced_directory(struct source *s, struct fault *fault);
 static void source_close_watcher(struct source *s)
 {
 	loop_timer_clear(&s->watcher_step_timer);
+	loop_timer_clear(&s->recheck_timer);
 	if (s->watcher)
 		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
@@ -602,12 +604,22 @@ static void source_read_watcher(void *data)
 	}
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->watcher_step_timer, 0);
+	if (dir_watcher_get_status(s->watcher).unclosed_files && !s->recheck_timer.is_armed)
+		loop_timer_set(&s->recheck_timer, DIR_WATCHER_RECHECK_INTERVAL_MS);
 	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->dir_empty_since))
 		return;
 	if (s->ctx->config->debounce || r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->announce_timer, s->ctx->config->debounce);
 	else
 		source_on_announce_timer(s);
+}
+
+static void source_recheck_unclosed_files(void *data)
+{
+	struct source *s = data;
+
+	dir_watcher_request_recheck(s->watcher);
+	source_read_watcher(s);
 }
 
 /* Returns false after the last entry. */
@@ -742,6 +754,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 					 .receipts_fd = -1},
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
 	loop_timer_init(&s->watcher_step_timer, ctx->loop, source_read_watcher, s);
+	loop_timer_init(&s->recheck_timer, ctx->loop, source_recheck_unclosed_files, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->open_files_scan_timer, ctx->loop, source_open_files_scan_step, s);
 	loop_timer_init(&s->generation_file_restore_timer, ctx->loop, restore_generation_file, s);
