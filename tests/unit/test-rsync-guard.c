@@ -13,10 +13,12 @@
 
 #include <cmocka.h>
 
+#include "base/deadline.h"
 #include "base/fault.h"
 #include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
+#include "rsync/target/pass_steps.h"
 #include "rsync/state/state_file.h"
 #include "scratch.h"
 
@@ -281,6 +283,39 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_non_null(strstr(fault.reason, "is damaged"));
 }
 
+/* A pass asks once for each directory that a link replaces, so a search through all entries would be quadratic. */
+static void test_finds_held_deletions_among_many_quickly(void **state)
+{
+	enum {
+		DIRECTORIES = 60000
+	};
+	CLEANUP(deletions_release)
+	struct deletions d = {.limit_classes = BUF_INIT, .withheld_deletions = DIRECTORIES / 2};
+	long long started;
+	char path[32];
+
+	for (int i = 0; i < DIRECTORIES; i++) {
+		const char class = i % 2 ? DELETION_HELD : DELETION_TOWARD_LIMIT;
+
+		(void)snprintf(path, sizeof(path), "top/%d/sub/file", i);
+		changes_add(&d.entries, CHANGE_FILE, path);
+		buf_add(&d.limit_classes, &class, 1);
+	}
+	started = clock_ms(CLOCK_THREAD_CPUTIME_ID);
+	while (deletions_index_next_held(&d))
+		;
+	for (int i = 0; i < DIRECTORIES; i++) {
+		(void)snprintf(path, sizeof(path), "top/%d", i);
+		assert_int_equal(deletions_any_held_within(&d, path), i % 2);
+	}
+	assert_true(deletions_any_held_within(&d, "top"));
+	assert_true(deletions_any_held_within(&d, "top/1/sub/file"));
+	assert_false(deletions_any_held_within(&d, "top/2/sub/file"));
+	assert_false(deletions_any_held_within(&d, "top/1/su"));
+	/* A hundred times the usual CPU time. */
+	assert_in_range(clock_ms(CLOCK_THREAD_CPUTIME_ID) - started, 0, 5000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -304,6 +339,7 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_saves_and_loads_rsync_state_file,
 						scratch_setup, scratch_teardown),
+		cmocka_unit_test(test_finds_held_deletions_among_many_quickly),
 	};
 
 	return cmocka_run_group_tests_name("rsync-guard", tests, NULL, NULL);

@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,6 +18,7 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/hash.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/lineage.h"
@@ -176,6 +178,53 @@ static void test_reads_received_file_records_in_version_1_format(void **state)
 	assert_int_equal(receipts_verified_generation(receipts), 0);
 }
 
+static long long count_write_calls(void)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (file_read("/proc/self/io", 1024, &text))
+		skip(); /* the kernel lacks I/O accounting */
+	return strtoll(strstr(text.data, "syscw:") + strlen("syscw:"), NULL, 10);
+}
+
+/* The conversion runs in the event loop. */
+static void test_converts_version_1_in_large_blocks(void **state)
+{
+	enum {
+		BUCKETS = 1024,
+		PATHS = 20000
+	};
+	static uint64_t blocks[1 + BUCKETS][64] = {{0x3174706365527251ULL}};
+	struct scratch *scratch = *state;
+	AUTO_CLOSE int old = -1, receipts = -1;
+	unsigned used[BUCKETS] = {0};
+	long long writes;
+	struct stat st;
+	char path[16];
+
+	for (int i = 0; i < PATHS; i++) {
+		uint64_t key, bucket;
+
+		(void)snprintf(path, sizeof(path), "%d", i);
+		key = hash_text(path);
+		bucket = (key ^ key >> 32) % BUCKETS;
+		assert_in_range(used[bucket], 0, 63);
+		blocks[1 + bucket][used[bucket]++] = key;
+	}
+	assert_int_equal(mkdir(scratch_path(scratch, ".quorate"), 0700), 0);
+	old = open(scratch_path(scratch, ".quorate/receipts"), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	assert_int_equal(fstat(old, &st), 0);
+	blocks[0][1] = st.st_ino;
+	assert_int_equal(write(old, blocks, sizeof(blocks)), sizeof(blocks));
+	writes = count_write_calls();
+	receipts = open_receipts(scratch);
+	assert_in_range(count_write_calls() - writes, 1, PATHS / 100);
+	for (int i = 0; i < 2 * PATHS; i++) {
+		(void)snprintf(path, sizeof(path), "%d", i);
+		assert_int_equal(receipts_is_new_directory(receipts, path), i < PATHS);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -189,6 +238,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_reads_received_file_records_in_version_1_format, scratch_setup,
 			scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_converts_version_1_in_large_blocks,
+						scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("rsync-lineage", tests, NULL, NULL);

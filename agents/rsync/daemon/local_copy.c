@@ -3,6 +3,7 @@
 #include "rsync/daemon/local_copy.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,11 +24,47 @@
 #define CHECKPOINT_INTERVAL_MS 30000
 #define CHECKPOINT_RETRY_DELAY_MS 1000
 
+/* A version of the state file. Both the event loop and a checkpoint's thread write them. */
+struct state_version {
+	uint64_t number;
+	struct state_file state;
+	char path[STATE_FILE_PATH_MAX];
+};
+
 struct checkpoint_job { /* owned by the thread until it is done */
 	struct local_copy *local_copy;
 	struct lineage lineage;
+	struct state_version version;
 	int directory_fd, error;
 };
+
+/* Call it only from the event loop. */
+static struct state_version state_version_make(const struct local_copy *copy,
+					       const struct state_file *state,
+					       const struct lineage *lineage)
+{
+	static uint64_t last_number;
+	struct state_version version = {.number = ++last_number, .state = *state};
+
+	version.state.lineage = *lineage;
+	memcpy(version.path, copy->state_path, sizeof(version.path));
+	return version;
+}
+
+/* Does nothing if a later version has been saved. Returns 0 or -errno. */
+static int state_version_save(const struct state_version *version)
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	static uint64_t saved_number;
+	int r = 0;
+
+	(void)pthread_mutex_lock(&lock);
+	if (version->number > saved_number &&
+	    !(r = state_file_save(version->path, &version->state)))
+		saved_number = version->number;
+	(void)pthread_mutex_unlock(&lock);
+	return r;
+}
 
 int local_copy_load_state(struct local_copy *copy, struct instance *instance, struct fault *fault)
 {
@@ -60,15 +97,14 @@ int local_copy_load_state(struct local_copy *copy, struct instance *instance, st
 
 static int local_copy_write_state(const struct local_copy *copy, struct fault *fault)
 {
-	struct state_file stored = copy->state;
-	int r;
+	const struct state_version version =
+		state_version_make(copy, &copy->state, &copy->flushed_lineage);
 
 	/* A corrupt state file is left in place for the administrator to inspect. */
 	if (copy->state_file_damaged)
 		return 0;
-	stored.lineage = copy->flushed_lineage;
-	r = state_file_save(copy->state_path, &stored);
-	return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
+	return fault_set_errno(fault, state_version_save(&version), "cannot write state file %s",
+			       copy->state_path);
 }
 
 void local_copy_write_state_or_log(struct local_copy *copy)
@@ -97,31 +133,67 @@ static void checkpoint_job_syncfs(void *data)
 	cleanup_close(&job->directory_fd);
 }
 
-static int checkpoint_job_save_state(const struct checkpoint_job *job, struct fault *fault)
+/* Returns 0 if the directory was flushed, so that the state file may name the job's position. */
+static int checkpoint_job_record_flush(const struct checkpoint_job *job, struct fault *fault)
 {
-	if (job->error)
-		return fault_set_errno(fault, job->error, "cannot flush %s to disk",
-				       job->local_copy->instance->config->directory);
-	job->local_copy->flushed_lineage = job->lineage;
-	return local_copy_write_state(job->local_copy, fault);
+	if (!job->error)
+		job->local_copy->flushed_lineage = job->lineage;
+	return fault_set_errno(fault, job->error, "cannot flush %s to disk",
+			       job->local_copy->instance->config->directory);
 }
 
-static void checkpoint_job_done(void *data)
+static void checkpoint_job_save_state(void *data)
 {
-	AUTO_FREE struct checkpoint_job *job = data;
+	struct checkpoint_job *job = data;
+
+	job->error = state_version_save(&job->version);
+}
+
+static void checkpoint_job_end(struct checkpoint_job *job, const struct fault *fault)
+{
+	struct local_copy *copy = job->local_copy;
+
+	free(job);
+	copy->checkpoint_job = NULL;
+	if (!fault->kind)
+		return;
+	log_line(&copy->instance->log, LOG_ERR, "%s", fault->reason);
+	local_copy_checkpoint_soon(copy, false);
+}
+
+static void checkpoint_job_on_state_saved(void *data)
+{
+	struct checkpoint_job *job = data;
 	struct fault fault = FAULT_INIT;
 
-	job->local_copy->checkpoint_job = NULL;
-	if (!checkpoint_job_save_state(job, &fault))
+	(void)fault_set_errno(&fault, job->error, "cannot write state file %s", job->version.path);
+	checkpoint_job_end(job, &fault);
+}
+
+/* The state file is written in a thread too, because fsync can take seconds on a busy disk. */
+static void checkpoint_job_on_flushed(void *data)
+{
+	static const struct blocking_job_ops ops = {checkpoint_job_save_state,
+						    checkpoint_job_on_state_saved, free};
+	struct checkpoint_job *job = data;
+	struct local_copy *copy = job->local_copy;
+	struct fault fault = FAULT_INIT;
+
+	if (checkpoint_job_record_flush(job, &fault) || copy->state_file_damaged) {
+		checkpoint_job_end(job, &fault);
 		return;
-	log_line(&job->local_copy->instance->log, LOG_ERR, "%s", fault.reason);
-	local_copy_checkpoint_soon(job->local_copy, false);
+	}
+	job->version = state_version_make(copy, &copy->state, &copy->flushed_lineage);
+	if (!blocking_job_start(copy->instance->loop, &ops, job, &copy->checkpoint_job))
+		return;
+	checkpoint_job_save_state(job);
+	checkpoint_job_on_state_saved(job);
 }
 
 static void checkpoint_job_start(void *data)
 {
-	static const struct blocking_job_ops ops = {checkpoint_job_syncfs, checkpoint_job_done,
-						    free};
+	static const struct blocking_job_ops ops = {checkpoint_job_syncfs,
+						    checkpoint_job_on_flushed, free};
 	struct local_copy *copy = data;
 	struct checkpoint_job *job = copy->checkpoint_job ? NULL : malloc(sizeof(*job));
 
@@ -138,11 +210,13 @@ static void checkpoint_job_start(void *data)
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 {
 	struct checkpoint_job job = checkpoint_job_init(copy);
+	int r;
 
 	blocking_job_abandon(&copy->checkpoint_job);
 	loop_timer_clear(&copy->checkpoint_timer);
 	checkpoint_job_syncfs(&job);
-	return checkpoint_job_save_state(&job, fault);
+	r = checkpoint_job_record_flush(&job, fault);
+	return r ? r : local_copy_write_state(copy, fault);
 }
 
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
@@ -195,6 +269,7 @@ int local_copy_forget_position(struct local_copy *copy, struct fault *fault)
 				   .may_have_unique_files = true,
 				   .unclean_shutdown = true,
 				   .last_in_sync_at_s = copy->state.last_in_sync_at_s};
+	struct state_version version;
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, fault);
 
@@ -204,7 +279,8 @@ int local_copy_forget_position(struct local_copy *copy, struct fault *fault)
 		return r;
 	/* If the state file is damaged, only the generation file shows that there has been a source. */
 	state.highest_generation = MAX(state.highest_generation, dir.generation);
-	r = state_file_save(copy->state_path, &state);
+	version = state_version_make(copy, &state, &state.lineage);
+	r = state_version_save(&version);
 	if (r)
 		return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
 	blocking_job_abandon(&copy->checkpoint_job);

@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/attr.h"
 #include "base/hash.h"
@@ -24,12 +25,14 @@ enum change_kind {
 struct change {
 	char *path;
 	enum change_kind kind;
+	uint32_t hash; /* of the path, so that a growing set does not read the paths again */
 };
 
 struct changes {
-	struct change *items; /* owned, with their paths; in order of insertion */
+	struct change *items; /* owned; in order of insertion */
 	size_t count, capacity;
 	struct hash_index path_index;
+	struct path_block *newest_block; /* owned; stores the paths */
 	size_t max_paths; /* maximum number of paths; 0: none, so a zeroed set is valid */
 	bool needs_full_sync;
 };

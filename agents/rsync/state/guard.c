@@ -216,6 +216,7 @@ uint64_t guard_measure_content_size(const char *directory, const struct filter *
 
 int guard_write_generation_file(const char *directory, uint64_t generation, struct fault *fault)
 {
+	AUTO_BUF struct buf stored = BUF_INIT;
 	AUTO_CLOSE int private_dir = -1;
 	char text[GENERATION_FILE_SIZE_MAX];
 	int r = private_dir_open(directory, "", &private_dir, fault);
@@ -223,6 +224,11 @@ int guard_write_generation_file(const char *directory, uint64_t generation, stru
 	if (r)
 		return r;
 	(void)snprintf(text, sizeof(text), "generation=%llu\n", (unsigned long long)generation);
+	/* After most full passes only its time changes, which is not worth waiting for the disk. */
+	if (!untrusted_dir_read_file(private_dir, GENERATION_FILE_NAME, sizeof(text), &stored) &&
+	    stored.length == strlen(text) && !strcmp(stored.data, text) &&
+	    !utimensat(private_dir, GENERATION_FILE_NAME, NULL, AT_SYMLINK_NOFOLLOW))
+		return 0;
 	r = untrusted_dir_replace_file(private_dir, GENERATION_FILE_NAME, text, strlen(text));
 	return private_dir_set_fault(directory, GENERATION_FILE_NAME, r, fault);
 }

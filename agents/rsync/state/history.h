@@ -25,7 +25,8 @@ struct pass_history {
 	struct path_times path_arrival_times; /* in monotonic seconds */
 	struct path_times
 		symlink_or_delete_grace_starts; /* of links and deletions, in monotonic ns */
-	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
+	/* its CHANGE_DELETED entries wait for the administrator */
+	struct changes held_deletion_paths;
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes deferred_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */

@@ -4,9 +4,11 @@
 
 #include <fcntl.h>
 #include <stddef.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/attr.h"
 #include "base/hash.h"
 #include "base/untrusted_dir.h"
 #include "rsync/state/entry.h"
@@ -17,6 +19,7 @@
 #define RECEIPTS_SLOTS_PER_BUCKET 64
 #define RECEIPTS_BUCKET_SIZE ((off_t)(RECEIPTS_SLOTS_PER_BUCKET * sizeof(struct receipts_slot)))
 #define RECEIPTS_BUCKETS_MAX (1ULL << 21) /* 3 GiB, for about 60 million files */
+#define RECEIPTS_BUCKETS_PER_COPY 32
 #define RECEIPTS_KEY_MASK (UINT64_MAX >> 8)
 
 struct receipts_slot {
@@ -115,7 +118,7 @@ static bool slot_is_live(const struct receipts_bucket *b, const struct receipts_
 static bool receipts_grow(int fd, uint64_t count)
 {
 	const off_t size = (off_t)count * RECEIPTS_BUCKET_SIZE;
-	char bytes[32 * RECEIPTS_BUCKET_SIZE];
+	char bytes[RECEIPTS_BUCKETS_PER_COPY * RECEIPTS_BUCKET_SIZE];
 	const ssize_t piece = size < (off_t)sizeof(bytes) ? (ssize_t)size : (ssize_t)sizeof(bytes);
 
 	if (count >= RECEIPTS_BUCKETS_MAX)
@@ -185,18 +188,27 @@ static void receipts_erase_key(int fd, uint64_t key)
 		}
 }
 
+/* The bits that version 2 drops do not select the bucket, so each key keeps its place. */
 static void receipts_convert_v1(int from, int to)
 {
-	uint64_t keys[RECEIPTS_SLOTS_PER_BUCKET];
-	const uint64_t count = receipts_count_buckets(from, sizeof(keys));
+	uint64_t keys[RECEIPTS_BUCKETS_PER_COPY * RECEIPTS_SLOTS_PER_BUCKET];
+	struct receipts_slot slots[ARRAY_SIZE(keys)];
+	const off_t old_bucket_size = RECEIPTS_SLOTS_PER_BUCKET * sizeof(*keys);
+	const off_t count = (off_t)receipts_count_buckets(from, old_bucket_size);
+	const off_t step = MIN(count, RECEIPTS_BUCKETS_PER_COPY);
 
-	for (uint64_t n = 0; n < count; n++) {
-		if (pread(from, keys, sizeof(keys), (off_t)((n + 1) * sizeof(keys))) !=
-		    sizeof(keys))
+	if (count > (off_t)RECEIPTS_BUCKETS_MAX ||
+	    ftruncate(to, (count + 1) * RECEIPTS_BUCKET_SIZE) < 0)
+		return;
+	for (off_t block = 1; block <= count; block += step) {
+		if (pread(from, keys, (size_t)(step * old_bucket_size), block * old_bucket_size) !=
+		    step * old_bucket_size)
 			return;
-		for (size_t i = 0; i < RECEIPTS_SLOTS_PER_BUCKET; i++)
-			if (keys[i] && receipts_bucket_index(keys[i], count) == n)
-				receipts_insert_key(to, keys[i], NULL);
+		for (off_t i = 0; i < step * RECEIPTS_SLOTS_PER_BUCKET; i++)
+			slots[i] = (struct receipts_slot){.key = keys[i] & RECEIPTS_KEY_MASK};
+		if (pwrite(to, slots, (size_t)(step * RECEIPTS_BUCKET_SIZE),
+			   block * RECEIPTS_BUCKET_SIZE) < 0)
+			return;
 	}
 }
 

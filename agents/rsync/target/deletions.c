@@ -37,7 +37,7 @@ static enum delete_limit_class deletions_classify(const struct deletions *d,
 	if (changes_find(d->moved_files, e->path) ||
 	    changes_find(&history->deferred_deletions, e->path))
 		return DELETION_LIMIT_EXEMPT;
-	if (changes_find(&history->held_deletion_paths, e->path))
+	if (changes_has(&history->held_deletion_paths, CHANGE_DELETED, e->path))
 		return DELETION_HELD;
 	if (history_path_arrived_recently(history, e->path) ||
 	    (!d->count_untracked_files && !receipts_has(d->installer->receipts_fd, e)))
@@ -284,15 +284,17 @@ static bool track_and_detect_deployment(const struct deletions *d, size_t local_
 	       (history->deployment_done && source_paths >= APP_RELEASE_DIR_MIN_PATHS);
 }
 
-static void deletions_remember_held_paths(const struct deletions *d)
+/* Copying a large set would stall the event loop, so deletions_release() passes on the marked set itself. */
+static void deletions_remember_held_paths(struct deletions *d)
 {
 	struct pass_history *history = d->installer->ctx->pass_history;
 
 	changes_clear(&history->held_deletion_paths);
 	for (size_t i = 0; i < d->entries.count; i++)
-		if (d->limit_classes.data[i] == DELETION_HELD)
-			changes_add(&history->held_deletion_paths, CHANGE_DELETED,
-				    d->entries.items[i].path);
+		if (d->limit_classes.data[i] == DELETION_HELD) {
+			d->entries.items[i].kind = CHANGE_DELETED;
+			d->heir = history;
+		}
 }
 
 static void deletions_mark_held(struct deletions *d)
@@ -358,12 +360,44 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	d->installer->ctx->pass_history->paths_when_deletions_held = 0;
 }
 
-/* Returns whether the path or anything below it is withheld. */
+/* Examines one more entry for deletions_any_held_within(). Returns false after the last. */
+bool deletions_index_next_held(struct deletions *d)
+{
+	const size_t i = d->next_entry_to_index;
+	char parent[PATH_MAX], *end;
+
+	if (!d->withheld_deletions || i == d->entries.count)
+		return false;
+	d->next_entry_to_index++;
+	if (d->limit_classes.data[i] != DELETION_HELD)
+		return true;
+	(void)snprintf(parent, sizeof(parent), "%s", d->entries.items[i].path);
+	while ((end = strrchr(parent, '/'))) {
+		*end = '\0';
+		if (changes_find(&d->held_parents, parent))
+			break;
+		changes_add(&d->held_parents, CHANGE_DIRECTORY, parent);
+	}
+	return true;
+}
+
+/* Returns whether the path or anything below it is withheld. Without memory, it assumes so. */
 bool deletions_any_held_within(const struct deletions *d, const char *path)
 {
-	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)
-		if (d->limit_classes.data[i] == DELETION_HELD &&
-		    path_is_within(d->entries.items[i].path, path))
-			return true;
-	return false;
+	const struct change *entry = changes_find(&d->entries, path);
+
+	if (entry && d->limit_classes.data[entry - d->entries.items] == DELETION_HELD)
+		return true;
+	return d->held_parents.needs_full_sync || changes_find(&d->held_parents, path);
+}
+
+void deletions_release(struct deletions *d)
+{
+	if (d->heir)
+		changes_move(&TAKE_PTR(d->heir)->held_deletion_paths, &d->entries);
+	changes_clear(&d->entries);
+	changes_clear(&d->held_parents);
+	buf_release(&d->limit_classes);
+	filter_release(&d->limit_exempt_filter);
+	walk_release(&d->walk);
 }

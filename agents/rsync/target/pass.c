@@ -710,8 +710,7 @@ static enum pass_step pass_check_deletion_limits(struct sync_pass *p)
 		return pass_upgrade_to_full(p);
 	p->result.deletions_toward_limit = p->transfer.deletions.deletions_toward_limit;
 	p->result.old_app_release_deletions = p->transfer.deletions.old_app_release_deletions;
-	transfer_plan_symlinks_and_deletes(&p->transfer, p->directory.data);
-	return PASS_SYMLINKS_AND_DELETES;
+	return PASS_PLAN_SYMLINKS_AND_DELETES;
 }
 
 static bool pass_can_continue(const struct sync_pass *p)
@@ -741,6 +740,7 @@ static void pass_run(void *data)
 		[PASS_INSTALL] = transfer_install,
 		[PASS_CONFIRM_DELETIONS] = pass_confirm_deletions,
 		[PASS_CHECK_DELETION_LIMITS] = pass_check_deletion_limits,
+		[PASS_PLAN_SYMLINKS_AND_DELETES] = transfer_plan_symlinks_and_deletes,
 		[PASS_SYMLINKS_AND_DELETES] = transfer_symlinks_and_deletes,
 		[PASS_SWITCH_SNAPSHOT] = pass_switch_snapshot,
 		[PASS_SAVE_SNAPSHOT_CONFLICTS] = pass_save_snapshot_conflicts,

@@ -72,6 +72,11 @@ struct deletions {
 	size_t next_subtree_index;  /* in `subtree_roots` */
 	size_t subtree_first_entry; /* in `entries` */
 	size_t files_in_subtree, renamed_in_subtree;
+
+	struct changes held_parents; /* the directories above held entries */
+	size_t next_entry_to_index;  /* for `held_parents` */
+	/* takes over `entries` at the end, if later passes must hold some of them too */
+	struct pass_history *heir;
 };
 
 struct transfer {
@@ -132,7 +137,7 @@ struct transfer {
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool has_new_files;
 	size_t changed_path_index, subtree_scan_index, rename_match_index, next_path_to_seed,
-		confirm_deletion_index, symlink_or_type_index, remove_index;
+		confirm_deletion_index, unannounced_root_index, symlink_or_type_index, remove_index;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
@@ -154,6 +159,7 @@ enum pass_step {
 	PASS_INSTALL,
 	PASS_CONFIRM_DELETIONS,
 	PASS_CHECK_DELETION_LIMITS,
+	PASS_PLAN_SYMLINKS_AND_DELETES,
 	PASS_SYMLINKS_AND_DELETES,
 	PASS_SWITCH_SNAPSHOT,
 	PASS_SAVE_SNAPSHOT_CONFLICTS, /* saves local files from an old snapshot, and removes it if it is being pruned */
@@ -213,7 +219,7 @@ void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
 enum pass_step transfer_install(struct sync_pass *p);
 enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p);
-void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory);
+enum pass_step transfer_plan_symlinks_and_deletes(struct sync_pass *p);
 enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);
 
@@ -221,4 +227,6 @@ void transfer_queue_large_files(const struct sync_pass *p);
 bool deletions_collect_next(struct deletions *d);
 bool deletions_ok_without_full_pass(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
+bool deletions_index_next_held(struct deletions *d);
 bool deletions_any_held_within(const struct deletions *d, const char *path);
+void deletions_release(struct deletions *d);

@@ -78,10 +78,7 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->symlink_or_type_handled);
 	changes_clear(&t->unannounced_deletions);
 	changes_clear(&t->symlink_targets_to_delete);
-	changes_clear(&t->deletions.entries);
-	buf_release(&t->deletions.limit_classes);
-	filter_release(&t->deletions.limit_exempt_filter);
-	walk_release(&t->deletions.walk);
+	deletions_release(&t->deletions);
 	free(TAKE_PTR(t->resolved_directory));
 	free(TAKE_PTR(t->items));
 	for (size_t i = 0; i < t->rename_origins.count; i++)
@@ -769,32 +766,27 @@ static void protect_symlink_target(struct transfer *t, const struct fs_entry *li
 }
 
 /*
- * Collects the deletions that were neither announced nor deferred before. It collects none if a later
- * pass would apply them differently: without the administrator's permission, or without knowing that
- * a deployment has replaced the content.
+ * Examines one more deletion, and collects it if it was neither announced nor deferred before. Returns false
+ * after the last. It collects none if a later pass would apply them differently: without the administrator's
+ * permission, or without knowing that a deployment has replaced the content.
  */
-static void find_unannounced_deletions(struct transfer *t)
+static bool find_next_unannounced_deletion(struct transfer *t)
 {
-	const struct changes *roots = &t->to_delete;
+	const struct change *root;
 
 	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
-	    t->deletions.replaced_by_deployment)
-		return;
-	for (size_t i = 0; i < roots->count; i++) {
-		const char *path = roots->items[i].path;
-
-		if (roots->items[i].kind != CHANGE_DELETED ||
-		    changes_has(t->options->announced_paths, CHANGE_DELETED, path) ||
-		    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, path) ||
-		    changes_find(&t->past_passes->deferred_deletions, path) ||
-		    !changes_find(&t->deletions.entries, path))
-			continue;
-		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
-		add_parent_paths(&t->unannounced_deletions, path);
-	}
-	t->scanning_symlinks = t->options->full_pass && t->unannounced_deletions.count;
-	if (t->scanning_symlinks)
-		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
+	    t->deletions.replaced_by_deployment || t->unannounced_root_index == t->to_delete.count)
+		return false;
+	root = &t->to_delete.items[t->unannounced_root_index++];
+	if (root->kind != CHANGE_DELETED ||
+	    changes_has(t->options->announced_paths, CHANGE_DELETED, root->path) ||
+	    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, root->path) ||
+	    changes_find(&t->past_passes->deferred_deletions, root->path) ||
+	    !changes_find(&t->deletions.entries, root->path))
+		return true;
+	changes_add(&t->unannounced_deletions, CHANGE_DELETED, root->path);
+	add_parent_paths(&t->unannounced_deletions, root->path);
+	return true;
 }
 
 static bool may_wait_for_more_files(const struct transfer *t)
@@ -839,7 +831,7 @@ static bool has_skipped_new_large_file(const struct transfer *t)
 }
 
 /* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
-void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *directory)
+static void plan_deferrals(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
 	const struct changes *newer = options->mid_pass_changes;
@@ -847,7 +839,9 @@ void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *director
 	struct large_files_status large;
 	const char *path;
 
-	find_unannounced_deletions(t);
+	t->scanning_symlinks = options->full_pass && t->unannounced_deletions.count;
+	if (t->scanning_symlinks)
+		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 	changes_clear(&t->past_passes->deferred_deletions);
 	changes_add_all(&t->deferred_paths, &t->retry_paths);
 	if (!t->symlink_or_type_changes.count && !t->deletions.entries.count)
@@ -869,6 +863,17 @@ void transfer_plan_symlinks_and_deletes(struct transfer *t, const char *director
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
 	t->large_files_outstanding = (large.missing_count || has_skipped_new_large_file(t)) &&
 				     !large.failing;
+}
+
+enum pass_step transfer_plan_symlinks_and_deletes(struct sync_pass *p)
+{
+	struct transfer *t = &p->transfer;
+
+	if ((t->symlink_or_type_changes.count && deletions_index_next_held(&t->deletions)) ||
+	    find_next_unannounced_deletion(t))
+		return PASS_PLAN_SYMLINKS_AND_DELETES;
+	plan_deferrals(t, p->directory.data);
+	return PASS_SYMLINKS_AND_DELETES;
 }
 
 /* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
