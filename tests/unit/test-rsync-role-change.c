@@ -18,6 +18,9 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "cluster/node_attribute.h"
+#include "daemon/blocking_job.h"
+#include "daemon/child.h"
 #include "role-change-world.h"
 #include "rsync/state/changes.h"
 
@@ -25,6 +28,48 @@ int clock_gettime(clockid_t clock_id, struct timespec *tp)
 {
 	*tp = (struct timespec){.tv_sec = world_now};
 	return 0;
+}
+
+static const struct child_ops *attribute_query;
+
+int child_start(struct loop *loop, const struct child_options *options, struct child **ret_child,
+		struct fault *fault)
+{
+	attribute_query = options->ops;
+	return 0;
+}
+
+pid_t node_attribute_attrd_pid(void)
+{
+	return 1;
+}
+
+/* The real one is in the same object as the function above. */
+bool node_attribute_parse_next(char **output, const char **ret_node, const char **ret_value)
+{
+	if (!*output)
+		return false;
+	*ret_node = strsep(output, " ");
+	*ret_value = strsep(output, " ");
+	return true;
+}
+
+int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, void *data,
+		       struct blocking_job **ret_job)
+{
+	return -EAGAIN;
+}
+
+void blocking_job_abandon(struct blocking_job **job)
+{
+}
+
+void child_kill(struct child **child)
+{
+}
+
+void publish_state_and_score(struct daemon *d)
+{
 }
 
 /* "generation=12\n" */
@@ -191,6 +236,43 @@ static void test_unmounted_empty_or_older_copy_is_not_promoted(void **state)
 	w->daemon.cluster.membership_changed_at = 985;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
+}
+
+static void test_reinstalled_node_waits_for_a_copy_in_standby(void **state)
+{
+	static const char answer[] = "other 5:7:40";
+	static struct node nodes[] = {{.id = WORLD_OWN, .name = "own"},
+				      {.id = WORLD_OTHER, .name = "other"}};
+	struct world *w = *state;
+	struct daemon *d = &w->daemon;
+
+	d->instance.nodes.nodes = nodes;
+	d->instance.nodes.count = ARRAY_SIZE(nodes);
+	d->cluster.all_states_received = true;
+	d->last_change_attr_output = BUF_INIT;
+	d->local_copy.directory_empty = true;
+	promote(w);
+	assert_refused(w, -ESTALE, "add content");
+	election_gather_inputs(d);
+	assert_non_null(attribute_query);
+	attribute_query->on_output(false, answer, strlen(answer), d);
+	attribute_query->on_exited(0, false, d);
+	buf_release(&d->last_change_attr_output);
+	promote(w);
+	assert_refused(w, -ESTALE, "this copy is empty: waiting for other");
+	d->local_copy.directory_empty = false; /* such as the web server's default page */
+	promote(w);
+	assert_refused(w, -ESTALE, "this copy is incomplete: waiting for other");
+
+	/* That node returns without a state file. Having read an old attribute too, it claims to be filling. */
+	node_table_store_state(&d->cluster.node_table, WORLD_OTHER, 7,
+			       &(struct sync_message){.kind = MESSAGE_STATE,
+						      .sequence = 5,
+						      .sender_state.flags =
+							      COPY_FILLING
+							      << NODE_FLAGS_COPY_STATE_SHIFT});
+	election_on_node_state(d, node_table_find(&d->cluster.node_table, WORLD_OTHER));
+	assert_int_equal(score_check_promotable(d, NULL), 0);
 }
 
 static void test_promotion_records_parent_generation(void **state)
@@ -550,6 +632,7 @@ int main(void)
 		WITH_WORLD(test_promotion_waits_for_quorum_old_source_demotion_and_running_sync),
 		WITH_WORLD(test_promotion_times_out_without_quorum_or_with_old_source),
 		WITH_WORLD(test_unmounted_empty_or_older_copy_is_not_promoted),
+		WITH_WORLD(test_reinstalled_node_waits_for_a_copy_in_standby),
 		WITH_WORLD(test_promotion_records_parent_generation),
 		WITH_WORLD(
 			test_promotion_discards_generation_history_if_a_mount_hides_source_paths),

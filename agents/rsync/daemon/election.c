@@ -10,6 +10,8 @@
  * private node attribute, which Pacemaker keeps while that node is a cluster member. A missed change
  * is kept in the state file, and bars a promotion until this node has caught up or the administrator
  * runs "accept".
+ *
+ * That attribute also shows a reinstalled node, which has no state file, that there has been a source.
  */
 
 #include <stdlib.h>
@@ -97,6 +99,15 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	local_copy_write_state_or_log(copy);
 }
 
+static void election_on_stopped_copy(struct daemon *d, uint32_t node,
+				     const struct sync_position *changed)
+{
+	if (changed->generation)
+		d->stopped_copy_node = node;
+	if (may_have_missed_changes(d))
+		election_record_missed_change(&d->local_copy, node, changed);
+}
+
 static void on_last_change_attr_output(bool errors, const char *bytes, size_t length, void *data)
 {
 	struct daemon *d = data;
@@ -115,13 +126,25 @@ static void on_last_change_attr_query_done(int status, bool timed_out, void *dat
 
 	d->last_change_attr_query = NULL;
 	d->queried_membership_changed_at = d->cluster.membership_changed_at;
-	while (may_have_missed_changes(d) && node_attribute_parse_next(&output, &name, &value))
+	/* A failed query does not show that the copy is gone. */
+	if (output)
+		d->stopped_copy_node = 0;
+	while (node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
 			    !node_table_find(&d->cluster.node_table, n->id) &&
 			    !position_parse(value, strlen(value), &changed))
-				election_record_missed_change(&d->local_copy, n->id, &changed);
+				election_on_stopped_copy(d, n->id, &changed);
 	publish_state_and_score(d);
+}
+
+static bool stopped_copies_matter(const struct daemon *d)
+{
+	const struct state_file *state = &d->local_copy.state;
+
+	if (!state->lineage.position.generation)
+		return d->cluster.node_table.count < d->instance.nodes.count;
+	return may_have_missed_changes(d) && !state->unreceived_change_position.generation;
 }
 
 static void query_last_change_attrs(struct daemon *d)
@@ -142,10 +165,9 @@ void election_gather_inputs(struct daemon *d)
 {
 	if (is_first_election(d) && !d->content_size_job)
 		measure_content_size(d);
-	if (may_have_missed_changes(d) &&
-	    !d->local_copy.state.unreceived_change_position.generation &&
-	    !d->last_change_attr_query && d->cluster.all_states_received &&
-	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
+	if (stopped_copies_matter(d) && !d->last_change_attr_query &&
+	    d->cluster.all_states_received && !node_table_find_source(&d->cluster.node_table) &&
+	    node_attribute_attrd_pid())
 		query_last_change_attrs(d);
 }
 
@@ -156,6 +178,8 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	struct state_file *state = &d->local_copy.state;
 	struct sync_position *missed = &state->unreceived_change_position;
 
+	if (d->stopped_copy_node == entry->node)
+		d->stopped_copy_node = 0;
 	/* Waiting is useless if that node has returned without the change. */
 	if (missed->generation && state->unreceived_change_node == entry->node &&
 	    (rejected || position_is_after(missed, &entry->lineage.position))) {

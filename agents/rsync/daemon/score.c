@@ -42,7 +42,7 @@ struct copy_facts score_gather_facts(const struct daemon *d)
 		.directory_rejected = copy->rejected_as_source || target.dir_check_failed,
 		.directory_empty = copy->directory_empty,
 		.has_position = copy->state.lineage.position.generation,
-		.source_has_existed = copy->state.highest_generation ||
+		.source_has_existed = copy->state.highest_generation || d->stopped_copy_node ||
 				      node_table_source_has_existed(&d->cluster.node_table,
 								    d->instance.nodes.local_id),
 		.missed_change = copy->state.unreceived_change_position.generation,
@@ -50,6 +50,13 @@ struct copy_facts score_gather_facts(const struct daemon *d)
 		.better_copy_reachable = better,
 		.outnumbers_source = d->follows_source && target.outnumbers_source,
 		.acceptance = copy->acceptance};
+}
+
+/* Names the node that a copy without a position needs, while no better one is reachable. */
+static const char *score_awaited_node_name(const struct daemon *d)
+{
+	return d->stopped_copy_node ? instance_node_name(&d->instance, d->stopped_copy_node) :
+				      "a node with a complete one";
 }
 
 /*
@@ -80,6 +87,11 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is %s: waiting for %.40s, which has a more complete one",
 			condition, score_better_copy_name(d));
+	if (state == COPY_EMPTY && facts.source_has_existed)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"this copy is empty: waiting for %.40s; if that node is lost, restore the content and run quorate-rsync accept",
+			score_awaited_node_name(d));
 	if (state == COPY_EMPTY)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node",
@@ -92,7 +104,8 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 					   d->local_copy.state.unreceived_change_node));
 	return fault_set(
 		fault, FAULT_GENERIC, -ESTALE,
-		"this copy is incomplete: waiting for a node with a complete one; to promote this node anyway, run quorate-rsync accept");
+		"this copy is incomplete: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
+		score_awaited_node_name(d));
 }
 
 /* Returns whether no node is known to have been the source yet. */

@@ -121,8 +121,13 @@ bool node_table_source_has_existed(const struct node_table *table, uint32_t node
 	for (size_t i = 0; i < table->count; i++) {
 		const struct node_table_entry *e = &table->entries[i];
 		const enum copy_state state = node_table_entry_copy_state(e);
-		/* An earlier release that is still measuring its directory also seems to be filling. */
-		const bool fills = state == COPY_FILLING && e->state.flags & NODE_FLAGS_COPY_STATE;
+		/*
+		 * An earlier release that is still measuring its directory also seems to be filling. A node that
+		 * reports a content size knows no source itself, and two such nodes must not convince each other.
+		 */
+		const bool fills = state == COPY_FILLING &&
+				   e->state.flags & NODE_FLAGS_COPY_STATE &&
+				   !e->lineage.position.sequence;
 
 		if (e->node != node && (fills || copy_state_has_position(state)))
 			return true;
