@@ -156,20 +156,46 @@ static const char *mysql_replica_problem(const json_t *status, const json_t *nod
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }
 
-static const char *rsync_target_problem(const json_t *status, const json_t *node)
+/* Follows the state of the copy, as the promotion score does. Earlier releases report only two flags. */
+static const char *rsync_promotion_obstacle(const json_t *node)
 {
-	const json_t *source = primary_node_status(DAEMON_RSYNC, status);
-
 	if (json_get_bool(node, "stale"))
 		return "its daemon is not responding";
-	if (json_get_bool(node, "held"))
+	if (json_get_bool(node, "sick"))
+		return "its directory is rejected";
+	if (json_member_equals(node, "copy", "outdated"))
+		return "its copy is outdated";
+	if (json_member_equals(node, "copy", "empty"))
+		return "its directory is empty";
+	return json_get_bool(node, "whole") ? NULL : "its copy is incomplete";
+}
+
+static bool rsync_has_generation_of_source(const json_t *status, const json_t *node)
+{
+	return json_equal(json_object_get(node, "generation"),
+			  json_object_get(primary_node_status(DAEMON_RSYNC, status), "generation"));
+}
+
+static const char *rsync_target_problem(const json_t *status, const json_t *node)
+{
+	const char *obstacle = rsync_promotion_obstacle(node);
+
+	if (json_get_bool(node, "held") && !json_get_bool(node, "stale"))
 		return "deletions are held on it";
+	if (obstacle)
+		return obstacle;
 	if (!node_status_is_replicating(DAEMON_RSYNC, status, node))
 		return "it is not replicating from the source";
-	if (!json_get_bool(node, "whole") ||
-	    !json_equal(json_object_get(node, "generation"), json_object_get(source, "generation")))
-		return "its copy is incomplete";
-	return NULL;
+	return rsync_has_generation_of_source(status, node) ?
+		       NULL :
+		       "it has not caught up with the new source";
+}
+
+const char *daemon_status_failover_obstacle(enum agent_with_daemon agent, const json_t *status,
+					    const json_t *node)
+{
+	return agent == DAEMON_MYSQL ? mysql_replica_problem(status, node) :
+				       rsync_promotion_obstacle(node);
 }
 
 const char *daemon_status_replica_problem(enum agent_with_daemon agent, const json_t *status,
@@ -249,6 +275,19 @@ const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *nod
 
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
+/* Adds why a responding replica or target is not following a responding primary or source, if it is not. */
+static void add_follower_problem(enum agent_with_daemon agent, const json_t *status,
+				 const json_t *report, json_t *problems)
+{
+	const char *node = json_string_or_empty(report, "node");
+
+	if (!node_status_is_replicating(agent, status, report))
+		add_problem(problems, "not replicating on %s", node);
+	else if (agent == DAEMON_RSYNC && json_get_bool(report, "whole") &&
+		 !rsync_has_generation_of_source(status, report))
+		add_problem(problems, "%s has not caught up with the new source", node);
+}
+
 /* The local mysql or rsync daemon collects the reports of all nodes. */
 static void add_replication_problems(const struct resource_state *resource, const char *id,
 				     enum agent_with_daemon agent, const json_t *status,
@@ -274,9 +313,8 @@ static void add_replication_problems(const struct resource_state *resource, cons
 				    json_string_or_empty(report, "problem"));
 		if (json_get_bool(report, "stale"))
 			add_problem(problems, "not responding on %s", node);
-		else if (primary && report != primary && !primary_is_stale(agent, status) &&
-			 !node_status_is_replicating(agent, status, report))
-			add_problem(problems, "not replicating on %s", node);
+		else if (primary && report != primary && !primary_is_stale(agent, status))
+			add_follower_problem(agent, status, report, problems);
 	}
 }
 

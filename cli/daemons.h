@@ -56,6 +56,13 @@ json_t *node_status_lag(enum agent_with_daemon agent, const json_t *status, cons
 const char *daemon_status_replica_problem(enum agent_with_daemon agent, const json_t *status,
 					  const json_t *node);
 
+/*
+ * Returns why that node would not be promoted if the primary or source failed, or NULL. An rsync target with a
+ * complete copy is promoted even if it is not in sync.
+ */
+const char *daemon_status_failover_obstacle(enum agent_with_daemon agent, const json_t *status,
+					    const json_t *node);
+
 /* Returns whether the node receives and applies changes from a primary or source, in sync or not. */
 bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node);

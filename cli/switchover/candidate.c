@@ -35,6 +35,11 @@ enum simulated_move_result {
 	RESOURCE_MOVES_AWAY_AGAIN,
 };
 
+static const json_t *find_report(const struct move *move, const json_t *status, const char *node)
+{
+	return node_status_by_id_or_name(status, state_find_node(&move->before->state, node));
+}
+
 /*
  * An rsync target reports its own lag, which omits changes that it has not received yet. This
  * therefore waits until the target reaches the change sequence number that the source had when the
@@ -45,7 +50,7 @@ static int await_rsync_in_sync(const struct move *move, const char *id, const ch
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double goal = json_get_number(primary_node_status(DAEMON_RSYNC, status), "sequence");
-	double reached = json_get_number(node_status_by_name(status, node), "sequence");
+	double reached = json_get_number(find_report(move, status, node), "sequence");
 
 	while (reached < goal) {
 		AUTO_JSON json_t *later = NULL;
@@ -57,7 +62,7 @@ static int await_rsync_in_sync(const struct move *move, const char *id, const ch
 				id, node);
 		(void)poll(NULL, 0, RSYNC_POLL_INTERVAL_MS);
 		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
-			reached = json_get_number(node_status_by_name(later, node), "sequence");
+			reached = json_get_number(find_report(move, later, node), "sequence");
 	}
 	return 0;
 }
@@ -89,7 +94,7 @@ static int check_replica_in_sync(const struct move *move, enum agent_with_daemon
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
 			id, id);
-	replica = node_status_by_name(status, node);
+	replica = find_report(move, status, node);
 	problem = daemon_status_replica_problem(agent, status, replica);
 	if (problem)
 		return candidate_reject(fault, "%s is not in sync on %s: %s", id, node, problem);

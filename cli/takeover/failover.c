@@ -99,7 +99,7 @@ static const char *find_replica_problem(const struct failover_input *input,
 	/* Replicas are judged by the primary's report, so without one only their scores count. */
 	if (!report || !primary_node_status(agent, status) || primary_is_stale(agent, status))
 		return NULL;
-	return daemon_status_replica_problem(agent, status, report);
+	return daemon_status_failover_obstacle(agent, status, report);
 }
 
 /* A database's primary reports the replicas that refuse a login. An election needs all of them. */

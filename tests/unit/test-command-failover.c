@@ -13,6 +13,7 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
+#include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/metrics/samples.h"
 #include "cli/status/nagios.h"
@@ -20,6 +21,7 @@
 #include "cli/status/summary.h"
 #include "cli/takeover/failover.h"
 #include "planted.h"
+#include "rsync/state/copy_state.h"
 
 #define TIME_MS 600000
 
@@ -109,6 +111,40 @@ static void test_replica_that_is_out_of_sync_is_no_candidate(void **state)
 		"to n1 (readiness is not monitored); db is not in sync on n3: it is not in the in-sync set");
 }
 
+/* The promotion score depends only on the state of the copy, while a switchover also needs it in sync. */
+static void test_rsync_target_is_a_candidate_exactly_if_its_copy_is_complete(void **state)
+{
+	static const char *const obstacles[COPY_COMPLETE + 1] = {
+		[COPY_REJECTED] = "directory is rejected",
+		[COPY_EMPTY] = "directory is empty",
+		[COPY_INITIAL] = "copy is incomplete",
+		[COPY_FILLING] = "copy is incomplete",
+		[COPY_OUTDATED] = "copy is outdated"};
+
+	for (unsigned n = 0; n < 4 * (COPY_COMPLETE - COPY_REJECTED + 1); n++) {
+		const enum copy_state copy = (enum copy_state)(COPY_REJECTED + n / 4);
+		const bool complete = copy == COPY_COMPLETE, held = n & 1, older = n & 2;
+		AUTO_JSON json_t *daemons = json_pack(
+			"{s:{s:[{s:s, s:s, s:i}, {s:s, s:s, s:i, s:b, s:b, s:b, s:s}]}}", "www",
+			"nodes", "node", "n1", "role", "source", "generation", 4, "node", "n2",
+			"role", "target", "generation", 4 - older, "held", held, "whole", complete,
+			"sick", copy == COPY_REJECTED, "copy", copy_state_name(copy));
+		const json_t *status = json_object_get(daemons, "www");
+		const char *refusal = daemon_status_replica_problem(
+			DAEMON_RSYNC, status, node_status_by_name(status, "n2"));
+		AUTO_SCENE scene = {.failover = NULL};
+		AUTO_BUF struct buf row = BUF_INIT;
+
+		assert_int_equal(!refusal, complete && !held && !older);
+		assess(&scene, NULL, (struct failover_input){.daemon_statuses = daemons});
+		if (complete)
+			buf_adds(&row, "to n2 or n3");
+		else
+			buf_addf(&row, "to n3; www is not in sync on n2: its %s", obstacles[copy]);
+		expect_row(&scene, "www", true, row.data);
+	}
+}
+
 static void test_loss_of_quorum_reaches_nagios_and_the_metrics(void **state)
 {
 	AUTO_SCENE scene = {.failover = NULL};
@@ -180,6 +216,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_names_the_candidates_or_the_obstacles),
 		cmocka_unit_test(test_replica_that_is_out_of_sync_is_no_candidate),
+		cmocka_unit_test(test_rsync_target_is_a_candidate_exactly_if_its_copy_is_complete),
 		cmocka_unit_test(test_loss_of_quorum_reaches_nagios_and_the_metrics),
 		cmocka_unit_test(test_configuration_without_a_spare_vote_is_only_shown),
 		cmocka_unit_test(test_failed_simulation_is_not_healthy),

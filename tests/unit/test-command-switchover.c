@@ -4,10 +4,12 @@
  * runs on changed copies of tests/unit/command/sound.xml; the cases are in the file handovers there.
  */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -15,7 +17,9 @@
 #include "base/fault.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/writers.h"
+#include "daemon/control.h"
 #include "planted.h"
+#include "scratch.h"
 #include "text/json.h"
 
 #define TIME_MS 600000
@@ -157,6 +161,45 @@ static void test_withheld_address_may_leave_a_conflict(void **state)
 	assert_true(check_handover(&move, &forth, status, NULL) < 0);
 }
 
+/* Plays an rsync daemon whose corosync.conf names no nodes. */
+int control_query(const char *path, const char *request, const struct deadline *deadline,
+		  struct buf *answer, struct fault *fault)
+{
+	buf_adds(
+		answer,
+		"{\"nodes\": [{\"node\": \"n1\", \"id\": 1, \"role\": \"source\", \"generation\": 4, \"sequence\": 9},"
+		"{\"node\": \"a node without a name\", \"id\": 2, \"role\": \"target\", \"generation\": 4, \"sequence\": 9, \"whole\": true}]}");
+	return 0;
+}
+
+/* The real one is in the same object as control_query(). */
+int control_temp_socket_path(const char *path, char temporary[CONTROL_SOCKET_PATH_MAX])
+{
+	*temporary = '\0';
+	return -ENOTSUP;
+}
+
+static void test_finds_rsync_target_by_its_node_id_as_status_does(void **state)
+{
+	const struct deadline deadline = deadline_in(TIME_MS);
+	struct scratch *scratch = *state;
+	AUTO_CIB_SNAPSHOT struct cib_snapshot before = CIB_SNAPSHOT_INIT, after = CIB_SNAPSHOT_INIT;
+	CLEANUP(move_release) struct move move = {.before = &before, .timeout_ms = TIME_MS};
+	CLEANUP(constraint_free) struct move_constraint constraint = MOVE_CONSTRAINT_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+
+	assert_int_equal(setenv("QUORATE_RUNDIR", scratch->directory, 1), 0);
+	scratch_write(scratch, "rsync-www.state.sock", "");
+	planted_read("sound.xml", NULL, &text);
+	assert_int_equal(cib_parse(text.data, text.length, NULL, &before.cib), 0);
+	assert_int_equal(state_read(&before.cib, &deadline, NULL, &before.state), 0);
+	assert_int_equal(move_resolve_resource(&move, "www", "n2", &fault), 0);
+	move.to = "n2";
+	(void)check_switchover_candidate(&move, &constraint, &fault, &after);
+	assert_string_equal(fault.reason, "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -164,6 +207,9 @@ int main(void)
 		cmocka_unit_test(test_destination_must_be_ready_for_the_writers),
 		cmocka_unit_test(test_writers_may_leave_a_slow_primary_but_not_a_conflict),
 		cmocka_unit_test(test_withheld_address_may_leave_a_conflict),
+		cmocka_unit_test_setup_teardown(
+			test_finds_rsync_target_by_its_node_id_as_status_does, scratch_setup,
+			scratch_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
