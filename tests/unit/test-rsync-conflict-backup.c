@@ -53,6 +53,8 @@ static void test_resolved_conflict_does_not_return(void **state)
 
 	assert_int_equal(unlink(scratch_path(scratch, SET "/order")), 0);
 	assert_false(conflict_backup_update(www, 0).in_use);
+	assert_int_equal(access(scratch_path(scratch, "state/conflict-backup-v1"), F_OK), -1);
+	assert_int_equal(access(scratch_path(scratch, "state"), F_OK), 0);
 	assert_int_equal(replace_private_dir(scratch, www).recovered, 0);
 	assert_int_equal(access(scratch_path(scratch, SET), F_OK), -1);
 }

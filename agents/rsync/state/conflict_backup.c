@@ -43,49 +43,86 @@ static bool is_same_mount(int one, int other)
 	       a.stx_dev_major == b.stx_dev_major && a.stx_dev_minor == b.stx_dev_minor;
 }
 
+/* The directories that lead to the links. */
+struct backup_place {
+	int parent_fd; /* contains BASE as .quorate; -1 if BASE is the state directory */
+	int base_fd, version_fd, hash_fd;
+	char hash[BACKUP_NAME_MAX];
+};
+
+static void backup_place_close(struct backup_place *place)
+{
+	cleanup_close(&place->parent_fd);
+	cleanup_close(&place->base_fd);
+	cleanup_close(&place->version_fd);
+	cleanup_close(&place->hash_fd);
+}
+
+#define AUTO_BACKUP_PLACE CLEANUP(backup_place_close)
+#define BACKUP_PLACE_INIT                                                                          \
+	((struct backup_place){.parent_fd = -1, .base_fd = -1, .version_fd = -1, .hash_fd = -1})
+
 /* Opens BASE. `path` is the resolved path of `top_fd`. Returns -EXDEV if there can be none. */
-static int open_base(int top_fd, const char *path, bool create, int *ret_base)
+static int open_base(int top_fd, const char *path, bool create, struct backup_place *place)
 {
 	AUTO_CLOSE int state = -1;
 
 	if (!path_is_within(state_file_directory(), path) &&
 	    !untrusted_dir_open(state_file_directory(), &state) && is_same_mount(state, top_fd)) {
-		*ret_base = TAKE_FD(state);
+		place->base_fd = TAKE_FD(state);
 		return 0;
 	}
 	for (const char *end = strchr(path + 1, '/'); end; end = strchr(end + 1, '/')) {
 		AUTO_FREE char *parent = strndup(path, (size_t)(end - path));
 		AUTO_CLOSE int fd = -1;
 
-		if (parent && !trusted_path_open(parent, &fd, NULL) && is_same_mount(fd, top_fd))
-			return create ? private_dir_make(parent, ret_base, NULL) :
-					private_dir_open(parent, "", ret_base, NULL);
+		if (!parent || trusted_path_open(parent, &fd, NULL) || !is_same_mount(fd, top_fd))
+			continue;
+		place->parent_fd = TAKE_FD(fd);
+		return create ? private_dir_make(parent, &place->base_fd, NULL) :
+				private_dir_open(parent, "", &place->base_fd, NULL);
 	}
 	return -EXDEV;
 }
 
-/* Opens the directory HASH. Returns 0 or -errno. */
-static int open_backups(const char *directory, bool create, int *ret_dir)
+/* Opens the directories down to HASH. Returns 0 or -errno. */
+static int open_backups(const char *directory, bool create, struct backup_place *place)
 {
+	int (*const open_subdir)(int, const char *, int *) = create ? private_dir_make_subdir :
+								      untrusted_dir_open_subdir;
 	AUTO_FREE char *path = trusted_path_resolve(directory);
-	AUTO_CLOSE int top_fd = -1, dir = -1;
-	char hash[BACKUP_NAME_MAX];
-	const char *const names[] = {BACKUP_DIR_NAME, hash};
+	AUTO_CLOSE int top_fd = -1;
 	int r = path ? trusted_path_open(directory, &top_fd, NULL) : -ENOENT;
 
 	if (r)
 		return r;
-	(void)snprintf(hash, sizeof(hash), "%016" PRIx64, hash_text(path));
-	r = open_base(top_fd, path, create, &dir);
-	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
-		AUTO_CLOSE int parent = TAKE_FD(dir);
-
-		r = create ? private_dir_make_subdir(parent, names[i], &dir) :
-			     untrusted_dir_open_subdir(parent, names[i], &dir);
-	}
+	(void)snprintf(place->hash, sizeof(place->hash), "%016" PRIx64, hash_text(path));
+	r = open_base(top_fd, path, create, place);
 	if (!r)
-		*ret_dir = TAKE_FD(dir);
-	return r;
+		r = open_subdir(place->base_fd, BACKUP_DIR_NAME, &place->version_fd);
+	return r ? r : open_subdir(place->version_fd, place->hash, &place->hash_fd);
+}
+
+static bool contains_only_git_ignore_file(int dir)
+{
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+
+	for (walk_start(&walk, dir, "", NULL); walk_next(&walk);)
+		if (strcmp(walk.entry.name, GIT_IGNORE_FILE) != 0)
+			return false;
+	return !walk.error;
+}
+
+/* Other resources may use the same directories, and a parent's .quorate may belong to one. */
+static void remove_empty_directories(const struct backup_place *place)
+{
+	if (unlinkat(place->version_fd, place->hash, AT_REMOVEDIR) < 0 ||
+	    unlinkat(place->base_fd, BACKUP_DIR_NAME, AT_REMOVEDIR) < 0 || place->parent_fd < 0 ||
+	    !contains_only_git_ignore_file(place->base_fd))
+		return;
+	(void)unlinkat(place->base_fd, GIT_IGNORE_FILE, 0);
+	if (unlinkat(place->parent_fd, CONFIG_PRIVATE_DIR, AT_REMOVEDIR) < 0)
+		private_dir_hide_from_git(place->base_fd);
 }
 
 /* Opens the conflict store, and determines ID. Returns 0 or -errno. */
@@ -186,25 +223,32 @@ static bool has_conflicts(int store)
 struct conflict_backup_result conflict_backup_update(const char *directory, int grace_s)
 {
 	struct conflict_backup_result result = {.recovered = 0};
-	AUTO_CLOSE int store = -1, backups = -1, current = -1;
+	AUTO_BACKUP_PLACE struct backup_place place = BACKUP_PLACE_INIT;
+	AUTO_CLOSE int store = -1, current = -1;
 	char id[BACKUP_NAME_MAX];
 	long r = open_store(directory, &store, id);
+	const bool needed = !r && has_conflicts(store);
 
 	if (!r)
-		r = open_backups(directory, has_conflicts(store), &backups);
-	if (r == -ENOENT || r == -EXDEV)
+		r = open_backups(directory, needed, &place);
+	if (r == -ENOENT || r == -EXDEV) {
+		/* Another resource may just have removed an empty directory, so the update is repeated. */
+		result.in_use = needed && r == -ENOENT;
 		return result;
+	}
 	if (!r)
-		r = untrusted_dir_make_subdir(backups, id, &current);
+		r = untrusted_dir_make_subdir(place.hash_fd, id, &current);
 	if (!r) {
-		recover_files(backups, id, store, current, &result);
+		recover_files(place.hash_fd, id, store, current, &result);
 		r = link_missing_files(store, current);
 		remove_resolved_links(current, store, grace_s);
 	}
 	/* A file that the administrator has just resolved is not an error. */
 	if (r < 0 && r != -ENOENT)
 		result.error = (int)r;
-	result.in_use = result.error || unlinkat(backups, id, AT_REMOVEDIR) < 0;
+	result.in_use = result.error || unlinkat(place.hash_fd, id, AT_REMOVEDIR) < 0;
+	if (!result.in_use)
+		remove_empty_directories(&place);
 	return result;
 }
 
@@ -283,13 +327,14 @@ void conflict_backup_update_if_due(const struct daemon_context *ctx)
 
 void conflict_backup_forget(const struct rsync_config *config, struct fs_entry *saved)
 {
-	AUTO_CLOSE int store = -1, backups = -1, current = -1;
+	AUTO_BACKUP_PLACE struct backup_place place = BACKUP_PLACE_INIT;
+	AUTO_CLOSE int store = -1, current = -1;
 	AUTO_FS_ENTRY struct fs_entry link = FS_ENTRY_INIT;
 	char id[BACKUP_NAME_MAX];
 
 	if (store_is_in_directory(config) && !open_store(config->directory, &store, id) &&
-	    !open_backups(config->directory, false, &backups) &&
-	    !untrusted_dir_open_subdir(backups, id, &current) &&
+	    !open_backups(config->directory, false, &place) &&
+	    !untrusted_dir_open_subdir(place.hash_fd, id, &current) &&
 	    !entry_open(current, saved->path, &link) && entry_same_inode(&link, saved) &&
 	    !conflicts_remove(current, &link))
 		(void)entry_stat(saved);

@@ -12,6 +12,7 @@
  *    Its link is removed after a grace period, which outlasts a removal of the whole of .quorate.
  *  - With another ID, .quorate was removed or replaced, and the files return to the store.
  *
+ * The directories, including a parent's .quorate, are removed with the last link.
  * There is no backup if the directory is a mount point. None is needed with conflict_dir or mode=snapshot.
  */
 #pragma once
