@@ -254,6 +254,16 @@ static bool order_must_be_optional(const struct cib *cib, const struct dependenc
 	return false;
 }
 
+/* A clone runs on the other nodes as well, so its preference for one node is no dependency. */
+static bool colocation_needs_order(const struct cib *cib, const struct dependency *link)
+{
+	const xmlNode *dependent = cib_element(cib, link->dependent);
+
+	if (!xml_has_tag(link->constraint_or_group, "rsc_colocation") || link->score <= 0)
+		return false;
+	return link->mandatory || link->dependent_promoted || !xml_has_tag(dependent, "clone");
+}
+
 /*
  * Finds the colocations that lack an ordering constraint, and returns their number. Each suggested
  * constraint is added to the graph, so that later suggestions cannot contradict it.
@@ -277,7 +287,7 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			.then_action = link->dependent_promoted ? "promote" : "start",
 		};
 
-		if (!xml_has_tag(link->constraint_or_group, "rsc_colocation") || link->score <= 0)
+		if (!colocation_needs_order(&input->cib, link))
 			continue;
 		order.optional = order_must_be_optional(&input->cib, link);
 		/* A clone starts on every node long before one instance is promoted. */
