@@ -32,6 +32,7 @@ pcs -f new.cib resource create writer ocf:quorate:vip ip="$writer" kill_connecti
 	monitor interval=2s timeout=20s role=Stopped meta priority=10
 pcs -f new.cib constraint colocation add writer with Promoted db-clone
 pcs -f new.cib constraint order promote db-clone then start writer
+pcs -f new.cib constraint location db-clone rule role=Promoted score=-2 defined writer-unready
 
 pcs -f new.cib resource create reader ocf:quorate:vip ip="$reader" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s \

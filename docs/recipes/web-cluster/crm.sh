@@ -34,9 +34,10 @@ alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx
 clone nginx-clone nginx meta interleave=true
 primitive address ocf:quorate:vip params ip=${address@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \
-	op monitor interval=2s timeout=20s role=Stopped
+	op monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=0
 colocation address-with-site inf: address site-clone:Promoted
 colocation address-with-nginx inf: address nginx-clone
+colocation nginx-with-site 5000: nginx-clone site-clone:Promoted
 order site-before-address Mandatory: site-clone:promote address:start
 order nginx-before-address Mandatory: nginx-clone address
 
@@ -44,7 +45,7 @@ order nginx-before-address Mandatory: nginx-clone address
 primitive visitors ocf:quorate:vip params ip=${visitors@Q} lvs_support=true \
 	op start timeout=20s op stop timeout=20s op promote timeout=20s op demote timeout=20s \
 	op monitor interval=2s timeout=20s op monitor interval=9s timeout=20s role=Promoted
-clone visitors-clone visitors meta promotable=true interleave=true
+clone visitors-clone visitors meta promotable=true interleave=true critical=false priority=1
 primitive balancer ocf:quorate:ipvs params vip=${visitors@Q} port=80 check=http check_host=${host@Q} \
 	realservers=${web_servers@Q} \
 	op start timeout=60s op stop timeout=30s op monitor interval=10s timeout=20s \
@@ -66,4 +67,5 @@ primitive database ocf:quorate:vip params ip=${database@Q} kill_connections=true
 	op monitor interval=2s timeout=20s role=Stopped
 colocation database-with-db inf: database db-clone:Promoted
 order db-before-database Mandatory: db-clone:promote database:start
+location db-ready db-clone rule \$role=Promoted -2: defined database-unready
 END

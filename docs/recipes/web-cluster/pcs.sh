@@ -34,9 +34,10 @@ pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resou
 pcs -f new.cib resource clone nginx meta interleave=true
 pcs -f new.cib resource create address ocf:quorate:vip ip="$address" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s \
-	monitor interval=2s timeout=20s role=Stopped
+	monitor interval=2s timeout=20s role=Stopped meta resource-stickiness=0
 pcs -f new.cib constraint colocation add address with Promoted site-clone
 pcs -f new.cib constraint colocation add address with nginx-clone
+pcs -f new.cib constraint colocation add nginx-clone with Promoted site-clone score=5000
 pcs -f new.cib constraint order promote site-clone then start address
 pcs -f new.cib constraint order start nginx-clone then start address
 
@@ -44,7 +45,7 @@ pcs -f new.cib constraint order start nginx-clone then start address
 pcs -f new.cib resource create visitors ocf:quorate:vip ip="$visitors" lvs_support=true \
 	op start timeout=20s stop timeout=20s promote timeout=20s demote timeout=20s \
 	monitor interval=2s timeout=20s monitor interval=9s timeout=20s role=Promoted
-pcs -f new.cib resource promotable visitors meta interleave=true
+pcs -f new.cib resource promotable visitors meta interleave=true critical=false priority=1
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="$visitors" port=80 check=http check_host="$host" \
 	realservers="$web_servers" op start timeout=60s stop timeout=30s monitor interval=10s timeout=20s \
 	monitor interval=9s timeout=20s role=Stopped
@@ -64,5 +65,6 @@ pcs -f new.cib resource create database ocf:quorate:vip ip="$database" kill_conn
 	monitor interval=2s timeout=20s role=Stopped
 pcs -f new.cib constraint colocation add database with Promoted db-clone
 pcs -f new.cib constraint order promote db-clone then start database
+pcs -f new.cib constraint location db-clone rule role=Promoted score=-2 defined database-unready
 
 pcs cluster cib-push new.cib diff-against=old.cib
