@@ -717,7 +717,8 @@ static int ipvs_check_readiness(struct call *call, const void *config,
 
 	if (r)
 		return r;
-	if (!call->config_at_start) {
+	/* A monitor does not parse the recorded parameters. */
+	if (!call->config_at_start && !record_get(&call->run_record, "role")) {
 		r = recurs ? ipvs_check_start_conditions(call, config) : 0;
 		return r ? r :
 			   readiness_while_stopped(call, paths.path_prefix, occasion, readiness);
@@ -726,7 +727,7 @@ static int ipvs_check_readiness(struct call *call, const void *config,
 		readiness_of_standby(call, paths.daemon_ctl.socket_path, readiness);
 	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
 	return occasion == READINESS_IN_RECOVERY ?
-		       ipvs_require_quorum(call, call->config_at_start) :
+		       ipvs_require_quorum(call, call->config_at_start ?: config) :
 		       0;
 }
 

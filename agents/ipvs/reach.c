@@ -16,12 +16,16 @@
 #define REACH_FILE_SUFFIX ".reach"
 #define REACH_FILE_VERSION "1"
 #define REPORT_LINE_MAX (64 + IPVS_KEY_TEXT_MAX)
+#define IMBALANCE_LINE_START "\nunbalanced "
 #define UNSERVED_COUNT_MAX 1000000
 
 void reach_report_format(const struct reach_report *report, struct buf *text)
 {
-	buf_addf(text, "%lld %lld %d %s\n", report->unserved_count, report->settle_time_ms,
+	buf_addf(text, "%lld %lld %d %s", report->unserved_count, report->settle_time_ms,
 		 report->needs_active_node, report->first_unserved);
+	if (*report->imbalance)
+		buf_addf(text, IMBALANCE_LINE_START "%s", report->imbalance);
+	buf_adds(text, "\n");
 }
 
 static bool parse_next_number(char **rest, long long max, long long *ret_number)
@@ -31,13 +35,14 @@ static bool parse_next_number(char **rest, long long max, long long *ret_number)
 	return *rest && !num_parse(word, 0, max, ret_number);
 }
 
-bool reach_report_parse(const char *line, struct reach_report *ret_report)
+bool reach_report_parse(const char *text, struct reach_report *ret_report)
 {
 	struct reach_report report = {.unserved_count = 0};
 	char copy[REPORT_LINE_MAX], *rest = copy;
+	const char *imbalance = strstr(text, IMBALANCE_LINE_START);
 	long long needs_active_node;
 
-	(void)STR_CONCAT(copy, line);
+	(void)STR_CONCAT(copy, text);
 	copy[strcspn(copy, "\n")] = '\0';
 	if (!parse_next_number(&rest, UNSERVED_COUNT_MAX, &report.unserved_count) ||
 	    !parse_next_number(&rest, LLONG_MAX, &report.settle_time_ms) ||
@@ -45,6 +50,9 @@ bool reach_report_parse(const char *line, struct reach_report *ret_report)
 		return false;
 	report.needs_active_node = needs_active_node;
 	(void)STR_CONCAT(report.first_unserved, rest);
+	if (imbalance)
+		(void)STR_CONCAT(report.imbalance, imbalance + strlen(IMBALANCE_LINE_START));
+	report.imbalance[strcspn(report.imbalance, "\n")] = '\0';
 	*ret_report = report;
 	return true;
 }
@@ -56,6 +64,8 @@ void reach_report_add_to_readiness(const struct reach_report *report, struct rea
 			readiness, READINESS_IMPAIRED,
 			"%s: too few real servers pass their health checks on this node",
 			report->first_unserved);
+	if (*report->imbalance)
+		readiness_add_problem(readiness, READINESS_IMPAIRED, "%s", report->imbalance);
 }
 
 void reach_history_update(struct reach_history *history, const struct reach_report *result,
@@ -66,6 +76,7 @@ void reach_history_update(struct reach_history *history, const struct reach_repo
 
 	history->checked_at_ms = now_ms;
 	history->report.needs_active_node = result->needs_active_node;
+	(void)STR_CONCAT(history->report.imbalance, result->imbalance);
 	if (better && !history->better_since_ms)
 		history->better_since_ms = now_ms;
 	if (better && now_ms - history->better_since_ms < hold_ms)
@@ -88,7 +99,8 @@ struct reach_history reach_history_load(const char *base, long long now_ms)
 	(void)record_get_number(&record, "served-at", 0, now_ms, &history.served_at_ms);
 	(void)record_get_number(&record, "better-since", 0, now_ms, &history.better_since_ms);
 	if (now_ms - history.checked_at_ms > REACH_RESULT_MAX_AGE_MS)
-		history.report.unserved_count = 0;
+		history.report = (struct reach_report){.needs_active_node =
+							       history.report.needs_active_node};
 	return history;
 }
 

@@ -4,6 +4,10 @@
  * service that lacks servers is one problem of the level READINESS_IMPAIRED, never a worse one: the servers
  * may be down everywhere, and the resource must then still start.
  *
+ * A file with unbalanced braces is one more such problem, because it may be cut off. It also may have always
+ * worked, on every node. So it never makes a serving node give way, but counts there as soon as a service lacks
+ * servers: a mistake that the nodes share must not prevent that failover.
+ *
  * The daemon reports that for a started instance, and `quorate-ipvsd survey` for a stopped one. A primitive
  * keeps its last result in the file ipvs-RESOURCE.reach of the run directory, a record (ocf/record.h) that
  * outlives a stop. No function here performs I/O, except reach_history_load() and reach_history_save().
@@ -12,6 +16,7 @@
 
 #include <stdbool.h>
 
+#include "base/fault.h"
 #include "lvs/ipvs.h"
 
 struct buf;
@@ -30,13 +35,14 @@ struct reach_report {
 	/* some servers may be reachable only from the node that serves (ipvs/director/unserved.h) */
 	bool needs_active_node;
 	char first_unserved[IPVS_KEY_TEXT_MAX];
+	char imbalance[FAULT_REASON_MAX]; /* where the braces do not match, or "" */
 };
 
-/* Appends "COUNT SETTLE_TIME_MS NEEDS_ACTIVE_NODE SERVICE" and a line feed. */
+/* Appends the line "COUNT SETTLE_TIME_MS NEEDS_ACTIVE_NODE SERVICE", and with an imbalance "unbalanced REASON". */
 void reach_report_format(const struct reach_report *report, struct buf *text);
 
-/* Parses such a line. Returns whether it is valid. */
-bool reach_report_parse(const char *line, struct reach_report *ret_report);
+/* Parses such a text, and ignores further lines. Returns whether it is valid. */
+bool reach_report_parse(const char *text, struct reach_report *ret_report);
 
 void reach_report_add_to_readiness(const struct reach_report *report, struct readiness *readiness);
 

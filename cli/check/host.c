@@ -128,6 +128,21 @@ static void rule_mysql_resync_impossible(const struct resource_rule_context *che
 		id);
 }
 
+static void rule_ipvs_config_unbalanced(const struct resource_rule_context *check)
+{
+	const char *id = check->resource->id;
+	const char *reason = host_fact(check->input, "imbalance.", id);
+
+	if (!reason)
+		return;
+	findings_add(check->findings, "%s: %s may lack services or real servers on this node: %s",
+		     host_node_name(check->input), id, reason);
+	findings_add_fix(
+		check->findings,
+		"quorate-ipvs reload %s   # after repairing the file, if the resource is started here",
+		id);
+}
+
 static void rule_rsync_link_untrusted(const struct resource_rule_context *check)
 {
 	const char *id = check->resource->id;
@@ -501,6 +516,7 @@ const struct check_rule host_rules[] = {
 	{"module-missing", .check_cluster = rule_ipvs_module_missing},
 	{"program-missing", .check_cluster = rule_backup_tool_missing},
 	{"copy-impossible", .check_resource = rule_mysql_resync_impossible},
+	{"ipvs-config-unbalanced", .check_resource = rule_ipvs_config_unbalanced},
 	{"rsync-link-untrusted", .check_resource = rule_rsync_link_untrusted},
 	{"database-setting-unsafe", .check_resource = rule_mysql_setting_unsafe},
 	{"forwarding-off", .check_resource = rule_ip_forwarding_off},

@@ -11,7 +11,11 @@
 #include <sys/timex.h>
 #include <sys/utsname.h>
 
+#include "balancer/lb_config.h"
+#include "balancer/reader.h"
+#include "balancer/source.h"
 #include "base/deadline.h"
+#include "base/fault.h"
 #include "base/file.h"
 #include "base/inet.h"
 #include "base/line.h"
@@ -338,6 +342,20 @@ static void record_rsync_refused_link(const struct cib *cib, const struct cib_pr
 	}
 }
 
+static void record_ipvs_imbalance(const struct cib *cib, const struct cib_primitive *balancer,
+				  struct record *facts)
+{
+	const char *path = cib_parameter(cib, balancer, "config");
+	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
+	struct fault read_error = FAULT_INIT, imbalance = FAULT_INIT;
+
+	if (!path || *path != '/')
+		return;
+	(void)lb_config_read_file(path, &lb_config, &read_error);
+	if (lb_config_require_balance(&lb_config, &imbalance))
+		set_host_fact(facts, "imbalance.", balancer->id, imbalance.reason);
+}
+
 const char *const secret_file_parameters[] = {
 	"token_file",
 	"serviceaccount",
@@ -473,6 +491,8 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		if (resource_has_agent(primitive, "ocf:quorate:rsync"))
 			record_rsync_refused_link(cib, primitive, &deadline, facts);
+		if (resource_has_agent(primitive, "ocf:quorate:ipvs"))
+			record_ipvs_imbalance(cib, primitive, facts);
 		if (!resource_has_agent(primitive, "ocf:quorate:mysql"))
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);

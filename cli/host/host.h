@@ -19,6 +19,7 @@
  *	data-version.RESOURCE    the MariaDB version that created or last upgraded the data directory
  *	server-version.RESOURCE  the installed MariaDB version
  *	copy-obstacle.RESOURCE   why a full copy of the database could not be installed
+ *	imbalance.RESOURCE       where the braces in the configuration file of an ipvs resource do not match
  *	database-setting.N.RESOURCE  "NODE: TEXT": a setting of any of its servers that weakens a guarantee
  *	database-fix.N.RESOURCE  "CLIENT STATEMENT" that resolves it
  */

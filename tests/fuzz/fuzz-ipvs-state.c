@@ -80,6 +80,7 @@ static void fuzz_reach_report(const char *text)
 	demand(reach_report_parse(line.data, &again));
 	demand(again.unserved_count == report.unserved_count);
 	demand(!strcmp(again.first_unserved, report.first_unserved));
+	demand(!strcmp(again.imbalance, report.imbalance));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -68,7 +68,7 @@ static void test_better_result_counts_only_after_it_has_lasted(void **state)
 
 static void test_report_survives_its_text_form(void **state)
 {
-	const struct reach_report report = {2, 21000, true, "tcp 192.0.2.10:80"};
+	const struct reach_report report = {2, 21000, true, "tcp 192.0.2.10:80", ""};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct reach_report parsed;
 

@@ -502,6 +502,8 @@ static void answer_unserved(struct director *d, struct control_request *request,
 			report = find_unserved_services(d->active_generation,
 							FAILURE_SETTLED | FAILURE_CONCLUSIVE);
 	}
+	if (d->local_host.is_standby || report.unserved_count)
+		report_config_imbalance(&d->active_generation->lb_config, &report);
 	reach_report_format(&report, &text);
 	control_send_answer(request, buf_error(&text), text.data);
 }

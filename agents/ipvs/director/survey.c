@@ -83,6 +83,7 @@ int survey_real_servers(struct lb_config *lb_config, bool run_checks, long long 
 			run_until(&s, deadline_left_ms(&deadline));
 		(void)update_server_states(s.generation);
 		*ret_report = find_unserved_services(s.generation, FAILURE_CONCLUSIVE);
+		report_config_imbalance(&s.generation->lb_config, ret_report);
 	}
 	ret_report->needs_active_node = off_link;
 	generation_free(&s.generation);

@@ -6,7 +6,9 @@
 #include <linux/netlink.h>
 #include <sys/param.h>
 
+#include "balancer/reader.h"
 #include "base/deadline.h"
+#include "base/line.h"
 #include "ipvs/director/generation.h"
 #include "ipvs/director/ranking.h"
 #include "net/netlink.h"
@@ -39,6 +41,14 @@ bool any_server_is_off_link(const struct lb_config *lb_config)
 			if (is_off_link(&lb_config->services[i].servers[n]))
 				return true;
 	return false;
+}
+
+void report_config_imbalance(const struct lb_config *lb_config, struct reach_report *report)
+{
+	struct fault fault = FAULT_INIT;
+
+	if (lb_config_require_balance(lb_config, &fault))
+		(void)STR_CONCAT(report->imbalance, fault.reason);
 }
 
 static bool may_be_unreachable(enum outcome_code outcome)

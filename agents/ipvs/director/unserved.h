@@ -31,5 +31,8 @@ enum failure_condition {
 struct reach_report find_unserved_services(const struct config_generation *generation,
 					   unsigned int conditions);
 
+/* Sets report->imbalance if the configuration has unbalanced braces. */
+void report_config_imbalance(const struct lb_config *lb_config, struct reach_report *report);
+
 /* Returns whether a NAT or directly routed server is not on a directly connected network. */
 bool any_server_is_off_link(const struct lb_config *lb_config);
