@@ -306,7 +306,8 @@ static void add_instance_notes(struct resource_row *row, const struct instance_s
 		row_add_note(row, false, "active on more than one node");
 	if (xml_get_attr(element, "locked_to"))
 		row_add_note(row, false, "locked to %s", xml_get_attr(element, "locked_to"));
-	if (instance->pending_op || (strstr(instance->role, "ing") && instance->node))
+	/* A pending monitor of a stopped resource has no node. */
+	if (instance->node && (instance->pending_op || strstr(instance->role, "ing")))
 		row_add_note(row, true, "%s on %s", instance->pending_op ?: instance->role, node);
 	if (instance->running && !strcmp(row->agent, "ocf:quorate:track") &&
 	    !strcmp(state_node_attr(state, node, row_parameter(row, "attribute")) ?: "", "0"))
