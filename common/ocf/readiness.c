@@ -14,6 +14,7 @@
 #include "ocf/attribute_cache.h"
 #include "ocf/call.h"
 #include "ocf/cluster_query.h"
+#include "ocf/readiness_expiry.h"
 
 #define RECORD_KEY_DECLINED "readiness-v1.declined"
 #define LAST_RESORT_FILE_SUFFIX ".last-resort" /* an empty file */
@@ -82,6 +83,15 @@ void readiness_publish(struct call *call, const struct readiness *readiness)
 			 readiness->reason);
 	else if (strcmp(call->action, "monitor") == 0)
 		log_line(&call->log, LOG_NOTICE, "this node is ready to take over");
+	if (*text && call->expects_stopped)
+		readiness_expiry_start(call, name);
+}
+
+void readiness_withdraw(struct call *call)
+{
+	char name[UNREADY_NAME_MAX];
+
+	(void)cached_attribute_set(call, unready_attribute_name(call, name), NULL);
 }
 
 bool readiness_is_published(const struct call *call)

@@ -26,6 +26,9 @@ struct readiness readiness_check(struct call *call, const void *config,
 /* Sets or deletes RESOURCE-unready, and logs a change. */
 void readiness_publish(struct call *call, const struct readiness *readiness);
 
+/* Deletes RESOURCE-unready because nothing would keep it current, not because the node is ready. */
+void readiness_withdraw(struct call *call);
+
 /* Returns whether this instance may have set RESOURCE-unready. */
 bool readiness_is_published(const struct call *call);
 

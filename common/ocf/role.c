@@ -17,6 +17,7 @@
 #include "ocf/exit.h"
 #include "ocf/params.h"
 #include "ocf/readiness.h"
+#include "ocf/recovery.h"
 #include "ocf/start_gate.h"
 
 #define ROLE_SCORE_PROMOTED 10
@@ -559,6 +560,9 @@ int role_stop(struct call *call)
 	call->fault = FAULT_INIT;
 	(void)role_publish_degraded(call, NULL);
 	role_publish_score(call, NULL, ROLE_ABSENT);
+	/* No monitor runs for a stopped instance of a clone, and the clone may be about to be deleted. */
+	if (call->promotable && !failure_cleanup_pending(call))
+		readiness_withdraw(call);
 	if (!readiness_is_published(call)) /* the cache is needed to withdraw that */
 		attribute_cache_unlink(call);
 	call_delete_state_file(call);

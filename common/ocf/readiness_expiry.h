@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Withdraws RESOURCE-unready when the monitor for the Stopped role that published it has been deleted, alone or
+ * with its resource. Pacemaker only cancels such a monitor, and runs no action that could do so.
+ *
+ * A process polls the CIB while the attribute is set. It holds the lock AGENT-RESOURCE.state.unready in the run
+ * directory, so a resource has at most one.
+ */
+#pragma once
+
+struct call;
+
+/* Starts that process. Call it when such a monitor has set the attribute. A failure is only logged. */
+void readiness_expiry_start(struct call *call, const char *attribute);
