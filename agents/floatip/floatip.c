@@ -17,6 +17,7 @@
 #include "cloud/address.h"
 #include "cloud/cloud.h"
 #include "cloud/metadata.h"
+#include "cluster/node_attribute.h"
 #include "floatip/api_check.h"
 #include "floatip/config.h"
 #include "floatip/health.h"
@@ -26,8 +27,9 @@
 #include "net/route.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
+#include "ocf/exit.h"
 #include "ocf/params.h"
-#include "ocf/readiness_report.h"
+#include "ocf/readiness.h"
 #include "ocf/role.h"
 
 /*
@@ -59,6 +61,7 @@
 #define API_CHECK_PROBE_TIMEOUT_MS 8000 /* a probe delays the whole cluster */
 #define API_CHECK_ATTEMPTS_MAX 3
 #define API_CHECK_FILE_EXTENSION "api-check"
+#define PROBE_REPORT_TIMEOUT_MIN_MS 1000
 /* Time for a resource that starts afterwards to add a private address to the host. */
 #define HOST_ADDRESS_DELAY_S 10
 
@@ -935,6 +938,10 @@ static bool needs_api_check(const struct call *call, const struct floatip_config
 	/* A start is its own check, unless it is likely to fail. */
 	if (occasion == READINESS_BEFORE_START)
 		return *last->error != '\0';
+	/* A probe uses no earlier action's result: see floatip_monitor(). */
+	if (occasion == READINESS_IN_PROBE)
+		return last->age_ms < 0 ||
+		       last->age_ms > clock_ms(CLOCK_MONOTONIC) - call->started_at_ns / NS_PER_MS;
 	/* The monitor of an unpromoted instance may have just read the address. */
 	floatip_load_owner(call, config, &observed);
 	if (!*last->error && occasion == READINESS_IN_MONITOR &&
@@ -967,6 +974,42 @@ static int floatip_check_readiness(struct call *call, const void *config,
 	return 0;
 }
 
+static void publish_probe_report(const struct call *call, const struct readiness *readiness)
+{
+	/* A failing API may have used up the action's time, but not its safety margin. */
+	const struct deadline deadline =
+		deadline_in(MAX(deadline_left_ms(&call->deadline), PROBE_REPORT_TIMEOUT_MIN_MS));
+	AUTO_BUF struct buf name = BUF_INIT, value = BUF_INIT;
+	char text[READINESS_TEXT_MAX];
+
+	buf_addf(&name, "%s" PROBE_REPORT_ATTRIBUTE_SUFFIX, call->instance);
+	buf_addf(&value, "%lld %s", call->started_at_ns, readiness_format(readiness, text));
+	call_unsetenv_secrets(call);
+	if (!buf_error(&name) && !buf_error(&value))
+		(void)node_attribute_set_private(name.data, value.data, &deadline);
+}
+
+/*
+ * `quorate switchover` has Pacemaker probe the destination, to learn whether it can use the API now. The result
+ * is not published as RESOURCE-unready, because there may be no monitor that would withdraw it.
+ */
+static int floatip_monitor(struct call *call)
+{
+	const int r = role_monitor(call);
+	const bool is_idle = r == OCF_NOT_RUNNING || (r == OCF_SUCCESS && call->promotable);
+	struct readiness readiness = {.level = READINESS_READY};
+
+	if (!call->is_probe || !call_local_node_name() || (r >= 0 && !is_idle))
+		return r;
+	if (r < 0 || !call->config)
+		readiness_add_problem(&readiness, READINESS_UNABLE, "%s",
+				      r < 0 ? call->fault.reason : "its parameters are invalid");
+	else
+		readiness = readiness_check(call, call->config, READINESS_IN_PROBE);
+	publish_probe_report(call, &readiness);
+	return r;
+}
+
 static const struct role_ops floatip_role_ops = {
 	.observation_size = sizeof(struct role_state_verdict),
 	.observe = floatip_observe,
@@ -981,8 +1024,8 @@ static const struct role_ops floatip_role_ops = {
 static const struct action floatip_actions[] = {
 	{"start", role_start, .timeout = "300s"},
 	{"stop", role_stop, .timeout = "300s"},
-	{"monitor", role_monitor, .timeout = "30s", .interval = "20s", .depth = "0"},
-	{"monitor", role_monitor, .timeout = "30s", .interval = "21s", .role = "Promoted",
+	{"monitor", floatip_monitor, .timeout = "30s", .interval = "20s", .depth = "0"},
+	{"monitor", floatip_monitor, .timeout = "30s", .interval = "21s", .role = "Promoted",
 	 .depth = "0"},
 	{"promote", role_promote, .timeout = "300s"},
 	{"demote", role_demote, .timeout = "300s"},

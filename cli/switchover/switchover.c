@@ -16,6 +16,7 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
+#include "cli/switchover/api_access.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/move.h"
 #include "cli/switchover/writers.h"
@@ -48,6 +49,7 @@ struct switchover {
 	long long start_time_ms; /* clock_ms(CLOCK_MONOTONIC) */
 	long long duration_ms;	 /* until the resource served on the destination */
 	struct buf withheld;	 /* where and why an address is withheld in `latest`, or empty */
+	bool dry_run;
 	enum switchover_result result;
 	json_t *json_report; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
 };
@@ -369,6 +371,47 @@ static int parse_duration_option(const struct command_line *line, const char *op
 	return 0;
 }
 
+/* Returns 0, -EPERM if the node cannot use the API, or another -errno. */
+static int check_cloud_address(struct switchover *s, const struct cib_primitive *address,
+			       const char *node)
+{
+	const char *reason = "this is a dry run";
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (!resource_is_probed(&s->initial.cib, address)) {
+		reason = "probes are disabled";
+	} else if (!s->dry_run) {
+		const int r = verify_api_access(&s->move, address, node, &s->fault);
+
+		/* The probe must not use up the constraint's lifetime. */
+		constraint_build(&s->constraint, &s->move);
+		if (r != API_ACCESS_NOT_REPORTED)
+			return r;
+		reason = "its probe reported no result, as in earlier releases";
+	}
+	buf_addf(&text, "not verified that %s can use the provider's API on %s: %s", address->id,
+		 node, reason);
+	report_add_or_print(s, "warnings", json_sanitized_string(text.data), "Warning: %s\n",
+			    text.data);
+	return 0;
+}
+
+/* Checks move->to, and predicts the result. Returns 0, -EPERM if it is unsuitable, or another -errno. */
+static int check_destination(struct switchover *s)
+{
+	const struct cib *cib = &s->initial.cib;
+	int r = check_switchover_candidate(&s->move, &s->constraint, &s->fault, &s->predicted);
+
+	for (size_t i = 0; !r && i < cib->primitive_count; i++) {
+		const struct cib_primitive *address = &cib->primitives[i];
+		const char *to = cloud_address_destination(&s->move, &s->predicted.state, address);
+
+		if (to)
+			r = check_cloud_address(s, address, to);
+	}
+	return r;
+}
+
 /* Sets move->to to the first suitable node, and reports why others are skipped. */
 static int choose_destination(struct switchover *s)
 {
@@ -378,7 +421,7 @@ static int choose_destination(struct switchover *s)
 
 	for (const char **node = nodes; *node; node++) {
 		move->to = *node;
-		r = check_switchover_candidate(move, &s->constraint, &s->fault, &s->predicted);
+		r = check_destination(s);
 		if (r != -EPERM)
 			return r;
 		report_add_or_print(s, "skipped",
@@ -447,13 +490,12 @@ static int plan_and_move(struct switchover *s, const struct command_line *line)
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
-	r = move->to ? check_switchover_candidate(move, &s->constraint, &s->fault, &s->predicted) :
-		       choose_destination(s);
+	r = move->to ? check_destination(s) : choose_destination(s);
 	if (r)
 		return r;
 	report_plan(s);
 	warn_about_long_writes(s);
-	if (command_has_option(line, "dry-run")) {
+	if (s->dry_run) {
 		s->result = SWITCHOVER_PLAN_ONLY;
 		return 0;
 	}
@@ -525,6 +567,7 @@ static int switchover_run(const struct command_line *line)
 		.move = {.timeout_ms = DEFAULT_MOVE_TIMEOUT_MS, .max_lag_ms = DEFAULT_MAX_LAG_MS},
 		.constraint = MOVE_CONSTRAINT_INIT,
 		.withheld = BUF_INIT,
+		.dry_run = command_has_option(line, "dry-run"),
 		.result = SWITCHOVER_REFUSED,
 	};
 	int r;

@@ -11,6 +11,8 @@
 #include "base/fault.h"
 
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"
+/* A private attribute that floatip's probe sets: "NUMBER TEXT". Each probe uses a new number. */
+#define PROBE_REPORT_ATTRIBUTE_SUFFIX "-probed-v1"
 /* Marks a text in RESOURCE-degraded that `quorate status` treats as an obstacle to a failover. */
 #define NEEDED_FOR_FAILOVER_PHRASE "which a failover needs"
 /* Marks a node in the output of `quorate __candidates` on which a dependent resource cannot run. */

@@ -16,6 +16,7 @@ gate_prepare() {
 	mkdir -p "$GATE/attributes"
 	cat >"$GATE/attrd_updater" <<-END
 		#!/bin/sh
+		[ "\$1" != --private ] || shift
 		if [ "\$3" = -D ]; then rm -f "$GATE/attributes/\$2"; else echo "\$4" >"$GATE/attributes/\$2"; fi
 	END
 	chmod 755 "$GATE/attrd_updater"
