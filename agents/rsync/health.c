@@ -113,3 +113,14 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 		return ROLE_STANDBY;
 	return config->lag_fail && lag > config->lag_fail ? ROLE_FAILED : ROLE_STANDBY_DEGRADED;
 }
+
+const char *health_takeover_obstacle(const struct rsync_status *s)
+{
+	if (*s->obstacle)
+		return s->obstacle;
+	if (s->dir_check_failed)
+		return s->message;
+	if (!s->quorate)
+		return "it has no quorum";
+	return s->score > 0 ? NULL : "its promotion score is negative; see quorate-rsync status";
+}

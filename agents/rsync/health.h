@@ -39,3 +39,6 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status); /* 0 
 /* If the instance needs the administrator's attention, the fault contains the reason. */
 enum role_state health_evaluate(const struct rsync_config *config,
 				const struct rsync_status *status, struct fault *fault);
+
+/* Returns why the node can neither take over nor remain the source, or NULL. The text may be part of `status`. */
+const char *health_takeover_obstacle(const struct rsync_status *status);

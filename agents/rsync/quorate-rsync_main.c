@@ -26,6 +26,7 @@
 #include "ocf/record.h"
 #include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
+#include "rsync/health.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/conflict_backup.h"
 #include "rsync/state/conflicts.h"
@@ -398,6 +399,33 @@ static int cli_run_rollback(const struct command_line *line)
 		   send_request(line);
 }
 
+/* Runs "ready [RESOURCE]". It evaluates the same response as the agent's monitor. */
+static int cli_run_ready(const struct command_line *line)
+{
+	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	struct rsync_status status;
+	struct local_daemon daemon;
+	const char *reason;
+	int r = lookup_one_daemon(line, line->operands[0], &daemon);
+
+	if (r)
+		return r;
+	r = control_query(daemon.daemon_ctl.socket_path, "monitor", &deadline, &answer, &fault);
+	if (!r)
+		r = rsync_status_parse(answer.data, &status);
+	if (r)
+		return command_fail(line, "%s%s", *fault.reason ? fault.reason : strerror(-r),
+				    run_as_root_hint(r));
+	reason = health_takeover_obstacle(&status);
+	if (reason)
+		return command_fail(line, "this node cannot be the source of %s: %s",
+				    daemon.resource_name, reason);
+	(void)puts(status.is_source ? "this node is the source" : "this node can take over");
+	return COMMAND_OK;
+}
+
 /* Runs "check-path PATH" for "quorate check". Prints the reason and fails if a link in the path is refused. */
 static int cli_run_check_path(const struct command_line *line)
 {
@@ -454,6 +482,8 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("status", run_daemon_status_command,
 			 "show the role, generation, lag, pending paths and error of each node",
 			 daemon_status_options),
+	RESOURCE_COMMAND("ready", cli_run_ready,
+			 "fail unless this node is the source or can take over", NULL),
 	RESOURCE_COMMAND("sync", send_request, "run a full pass and wait for it", ignored_options),
 	RESOURCE_COMMAND("allow", send_request,
 			 "run one full pass without the deletion and conflict limits",
