@@ -83,7 +83,7 @@ void readiness_publish(struct call *call, const struct readiness *readiness)
 			 readiness->reason);
 	else if (strcmp(call->action, "monitor") == 0)
 		log_line(&call->log, LOG_NOTICE, "this node is ready to take over");
-	if (*text && call->expects_stopped)
+	if (*text && (call->expects_stopped || call->is_probe))
 		readiness_expiry_start(call, name);
 }
 

@@ -10,5 +10,8 @@
 
 struct call;
 
-/* Starts that process. Call it when such a monitor has set the attribute. A failure is only logged. */
+/*
+ * Starts that process. Call it when such a monitor, or the probe before it, has set the attribute.
+ * A failure is only logged.
+ */
 void readiness_expiry_start(struct call *call, const char *attribute);
