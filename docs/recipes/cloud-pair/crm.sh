@@ -29,7 +29,7 @@ primitive address ocf:quorate:floatip params provider=${provider@Q} ${address[*]
 	op monitor interval=10s timeout=30s role=Stopped
 primitive nginx ocf:heartbeat:nginx params external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
-alert nginx-retry /usr/libexec/quorate/retry-resource attributes resource=nginx interval=60
+alert nginx-retry /usr/libexec/quorate/retry-resource attributes interval=60 resource=nginx
 group web address nginx meta priority=10
 location web-home web rule 50: #uname eq $home and not_defined address-unready
 END

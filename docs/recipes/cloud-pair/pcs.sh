@@ -31,7 +31,7 @@ pcs -f new.cib resource create address ocf:quorate:floatip provider="$provider" 
 	monitor interval=10s timeout=30s role=Stopped
 pcs -f new.cib resource create nginx ocf:heartbeat:nginx external_monitor30_cmd=/usr/libexec/quorate/check-nginx \
 	op start timeout=40s stop timeout=60s monitor interval=10s timeout=60s OCF_CHECK_LEVEL=30
-pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options resource=nginx interval=60
+pcs -f new.cib alert create id=nginx-retry path=/usr/libexec/quorate/retry-resource options interval=60 resource=nginx
 pcs -f new.cib resource group add web address nginx
 pcs -f new.cib resource meta web priority=10
 pcs -f new.cib constraint location web rule score=50 '#uname' eq "$home" and not_defined address-unready
