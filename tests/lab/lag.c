@@ -94,11 +94,13 @@ static void pause_until(const struct deadline *deadline)
 		(void)poll(NULL, 0, deadline_left_ms(deadline));
 }
 
-/* Waits until the file has this content. Uses inotify, because polling would distort the result. */
-static int await(const char *directory, const char *path, const char *text)
+/*
+ * Waits until the file has this content. Uses inotify, because polling would distort the result. So would
+ * closing its descriptor `fd` before the clock is read: that waits for several ticks of the kernel.
+ */
+static int await(int fd, const char *directory, const char *path, const char *text)
 {
 	const struct deadline deadline = deadline_in(PATIENCE_MS);
-	AUTO_CLOSE int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	struct pollfd polled = {.fd = fd, .events = POLLIN};
 	char events[4096];
 
@@ -115,6 +117,8 @@ static int await(const char *directory, const char *path, const char *text)
 
 static int one(const char *from, const char *to, long long count, long long directories)
 {
+	AUTO_CLOSE int inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+
 	for (long long i = 0; i < count; i++) {
 		const long long n = i * 7919 % (directories * LAG_FILES);
 		AUTO_BUF struct buf source = BUF_INIT, directory = BUF_INIT, target = BUF_INIT;
@@ -131,7 +135,7 @@ static int one(const char *from, const char *to, long long count, long long dire
 		if (write_file(source.data, text))
 			return 1;
 		began = clock_ns(CLOCK_MONOTONIC);
-		if (await(directory.data, target.data, text))
+		if (await(inotify, directory.data, target.data, text))
 			return 1;
 		(void)printf("%.2f\n", (double)(clock_ns(CLOCK_MONOTONIC) - began) / 1e6);
 	}
@@ -140,6 +144,7 @@ static int one(const char *from, const char *to, long long count, long long dire
 
 static int burst(const char *from, const char *to, long long count)
 {
+	AUTO_CLOSE int inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	AUTO_BUF struct buf directory = BUF_INIT;
 	char text[64];
 	long long began;
@@ -158,7 +163,7 @@ static int burst(const char *from, const char *to, long long count)
 		AUTO_BUF struct buf path = BUF_INIT;
 
 		buf_addf(&path, "%s/f%lld", directory.data, i);
-		if (!holds(path.data, text) && await(directory.data, path.data, text))
+		if (!holds(path.data, text) && await(inotify, directory.data, path.data, text))
 			return 1;
 	}
 	(void)printf("%.1f\n", (double)(clock_ns(CLOCK_MONOTONIC) - began) / 1e6);
