@@ -99,8 +99,8 @@ struct daemon {
 	uint64_t content_size_plus_one; /* 0: not known yet */
 	struct child *last_change_attr_query;
 	struct buf last_change_attr_output;
-	uint32_t
-		stopped_copy_node; /* had a position when it stopped, according to the last query; or 0 */
+	/* a node that had a position when it stopped, according to the last query; or 0 */
+	uint32_t stopped_copy_node;
 	/* cluster.membership_changed_at when the last query ended */
 	long long queried_membership_changed_at;
 

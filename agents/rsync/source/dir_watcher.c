@@ -22,8 +22,8 @@
 #include "rsync/state/trusted_path.h"
 
 #define DIR_WATCHER_READ_BYTES 16384 /* bytes read per step: at least 50 events */
-#define UNCLOSED_FILE_RECHECKS_MAX                                                                 \
-	120 /* afterwards only its close event or a full comparison finds it */
+/* Afterwards, only its close event or a full comparison finds the file. */
+#define UNCLOSED_FILE_RECHECKS_MAX 120
 
 /* Opens the watched directory. Returns false if its path now leads elsewhere. */
 static bool dir_watcher_open_root(struct dir_watcher *watcher)
