@@ -263,11 +263,37 @@ static const char *find_blocking_constraint(const struct move *move,
 	return NULL;
 }
 
+/*
+ * Returns whether the constraint is a colocation whose other resource cannot serve on the destination.
+ * If so, appends the reason. Removing such a constraint would be the wrong fix.
+ */
+static bool describe_colocated_obstacle(const struct move *move, const char *constraint_id,
+					struct buf *reason)
+{
+	const struct cib *cib = &move->before->cib;
+	const xmlNode *colocation = cib_element(cib, constraint_id);
+	const char *key = refers_to_moved_resource(move, colocation, "rsc") ? "with-rsc" : "rsc";
+
+	if (!xml_get_attr(colocation, "with-rsc"))
+		return false;
+	CIB_EACH_PRIMITIVE(primitive, cib)
+		if (resource_or_ancestor_has_id(primitive->element,
+						xml_attr_or_empty(colocation, key)) &&
+		    describe_placement_obstacle(cib, &move->before->state, primitive, move->to,
+						reason))
+			return true;
+	return false;
+}
+
 static int explain_rejected_move(const struct move *move, const struct move_constraint *constraint,
 				 int result, struct fault *fault)
 {
 	const char *blocker = find_blocking_constraint(move, constraint, result);
+	AUTO_BUF struct buf obstacle = BUF_INIT;
 
+	if (blocker && describe_colocated_obstacle(move, blocker, &obstacle))
+		return candidate_reject(fault, "it is colocated by constraint %s, and %s", blocker,
+					obstacle.data);
 	if (result == RESOURCE_NOT_MOVED && blocker)
 		return candidate_reject(
 			fault, "constraint %s prevents the move; change or remove it first",
