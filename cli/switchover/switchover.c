@@ -13,6 +13,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/num.h"
+#include "cli/cluster/follows.h"
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
@@ -245,6 +246,30 @@ static int await_move_to_target(struct switchover *s)
 }
 
 /*
+ * Returns -ECANCELED with the fault set if the stopped resource, or one that it follows, has failed to start on
+ * the destination during the move. The constraint would keep it stopped. Returns 0 otherwise.
+ */
+static int check_dependent_start(struct switchover *s, const char *stopped)
+{
+	const struct move *move = &s->move;
+	const struct cib *cib = &move->before->cib;
+
+	CIB_EACH_PRIMITIVE(primitive, cib) {
+		const char *id = primitive->id;
+		const xmlNode *failure = state_last_failure(&s->latest.state, id, move->to);
+
+		if (!failure || !xml_attr_equals(failure, "task", "start") ||
+		    state_last_failure(&move->before->state, id, move->to))
+			continue;
+		if (!strcmp(id, stopped) || resource_follows(cib, &move->links, stopped, primitive))
+			return fault_set(&s->fault, FAULT_GENERIC, -ECANCELED,
+					 "%s has failed to start on %s: %s; see quorate status", id,
+					 move->to, state_failure_reason(failure));
+	}
+	return 0;
+}
+
+/*
  * Waits until the resource is active on the destination, all dependent resources are active again,
  * and the resource would stay there without the constraint. The last condition can take time,
  * because an agent may update the promotion scores only in the monitor that follows the promotion.
@@ -259,6 +284,8 @@ static int await_stable_placement(struct switchover *s)
 		if (!stopped && has_arrived(s))
 			r = move_would_reach_target(&s->move, &s->latest, MOVE_CONSTRAINT_ID,
 						    &s->fault);
+		else if (stopped && has_arrived(s))
+			r = check_dependent_start(s, stopped);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
