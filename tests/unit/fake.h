@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 
@@ -102,6 +103,16 @@ int fake_tell(const char *resource, const char *score, struct fault *fault);
 			       const struct deadline *deadline, struct fault *fault)               \
 	{                                                                                          \
 		return fake_tell(name, value ? value : "-", fault);                                \
+	}                                                                                          \
+	int node_attribute_set_private(const char *name, const char *value,                        \
+				       const struct deadline *deadline)                            \
+	{                                                                                          \
+		return -ENOTCONN;                                                                  \
+	}                                                                                          \
+	int node_attribute_get(const char *name, const struct deadline *deadline,                  \
+			       struct fault *fault, struct buf *value)                             \
+	{                                                                                          \
+		return -ENOTCONN;                                                                  \
 	}                                                                                          \
 	bool node_attribute_parse_next(char **output, const char **ret_node,                       \
 				       const char **ret_value)                                     \
