@@ -24,46 +24,39 @@
 #define CHECKPOINT_INTERVAL_MS 30000
 #define CHECKPOINT_RETRY_DELAY_MS 1000
 
-/* A version of the state file. Both the event loop and a checkpoint's thread write them. */
-struct state_version {
-	uint64_t number;
-	struct state_file state;
-	char path[STATE_FILE_PATH_MAX];
-};
-
 struct checkpoint_job { /* owned by the thread until it is done */
 	struct local_copy *local_copy;
 	struct lineage lineage;
-	struct state_version version;
 	int directory_fd, error;
+
+	struct state_file state;
+	char state_path[STATE_FILE_PATH_MAX];
+	pthread_mutex_t save_mutex; /* held while the thread saves `state` */
+	bool save_cancelled;
 };
 
-/* Call it only from the event loop. */
-static struct state_version state_version_make(const struct local_copy *copy,
-					       const struct state_file *state,
-					       const struct lineage *lineage)
+/*
+ * Keeps a checkpoint's thread from saving an older state after this call, and waits if it is doing so. Call it
+ * before the event loop writes the state file or abandons the job.
+ */
+static void cancel_background_save(struct local_copy *copy)
 {
-	static uint64_t last_number;
-	struct state_version version = {.number = ++last_number, .state = *state};
+	struct checkpoint_job *job = TAKE_PTR(copy->saving_job);
 
-	version.state.lineage = *lineage;
-	memcpy(version.path, copy->state_path, sizeof(version.path));
-	return version;
+	if (!job)
+		return;
+	(void)pthread_mutex_lock(&job->save_mutex);
+	job->save_cancelled = true;
+	(void)pthread_mutex_unlock(&job->save_mutex);
 }
 
-/* Does nothing if a later version has been saved. Returns 0 or -errno. */
-static int state_version_save(const struct state_version *version)
+/* The state file names only the history that is on disk. */
+static struct state_file flushed_state(const struct local_copy *copy)
 {
-	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-	static uint64_t saved_number;
-	int r = 0;
+	struct state_file state = copy->state;
 
-	(void)pthread_mutex_lock(&lock);
-	if (version->number > saved_number &&
-	    !(r = state_file_save(version->path, &version->state)))
-		saved_number = version->number;
-	(void)pthread_mutex_unlock(&lock);
-	return r;
+	state.lineage = copy->flushed_lineage;
+	return state;
 }
 
 int local_copy_load_state(struct local_copy *copy, struct instance *instance, struct fault *fault)
@@ -95,16 +88,16 @@ int local_copy_load_state(struct local_copy *copy, struct instance *instance, st
 	return r;
 }
 
-static int local_copy_write_state(const struct local_copy *copy, struct fault *fault)
+static int local_copy_write_state(struct local_copy *copy, struct fault *fault)
 {
-	const struct state_version version =
-		state_version_make(copy, &copy->state, &copy->flushed_lineage);
+	const struct state_file stored = flushed_state(copy);
 
 	/* A corrupt state file is left in place for the administrator to inspect. */
 	if (copy->state_file_damaged)
 		return 0;
-	return fault_set_errno(fault, state_version_save(&version), "cannot write state file %s",
-			       copy->state_path);
+	cancel_background_save(copy);
+	return fault_set_errno(fault, state_file_save(copy->state_path, &stored),
+			       "cannot write state file %s", copy->state_path);
 }
 
 void local_copy_write_state_or_log(struct local_copy *copy)
@@ -146,7 +139,9 @@ static void checkpoint_job_save_state(void *data)
 {
 	struct checkpoint_job *job = data;
 
-	job->error = state_version_save(&job->version);
+	(void)pthread_mutex_lock(&job->save_mutex);
+	job->error = job->save_cancelled ? 0 : state_file_save(job->state_path, &job->state);
+	(void)pthread_mutex_unlock(&job->save_mutex);
 }
 
 static void checkpoint_job_end(struct checkpoint_job *job, const struct fault *fault)
@@ -155,6 +150,7 @@ static void checkpoint_job_end(struct checkpoint_job *job, const struct fault *f
 
 	free(job);
 	copy->checkpoint_job = NULL;
+	copy->saving_job = NULL;
 	if (!fault->kind)
 		return;
 	log_line(&copy->instance->log, LOG_ERR, "%s", fault->reason);
@@ -166,7 +162,7 @@ static void checkpoint_job_on_state_saved(void *data)
 	struct checkpoint_job *job = data;
 	struct fault fault = FAULT_INIT;
 
-	(void)fault_set_errno(&fault, job->error, "cannot write state file %s", job->version.path);
+	(void)fault_set_errno(&fault, job->error, "cannot write state file %s", job->state_path);
 	checkpoint_job_end(job, &fault);
 }
 
@@ -183,7 +179,10 @@ static void checkpoint_job_on_flushed(void *data)
 		checkpoint_job_end(job, &fault);
 		return;
 	}
-	job->version = state_version_make(copy, &copy->state, &copy->flushed_lineage);
+	job->state = flushed_state(copy);
+	memcpy(job->state_path, copy->state_path, sizeof(job->state_path));
+	(void)pthread_mutex_init(&job->save_mutex, NULL);
+	copy->saving_job = job;
 	if (!blocking_job_start(copy->instance->loop, &ops, job, &copy->checkpoint_job))
 		return;
 	checkpoint_job_save_state(job);
@@ -212,6 +211,7 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 	struct checkpoint_job job = checkpoint_job_init(copy);
 	int r;
 
+	cancel_background_save(copy);
 	blocking_job_abandon(&copy->checkpoint_job);
 	loop_timer_clear(&copy->checkpoint_timer);
 	checkpoint_job_syncfs(&job);
@@ -269,7 +269,6 @@ int local_copy_forget_position(struct local_copy *copy, struct fault *fault)
 				   .may_have_unique_files = true,
 				   .unclean_shutdown = true,
 				   .last_in_sync_at_s = copy->state.last_in_sync_at_s};
-	struct state_version version;
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, fault);
 
@@ -279,8 +278,8 @@ int local_copy_forget_position(struct local_copy *copy, struct fault *fault)
 		return r;
 	/* If the state file is damaged, only the generation file shows that there has been a source. */
 	state.highest_generation = MAX(state.highest_generation, dir.generation);
-	version = state_version_make(copy, &state, &state.lineage);
-	r = state_version_save(&version);
+	cancel_background_save(copy);
+	r = state_file_save(copy->state_path, &state);
 	if (r)
 		return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
 	blocking_job_abandon(&copy->checkpoint_job);

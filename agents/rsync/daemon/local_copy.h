@@ -24,6 +24,7 @@ struct local_copy {
 	struct lineage flushed_lineage; /* the history as of the last checkpoint */
 	struct loop_timer checkpoint_timer;
 	struct blocking_job *checkpoint_job;
+	struct checkpoint_job *saving_job; /* its data, while it may still write the state file */
 	struct receipt_context receipt_context;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool known_up_to_date;
