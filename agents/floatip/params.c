@@ -270,19 +270,12 @@ const struct param floatip_params[] = {
 
 enum cloud_address_mode floatip_mode(const struct floatip_config *config)
 {
-	static const char *const private_ranges[] = {"10.0.0.0/8", "172.16.0.0/12",
-						     "192.168.0.0/16", "100.64.0.0/10"};
-	const struct cloud_provider *provider = floatip_provider(config);
-	struct inet net;
-
 	if (config->mode != PARAM_UNSET_CHOICE)
 		return (enum cloud_address_mode)config->mode;
 	if (config->routing_table || config->route_name || config->cloud.vpc_network)
 		return ADDRESS_MODE_ROUTE;
-	for (size_t i = 0; provider->private_ip_api && i < ARRAY_SIZE(private_ranges); i++)
-		if (!inet_parse(private_ranges[i], &net) &&
-		    inet_in_net(&config->ip, &net, net.prefix))
-			return ADDRESS_MODE_PRIVATE;
+	if (floatip_provider(config)->private_ip_api && inet_is_private(&config->ip))
+		return ADDRESS_MODE_PRIVATE;
 	return ADDRESS_MODE_FLOATING;
 }
 

@@ -48,16 +48,9 @@ static bool read_ipv4(const struct cib *cib, const struct cib_primitive *resourc
 
 static bool has_private_address(const struct cib *cib, const struct cib_primitive *resource)
 {
-	static const char *const ranges[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16",
-					     "100.64.0.0/10"};
-	struct inet ip, net;
+	struct inet ip;
 
-	if (!read_ipv4(cib, resource, &ip))
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(ranges); i++)
-		if (!inet_parse(ranges[i], &net) && inet_in_net(&ip, &net, net.prefix))
-			return true;
-	return false;
+	return read_ipv4(cib, resource, &ip) && inet_is_private(&ip);
 }
 
 /* Returns the parameter mode, or its default. */

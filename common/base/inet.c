@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/attr.h"
 #include "base/buf.h"
 #include "base/line.h"
 #include "base/num.h"
@@ -128,6 +129,18 @@ bool inet_in_net(const struct inet *address, const struct inet *net, int bits)
 	if (memcmp(address->bytes, net->bytes, (size_t)full_bytes))
 		return false;
 	return !rest || !((address->bytes[full_bytes] ^ net->bytes[full_bytes]) & mask);
+}
+
+bool inet_is_private(const struct inet *address)
+{
+	static const char *const ranges[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16",
+					     "100.64.0.0/10"};
+	struct inet net;
+
+	for (size_t i = 0; i < ARRAY_SIZE(ranges); i++)
+		if (!inet_parse(ranges[i], &net) && inet_in_net(address, &net, net.prefix))
+			return true;
+	return false;
 }
 
 struct inet inet_subnet(const struct inet *address, int bits)

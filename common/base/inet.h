@@ -68,6 +68,9 @@ bool inet_same_address(const struct inet *a, const struct inet *b);
 /* Returns whether both addresses have the same family and the same leading bits. */
 bool inet_in_net(const struct inet *address, const struct inet *net, int bits);
 
+/* Returns whether it is a private IPv4 address (RFC 1918), or in the shared address space (RFC 6598). */
+bool inet_is_private(const struct inet *address);
+
 /* Returns the network with this prefix length that contains the address. */
 struct inet inet_subnet(const struct inet *address, int bits);
 
