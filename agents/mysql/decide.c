@@ -703,7 +703,7 @@ static enum read_eligibility replica_read_eligibility(const struct instance_fact
 	const bool grace_has_expired = !f->receiving &&
 				       f->source_silent_ms >= SERVE_READS_GRACE_PERIOD_MS;
 
-	if (data_is_unfit || falls_behind || grace_has_expired)
+	if (data_is_unfit || falls_behind || grace_has_expired || f->has_unsafe_setting)
 		return READABLE_NO;
 	if (!f->uses_elections)
 		return f->receiving ? READABLE_YES : READABLE_DURING_GRACE;

@@ -369,6 +369,20 @@ static void test_unproven_replica_is_unreadable_and_copied_despite_a_data_error(
 	record_release(&call.run_record);
 }
 
+static void test_unsafe_setting_moves_readers_from_a_replica_to_the_primary(void **state)
+{
+	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
+	struct mysql_config config;
+	struct call call;
+
+	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR});
+	assert_int_equal(readability(&o, ROLE_STANDBY), READABLE_YES);
+	o.ctx.status.setting_problem[0] = 'x';
+	assert_int_equal(readability(&o, ROLE_STANDBY_DEGRADED), READABLE_NO);
+	assert_int_equal(readability(&o, ROLE_ACTIVE_DEGRADED), READABLE_YES);
+	record_release(&call.run_record);
+}
+
 static void test_applier_problem_on_one_of_two_primaries_is_only_a_warning(void **state)
 {
 	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
@@ -692,6 +706,7 @@ int main(void)
 		cmocka_unit_test(test_unresponsive_primary_keeps_its_role_until_the_timeout),
 		cmocka_unit_test(
 			test_unproven_replica_is_unreadable_and_copied_despite_a_data_error),
+		cmocka_unit_test(test_unsafe_setting_moves_readers_from_a_replica_to_the_primary),
 		cmocka_unit_test(test_applier_problem_on_one_of_two_primaries_is_only_a_warning),
 		cmocka_unit_test(test_every_diagnosis_has_a_message),
 		cmocka_unit_test(test_invariants_hold_for_every_response_of_server_and_storage),
