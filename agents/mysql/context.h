@@ -27,7 +27,7 @@ struct context {
 	struct deadline deadline; /* the call's deadline, minus a margin for cleanup */
 	/* How long one wait for the applier may last. After that, it continues in the background. */
 	long long apply_timeout_ms;
-	bool promoting; /* clients that block the applier may be disconnected */
+	bool may_disconnect_clients; /* those that block the applier, as in a promotion */
 	char local_node[NODE_NAME_MAX];
 	struct config_nodes nodes;
 	char repl_password[256];	   /* of the replication user */

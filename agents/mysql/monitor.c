@@ -350,7 +350,7 @@ static int do_finalize_own_vote(struct observation *o)
 	    !node_names_has(&o->nodes_to_promote, ctx->local_node))
 		return r;
 	/* The promote action would wait for the applier anyway, but could no longer decline. */
-	ctx->promoting = true;
+	ctx->may_disconnect_clients = true;
 	context_set_apply_timeout(ctx, CANDIDATE_RELAY_APPLY_TIMEOUT_MS);
 	r = replica_catch_up(ctx);
 	if (r != -EINPROGRESS)

@@ -565,15 +565,15 @@ static int remove_source_and_allow_writes(struct context *ctx)
  */
 static int apply_last_transactions(struct context *ctx)
 {
-	const bool was_promoting = ctx->promoting;
+	const bool was_allowed = ctx->may_disconnect_clients;
 	int r = replica_apply_relay_log(ctx);
 
 	if (r != -EAGAIN || !watcher_client_query_bool(ctx->call, QUERY_ADDRESS_WAITING))
 		return r;
 	*ctx->fault = FAULT_INIT;
-	ctx->promoting = true;
+	ctx->may_disconnect_clients = true;
 	r = replica_apply_relay_log(ctx);
-	ctx->promoting = was_promoting;
+	ctx->may_disconnect_clients = was_allowed;
 	return r;
 }
 

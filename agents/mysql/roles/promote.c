@@ -654,7 +654,7 @@ int promote_or_defer(struct context *ctx)
 {
 	int r = 0;
 
-	ctx->promoting = true;
+	ctx->may_disconnect_clients = true;
 	/* A new election would stop the receiver in the middle of a transaction that it fetches. */
 	if (promote_is_pending(ctx) && replica_catch_up_pending(ctx) && ctx->status.receiving &&
 	    ctx->status.applying)

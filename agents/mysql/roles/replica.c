@@ -417,7 +417,7 @@ bool replica_has_data_error(const struct server_status *status, enum data_consis
 
 /*
  * MySQL refuses to stop the applier during LOCK INSTANCE FOR BACKUP, which lasts as long as the backup.
- * Ends the backup if ctx->promoting is set, and otherwise returns -EAGAIN.
+ * Ends the backup if ctx->may_disconnect_clients is set, and otherwise returns -EAGAIN.
  */
 static int execute_stop_replica(struct context *ctx)
 {
@@ -426,7 +426,7 @@ static int execute_stop_replica(struct context *ctx)
 
 		if (r != -EREMOTEIO || sql_error_number(ctx->sql) != SQL_BACKUP_LOCK_ERROR)
 			return r;
-		if (!ctx->promoting)
+		if (!ctx->may_disconnect_clients)
 			return context_fail(
 				ctx, -EAGAIN,
 				"cannot stop replication yet: a backup has locked the instance");
@@ -494,7 +494,7 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 			*ctx->fault = FAULT_INIT;
 			r = context_connect_read_status(ctx, process_find(ctx->config));
 		}
-		if (!r && ctx->promoting)
+		if (!r && ctx->may_disconnect_clients)
 			r = sessions_kill_all_to_unblock(ctx);
 		if (!r && !ctx->status.applying)
 			r = context_fail(ctx, -EIO, "the applier has stopped: %s",
