@@ -198,10 +198,10 @@ restarts the replica.</longdesc>
     <parameter name="reader_attribute" unique="0" required="0" reloadable="0">
       <longdesc lang="en">A transient node attribute for the location constraints of reader addresses.
 It is 1 on the primary, and on replicas that have verified data, replicate
-from the primary, are in the in-sync set and are within max_slave_lag;
-otherwise it is 0. A readable replica that loses its primary or leaves the
-in-sync set keeps 1 for a grace period of 20 s, so that reads continue during
-a failover.</longdesc>
+from the primary, are in the in-sync set, are within max_slave_lag, and are
+degraded neither by a server setting nor by a read-only system disk; otherwise
+it is 0. A readable replica that loses its primary or leaves the in-sync set
+keeps 1 for a grace period of 20 s, so that reads continue during a failover.</longdesc>
       <shortdesc lang="en">node attribute that marks readable servers</shortdesc>
       <content type="string" default="readable"/>
     </parameter>

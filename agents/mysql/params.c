@@ -222,10 +222,11 @@ const struct param mysql_params[] = {
 		.brief = "node attribute that marks readable servers",
 		.help = "A transient node attribute for the location constraints of reader "
 			"addresses. It is 1 on the primary, and on replicas that have verified "
-			"data, replicate from the primary, are in the in-sync set and are within "
-			"max_slave_lag; otherwise it is 0. A readable replica that loses its "
-			"primary or leaves the in-sync set keeps 1 for a grace period of 20 s, so "
-			"that reads continue during a failover.",
+			"data, replicate from the primary, are in the in-sync set, are within "
+			"max_slave_lag, and are degraded neither by a server setting nor by a "
+			"read-only system disk; otherwise it is 0. A readable replica that loses "
+			"its primary or leaves the in-sync set keeps 1 for a grace period of 20 s, "
+			"so that reads continue during a failover.",
 	},
 	{
 		CONFIG_PARAM(PARAM_CHOICE, rejoin),
