@@ -16,8 +16,15 @@ if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; 
 	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+cd "$work"
+cibadmin --query >old.cib
+cp old.cib new.cib
+
 # ${NAME@Q} quotes a value, so that crm takes it as it is.
-crm configure <<END
+CIB_file=$work/new.cib crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
 rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
@@ -42,3 +49,6 @@ colocation nginx-with-site 5000: nginx-clone site-clone:Promoted
 order site-before-address Mandatory: site-clone:promote address:start
 order nginx-before-address Mandatory: nginx-clone address
 END
+
+crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
+cibadmin --patch --xml-file patch.xml
