@@ -23,7 +23,10 @@ if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
 	pcs -f new.cib stonith create power "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" \
 		op monitor interval=60s timeout=30s meta failure-timeout=60s
 fi
-pcs -f new.cib resource defaults update \
+# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
+defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
+	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
+pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
 	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
 
 pcs -f new.cib resource create address ocf:quorate:floatip provider="$provider" "${address[@]}" "${login[@]}" \

@@ -23,11 +23,15 @@ cd "$work"
 cibadmin --query >old.cib
 cp old.cib new.cib
 
+# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
+defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
+	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
+
 # ${NAME@Q} quotes a value, so that crm takes it as it is.
 CIB_file=$work/new.cib crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
-rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
+rsc_defaults ${defaults:+$defaults:} resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' \

@@ -19,7 +19,11 @@ pcs -f new.cib property set stonith-enabled=true priority-fencing-delay=5s
 if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
 	pcs -f new.cib stonith create power "${power[@]}" op monitor interval=60s timeout=30s
 fi
-pcs -f new.cib resource defaults update resource-stickiness=100 migration-threshold=3 failure-timeout=10min
+# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
+defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
+	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
+pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
+	resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
 	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup \

@@ -22,11 +22,15 @@ cd "$work"
 cibadmin --query >old.cib
 cp old.cib new.cib
 
+# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
+defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
+	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
+
 # ${NAME@Q} quotes a value, so that crm takes it as it is.
 CIB_file=$work/new.cib crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
-rsc_defaults resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
+rsc_defaults ${defaults:+$defaults:} resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
 
 primitive addresses ocf:quorate:vip params ip=${outer@Q}" "${inner@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=2s timeout=20s \
