@@ -676,6 +676,8 @@ enum promotion_score_level decide_score(const struct instance_facts *f, enum rol
 	const bool down_with_storage = f->storage != STORAGE_OK && !answers &&
 				       !f->query_timeout_tolerated;
 	const bool login_denied = f->server == SERVER_DENIES_LOGIN || f->login == LOGIN_DENIED;
+	const bool promotion_would_fail = f->storage >= STORAGE_FAILING || login_denied ||
+					  f->statedir_is_read_only;
 	const bool unproven = f->data_consistency == DATA_UNPROVEN;
 	const bool data_is_unfit = (f->data_consistency != DATA_COMPLETE && !unproven) ||
 				   f->replica_data_error;
@@ -684,7 +686,7 @@ enum promotion_score_level decide_score(const struct instance_facts *f, enum rol
 		return SCORE_UNPROMOTABLE;
 	if (state_is_active(state))
 		return SCORE_PRIMARY;
-	if (f->storage >= STORAGE_FAILING || login_denied) /* a promotion would fail */
+	if (promotion_would_fail)
 		return SCORE_UNPROMOTABLE;
 	if (!answers)
 		return SCORE_LAST_RESORT;

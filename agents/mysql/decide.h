@@ -98,6 +98,7 @@ struct instance_facts {
 	/* The data. */
 	enum storage_state storage; /* only examined by a monitor that has found a problem */
 	bool disk_full;
+	bool statedir_is_read_only;
 	enum data_consistency data_consistency;
 	bool data_unproven;    /* marked so, even if data_consistency names a worse problem */
 	bool may_lack_commits; /* as in struct node_state */

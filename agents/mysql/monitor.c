@@ -175,6 +175,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	*o = (struct observation){.ctx = {.config = config, .call = call},
 				  .trigger = TRIGGER_OTHER_ACTION,
 				  .server_pid = process_find(config),
+				  .statedir_is_read_only = statedir_is_read_only(),
 				  .watcher_start_fault = o->watcher_start_fault};
 	if (context_is_action(ctx, "monitor"))
 		o->trigger = call->is_probe ? TRIGGER_PROBE : TRIGGER_MONITOR;

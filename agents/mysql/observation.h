@@ -25,6 +25,7 @@ struct observation {
 	 */
 	bool watcher_config_stale;
 	bool disk_full;
+	bool statedir_is_read_only;
 	enum storage_state storage_state; /* only examined by a monitor that has found a problem */
 	bool full_copy_awaits_install;	  /* the requested full copy can be installed */
 	bool test_table_failed;		  /* test_table cannot be read; the fault is set */

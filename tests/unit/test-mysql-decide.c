@@ -519,6 +519,7 @@ static const char *check_score_and_readers(const struct instance_facts *f, enum 
 	REQUIRE(!f->must_step_down || level == SCORE_UNPROMOTABLE);
 	if (promoted)
 		return NULL;
+	REQUIRE(!f->statedir_is_read_only || level == SCORE_UNPROMOTABLE);
 	if (level > SCORE_LAST_RESORT)
 		REQUIRE(verified && (f->in_sync_set || !f->has_epoch) &&
 			f->storage < STORAGE_FAILING);
@@ -653,11 +654,12 @@ static void test_invariants_hold_for_every_response_of_server_and_storage(void *
 
 static void test_invariants_hold_for_every_role_and_permission_to_write(void **state)
 {
-	const struct outcomes seen = ENUMERATE(
-		TRIGGERS, ROLES, CONSISTENCIES, FLAG(read_only), FLAG(is_primary), FLAG(has_epoch),
-		FLAG(has_remote_primary), FLAG(started_by_agent), FLAG(write_fenced),
-		FLAG(promotion_pending), FLAG(all_nodes_in_sync_set), FLAG(semisync_source),
-		FLAG(commit_acks_stalled), FLAG(disk_full), FLAG(watcher_answered));
+	const struct outcomes seen =
+		ENUMERATE(TRIGGERS, ROLES, CONSISTENCIES, FLAG(read_only), FLAG(is_primary),
+			  FLAG(has_epoch), FLAG(has_remote_primary), FLAG(started_by_agent),
+			  FLAG(write_fenced), FLAG(promotion_pending), FLAG(all_nodes_in_sync_set),
+			  FLAG(semisync_source), FLAG(commit_acks_stalled), FLAG(disk_full),
+			  FLAG(statedir_is_read_only), FLAG(watcher_answered));
 
 	assert_seen(seen.states, ROLE_ACTIVE);
 	assert_seen(seen.actions, ACTION_STOP_WRITES);
