@@ -298,10 +298,10 @@ lacks() {
 
 # start_manually N OPTION...: starts the node's server in the background, without the agent.
 start_manually() {
-	local n=$1 node_entry
+	local n=$1 node_entry program=${REAL_MYSQL:+$WORK/mysql/mysqld}
 	shift
 	node_entry "$n"
-	"${node_entry[@]}" mariadbd --defaults-file="$WORK/db$n.cnf" --datadir="$WORK/db$n" --user=mysql \
+	"${node_entry[@]}" "${program:-mariadbd}" --defaults-file="$WORK/db$n.cnf" --datadir="$WORK/db$n" --user=mysql \
 		--pid-file="$WORK/run$n/pid" --log-error="$WORK/run$n/log" "$@" >/dev/null 2>&1 &
 }
 

@@ -19,6 +19,7 @@ struct errant_binlogs {
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan;  /* MariaDB's errant transactions */
 	bool changes_no_data;	    /* all of them are maintenance statements */
+	bool start_in_older_binlog; /* the first of them precedes the newest file */
 	char last_created_file[64]; /* of the file from the last errant_create_file() */
 };
 

@@ -16,6 +16,7 @@
 
 #include "mysql/roles/errant.h"
 #include "mysql/roles/roles.h"
+#include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 
 #define MARIADB_CLIENT "/usr/bin/mariadb"
@@ -296,8 +297,12 @@ static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server
 	if (!r && (!e->tail_scan.extra_trx_count ||
 		   e->tail_scan.extra_trx_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
-	if (!r)
-		r = errant_remove_tail(e, primary, &common);
+	if (r)
+		return r;
+	e->start_in_older_binlog =
+		logfile_list_find(&e->binlog_files, e->tail_scan.tail_start_file) + 1 <
+		e->binlog_files.count;
+	r = errant_remove_tail(e, primary, &common);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
@@ -327,6 +332,19 @@ static uint64_t count_maintenance_statements(struct errant_binlogs *e, const str
 	return count;
 }
 
+/* Returns whether the newest binary log is readable, and ends with fewer than `count` errant transactions. */
+static bool newest_binlog_has_fewer(struct errant_binlogs *e, const struct gtid_set *known,
+				    uint64_t count)
+{
+	const struct logfile_list *files = &e->binlog_files;
+	struct mysql_errant_tail tail;
+	AUTO_CLOSE int fd = -1;
+
+	return files->count &&
+	       !logfile_open(&e->binlog_access, files->names[files->count - 1], &fd) &&
+	       !mysql_errant_tail_find(fd, known, false, &tail) && tail.transaction_count < count;
+}
+
 static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_status *primary)
 {
 	struct context *ctx = e->ctx;
@@ -341,6 +359,7 @@ static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_s
 		return fault_no_memory(ctx->fault);
 	count = gtid_count_transactions(&errant);
 	r = errant_open_binlogs(e, true);
+	e->start_in_older_binlog = !r && newest_binlog_has_fewer(e, &kept, count);
 	if (!r && count_maintenance_statements(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
 	if (!r)
@@ -357,9 +376,45 @@ static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_s
 	return r;
 }
 
+/*
+ * Returns whether the server has committed since the agent last stopped it cleanly. Only such a stop
+ * leaves an exact watermark, which the node replaces when it next replicates.
+ */
+static bool has_committed_since_clean_stop(const struct context *ctx)
+{
+	const struct gtid_watermark *mark = &ctx->datadir_required_gtids;
+	AUTO_GTID struct gtid_set stopped_at = GTID_SET_INIT(ctx->dialect->flavour);
+
+	return mark->position && !*mark->datadir_id && !gtid_parse(&stopped_at, mark->position) &&
+	       !gtid_contains(&stopped_at, &ctx->status.executed_gtids);
+}
+
+/* Raises an alert if clients may have been told that the errant transactions were committed. */
+static void alert_if_acknowledged(const struct errant_binlogs *e, bool committed_since_stop)
+{
+	struct context *ctx = e->ctx;
+	/* Each start of the server opens a new binary log. */
+	const bool by_foreign_process = e->start_in_older_binlog ||
+					!process_started_by_agent(process_find(ctx->config));
+
+	/*
+	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
+	 * completed, so something other than a node of the cluster has acknowledged or released it.
+	 */
+	if (ctx->datadir_state.may_lack_commits)
+		context_alert_data_loss(
+			ctx,
+			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
+	else if (committed_since_stop && by_foreign_process)
+		context_alert_data_loss(
+			ctx,
+			"this server has committed transactions while it ran outside the cluster, and the primary lacks them: see quorate.errant-* and its previous data");
+}
+
 int errant_rollback(struct context *ctx, const struct server_status *primary)
 {
 	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
+	const bool committed_since_stop = has_committed_since_clean_stop(ctx);
 	bool may_change_data;
 	int r;
 
@@ -370,15 +425,9 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 			ctx->repl.primary);
 	r = ctx->dialect->flavour == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :
 						  errant_rollback_mariadb(&e, primary);
-	/*
-	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
-	 * completed, so something other than a node of the cluster has acknowledged or released it.
-	 */
 	may_change_data = r == DIVERGED_ERRANT ||
 			  e.tail_scan.maintenance_trx_count < e.tail_scan.extra_trx_count;
-	if (ctx->datadir_state.may_lack_commits && may_change_data && !e.changes_no_data)
-		context_alert_data_loss(
-			ctx,
-			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
+	if (may_change_data && !e.changes_no_data)
+		alert_if_acknowledged(&e, committed_since_stop);
 	return r ? r : context_read_server_status(ctx);
 }
