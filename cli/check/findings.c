@@ -271,12 +271,16 @@ void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pai
 void findings_suggest_meta_or_param(struct findings *findings, bool meta, const xmlNode *resource,
 				    const char *name, const char *value)
 {
+	const xmlNode *last = NULL; /* the later of two sets takes precedence */
+
 	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
-			if (xml_attr_equals(pair, "name", name) && xml_get_attr(pair, "id")) {
-				findings_suggest_nvpair_value(findings, pair, value);
-				return;
-			}
+			if (xml_attr_equals(pair, "name", name) && xml_get_attr(pair, "id"))
+				last = pair;
+	if (last) {
+		findings_suggest_nvpair_value(findings, last, value);
+		return;
+	}
 	findings_add_fix(
 		findings,
 		meta ? "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s" :

@@ -100,8 +100,10 @@ const xmlNode *cib_find_own_nvpair(const struct cib *cib, const xmlNode *node, c
 		const long score = xml_attr_equals(one, "id", "cib-bootstrap-options") ?
 					   CIB_INFINITY + 1 :
 					   cib_parse_score(xml_get_attr(one, "score"));
+		/* Pacemaker prefers the later of two sets with the same score. */
+		const bool wins_tie = score == best_score && !xml_child(one, "rule");
 
-		if (pair && (!best || score > best_score)) {
+		if (pair && (!best || score > best_score || wins_tie)) {
 			best = pair;
 			best_score = score;
 		}
