@@ -209,8 +209,8 @@ check-more: check-programs objects ## run the tests that check and check-long om
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## verify that the generated metadata and pages are current
 	$(Q)tests/run conformance/test-docs-rendered
-check-unit: $(call programs,unit) ## run the unit tests, except those listed in OMIT
-	$(Q)tests/run --allow-skips $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
+check-unit: $(call programs,unit) ## run the unit tests, except those that match a pattern in OMIT
+	$(Q)tests/run --allow-skips $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vx $(OMIT:%=-e '%')),unit)
 check-conformance: all $(RENDERERS) $(call programs,conformance) ## test every agent against OCF 1.1, pcs, crmsh and ocf-tester
 	$(Q)tests/run conformance
 check-host: all $(call programs,host) $(PRELOADS) ## test the agents on this host, in network namespaces (root)
