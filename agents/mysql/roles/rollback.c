@@ -312,7 +312,10 @@ static int errant_rollback_mariadb(struct errant_binlogs *e, const struct server
 
 /* MySQL ---------------------------------------------------------------------------------------- */
 
-/* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
+/*
+ * Counts the maintenance statements that are not in `known`, newest first and up to `wanted`, the number
+ * of errant transactions. Also sets e->start_in_older_binlog, if the newest file is readable.
+ */
 static uint64_t count_maintenance_statements(struct errant_binlogs *e, const struct gtid_set *known,
 					     uint64_t wanted)
 {
@@ -327,22 +330,11 @@ static uint64_t count_maintenance_statements(struct errant_binlogs *e, const str
 		if (logfile_open(&e->binlog_access, files->names[files->count - i], &fd) ||
 		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
+		if (i == 1)
+			e->start_in_older_binlog = tail.transaction_count < wanted;
 		count += tail.maintenance_trx_count;
 	}
 	return count;
-}
-
-/* Returns whether the newest binary log is readable, and ends with fewer than `count` errant transactions. */
-static bool newest_binlog_has_fewer(struct errant_binlogs *e, const struct gtid_set *known,
-				    uint64_t count)
-{
-	const struct logfile_list *files = &e->binlog_files;
-	struct mysql_errant_tail tail;
-	AUTO_CLOSE int fd = -1;
-
-	return files->count &&
-	       !logfile_open(&e->binlog_access, files->names[files->count - 1], &fd) &&
-	       !mysql_errant_tail_find(fd, known, false, &tail) && tail.transaction_count < count;
 }
 
 static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_status *primary)
@@ -359,7 +351,6 @@ static int errant_rollback_mysql(struct errant_binlogs *e, const struct server_s
 		return fault_no_memory(ctx->fault);
 	count = gtid_count_transactions(&errant);
 	r = errant_open_binlogs(e, true);
-	e->start_in_older_binlog = !r && newest_binlog_has_fewer(e, &kept, count);
 	if (!r && count_maintenance_statements(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
 	if (!r)
