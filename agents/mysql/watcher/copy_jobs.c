@@ -20,12 +20,13 @@
 #define COPY_JOB_OUTPUT_LINE_MAX 512
 #define COPY_PHASE_PREPARE "prepare" /* a phase without progress counters */
 
-/* Needed to read all of the server's files, and to switch to its user. */
+/* Needed to read all of the server's files, and to start and kill programs as its user. */
 static const struct privileges copy_job_privileges = {
 	.capabilities = CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_DAC_OVERRIDE) |
 			CAP_BIT(CAP_DAC_READ_SEARCH) | CAP_BIT(CAP_FOWNER) | CAP_BIT(CAP_FSETID) |
-			CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_NET_BIND_SERVICE) |
-			CAP_BIT(CAP_IPC_LOCK) | CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_SYS_RESOURCE),
+			CAP_BIT(CAP_KILL) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_SETUID) |
+			CAP_BIT(CAP_NET_BIND_SERVICE) | CAP_BIT(CAP_IPC_LOCK) |
+			CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_SYS_RESOURCE),
 	.no_new_privs = true};
 
 static void copy_job_print_progress(const struct copy_job *job, struct buf *text)
