@@ -113,6 +113,7 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 	} else if (!status && job == &jobs->joiner) {
 		jobs->copy_requested = false;
 		jobs->copy_awaits_install = true;
+		retry_reset(&job->retry);
 	}
 	if (!status)
 		return;
