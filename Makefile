@@ -255,6 +255,8 @@ lint: objects ## check formatting, includes, size limits, scripts and pages; run
 
 .PHONY: fuzz fuzzers
 SECONDS ?= 30
+# Bash would start its timer of the same name at this value, in every test.
+unexport SECONDS
 fuzz: ## run libFuzzer on each fuzz target for SECONDS=30 (needs clang)
 	+$(Q)$(make_fuzzers)
 	$(Q)tests/fuzz/run $(SECONDS)
