@@ -49,8 +49,11 @@ static void copy_job_handle_line(struct copy_job *job, const char *text)
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 	struct copy_status status;
 
-	if (!strcmp(text, "idle"))
+	if (!strcmp(text, "idle")) {
+		/* The donor never exits successfully; an answered request shows that it works. */
 		job->transferring = false;
+		retry_reset(&job->retry);
+	}
 	if (!strncmp(text, "failed ", 7))
 		(void)snprintf(job->error, sizeof(job->error), "%s", text + 7);
 	if (copy_process_parse_status(text, &status))
@@ -84,10 +87,14 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 /* A request and a repair are not retried: the administrator or a monitor repeats them. */
 static void copy_job_on_failure(struct copy_job *job, const char *error)
 {
-	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand, job->object,
-		 error);
-	if (job == &job->watcher->copy_jobs.donor || job == &job->watcher->copy_jobs.joiner)
-		retry_later(&job->retry);
+	struct watcher *w = job->watcher;
+
+	log_line(&w->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand, job->object, error);
+	if (job != &w->copy_jobs.donor && job != &w->copy_jobs.joiner)
+		return;
+	retry_later(&job->retry);
+	log_line(&w->log, LOG_INFO, "the next attempt to %s %s is in %lld s", job->subcommand,
+		 job->object, job->retry.last_delay_ms / 1000);
 }
 
 static void copy_job_on_exit(int status, bool timed_out, void *data)
