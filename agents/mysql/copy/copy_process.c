@@ -233,10 +233,11 @@ int subprocess_finish(struct subprocess *child, struct fault *fault)
 
 void subprocess_release(struct subprocess *child)
 {
-	if (child->pid > 0) {
+	if (child->pid > 0)
 		(void)kill(-child->pid, SIGKILL);
-		(void)waitpid(child->pid, NULL, 0);
-	}
+	/* If the signal could not be sent, this ends a program that is blocked on the pipe. */
 	cleanup_close(&child->parent_pipe_fd);
+	if (child->pid > 0)
+		(void)waitpid(child->pid, NULL, 0);
 	cleanup_close(&child->stderr_memfd);
 }
