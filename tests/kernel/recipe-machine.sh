@@ -186,7 +186,8 @@ recipe_done() {
 		lab status
 		lab exec "$standby" -- crm_mon -1rA
 		for node in "${recipe_nodes[@]}"; do
-			lab log "$node" | grep -E 'exit-reason|error:|(ipvs|vip)\(' | tail -n 40 | cut -c 1-250
+			lab log "$node" | grep -v pacemaker-based |
+				grep -E 'exit-reason|error:|pacemaker-fenced.*notice:|(ipvs|vip)\(' | tail -n 60 | cut -c 1-250
 		done
 	fi
 	check_done
