@@ -145,7 +145,7 @@ install -m 644 CHANGELOG.md %{buildroot}%{shared_docs}/NEWS
 %{_datadir}/quorate/ansible
 
 %changelog
-* Wed Dec 30 2026 The Quorate authors <maintainers@quorate.invalid> - 0.3.0-1
+* Thu Dec 31 2026 The Quorate authors <maintainers@quorate.invalid> - 0.3.0-1
 - Fixes for data loss in mysql and rsync, for wrong fencing, and for outages.
 - HTTPS for the recipes, and an Ansible collection.
 - Read docs/upgrades.md in quorate-doc before upgrading from 0.2.0.
