@@ -14,6 +14,17 @@ need_root() {
 	check_done
 }
 
+# builds_without_warnings RELEASE: builds the source in that root. Tests that run at the same time share the build
+# directory, so they take turns and use the same flags; other flags would replace the programs under a running test.
+builds_without_warnings() {
+	local output status=0
+	mkdir -p "$TOP/build/release"
+	output=$(flock --close "$TOP/build/release/$1.build.lock" \
+		"$TOP/tests/release" "$1" make DEVELOPER=1 all objects test-programs 2>&1) || status=$?
+	((status == 0)) || printf '%s\n' "$output"
+	((status == 0)) && ! grep -A 5 'warning:' <<<"$output"
+}
+
 # need_conda NAME=VERSION: the test requires that package of conda-forge. Sets `prefix` to its installation.
 need_conda() {
 	prefix=$BUILD/conda/${1/=/-}
