@@ -33,7 +33,7 @@ directors_recovered()
 	local holder
 
 	holder=$(holders "$directors_address")
-	[[ $(holders "$directors_gateway") == "$holder" ]] && lab wait promoted balancer "$holder" 1
+	[[ $(holders "$directors_gateway") == "$holder" ]] && despite_cleanup lab wait promoted balancer "$holder" 1
 }
 
 # The site has no data. Only the node that Pacemaker names may hold the addresses.

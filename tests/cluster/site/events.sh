@@ -29,11 +29,23 @@ at()
 	return 1
 }
 
-# node_of RESOURCE: sets REPLY to the node that runs it.
-node_of()
+# despite_cleanup COMMAND...: repeats a failed query once, when Pacemaker is idle. An agent clears a failure whenever its
+# fault ends, and Pacemaker then shows a running resource as stopped until it has probed it again.
+despite_cleanup()
+{
+	"$@" || { lab wait idle 30 >/dev/null && "$@"; }
+}
+
+locate_resource()
 {
 	REPLY=$(at crm_resource --resource "$1" --locate --quiet 2>/dev/null)
 	[[ -n $REPLY ]]
+}
+
+# node_of RESOURCE: sets REPLY to the node that runs it.
+node_of()
+{
+	despite_cleanup locate_resource "$1"
 }
 
 # other_than NODE [RANK]: sets REPLY to the first other node, or to the one of that rank.
