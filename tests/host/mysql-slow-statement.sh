@@ -29,7 +29,7 @@ sleeping_session() {
 # slow_session REPLICA: prints the session that executes the statement, and the process id of its server. The session
 # has another state between two calls of SLEEP(), so a single query can miss it.
 slow_session() {
-	until_true 30 sleeping_session "$1"
+	until_true 5 sleeping_session "$1"
 }
 
 # same_slow_session REPLICA SESSION: whether that result of slow_session still executes the statement.
