@@ -121,7 +121,7 @@ SCRIPTS := $(filter-out $(UNITS),$(wildcard libexec/*))
 ALERT_RULES := cli/metrics/quorate-alerts.yml
 ANSIBLE_FILES = $(shell cd ansible && find * -type f ! -name '*.pyc' ! -name '*~')
 # The manual, and the files to which it links.
-MANUAL_FILES = $(wildcard *.md) LICENSE $(shell find docs -type f ! -name '*~') \
+MANUAL_FILES = $(wildcard *.md) LICENSE $(shell find -L docs -type f ! -name '*~') \
 	$(wildcard ansible/inventory.yml ansible/inventories/*.yml tests/README*.md tests/cluster/site/README.md)
 COMPLETIONS := $(wildcard agents/*/completions/* cli/completions/*)
 
@@ -289,13 +289,13 @@ interface: all ## record additions to the public interface in its snapshot
 	$(Q)tests/conformance/interface/list . $(B) >$(B)/interface
 	$(Q)LC_ALL=C sort -u -o $(SNAPSHOT) $(SNAPSHOT) $(B)/interface
 
-# Links would be simpler, but ansible-galaxy does not follow them out of a collection.
+# The role holds the files, because ansible-galaxy does not follow links out of a collection. Installation copies their contents.
 .PHONY: recipes
 ROLE_RECIPES := ansible/roles/quorate/files/recipes
-recipes: ## copy the recipes' scripts and settings from docs/recipes to the Ansible role
-	$(Q)rm -rf $(ROLE_RECIPES) && mkdir $(ROLE_RECIPES)
-	$(Q)cd docs/recipes && cp --parents */settings $$(ls */*.sh | grep -v /node.sh) $(CURDIR)/$(ROLE_RECIPES)
-	$(Q)cp libexec/add-fencing $(dir $(ROLE_RECIPES))
+recipes: ## link the scripts and settings of a new recipe from the Ansible role into docs/recipes
+	$(Q)set -e; for d in $(notdir $(patsubst %/,%,$(wildcard $(ROLE_RECIPES)/*/))); do mkdir -p docs/recipes/$$d; \
+		for f in $(ROLE_RECIPES)/shared-steps.sh $(ROLE_RECIPES)/$$d/*; do \
+			[ -L docs/recipes/$$d/$${f##*/} ] || ln -s ../../../$$f docs/recipes/$$d/; done; done
 
 .PHONY: format
 format: ## format all C files with clang-format

@@ -34,6 +34,14 @@
           loop: "{{ query('fileglob', *(['recipes'] | product(quorate_recipes, ['*.sh']) | map('join', '/'))) }}"
           changed_when: false
 
+        - name: Copy their shared steps
+          ansible.builtin.copy:
+            src: recipes/shared-steps.sh
+            dest: "{{ work }}/{{ item }}/"
+            mode: "0600"
+          loop: "{{ quorate_recipes | list }}"
+          changed_when: false
+
         - name: Write their settings
           ansible.builtin.template:
             src: settings.j2

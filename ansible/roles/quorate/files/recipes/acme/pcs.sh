@@ -6,13 +6,9 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
+copy_configuration pcs
 
 pcs -f new.cib resource create certificates ocf:quorate:rsync directory=/var/lib/quorate-acme port=1874 \
 	secrets_file="$secrets_file" exclude='*.new' max_delete_percent=100 \
@@ -21,4 +17,4 @@ pcs -f new.cib resource create certificates ocf:quorate:rsync directory=/var/lib
 	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted
 pcs -f new.cib resource promotable certificates meta interleave=true
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

@@ -6,29 +6,14 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
+. ./shared-steps.sh
 
 # A stop that needs no API cannot fail during an API outage, which would get the node fenced.
 [[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
 
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 10 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 10 "$fence" "${login[@]}" "${fence_options[@]}" \
-	pcmk_host_map="$servers" meta failure-timeout=60s
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
+copy_configuration pcs
+enable_fencing 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+set_resource_defaults "$stickiness"
 
 pcs -f new.cib resource create address ocf:quorate:floatip provider="$provider" "${address[@]}" "${login[@]}" \
 	op start timeout=300s stop timeout=300s monitor interval=20s timeout=30s
@@ -44,4 +29,4 @@ pcs -f new.cib resource create web-check ocf:quorate:track script=/usr/libexec/q
 pcs -f new.cib constraint colocation add web-check with web
 pcs -f new.cib constraint order start web then start web-check
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

@@ -4,32 +4,16 @@
 # Web servers with replicated documents and configuration.
 # Run this script once, on one node. README.md explains the settings.
 set -e
-export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
+copy_configuration crm
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
-# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-cibadmin --query >old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing crm new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-
-# ${NAME@Q} quotes a value, so that crm takes it as it is.
-CIB_file=$work/new.cib crm configure <<END
-rsc_defaults ${defaults:+$defaults:} resource-stickiness=100 migration-threshold=3 failure-timeout=10min
-
+crm_configure <<END
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' source_hooks=true \
 	deletion_guard=trash exclude='*.log' \
@@ -59,5 +43,4 @@ location source-serves site-clone rule \$role=Promoted 5000: web-ready eq 1 and 
 order nginx-before-check Optional: nginx-clone web-check-clone
 END
 
-crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
-cibadmin --patch --xml-file patch.xml
+push_configuration

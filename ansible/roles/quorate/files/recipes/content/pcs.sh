@@ -6,26 +6,12 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
-
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness=100 migration-threshold=3 failure-timeout=10min
+copy_configuration pcs
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
 	hooks="/site.conf => $join_conf \"nginx -t\" \"nginx -s reload\" site.conf" source_hooks=true \
@@ -55,4 +41,4 @@ pcs -f new.cib constraint location nginx-clone rule score=-INFINITY site-current
 pcs -f new.cib constraint location site-clone rule role=Promoted score=5000 web-ready eq 1 and defined master-site
 pcs -f new.cib constraint order start nginx-clone then start web-check-clone kind=Optional
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

@@ -4,28 +4,15 @@
 # A database with two primaries, and one virtual IP through which all clients write.
 # Run this script once, on one node. README.md explains the settings.
 set -e
-export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 
-# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-cibadmin --query >old.cib
-cp old.cib new.cib
+copy_configuration crm
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing crm new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-
-# ${NAME@Q} quotes a value, so that crm takes it as it is.
-CIB_file=$work/new.cib crm configure <<END
-rsc_defaults ${defaults:+$defaults:} resource-stickiness=100 migration-threshold=3 failure-timeout=10min
-
+crm_configure <<END
 primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
@@ -42,5 +29,4 @@ order demote-before-writer Optional: db-clone:demote writer:start symmetrical=fa
 order stop-before-writer Optional: db-clone:stop writer:start symmetrical=false
 END
 
-crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
-cibadmin --patch --xml-file patch.xml
+push_configuration

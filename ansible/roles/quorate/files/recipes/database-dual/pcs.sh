@@ -6,22 +6,11 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness=100 migration-threshold=3 failure-timeout=10min
+copy_configuration pcs
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
 	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup \
@@ -37,4 +26,4 @@ pcs -f new.cib constraint order promote db-clone then start writer kind=Optional
 pcs -f new.cib constraint order demote db-clone then start writer kind=Optional symmetrical=false
 pcs -f new.cib constraint order stop db-clone then start writer kind=Optional symmetrical=false
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

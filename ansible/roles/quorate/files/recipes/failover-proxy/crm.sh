@@ -4,31 +4,15 @@
 # An active and a standby proxy, with an external and an internal virtual IP.
 # Run this script once, on one node. README.md explains the settings.
 set -e
-export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
+copy_configuration crm
+enable_fencing 5 "${power[@]}"
+set_resource_defaults "$stickiness"
 
-# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-cibadmin --query >old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing crm new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-
-# ${NAME@Q} quotes a value, so that crm takes it as it is.
-CIB_file=$work/new.cib crm configure <<END
-rsc_defaults ${defaults:+$defaults:} resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
-
+crm_configure <<END
 primitive addresses ocf:quorate:vip params ip=${outer@Q}" "${inner@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=2s timeout=20s
 primitive nginx $nginx op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=100s
@@ -43,5 +27,4 @@ colocation check-with-proxy inf: web-check proxy
 order proxy-before-check Mandatory: proxy web-check
 END
 
-crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
-cibadmin --patch --xml-file patch.xml
+push_configuration

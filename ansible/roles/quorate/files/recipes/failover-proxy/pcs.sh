@@ -6,25 +6,11 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
-
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
+copy_configuration pcs
+enable_fencing 5 "${power[@]}"
+set_resource_defaults "$stickiness"
 
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$outer $inner" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=2s timeout=20s
@@ -40,4 +26,4 @@ pcs -f new.cib resource create web-check ocf:quorate:track script=/usr/libexec/q
 pcs -f new.cib constraint colocation add web-check with proxy
 pcs -f new.cib constraint order start proxy then start web-check
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

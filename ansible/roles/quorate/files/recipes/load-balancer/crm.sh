@@ -4,29 +4,16 @@
 # Two IPVS directors in front of web servers.
 # Run this script once, on one node. README.md explains the settings.
 set -e
-export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 : "${sync_interface:=}" "${sync_id:=1}"
 
-# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-cibadmin --query >old.cib
-cp old.cib new.cib
+copy_configuration crm
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing crm new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-
-# ${NAME@Q} quotes a value, so that crm takes it as it is.
-CIB_file=$work/new.cib crm configure <<END
-rsc_defaults ${defaults:+$defaults:} resource-stickiness=100 migration-threshold=3 failure-timeout=10min
-
+crm_configure <<END
 primitive balancer ocf:quorate:ipvs params config=${config@Q} ip_forward=1 \
 	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
@@ -39,5 +26,4 @@ colocation addresses-with-balancer inf: addresses balancer-clone:Promoted
 order balancer-before-addresses Mandatory: balancer-clone:promote addresses:start
 END
 
-crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
-cibadmin --patch --xml-file patch.xml
+push_configuration

@@ -6,23 +6,12 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 : "${sync_interface:=}" "${sync_id:=1}"
 
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node and a head start of 5 s for the active node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 5 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness=100 migration-threshold=3 failure-timeout=10min
+copy_configuration pcs
+enable_fencing 5 "${power[@]}"
+set_resource_defaults 100
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs config="$config" ip_forward=1 \
 	${sync_interface:+"sync_interface=$sync_interface" "sync_id=$sync_id"} \
@@ -35,4 +24,4 @@ pcs -f new.cib resource create addresses ocf:quorate:vip ip="$address $gateway" 
 pcs -f new.cib constraint colocation add addresses with Promoted balancer-clone
 pcs -f new.cib constraint order promote balancer-clone then start addresses
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

@@ -4,36 +4,21 @@
 # A web site with replicated content and a database on three nodes.
 # Run this script once, on one node. README.md explains the settings.
 set -e
-export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
-
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
 
 service=(port=80 check=http)
 # Port 80 may then redirect, and so may the start page.
 [[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443 check_status=200-399)
 
-# crm commits the other commands if one fails. Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-cibadmin --query >old.cib
-cp old.cib new.cib
+copy_configuration crm
+enable_fencing 0 "${power[@]}"
+set_resource_defaults 100
 
-# Enable fencing, with a device for each node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing crm new.cib 0 "${power[@]}"
-
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-
-# ${NAME@Q} quotes a value, so that crm takes it as it is.
-CIB_file=$work/new.cib crm configure <<END
+crm_configure <<END
 property load-threshold=0%
-rsc_defaults ${defaults:+$defaults:} resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 # Content and web servers
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
@@ -89,5 +74,4 @@ order drain-first Optional: ( nginx-clone visitors-clone address balancer databa
 order move-first Optional: ( address:start balancer:start database:start ) nginx-clone:stop symmetrical=false
 END
 
-crm_diff --no-version --original old.cib --new new.cib >patch.xml || (($? == 1)) # 1: the files differ
-cibadmin --patch --xml-file patch.xml
+push_configuration

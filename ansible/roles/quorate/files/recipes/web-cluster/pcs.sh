@@ -6,31 +6,18 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+. ./shared-steps.sh
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
-
-nginx=systemd:nginx
-[[ -d /run/systemd/system ]] || nginx=ocf:heartbeat:nginx
 
 service=(port=80 check=http)
 # Port 80 may then redirect, and so may the start page.
 [[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443 check_status=200-399)
 
-# Edit a copy of the configuration, and push only the difference.
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
-pcs cluster cib old.cib
-cp old.cib new.cib
-
-# Enable fencing, with a device for each node.
-PATH=$PATH:/usr/libexec/quorate bash add-fencing pcs new.cib 0 "${power[@]}"
+copy_configuration pcs
+enable_fencing 0 "${power[@]}"
+set_resource_defaults 100
 
 pcs -f new.cib property set load-threshold=0%
-# pcs and crm name their sets of resource defaults differently. Update the last one, which takes precedence.
-defaults=$(cibadmin --query --xpath '//rsc_defaults/meta_attributes[not(rule)][last()]' 2>/dev/null |
-	grep -oP '<meta_attributes[^>]* id="\K[^"]+') || true
-pcs -f new.cib resource defaults ${defaults:+set} update ${defaults:+"$defaults" meta} \
-	resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 # Content and web servers
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
@@ -86,4 +73,4 @@ pcs -f new.cib constraint order set nginx-clone visitors-clone address balancer 
 pcs -f new.cib constraint order set address balancer database sequential=false action=start \
 	set nginx-clone action=stop setoptions id=move-first kind=Optional symmetrical=false
 
-pcs cluster cib-push new.cib diff-against=old.cib
+push_configuration

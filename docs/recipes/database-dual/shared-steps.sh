@@ -1,0 +1,1 @@
+../../../ansible/roles/quorate/files/recipes/shared-steps.sh
