@@ -61,8 +61,8 @@ static void pass_report_install_error(struct sync_pass *p)
 /* Returns whether the comparison by size and time has found no difference at the path. */
 static bool path_matches_source(const struct sync_pass *p, const char *path)
 {
-	return !changes_find(&p->differing_paths, path) &&
-	       !changes_find_removed_parent(&p->differing_paths, path);
+	return !changes_find(&p->comparison.differing_paths, path) &&
+	       !changes_find_removed_parent(&p->comparison.differing_paths, path);
 }
 
 /* Starts a pull. The next step runs when ops->done() has called pass_on_pull_done(). */
@@ -171,7 +171,7 @@ static bool file_synced_before_upgrade(const struct sync_pass *p, const struct f
 
 	if (statx_time_ns(e->st.stx_ctime) > p->pre_upgrade_synced_until_ns)
 		return false;
-	obsolete = changes_find_removed_parent(&p->differing_paths, e->path);
+	obsolete = changes_find_removed_parent(&p->comparison.differing_paths, e->path);
 	return !obsolete || (!entry_open(p->installer.top_fd, obsolete->path, &root) &&
 			     statx_time_ns(root.st.stx_ctime) <= p->pre_upgrade_synced_until_ns);
 }
@@ -202,7 +202,7 @@ static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *s
 	if (equal && entry_is_file(e) && p->receipt_context->unclean_shutdown &&
 	    !position_is_after(&p->receipt_context->flushed_position, stamp)) {
 		changes_add(&p->ctx->pass_history->content_unverified_files, CHANGE_FILE, e->path);
-		changes_add(&p->differing_paths, CHANGE_FILE, e->path);
+		changes_add(&p->comparison.differing_paths, CHANGE_FILE, e->path);
 	}
 }
 
@@ -260,12 +260,13 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
 	p->paths_done++;
 	p->result.found_differences = true;
 	p->top_dir_differs = p->top_dir_differs || !*item->path;
-	if (item->kind != CHANGE_DELETED || !changes_find(&p->differing_paths, item->path))
-		changes_add(&p->differing_paths, item->kind, item->path);
+	if (item->kind != CHANGE_DELETED ||
+	    !changes_find(&p->comparison.differing_paths, item->path))
+		changes_add(&p->comparison.differing_paths, item->kind, item->path);
 	if (item->hard_link_to) {
-		changes_add(&p->differing_paths, CHANGE_FILE, item->hard_link_to);
-		changes_add(&p->transfer.hard_linked_paths, CHANGE_FILE, item->hard_link_to);
-		changes_add(&p->transfer.hard_linked_paths, CHANGE_FILE, item->path);
+		changes_add(&p->comparison.differing_paths, CHANGE_FILE, item->hard_link_to);
+		changes_add(&p->comparison.hard_linked_paths, CHANGE_FILE, item->hard_link_to);
+		changes_add(&p->comparison.hard_linked_paths, CHANGE_FILE, item->path);
 	}
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_DELETED &&
@@ -300,11 +301,11 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 	struct sync_pass *p = data;
 	const size_t extra = p->local_path_count;
 	const bool complete = outcome_has_usable_results(result->outcome) &&
-			      !p->differing_paths.needs_full_sync;
+			      !p->comparison.differing_paths.needs_full_sync;
 
 	p->paths_done = 0;
 	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
-	p->transfer.comparison_had_skips = result->paths_skipped;
+	p->comparison.had_skips = result->paths_skipped;
 	/* rsync also counts the top directory */
 	p->result.source_path_count = result->source_path_count ? result->source_path_count - 1 : 0;
 	p->local_path_count += p->result.source_path_count > result->locally_missing_count ?
@@ -413,7 +414,7 @@ static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 		return PASS_CHOOSE_CHECKSUM_FILES;
 	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
 	if (reason == CHECKSUM_MAYBE_CONFLICT)
-		changes_add(&p->transfer.conflict_candidates, CHANGE_FILE, e->path);
+		changes_add(&p->comparison.conflict_candidates, CHANGE_FILE, e->path);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
@@ -423,7 +424,7 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 
 	if (item->over_max_size)
 		large_files_add(p->options.large_files, item->path,
-				changes_find(&p->transfer.conflict_candidates, item->path) ?
+				changes_find(&p->comparison.conflict_candidates, item->path) ?
 					LARGE_FILES_CAUSE_VERIFY :
 					LARGE_FILES_CAUSE_MAY_DIFFER,
 				NULL);
@@ -460,8 +461,9 @@ static void pass_request_top_dir_attributes(struct sync_pass *p)
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
 
 	walk_start(&walk, p->installer.top_fd, "", p->ctx->filter);
-	if (walk_next_replicated(&walk) && !changes_find(&p->differing_paths, walk.entry.path))
-		changes_add(&p->differing_paths,
+	if (walk_next_replicated(&walk) &&
+	    !changes_find(&p->comparison.differing_paths, walk.entry.path))
+		changes_add(&p->comparison.differing_paths,
 			    entry_is_directory(&walk.entry) ? CHANGE_DIRECTORY : CHANGE_FILE,
 			    walk.entry.path);
 }
@@ -476,7 +478,7 @@ static enum pass_step pass_merge_announced_paths(struct sync_pass *p)
 	path = p->options.announced_paths->items[p->announced_path_index++].path;
 	if (path_matches_source(p, path) && !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
-		changes_add(&p->differing_paths, CHANGE_FILE, path);
+		changes_add(&p->comparison.differing_paths, CHANGE_FILE, path);
 	return PASS_MERGE_ANNOUNCED_PATHS;
 }
 
@@ -501,7 +503,7 @@ static enum pass_step pass_merge_unverified_files(struct sync_pass *p)
 		return PASS_MERGE_UNVERIFIED_FILES;
 	changes_add(&p->still_unverified_files, CHANGE_FILE, path);
 	if (equal && !entry_is_open_for_writing(&e))
-		changes_add(&p->differing_paths, CHANGE_FILE, path);
+		changes_add(&p->comparison.differing_paths, CHANGE_FILE, path);
 	return PASS_MERGE_UNVERIFIED_FILES;
 }
 
@@ -665,9 +667,10 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 
 	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
-	    t->skipped_large_files.needs_full_sync || t->conflict_candidates.needs_full_sync ||
+	    t->skipped_large_files.needs_full_sync ||
+	    p->comparison.conflict_candidates.needs_full_sync ||
 	    t->symlink_or_type_changes.needs_full_sync || t->to_delete.needs_full_sync ||
-	    t->failed_paths.needs_full_sync || t->hard_linked_paths.needs_full_sync)
+	    t->failed_paths.needs_full_sync || p->comparison.hard_linked_paths.needs_full_sync)
 		record_failure(p, OUTCOME_FAILED, "out of memory");
 	if (in_slot && (t->retry_paths.count || t->symlink_or_type_changes.count))
 		(void)installer_set_error(&p->installer, "install",
@@ -684,15 +687,14 @@ static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 {
 	struct fault fault = FAULT_INIT;
-	const long long started = p->transfer.started_ns;
 	struct changes moved = CHANGES_INIT(0);
 
 	changes_move(&moved, &p->transfer.moved_files);
 	p->result.repaired_path_count = 0; /* only what the comparison finds counts */
 	p->options.full_pass = true;
+	deletions_release(&p->deletions);
 	transfer_release(&p->transfer);
 	transfer_init(p);
-	p->transfer.started_ns = started;
 	changes_move(&p->transfer.moved_files, &moved);
 	if (pass_open_installer(p, &fault))
 		record_failure(p, OUTCOME_FAILED, fault.reason);
@@ -701,15 +703,15 @@ static enum pass_step pass_upgrade_to_full(struct sync_pass *p)
 
 static enum pass_step pass_check_deletion_limits(struct sync_pass *p)
 {
-	if (deletions_collect_next(&p->transfer.deletions))
+	if (deletions_collect_next(&p->deletions))
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
-		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
+		deletions_evaluate_full_pass(&p->deletions, p->local_path_count,
 					     (size_t)p->result.source_path_count);
-	else if (!deletions_ok_without_full_pass(&p->transfer.deletions))
+	else if (!deletions_ok_without_full_pass(&p->deletions))
 		return pass_upgrade_to_full(p);
-	p->result.deletions_toward_limit = p->transfer.deletions.deletions_toward_limit;
-	p->result.old_app_release_deletions = p->transfer.deletions.old_app_release_deletions;
+	p->result.deletions_toward_limit = p->deletions.deletions_toward_limit;
+	p->result.old_app_release_deletions = p->deletions.old_app_release_deletions;
 	return PASS_PLAN_SYMLINKS_AND_DELETES;
 }
 
@@ -743,8 +745,8 @@ static void pass_run(void *data)
 		[PASS_INSTALL] = transfer_install,
 		[PASS_CONFIRM_DELETIONS] = pass_confirm_deletions,
 		[PASS_CHECK_DELETION_LIMITS] = pass_check_deletion_limits,
-		[PASS_PLAN_SYMLINKS_AND_DELETES] = transfer_plan_symlinks_and_deletes,
-		[PASS_SYMLINKS_AND_DELETES] = transfer_symlinks_and_deletes,
+		[PASS_PLAN_SYMLINKS_AND_DELETES] = cutover_plan,
+		[PASS_SYMLINKS_AND_DELETES] = cutover_apply,
 		[PASS_SWITCH_SNAPSHOT] = pass_switch_snapshot,
 		[PASS_SAVE_SNAPSHOT_CONFLICTS] = pass_save_snapshot_conflicts,
 		[PASS_PRUNE_SNAPSHOTS] = pass_prune_snapshots,
@@ -781,8 +783,12 @@ void pass_kill(struct sync_pass **pass)
 	loop_timer_clear(&p->call_done_timer);
 	snapshot_walk_release(&p->snapshot_walk);
 	installer_close(&p->installer); /* it borrows a path of the transfer */
+	cutover_release(&p->cutover);
+	deletions_release(&p->deletions);
 	transfer_release(&p->transfer);
-	changes_clear(&p->differing_paths);
+	changes_clear(&p->comparison.differing_paths);
+	changes_clear(&p->comparison.conflict_candidates);
+	changes_clear(&p->comparison.hard_linked_paths);
 	changes_clear(&p->checksum_files);
 	changes_clear(&p->still_unverified_files);
 	walk_release(&p->walk);
@@ -799,10 +805,10 @@ static void pass_report_held_deletions(struct sync_pass *p)
 	if (!outcome_has_usable_results(result->outcome))
 		return;
 	result->withheld_deletions =
-		p->transfer.deletions.withheld_deletions + p->installer.conflicts_left_in_place;
-	if (p->transfer.deletions.withheld_deletions)
+		p->deletions.withheld_deletions + p->installer.conflicts_left_in_place;
+	if (p->deletions.withheld_deletions)
 		(void)snprintf(result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
-			       "%s", p->transfer.deletions.hold_reason);
+			       "%s", p->deletions.hold_reason);
 	else if (p->installer.conflicts_left_in_place)
 		(void)snprintf(
 			result->deletion_hold_reason, sizeof(result->deletion_hold_reason),
@@ -867,7 +873,7 @@ static void pass_finish(void *data)
 	pass_report_failed_paths(p);
 	result->was_full_pass = p->options.full_pass;
 	result->deleted_count = p->installer.deleted_count;
-	result->deferred_paths = &p->transfer.deferred_paths;
+	result->deferred_paths = &p->cutover.deferred_paths;
 	p->done(result, p->callback_data);
 }
 
@@ -892,6 +898,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 				.snapshot_to_prune = BUF_INIT,
 				.snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
+	cutover_init(p);
 	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);
 	loop_timer_init(&p->call_done_timer, ctx->loop, pass_finish, p);
 	r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_init_layout(config->directory, fault) :

@@ -32,7 +32,7 @@ struct pass_large_file_options {
 struct pass_options {
 	bool full_pass;
 	bool ignore_delete_limits; /* the administrator has allowed deletions over the limit, once */
-	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
+	/* links and deletions may wait for further announcements (rsync/target/cutover.c) */
 	bool may_defer_links_and_deletes;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool break_hard_links;

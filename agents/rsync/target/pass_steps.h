@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state of a running pass, shared by the three files that implement its steps. A step handles one
+ * The state of a running pass, shared by the files that implement its steps. A step handles one
  * entry per call, and returns the step to run next. Functions are documented at their definitions.
  */
 #pragma once
@@ -35,7 +35,8 @@ struct rename_origins {
 struct transfer_item {
 	struct staged_basis basis;
 	bool seeded;
-	bool transfer_started; /* rsync has started to transfer its content */
+	bool transfer_started;	 /* rsync has started to transfer its content */
+	bool attributes_updated; /* rsync has changed only the attributes of the basis */
 	/* the renamed file used as the basis; NULL if the basis has the same path */
 	const struct rename_origin *renamed_from;
 };
@@ -95,30 +96,45 @@ struct deletions {
 	struct pass_history *heir;
 };
 
+/* What a full pass has found. It is empty in a batch. */
+struct comparison {
+	struct changes differing_paths;
+	struct changes conflict_candidates; /* a difference in checksum makes them conflicts */
+	struct changes hard_linked_paths;   /* they must share inodes */
+	bool had_skips; /* it may have listed the contents of a renamed directory as deleted */
+};
+
 struct transfer {
 	const struct daemon_context *ctx;
-	struct pass_history *past_passes;
 	struct installer *installer;
 	const struct pass_options *options;
 	struct pass_result *result;
-	const struct changes *changed_paths; /* announced, or found by a comparison */
+	const struct comparison *comparison;
+	const struct changes *changed_paths; /* announced, or found by the comparison */
 
+	/* Select. */
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
-	struct changes chunk_paths;	/* the part of `requested_paths` for the next pull */
+	struct rename_origins rename_origins;
+	struct dir_walk walk;
+	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
+	bool has_new_files;
+	size_t changed_path_index, subtree_scan_index, rename_match_index;
+
+	/* Seed, pull and install. */
+	struct changes chunk_paths; /* the part of `requested_paths` for the next pull */
+	size_t next_path_to_seed;
+	bool seeding_hard_links; /* the last chunk, which contains the hard-linked paths */
 	struct changes listed_by_rsync;
-	struct changes attribute_only_paths; /* listed, and rsync changed only their attributes */
-	struct changes skipped_large_files;  /* listed, but too large for a pass */
-	struct changes conflict_candidates;  /* a difference in checksum makes them conflicts */
-	struct changes hard_linked_paths; /* the comparison has found that they must share inodes */
-	bool seeding_hard_links;	  /* the last chunk, which contains those */
-	/* the comparison may have listed the contents of a renamed directory as deleted */
-	bool comparison_had_skips;
+	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 	bool top_dir_itemized;
 	bool pull_results_usable; /* the last pull has handled every path that is not in `failed_paths` */
 	bool pull_had_errors;
 
-	/* Results. */
+	size_t confirm_deletion_index;
+
+	/* What is left to do. */
+	struct changes skipped_large_files;	/* listed, but too large for this pass */
 	struct changes symlink_or_type_changes; /* staged symbolic links and changes of type */
 	struct changes to_delete;   /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
@@ -126,35 +142,38 @@ struct transfer {
 	struct changes failed_paths;
 	size_t paths_hidden_by_mounts; /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
+};
 
-	struct deletions deletions;    /* of `to_delete` */
-	struct changes deferred_paths; /* links and deletions that are left to a later pass */
+struct cutover {
+	const struct daemon_context *ctx;
+	struct installer *installer;
+	const struct pass_options *options;
+	const struct comparison *comparison;
+	struct transfer *transfer;
+	struct deletions *deletions;
+	long long started_ns; /* of the pass, from clock_ns(CLOCK_MONOTONIC) */
 
-	long long started_ns;		       /* from clock_ns(CLOCK_MONOTONIC) */
+	/* What decides whether a link or deletion waits. */
 	char *resolved_directory;	       /* owned */
 	struct changes pending_new_paths;      /* including their parents */
 	struct changes needed_by_old_symlinks; /* by links that are still to be switched */
-	struct changes symlink_or_type_handled;
-	const struct change
-		*change_being_installed; /* one of those, until its result is recorded */
-	bool change_replaces_entry;
-	size_t missing_set_index,
-		missing_path_index; /* positions in the paths that have not arrived */
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
 	struct changes symlink_targets_to_delete;
+	struct dir_walk walk;
 	bool scanning_symlinks; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
+	size_t unannounced_root_index;
+	size_t missing_set_index, missing_path_index; /* in the paths that have not arrived */
 
-	struct rename_origins rename_origins;
-	struct dir_walk walk;
-	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
-	bool has_new_files;
-	size_t changed_path_index, subtree_scan_index, rename_match_index, next_path_to_seed,
-		confirm_deletion_index, unannounced_root_index, symlink_or_type_index, remove_index;
-	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
+	struct changes symlink_or_type_handled;
+	const struct change *change_being_installed; /* until its result is recorded */
+	bool change_replaces_entry;
+	size_t symlink_or_type_index, remove_index;
+
+	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
@@ -199,7 +218,7 @@ struct sync_pass {
 	int64_t pre_upgrade_synced_until_ns;
 	struct buf directory; /* path of the directory that it works on */
 
-	struct changes differing_paths;	       /* found by a comparison */
+	struct comparison comparison;
 	struct changes checksum_files;	       /* the current chunk */
 	struct changes still_unverified_files; /* replaces history.content_unverified_files */
 	size_t unverified_file_index;	       /* position in the latter */
@@ -214,6 +233,8 @@ struct sync_pass {
 
 	struct installer installer;
 	struct transfer transfer;
+	struct deletions deletions; /* of transfer.to_delete */
+	struct cutover cutover;
 	struct snapshot_walk snapshot_walk;
 	long snapshots_to_keep;	      /* old snapshots; 0 to free space */
 	struct buf snapshot_to_prune; /* path of the snapshot that is being pruned, or "" */
@@ -225,7 +246,7 @@ struct sync_pass {
 	struct pass_result result;
 };
 
-/* The steps and pull callbacks in transfer.c, which pass.c calls. */
+/* The steps and pull callbacks in transfer.c. */
 void transfer_init(struct sync_pass *p);
 void transfer_release(struct transfer *t);
 uint64_t transfer_file_size_limit(const struct transfer *t);
@@ -235,9 +256,16 @@ void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
 enum pass_step transfer_install(struct sync_pass *p);
 enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p);
-enum pass_step transfer_plan_symlinks_and_deletes(struct sync_pass *p);
-enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);
+void transfer_record_result(struct transfer *t, enum change_kind kind, const char *path,
+			    bool existed, int result);
+bool transfer_is_large_local_file(const struct transfer *t, const char *path);
+
+/* The steps in cutover.c. */
+void cutover_init(struct sync_pass *p);
+void cutover_release(struct cutover *cut);
+enum pass_step cutover_plan(struct sync_pass *p);
+enum pass_step cutover_apply(struct sync_pass *p);
 
 /* The deletion guard, in deletions.c. */
 bool deletions_collect_next(struct deletions *d);

@@ -85,7 +85,7 @@ struct sync_target {
 
 	struct changes pending_paths; /* announced, but not yet part of a pass */
 	struct changes paths_in_pass;
-	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
+	struct changes deferred_paths; /* links and deletions that wait (rsync/target/cutover.c) */
 	/* The deferred paths that keep the copy before `overdue_sequence`; see target_advance_position(). */
 	struct changes overdue_paths;
 	uint64_t overdue_sequence;

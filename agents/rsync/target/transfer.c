@@ -8,8 +8,9 @@
  *  3. Pull: rsync updates the staging directory, and lists every path that the source has.
  *  4. Install the directories and files. The displaced version goes to the trash or becomes a conflict.
  *  5. Confirm the deletion of each path that a pull has neither listed nor reported as failed.
- *  6. Guard: approve or hold these deletions (rsync/target/deletions.c).
- *  7. Symlinks and deletes: switch the symbolic links, and then delete.
+ *
+ * The guard then approves or holds these deletions (rsync/target/deletions.c), and the cutover switches the
+ * symbolic links and deletes (rsync/target/cutover.c).
  *
  * Steps 2 to 4 repeat for each chunk of the paths, which bounds both the extra disk space and the
  * work that is lost when a pass is interrupted. A large file is skipped in step 3, and takes steps 1
@@ -17,7 +18,6 @@
  */
 
 #include <errno.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -27,34 +27,30 @@
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
-#include "rsync/state/trusted_path.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass_steps.h"
 
 #define TRANSFER_CHUNK_PATHS_MIN 4
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define COUNT_AS_REPAIR_MIN_AGE_NS 60000000000LL
-#define SYMLINK_OR_DELETE_GRACE_MS 2000
 #define RENAME_CANDIDATES_MAX 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAME_MATCH_ANY_NAME_MIN_BYTES (1U << 20)
 
 void transfer_init(struct sync_pass *p)
 {
-	struct transfer *t = &p->transfer;
-
-	*t = (struct transfer){.ctx = p->ctx,
-			       .past_passes = p->ctx->pass_history,
-			       .installer = &p->installer,
-			       .options = &p->options,
-			       .result = &p->result,
-			       .changed_paths = p->options.full_pass ? &p->differing_paths :
-								       p->options.announced_paths,
-			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
-	t->deletions = (struct deletions){.installer = &p->installer,
+	p->transfer = (struct transfer){.ctx = p->ctx,
+					.installer = &p->installer,
+					.options = &p->options,
+					.result = &p->result,
+					.comparison = &p->comparison,
+					.changed_paths = p->options.full_pass ?
+								 &p->comparison.differing_paths :
+								 p->options.announced_paths};
+	p->deletions = (struct deletions){.installer = &p->installer,
 					  .options = &p->options,
-					  .subtree_roots = &t->to_delete,
-					  .moved_files = &t->moved_files,
+					  .subtree_roots = &p->transfer.to_delete,
+					  .moved_files = &p->transfer.moved_files,
 					  .limit_classes = BUF_INIT};
 }
 
@@ -62,24 +58,13 @@ void transfer_release(struct transfer *t)
 {
 	changes_clear(&t->requested_paths);
 	changes_clear(&t->chunk_paths);
-	changes_clear(&t->hard_linked_paths);
 	changes_clear(&t->listed_by_rsync);
-	changes_clear(&t->attribute_only_paths);
 	changes_clear(&t->skipped_large_files);
 	changes_clear(&t->symlink_or_type_changes);
 	changes_clear(&t->to_delete);
 	changes_clear(&t->moved_files);
 	changes_clear(&t->retry_paths);
-	changes_clear(&t->conflict_candidates);
 	changes_clear(&t->failed_paths);
-	changes_clear(&t->deferred_paths);
-	changes_clear(&t->pending_new_paths);
-	changes_clear(&t->needed_by_old_symlinks);
-	changes_clear(&t->symlink_or_type_handled);
-	changes_clear(&t->unannounced_deletions);
-	changes_clear(&t->symlink_targets_to_delete);
-	deletions_release(&t->deletions);
-	free(TAKE_PTR(t->resolved_directory));
 	free(TAKE_PTR(t->items));
 	for (size_t i = 0; i < t->rename_origins.count; i++)
 		free(t->rename_origins.items[i].path);
@@ -95,7 +80,7 @@ void transfer_release(struct transfer *t)
  */
 uint64_t transfer_file_size_limit(const struct transfer *t)
 {
-	return t->hard_linked_paths.count && !t->options->disk_was_full ?
+	return t->comparison->hard_linked_paths.count && !t->options->disk_was_full ?
 		       0 :
 		       large_files_size_threshold(t->options->large_files);
 }
@@ -340,7 +325,7 @@ static bool belongs_to_hard_link_chunk(const struct transfer *t, const struct ch
 
 	if (!t->ctx->config->hard_links)
 		return false;
-	return !t->options->full_pass || changes_find(&t->hard_linked_paths, c->path) ||
+	return !t->options->full_pass || changes_find(&t->comparison->hard_linked_paths, c->path) ||
 	       (c->kind == CHANGE_FILE && !entry_open(t->installer->top_fd, c->path, &live) &&
 		entry_is_file(&live) && live.st.stx_nlink > 1);
 }
@@ -366,7 +351,8 @@ enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 		return PASS_SEED_STAGING_DIR;
 	item->seeded = true;
 	/* A queued large file would otherwise be transferred twice. */
-	if (c->kind == CHANGE_FILE && t->hard_linked_paths.count && !transfer_file_size_limit(t))
+	if (c->kind == CHANGE_FILE && t->comparison->hard_linked_paths.count &&
+	    !transfer_file_size_limit(t))
 		large_files_cancel_path(t->options->large_files, c->path);
 	seed_basis_file(t, c, item);
 	changes_add(&t->chunk_paths, c->kind, c->path);
@@ -390,10 +376,12 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 	p->paths_done = t->listed_by_rsync.count;
 	if (item->over_max_size)
 		changes_add(&t->skipped_large_files, item->kind, item->path);
-	if (item->attributes_only)
-		changes_add(&t->attribute_only_paths, item->kind, item->path);
-	if (wanted && item->needs_transfer)
-		t->items[wanted - t->requested_paths.items].transfer_started = true;
+	if (wanted) {
+		struct transfer_item *state = &t->items[wanted - t->requested_paths.items];
+
+		state->transfer_started |= item->needs_transfer;
+		state->attributes_updated |= item->attributes_only;
+	}
 }
 
 void transfer_on_path_failed(const struct change *c, void *data)
@@ -438,8 +426,9 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 		       NULL;
 }
 
-static void record_result(struct transfer *t, enum change_kind kind, const char *path, bool existed,
-			  int result)
+/* Records the result of the installer for a path, which `existed` here before or not. */
+void transfer_record_result(struct transfer *t, enum change_kind kind, const char *path,
+			    bool existed, int result)
 {
 	if (result < 0)
 		changes_add(&t->failed_paths, kind, path);
@@ -447,7 +436,7 @@ static void record_result(struct transfer *t, enum change_kind kind, const char 
 		return;
 	t->result->transferred_count++;
 	if (!existed && !t->options->full_pass && !t->options->large_file_options.work_dir_name)
-		history_record_path_arrival(t->past_passes, path);
+		history_record_path_arrival(t->ctx->pass_history, path);
 }
 
 static void transfer_install_directory(struct transfer *t, const struct fs_entry *live)
@@ -465,10 +454,10 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	}
 	r = install_directory(t->installer, live->path);
 	t->result->repaired_path_count += r > 0 && entry_is_directory(live);
-	record_result(t, CHANGE_DIRECTORY, live->path, live->st.stx_mode, r);
+	transfer_record_result(t, CHANGE_DIRECTORY, live->path, live->st.stx_mode, r);
 }
 
-static bool is_large_local_file(const struct transfer *t, const char *path)
+bool transfer_is_large_local_file(const struct transfer *t, const char *path)
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
@@ -481,7 +470,7 @@ static void note_paths_large_file_replaces(struct transfer *t, const struct fs_e
 	const char *origin = transfer_rename_origin(t, live->path);
 
 	/* The rename cannot be verified yet, but a small file is certainly not the origin. */
-	if (origin && is_large_local_file(t, origin))
+	if (origin && transfer_is_large_local_file(t, origin))
 		changes_add(&t->moved_files, CHANGE_FILE, origin);
 	if (entry_is_directory(live))
 		changes_add(&t->to_delete, CHANGE_DELETED, live->path);
@@ -499,7 +488,7 @@ static void transfer_install_unchanged_basis(struct transfer *t, const struct fs
 	if (t->pull_had_errors && item->transfer_started) {
 		changes_add(&t->failed_paths, CHANGE_FILE, live->path);
 	} else if (!item->renamed_from) {
-		const bool updated = changes_find(&t->attribute_only_paths, live->path);
+		const bool updated = item->attributes_updated;
 
 		if (t->pull_results_usable || item->basis.was_replicated)
 			install_mark_basis_verified(t->installer, &item->basis, staged, updated);
@@ -537,21 +526,21 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 	if (staged->st.stx_ino == transfer_find_item(t, live->path)->basis.inode) {
 		transfer_install_unchanged_basis(t, staged, live);
 	} else if (link_or_special_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->past_passes->symlink_or_delete_grace_starts, live->path);
+		path_times_drop(&t->ctx->pass_history->symlink_or_delete_grace_starts, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
 		changes_add(&t->symlink_or_type_changes, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
 			changes_add(&t->to_delete, CHANGE_FILE, live->path);
 	} else {
 		if (t->options->large_file_options.change_unannounced ||
-		    changes_find(&t->conflict_candidates, live->path))
+		    changes_find(&t->comparison->conflict_candidates, live->path))
 			install_mark_conflict_if_ambiguous(t->installer, staged, live);
 		t->result->repaired_path_count +=
 			live->st.stx_mode &&
 			statx_time_ns(staged->st.stx_mtime) <
 				clock_ns(FILE_TIME_CLOCK) - COUNT_AS_REPAIR_MIN_AGE_NS;
-		record_result(t, CHANGE_FILE, live->path, live->st.stx_mode,
-			      install_entry(t->installer, live->path));
+		transfer_record_result(t, CHANGE_FILE, live->path, live->st.stx_mode,
+				       install_entry(t->installer, live->path));
 	}
 }
 
@@ -613,7 +602,7 @@ enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p)
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.count_untracked_files = p->revalidates_receipts &&
+	p->deletions.count_untracked_files = p->revalidates_receipts &&
 					     !p->options.may_have_unique_files;
 	if (t->confirm_deletion_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
@@ -633,450 +622,6 @@ enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p)
 	    !(parent && changes_find(&t->requested_paths, parent) && source_lacks(t, parent)))
 		changes_add(&t->to_delete, CHANGE_DELETED, c->path);
 	return PASS_CONFIRM_DELETIONS;
-}
-
-/* 7. Symlinks and deletes ---------------------------------------------------------------------- */
-
-/*
- * The last part of a pass, after all additions: first symbolic links and changes of type, then
- * deletions. It defers those that would make content unreachable for a while:
- *
- *  - a link whose destination is still incomplete here
- *  - the deletion of the directory to which a deferred or newly announced link currently points
- *  - the deletion of a large file while large files are in transit, since it may have been renamed
- *  - any deletion while the source has changes that it has not announced yet, for the same reason
- *
- * Waiting for announcements is bounded by pass_options.may_defer_links_and_deletes, since a busy source always has
- * unannounced changes. A pass does not see the source at one instant, so three more rules apply
- * regardless of that bound:
- *
- *  - An unannounced deletion that may break a link waits for one more pass, because the source may
- *    have switched the link meanwhile. After a full pass, that pass reads the link again.
- *  - A working link whose change is found by a full pass, or past that bound, has a grace period. It
- *    is not switched for SYMLINK_OR_DELETE_GRACE_MS, so that the announcements of its new destination can arrive.
- *  - So has the deletion of a path that vanished before it could be pulled, since a parent may have been
- *    renamed. If paths vanished or failed during a comparison, this applies to all unannounced deletions:
- *    rsync takes a directory that vanishes before it is read for an empty one.
- */
-
-/*
- * Entries are installed in these phases, so that a symbolic link is installed after the links that
- * it points to or through.
- */
-enum final_install_phase {
-	FINAL_INSTALL_DIRECTORIES, /* directories that replace a file or a link */
-	FINAL_INSTALL_NEW_SYMLINKS,
-	FINAL_INSTALL_REMAINING,
-	FINAL_INSTALL_PHASE_COUNT,
-};
-
-static void add_parent_paths(struct changes *set, const char *path)
-{
-	AUTO_FREE char *part = strdup(path);
-
-	for (char *end = part ? strrchr(part, '/') : NULL; end; end = strrchr(part, '/')) {
-		*end = '\0';
-		if (!changes_find(set, part))
-			changes_add(set, CHANGE_DIRECTORY, part);
-	}
-}
-
-/* Marks the path and its parents, unless some version of it exists here. */
-static void add_pending_new_path(struct transfer *t, const char *path)
-{
-	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
-
-	if (!entry_open(t->installer->top_fd, path, &live))
-		return;
-	changes_add(&t->pending_new_paths, CHANGE_FILE, path);
-	add_parent_paths(&t->pending_new_paths, path);
-}
-
-static void add_pending_new_paths(struct transfer *t, const struct changes *changes)
-{
-	for (size_t i = 0; i < changes->count; i++)
-		if (changes->items[i].kind != CHANGE_DELETED)
-			add_pending_new_path(t, changes->items[i].path);
-}
-
-/*
- * Resolves a symbolic link as if it were already installed. If its destination does not exist, the
- * path is cut after the first missing component. Returns that path relative to the top, which the
- * caller frees, or NULL if it is outside the replicated directory.
- */
-static char *resolve_symlink_target(const struct transfer *t, const struct fs_entry *link,
-				    bool *ret_dangling)
-{
-	const char *directory = t->ctx->config->directory;
-	AUTO_BUF struct buf path = BUF_INIT, resolved = BUF_INIT;
-	char text[PATH_MAX + 1] = "";
-	AUTO_FREE char *real = NULL;
-	const char *missing = NULL;
-
-	if (!t->resolved_directory || !entry_is_symlink(link) ||
-	    readlinkat(link->parent_fd, link->name, text, PATH_MAX) < 0)
-		return NULL;
-	if (*text != '/')
-		buf_addf(&path, "%s/%.*s%s", t->resolved_directory,
-			 (int)(strlen(link->path) - strlen(link->name)), link->path, text);
-	else if (path_is_within(text, directory)) /* resolved_directory may be the next snapshot */
-		buf_addf(&path, "%s%s", t->resolved_directory, text + strlen(directory));
-	else
-		buf_adds(&path, text);
-	while (!(real = realpath(path.data, NULL))) {
-		char *slash = strrchr(path.data, '/');
-
-		if (!slash)
-			return NULL;
-		*slash = '\0';
-		missing = slash + 1;
-	}
-	*ret_dangling = missing != NULL;
-	buf_addf(&resolved, "%s%s%s", real, missing ? "/" : "", missing ? missing : "");
-	if (!path_is_within(resolved.data, t->resolved_directory) ||
-	    resolved.length == strlen(t->resolved_directory))
-		return NULL;
-	return strdup(resolved.data + strlen(t->resolved_directory) + 1);
-}
-
-/*
- * Returns the path that must remain for an installed link to keep working: its destination, or the deleted
- * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
- * Returns NULL if the entry is not a working link into the replicated directory.
- */
-static char *path_needed_by_symlink(const struct transfer *t, const struct fs_entry *live)
-{
-	bool dangling = false;
-	AUTO_FREE char *destination = resolve_symlink_target(t, live, &dangling);
-	const struct change *root;
-
-	if (!destination || dangling)
-		return NULL;
-	root = changes_find_topmost_covering(&t->to_delete, destination);
-	return root ? strdup(root->path) : TAKE_PTR(destination);
-}
-
-/* Defers the deletions that would break the installed entry, if it is a symbolic link. */
-static void protect_symlink_target(struct transfer *t, const struct fs_entry *live)
-{
-	AUTO_FREE char *needed = path_needed_by_symlink(t, live);
-
-	if (needed)
-		changes_add(&t->needed_by_old_symlinks, CHANGE_DIRECTORY, needed);
-}
-
-/*
- * Examines one more deletion, and collects it if it was neither announced nor deferred before. Returns false
- * after the last. It collects none if a later pass would apply them differently: without the administrator's
- * permission, or without knowing that a deployment has replaced the content.
- */
-static bool find_next_unannounced_deletion(struct transfer *t)
-{
-	const struct change *root;
-
-	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
-	    t->deletions.replaced_by_deployment || t->unannounced_root_index == t->to_delete.count)
-		return false;
-	root = &t->to_delete.items[t->unannounced_root_index++];
-	if (root->kind != CHANGE_DELETED ||
-	    changes_has(t->options->announced_paths, CHANGE_DELETED, root->path) ||
-	    changes_has(t->options->mid_pass_changes, CHANGE_DELETED, root->path) ||
-	    changes_find(&t->past_passes->deferred_deletions, root->path) ||
-	    !changes_find(&t->deletions.entries, root->path))
-		return true;
-	changes_add(&t->unannounced_deletions, CHANGE_DELETED, root->path);
-	add_parent_paths(&t->unannounced_deletions, root->path);
-	return true;
-}
-
-static bool may_wait_for_more_files(const struct transfer *t)
-{
-	return t->options->may_defer_links_and_deletes && !t->deletions.replaced_by_deployment;
-}
-
-/* Marks one more path that has not arrived. Returns false if none was left. */
-static bool add_next_missing_path(struct transfer *t)
-{
-	const struct changes *sets[] = {&t->retry_paths, &t->skipped_large_files, &t->failed_paths,
-					t->options->failed_paths};
-	const size_t marked = t->pending_new_paths.count;
-	const struct changes *set;
-	const struct change *c;
-
-	if (t->missing_set_index == ARRAY_SIZE(sets) ||
-	    (!t->symlink_or_type_changes.count && !t->deletions.entries.count))
-		return false;
-	set = sets[t->missing_set_index];
-	if (!set || t->missing_path_index >= set->count) {
-		t->missing_set_index++;
-		t->missing_path_index = 0;
-		return true;
-	}
-	c = &set->items[t->missing_path_index++];
-	if (c->kind != CHANGE_DELETED)
-		add_pending_new_path(t, c->path);
-	if (set == &t->retry_paths && t->pending_new_paths.count > marked &&
-	    may_wait_for_more_files(t))
-		t->expects_more_files = true;
-	return true;
-}
-
-/* A large file that exists here, such as a busy log, could defer a deletion indefinitely. */
-static bool has_skipped_new_large_file(const struct transfer *t)
-{
-	for (size_t i = 0; i < t->skipped_large_files.count; i++)
-		if (!is_large_local_file(t, t->skipped_large_files.items[i].path))
-			return true;
-	return false;
-}
-
-/* Step 7 replaces history.deferred_deletions with the deletions that it defers. */
-static void plan_deferrals(struct transfer *t, const char *directory)
-{
-	const struct pass_options *options = t->options;
-	const struct changes *newer = options->mid_pass_changes;
-	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
-	struct large_files_status large;
-	const char *path;
-
-	t->scanning_symlinks = options->full_pass && t->unannounced_deletions.count;
-	if (t->scanning_symlinks)
-		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
-	changes_clear(&t->past_passes->deferred_deletions);
-	changes_add_all(&t->deferred_paths, &t->retry_paths);
-	if (!t->symlink_or_type_changes.count && !t->deletions.entries.count)
-		return;
-	t->resolved_directory = trusted_path_resolve(directory);
-	/* Links that were announced during the pass keep their destinations until the next one. */
-	for (size_t i = 0; newer && i < newer->count; i++)
-		if (!entry_open(t->installer->top_fd, newer->items[i].path, &live))
-			protect_symlink_target(t, &live);
-	if (options->may_defer_links_and_deletes && newer)
-		add_pending_new_paths(t, newer);
-	t->expects_more_files =
-		may_wait_for_more_files(t) &&
-		(t->path_vanished || t->pending_new_paths.count ||
-		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
-	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
-		add_pending_new_path(t, path);
-	large = large_files_get_status(options->large_files);
-	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_files_outstanding = (large.missing_count || has_skipped_new_large_file(t)) &&
-				     !large.failing;
-}
-
-enum pass_step transfer_plan_symlinks_and_deletes(struct sync_pass *p)
-{
-	struct transfer *t = &p->transfer;
-
-	if ((t->symlink_or_type_changes.count && deletions_index_next_held(&t->deletions)) ||
-	    find_next_unannounced_deletion(t))
-		return PASS_PLAN_SYMLINKS_AND_DELETES;
-	plan_deferrals(t, p->directory.data);
-	return PASS_SYMLINKS_AND_DELETES;
-}
-
-/* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
-static void start_symlink_or_delete_grace(const struct transfer *t, const char *path)
-{
-	const struct changes *paths = t->options->announced_paths;
-
-	if (!path_times_get(&t->past_passes->symlink_or_delete_grace_starts, path) ||
-	    !(paths->needs_full_sync || changes_find(paths, path)))
-		path_times_set(&t->past_passes->symlink_or_delete_grace_starts, path,
-			       clock_ns(CLOCK_MONOTONIC),
-			       clock_ns(CLOCK_MONOTONIC) - DEPLOYMENT_TIMEOUT_S * NS_PER_SEC);
-}
-
-/* Returns whether the path's grace period had not ended when the pass started, and reports that. */
-static bool symlink_or_delete_in_grace(const struct transfer *t, const char *path)
-{
-	const long long start =
-		path_times_get(&t->past_passes->symlink_or_delete_grace_starts, path);
-	const bool lasts = start && t->started_ns < start + SYMLINK_OR_DELETE_GRACE_MS * NS_PER_MS;
-
-	t->result->symlink_or_delete_waiting = t->result->symlink_or_delete_waiting || lasts;
-	return lasts;
-}
-
-/*
- * Returns whether a working link keeps its old destination for now. A batch with may_defer_links_and_deletes needs no grace
- * period for an announced link, because the source announces a release before the link to it.
- */
-static bool symlink_switch_must_wait(const struct transfer *t, const struct fs_entry *live,
-				     const char *destination)
-{
-	const struct pass_options *options = t->options;
-	bool dangling = false;
-	AUTO_FREE char *current = resolve_symlink_target(t, live, &dangling);
-
-	if (!options->mid_pass_changes || !current || dangling || !strcmp(current, destination))
-		return false;
-	if (options->full_pass || !options->may_defer_links_and_deletes)
-		start_symlink_or_delete_grace(t, live->path);
-	return symlink_or_delete_in_grace(t, live->path);
-}
-
-static bool install_must_wait(struct transfer *t, const struct fs_entry *staged,
-			      const struct fs_entry *live)
-{
-	const struct pass_options *options = t->options;
-	bool dangling = false;
-	AUTO_FREE char *destination = resolve_symlink_target(t, staged, &dangling);
-
-	if (entry_is_directory(live) && t->expects_more_files)
-		return true;
-	if (!destination)
-		return false;
-	if (symlink_switch_must_wait(t, live, destination))
-		return true;
-	/*
-	 * A full comparison may see the link to a newly deployed directory although it has listed
-	 * only part of that directory.
-	 */
-	return changes_find(&t->pending_new_paths, destination) ||
-	       (options->may_defer_links_and_deletes && live->st.stx_mode &&
-		(dangling || options->full_pass || t->expects_more_files));
-}
-
-static void try_symlink_or_type_change(struct transfer *t, const struct change *change,
-				       enum final_install_phase phase)
-{
-	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
-	bool exists;
-
-	if (changes_find(&t->symlink_or_type_handled, change->path) ||
-	    (phase == FINAL_INSTALL_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
-		return;
-	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
-	if (phase == FINAL_INSTALL_NEW_SYMLINKS && exists)
-		return;
-	changes_add(&t->symlink_or_type_handled, change->kind, change->path);
-	if (entry_is_directory(&live) && deletions_any_held_within(&t->deletions, change->path))
-		return;
-	if (!entry_open(t->installer->staging_fd, change->path, &staged) &&
-	    install_must_wait(t, &staged, &live)) {
-		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
-		add_pending_new_path(t, change->path);
-		protect_symlink_target(t, &live);
-		return;
-	}
-	t->change_being_installed = change;
-	t->change_replaces_entry = live.st.stx_mode != 0;
-	install_start_entry(t->installer, change->path);
-}
-
-static void finish_symlink_or_type_change(struct transfer *t)
-{
-	const struct change *change = TAKE_PTR(t->change_being_installed);
-	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
-	const int r = t->installer->entry_result;
-
-	record_result(t, change->kind, change->path, t->change_replaces_entry, r);
-	if (r < 0) {
-		add_pending_new_path(t, change->path);
-		if (!entry_open(t->installer->top_fd, change->path, &live))
-			protect_symlink_target(t, &live);
-	} else if (r) {
-		path_times_drop(&t->past_passes->symlink_or_delete_grace_starts, change->path);
-	}
-}
-
-/* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
-static void defer_link_if_target_deleted(struct transfer *t, const struct fs_entry *live)
-{
-	AUTO_FREE char *needed = NULL;
-
-	if (!entry_is_symlink(live) || changes_find_topmost_covering(&t->to_delete, live->path))
-		return;
-	needed = path_needed_by_symlink(t, live);
-	if (!needed || !changes_find(&t->unannounced_deletions, needed))
-		return;
-	start_symlink_or_delete_grace(t, live->path);
-	changes_add(&t->symlink_targets_to_delete, CHANGE_DIRECTORY, needed);
-	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
-}
-
-/*
- * Returns whether the deletion is unannounced and a link may point to it. A batch assumes such a link,
- * because searching the whole directory would cost too much.
- */
-static bool deletion_may_break_symlink(const struct transfer *t, const char *root)
-{
-	return changes_has(&t->unannounced_deletions, CHANGE_DELETED, root) &&
-	       (!t->options->full_pass ||
-		changes_find_topmost_covering(&t->symlink_targets_to_delete, root));
-}
-
-static bool deletion_may_be_rename(const struct transfer *t, const char *root)
-{
-	/* A large file that replaces a directory has not vanished. */
-	if (!t->options->mid_pass_changes || t->options->ignore_delete_limits ||
-	    t->deletions.replaced_by_deployment || changes_find(&t->skipped_large_files, root))
-		return false;
-	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
-	    (t->comparison_had_skips &&
-	     changes_has(&t->unannounced_deletions, CHANGE_DELETED, root)))
-		start_symlink_or_delete_grace(t, root);
-	return symlink_or_delete_in_grace(t, root);
-}
-
-static void remove_path_or_defer(struct transfer *t, const char *path)
-{
-	struct installer *in = t->installer;
-	const struct change *root = changes_find_topmost_covering(&t->to_delete, path);
-	int r;
-
-	if (!root)
-		return;
-	if (root->kind == CHANGE_DELETED) {
-		if (deletion_may_be_rename(t, root->path) || t->expects_more_files ||
-		    changes_find_topmost_covering(&t->needed_by_old_symlinks, path) ||
-		    deletion_may_break_symlink(t, root->path) ||
-		    (t->large_files_outstanding &&
-		     !changes_find(&t->skipped_large_files, root->path) &&
-		     is_large_local_file(t, path)))
-			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
-		else if ((r = installer_remove_path(in, path,
-						    changes_find(&t->moved_files, path))) > 0)
-			path_times_drop(&t->past_passes->path_arrival_times, path);
-		else if (r)
-			changes_add(&t->failed_paths, CHANGE_DELETED, root->path);
-	}
-	if (changes_find(&t->deferred_paths, root->path))
-		changes_add(&t->past_passes->deferred_deletions, CHANGE_DELETED, path);
-}
-
-enum pass_step transfer_symlinks_and_deletes(struct sync_pass *p)
-{
-	struct transfer *t = &p->transfer;
-	const size_t count = t->symlink_or_type_changes.count;
-	const struct deletions *d = &t->deletions;
-
-	if (add_next_missing_path(t))
-		return PASS_SYMLINKS_AND_DELETES;
-	if (t->change_being_installed) {
-		finish_symlink_or_type_change(t);
-	} else if (count && t->symlink_or_type_index < FINAL_INSTALL_PHASE_COUNT * count) {
-		try_symlink_or_type_change(
-			t, &t->symlink_or_type_changes.items[t->symlink_or_type_index % count],
-			(enum final_install_phase)(t->symlink_or_type_index / count));
-		t->symlink_or_type_index++;
-	} else if (t->scanning_symlinks) {
-		if (walk_is_seeking_replicated(&t->walk))
-			return PASS_SYMLINKS_AND_DELETES;
-		t->scanning_symlinks = walk_next_replicated(&t->walk);
-		if (t->scanning_symlinks)
-			defer_link_if_target_deleted(t, &t->walk.entry);
-	} else if (t->remove_index < d->entries.count) {
-		const size_t i = d->entries.count - ++t->remove_index;
-
-		if (d->limit_classes.data[i] != DELETION_HELD)
-			remove_path_or_defer(t, d->entries.items[i].path);
-	} else {
-		return PASS_SWITCH_SNAPSHOT;
-	}
-	return PASS_SYMLINKS_AND_DELETES;
 }
 
 /* Queues the skipped large files. Called last, so that their parent directories exist. */
