@@ -337,6 +337,7 @@ void installer_close(struct installer *in)
 		dir_replacement_finish(in);
 	in->ctx = NULL;
 	walk_release(&in->replacement.walk);
+	walk_release(&in->new_tree.walk);
 	walk_release(&in->conflict_store_walk);
 	conflicts_release_sets(&in->older_conflict_sets);
 	removal_release(&in->removal);
@@ -699,6 +700,13 @@ static void install_set_selinux_label(const struct fs_entry *staged, const struc
 	selinux_copy_label(fd, old < 0 ? live->parent_fd : old, NULL);
 }
 
+static void issue_receipts(const struct installer *in, const struct fs_entry *e)
+{
+	receipts_add(in->receipts_fd, e);
+	if (in->ctx->receipt_context)
+		inode_receipt_set(e, &in->ctx->receipt_context->source_lineage.position);
+}
+
 /* A directory at the path starts a replacement, unless its contents are `backed_up` already. */
 static int install_staged_entry(struct installer *in, const char *path, bool backed_up)
 {
@@ -726,9 +734,7 @@ static int install_staged_entry(struct installer *in, const char *path, bool bac
 	if (!in->ctx->config->xattrs && selinux_has_label(live.parent_fd))
 		install_set_selinux_label(&staged, &live, !r);
 	arriving = staged;
-	receipts_add(in->receipts_fd, &arriving);
-	if (in->ctx->receipt_context)
-		inode_receipt_set(&arriving, &in->ctx->receipt_context->source_lineage.position);
+	issue_receipts(in, &arriving);
 	if (!r)
 		r = replace_live_entry(in, &staged, &live);
 	else if (r == -ENOENT && live.parent_fd >= 0)
@@ -794,6 +800,57 @@ int install_entry(struct installer *in, const char *path)
 	return in->entry_result;
 }
 
+/* Returns false for an entry that needs more than its receipts: a link may have to wait, and a hook must run. */
+static bool new_tree_add_entry(struct installer *in, const struct fs_entry *e)
+{
+	if ((!entry_is_file(e) && !entry_is_directory(e)) ||
+	    hooks_expect_change(in->ctx->hooks, e->path))
+		return false;
+	issue_receipts(in, e);
+	if (entry_is_directory(e) && in->initial_sync_done)
+		receipts_mark_new_directory(in->receipts_fd, e->path);
+	in->new_tree.entry_count++;
+	return true;
+}
+
+/* A moved directory does not inherit a group, a default ACL or an SELinux label from its new parent. */
+static bool parent_has_inheritance(const struct installer *in, const struct fs_entry *live)
+{
+	return !in->ctx->config->preserve_owner || flistxattr(live->parent_fd, NULL, 0) > 0;
+}
+
+void install_start_new_tree(struct installer *in, const char *path)
+{
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
+
+	in->entry_result = in->new_tree.entry_count = 0;
+	if (entry_open(in->staging_fd, path, &staged) || !entry_is_directory(&staged) ||
+	    entry_open(in->top_fd, path, &live) != -ENOENT || live.parent_fd < 0 ||
+	    parent_has_inheritance(in, &live) || !new_tree_add_entry(in, &staged))
+		return;
+	in->new_tree.path = path;
+	walk_start(&in->new_tree.walk, in->staging_fd, path, in->ctx->filter);
+}
+
+static void new_tree_step(struct installer *in)
+{
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT, live = FS_ENTRY_INIT;
+	struct new_tree *tree = &in->new_tree;
+
+	if (walk_is_seeking(&tree->walk))
+		return;
+	if (walk_next(&tree->walk)) {
+		if (!tree->walk.excluded && new_tree_add_entry(in, &tree->walk.entry))
+			return;
+	} else if (!tree->walk.error && !entry_open(in->staging_fd, tree->path, &staged) &&
+		   entry_open(in->top_fd, tree->path, &live) == -ENOENT &&
+		   !rename_entry_noreplace(&staged, &live)) {
+		in->entry_result = tree->entry_count;
+	}
+	tree->path = NULL;
+	walk_release(&tree->walk);
+}
+
 bool installer_step(struct installer *in)
 {
 	if (!in->ctx)
@@ -802,6 +859,8 @@ bool installer_step(struct installer *in)
 		install_measure_conflicts_step(in);
 	else if (in->replacement.phase != DIR_REPLACE_NONE)
 		dir_replacement_step(in);
+	else if (in->new_tree.path)
+		new_tree_step(in);
 	else
 		return removal_step(&in->removal);
 	return true;

@@ -59,6 +59,13 @@ struct dir_replacement {
 	struct dir_walk walk;
 };
 
+/* A staged directory whose entries get their receipts, before it is moved into place as a whole. */
+struct new_tree {
+	const char *path; /* borrowed; NULL if there is none */
+	struct dir_walk walk;
+	int entry_count;
+};
+
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
@@ -72,6 +79,7 @@ struct installer {
 	struct dir_walk conflict_store_walk;
 	uint64_t measured_conflict_bytes;
 	struct dir_replacement replacement;
+	struct new_tree new_tree;
 	struct removal removal;
 
 	/* Set by the caller. */
@@ -79,7 +87,7 @@ struct installer {
 	bool initial_sync_done;
 
 	/* Results. */
-	int entry_result; /* of install_start_entry() */
+	int entry_result; /* of install_start_entry() or install_start_new_tree() */
 	size_t conflicts_saved;
 	size_t deleted_count;
 	size_t conflicts_left_in_place; /* local files that stay in place because the conflict store is full */
@@ -95,7 +103,7 @@ int installer_open(struct installer *in, const struct daemon_context *ctx, const
 void installer_close(struct installer *in);
 
 /*
- * Does one step of the work that grows with a directory: measuring the conflict store, replacing a
+ * Does one step of the work that grows with a directory: measuring the conflict store, replacing or adding a
  * directory, or removing staged entries. Returns false if there was none. Call it until then before
  * the next operation.
  */
@@ -115,6 +123,12 @@ int install_entry(struct installer *in, const char *path);
  * borrowed until then, and the result is left in `entry_result`.
  */
 void install_start_entry(struct installer *in, const char *path);
+
+/*
+ * Makes installer_step() move a staged directory to a free name, with its contents. The path is borrowed until
+ * then. `entry_result` is the number of installed entries, or 0 if they must be installed one by one.
+ */
+void install_start_new_tree(struct installer *in, const char *path);
 
 /*
  * Removes one entry. A directory that is not empty stays, which is not an error. A file that was

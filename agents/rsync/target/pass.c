@@ -76,6 +76,7 @@ static void pass_start_pull(struct sync_pass *p, enum pull_kind kind, const stru
 		.staging_fd = p->installer.staging_fd,
 		.list_replaced_on_source = p->step == PASS_LIST_REPLACED_ON_SOURCE,
 		.paths = paths,
+		.recursive = p->step == PASS_PULL && p->transfer.stage == TRANSFER_NEW_TREES,
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -94,6 +95,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	p->pull = NULL;
 	p->transfer.pull_results_usable = outcome_has_usable_results(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
+	p->transfer.pull_had_skips = result->paths_skipped;
 	record_failure(p, result->outcome, result->failure_reason);
 	pass_run(p);
 }
@@ -642,7 +644,8 @@ static void pass_on_files_staged(void *data)
 {
 	struct slice slice = slice_start();
 	struct sync_pass *p = data;
-	bool more = !p->stopping && !p->transfer.skipped_large_files.count;
+	bool more = !p->stopping && !p->transfer.skipped_large_files.count &&
+		    p->transfer.stage != TRANSFER_NEW_TREES;
 
 	p->transfer.pull_results_usable = p->transfer.pull_had_errors = false;
 	while (more && slice_take_step(&slice))
@@ -657,7 +660,7 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 					    .done = pass_on_pull_done};
 
 	pass_start_pull(p, PULL_FETCH_PATHS, &p->transfer.chunk_paths, &ops);
-	return p->pull ? PASS_INSTALL : PASS_END;
+	return p->pull ? PASS_INSTALL_TREES : PASS_END;
 }
 
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
@@ -722,7 +725,7 @@ static bool pass_can_continue(const struct sync_pass *p)
 		return true;
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->stopping && p->step != PASS_END &&
-	       (p->step == PASS_INSTALL || outcome_has_usable_results(p->result.outcome));
+	       (p->step == PASS_INSTALL_TREES || p->step == PASS_INSTALL || outcome_has_usable_results(p->result.outcome));
 }
 
 /* Runs steps until one waits for a child or the slice ends. Each step returns the next one. */
@@ -742,6 +745,7 @@ static void pass_run(void *data)
 		[PASS_COPY_SNAPSHOT] = pass_copy_snapshot,
 		[PASS_SEED_STAGING_DIR] = transfer_seed_staging_dir,
 		[PASS_PULL] = pass_pull_chunk,
+		[PASS_INSTALL_TREES] = transfer_install_trees,
 		[PASS_INSTALL] = transfer_install,
 		[PASS_CONFIRM_DELETIONS] = pass_confirm_deletions,
 		[PASS_CHECK_DELETION_LIMITS] = pass_check_deletion_limits,

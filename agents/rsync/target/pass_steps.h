@@ -104,6 +104,13 @@ struct comparison {
 	bool had_skips; /* it may have listed the contents of a renamed directory as deleted */
 };
 
+/* Each stage goes through the requested paths, and forms chunks of those that are left for it. */
+enum transfer_stage {
+	TRANSFER_NEW_TREES, /* directories that are missing here, with all their contents */
+	TRANSFER_SINGLE_PATHS,
+	TRANSFER_HARD_LINKS, /* one chunk */
+};
+
 struct transfer {
 	const struct daemon_context *ctx;
 	struct installer *installer;
@@ -124,12 +131,16 @@ struct transfer {
 	/* Seed, pull and install. */
 	struct changes chunk_paths; /* the part of `requested_paths` for the next pull */
 	size_t next_path_to_seed;
-	bool seeding_hard_links; /* the last chunk, which contains the hard-linked paths */
+	enum transfer_stage stage;
+	size_t next_tree_index;		 /* in `chunk_paths` */
+	const char *tree_being_installed; /* its root, until the result is recorded */
+	struct changes installed_trees;	 /* the roots of those that one rename has installed */
 	struct changes listed_by_rsync;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 	bool top_dir_itemized;
 	bool pull_results_usable; /* the last pull has handled every path that is not in `failed_paths` */
 	bool pull_had_errors;
+	bool pull_had_skips; /* some paths have vanished or failed */
 
 	size_t confirm_deletion_index;
 
@@ -189,8 +200,9 @@ enum pass_step {
 	PASS_SELECT_PATHS,
 	PASS_REMOVE_UNFINISHED_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
 	PASS_COPY_SNAPSHOT,		 /* creates the new snapshot */
-	PASS_SEED_STAGING_DIR, /* this step and the next two repeat for each chunk of paths */
+	PASS_SEED_STAGING_DIR, /* this step and the next three repeat for each chunk of paths */
 	PASS_PULL,
+	PASS_INSTALL_TREES,
 	PASS_INSTALL,
 	PASS_CONFIRM_DELETIONS,
 	PASS_CHECK_DELETION_LIMITS,
@@ -254,6 +266,7 @@ enum pass_step transfer_select_paths(struct sync_pass *p);
 enum pass_step transfer_seed_staging_dir(struct sync_pass *p);
 void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_rsync_item(const struct rsync_output_item *item, void *data);
+enum pass_step transfer_install_trees(struct sync_pass *p);
 enum pass_step transfer_install(struct sync_pass *p);
 enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);

@@ -206,13 +206,31 @@ static void pull_add_attribute_args(const struct rsync_config *config, struct bu
 		ARGV_ADD(argv, "--hard-links", "--no-inc-recursive");
 }
 
+static bool run_is_recursive(const struct pull *pull)
+{
+	return pull->options.kind == PULL_SCAN_DIFFERENCES ||
+	       (pull->options.recursive &&
+		(pull->current_run == PULL_RUN_SUM_SIZES || pull->current_run == PULL_RUN_BY_MTIME));
+}
+
+static void pull_add_recursion_args(const struct filter *filter, struct buf *argv)
+{
+	ARGV_ADD(argv, "--recursive");
+	for (size_t i = 0; i < filter->count; i++) {
+		const struct filter_rule *rule = &filter->rules[i];
+
+		ARGV_ADDF(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
+			  rule->directories_only ? "/" : "");
+	}
+}
+
 static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 {
 	static const char *const words[][5] = {
 		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
 		[PULL_FETCH_PATHS] = {"--ignore-missing-args", "--sparse", "-ii", "--info=stats1"},
 		/* A pass confirms each deletion, so an unreadable directory need not hide them all. */
-		[PULL_SCAN_DIFFERENCES] = {"--recursive", "--stats", "--delete", "--ignore-errors"},
+		[PULL_SCAN_DIFFERENCES] = {"--stats", "--delete", "--ignore-errors"},
 		[PULL_COMPARE_CHECKSUMS] = {"--ignore-missing-args", "-ii"},
 		[PULL_MEASURE_SIZES] = {"--ignore-missing-args"},
 	};
@@ -227,7 +245,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 	argv_add_all(argv, words[options->kind]);
 	if (pull->current_run == PULL_RUN_SUM_SIZES || options->kind != PULL_FETCH_PATHS) {
 		ARGV_ADD(argv, "--dry-run");
-	} else {
+	} else if (!options->recursive) { /* for new trees, these options only cost time */
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
 		ARGV_ADD(argv, options->pass_options->large_file_options.work_dir_name ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
@@ -265,13 +283,8 @@ static int build_argv(struct pull *pull, uint64_t bytes)
 	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
 	if (pull->options.kind != PULL_SCAN_DIFFERENCES)
 		ARGV_ADD(argv, "--files-from=-", "--from0");
-	for (size_t i = 0; pull->options.kind == PULL_SCAN_DIFFERENCES && i < ctx->filter->count;
-	     i++) {
-		const struct filter_rule *rule = &ctx->filter->rules[i];
-
-		ARGV_ADDF(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
-			  rule->directories_only ? "/" : "");
-	}
+	if (run_is_recursive(pull))
+		pull_add_recursion_args(ctx->filter, argv);
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
@@ -387,9 +400,18 @@ static void pull_add_to_file_list(struct pull *pull, const char *path)
 
 static void request_paths_not_itemized(struct pull *pull)
 {
-	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
-		if (pull->path_progress[i] == PULL_PATH_NOT_ITEMIZED)
-			pull_add_to_file_list(pull, pull->options.paths->items[i].path);
+	const struct changes *paths = pull->options.paths;
+	const char *root = NULL;
+
+	for (size_t i = 0; paths && i < paths->count; i++) {
+		const char *path = paths->items[i].path;
+
+		if (pull->path_progress[i] != PULL_PATH_NOT_ITEMIZED ||
+		    (root && path_is_within(path, root)))
+			continue;
+		pull_add_to_file_list(pull, path);
+		root = run_is_recursive(pull) ? path : NULL;
+	}
 }
 
 /* Requests the next chunk of the files that look equal. Returns their total size. */
@@ -457,9 +479,9 @@ static int pull_prepare_next_run(struct pull *pull)
 		pull->outcome = OUTCOME_DONE;
 		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
-		request_paths_not_itemized(pull);
 		if (!ensure_snapshot_disk_space(pull))
 			pull->current_run = PULL_RUN_FIND_MISSING;
+		request_paths_not_itemized(pull);
 	} else if ((bytes = add_checksum_batch_to_list(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {

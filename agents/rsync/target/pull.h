@@ -20,6 +20,7 @@ struct pull;
 
 /* The limit for a list of paths. rsync checks each received name against the whole list, in quadratic time. */
 #define PULL_CHUNK_PATHS 1000
+#define PULL_RECURSIVE_CHUNK_PATHS 5000 /* including the contents of the listed directories */
 
 enum pull_kind {
 	PULL_FETCH_PATHS,	/* transfers the listed paths */
@@ -35,6 +36,8 @@ struct pull_options {
 	int staging_fd;	       /* PULL_FETCH_PATHS: descriptor of the staging directory */
 	bool list_replaced_on_source; /* PULL_FETCH_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
+	/* PULL_FETCH_PATHS: the list consists of whole directory trees, of which rsync gets only the roots */
+	bool recursive;
 	uint64_t max_file_size;	     /* larger files are skipped; 0: no limit */
 };
 

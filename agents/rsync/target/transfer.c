@@ -14,7 +14,8 @@
  *
  * Steps 2 to 4 repeat for each chunk of the paths, which bounds both the extra disk space and the
  * work that is lost when a pass is interrupted. A large file is skipped in step 3, and takes steps 1
- * to 4 in a pass of its own.
+ * to 4 in a pass of its own. A directory that a comparison has found missing is pulled recursively and
+ * installed by one rename, which takes less than half the time of handling its files one by one.
  */
 
 #include <errno.h>
@@ -31,6 +32,8 @@
 #include "rsync/target/pass_steps.h"
 
 #define TRANSFER_CHUNK_PATHS_MIN 4
+/* A smaller directory is not pulled recursively, so that a chunk has at most PULL_CHUNK_PATHS roots. */
+#define TRANSFER_TREE_PATHS_MIN (PULL_RECURSIVE_CHUNK_PATHS / PULL_CHUNK_PATHS)
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define COUNT_AS_REPAIR_MIN_AGE_NS 60000000000LL
 #define RENAME_CANDIDATES_MAX 64 /* most deleted files examined per path suffix */
@@ -58,6 +61,7 @@ void transfer_release(struct transfer *t)
 {
 	changes_clear(&t->requested_paths);
 	changes_clear(&t->chunk_paths);
+	changes_clear(&t->installed_trees);
 	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->skipped_large_files);
 	changes_clear(&t->symlink_or_type_changes);
@@ -330,24 +334,76 @@ static bool belongs_to_hard_link_chunk(const struct transfer *t, const struct ch
 		entry_is_file(&live) && live.st.stx_nlink > 1);
 }
 
+/* Returns the number of consecutive paths within the one at `first`, counting up to one more than a chunk. */
+static size_t count_tree_paths(const struct changes *paths, size_t first)
+{
+	size_t count = 1;
+
+	while (count <= PULL_RECURSIVE_CHUNK_PATHS && first + count < paths->count &&
+	       path_is_within(paths->items[first + count].path, paths->items[first].path))
+		count++;
+	return count;
+}
+
+/*
+ * Only a comparison shows the size of a tree; after an announcement it may also contain unfinished files.
+ * Renamed and hard-linked files need a basis, and a full disk needs small chunks.
+ */
+static bool may_pull_new_trees(const struct transfer *t)
+{
+	return t->options->full_pass && !t->rename_origins.count && !t->ctx->config->hard_links &&
+	       !t->options->disk_was_full;
+}
+
+/* A tree that is larger than a chunk is pulled by its subdirectories. */
+static enum pass_step add_new_tree_to_chunk(struct transfer *t)
+{
+	const struct change *c = &t->requested_paths.items[t->next_path_to_seed];
+	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+	size_t count = 0;
+
+	if (c->kind == CHANGE_DIRECTORY &&
+	    entry_open(t->installer->top_fd, c->path, &live) == -ENOENT)
+		count = count_tree_paths(&t->requested_paths, t->next_path_to_seed);
+	if (count < TRANSFER_TREE_PATHS_MIN || count > PULL_RECURSIVE_CHUNK_PATHS) {
+		t->next_path_to_seed++;
+		return PASS_SEED_STAGING_DIR;
+	}
+	if (t->chunk_paths.count + count > PULL_RECURSIVE_CHUNK_PATHS)
+		return PASS_PULL;
+	for (; count; count--, c++) {
+		t->items[t->next_path_to_seed++].seeded = true;
+		changes_add(&t->chunk_paths, c->kind, c->path);
+	}
+	return PASS_SEED_STAGING_DIR;
+}
+
+static enum pass_step end_stage(struct transfer *t)
+{
+	if (t->chunk_paths.count)
+		return PASS_PULL;
+	if (t->stage == (t->ctx->config->hard_links ? TRANSFER_HARD_LINKS : TRANSFER_SINGLE_PATHS))
+		return PASS_CONFIRM_DELETIONS;
+	t->stage++;
+	t->next_path_to_seed = 0;
+	return PASS_SEED_STAGING_DIR;
+}
+
 enum pass_step transfer_seed_staging_dir(struct sync_pass *p)
 {
 	struct transfer *t = &p->transfer;
 	struct transfer_item *item;
 	const struct change *c;
 
-	if (!t->seeding_hard_links && chunk_is_full(t))
-		return PASS_PULL;
-	if (t->next_path_to_seed >= t->requested_paths.count && t->ctx->config->hard_links &&
-	    !t->seeding_hard_links) {
-		t->seeding_hard_links = true;
-		t->next_path_to_seed = 0;
-	}
 	if (t->next_path_to_seed >= t->requested_paths.count)
-		return t->chunk_paths.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
+		return end_stage(t);
+	if (t->stage == TRANSFER_NEW_TREES)
+		return may_pull_new_trees(t) ? add_new_tree_to_chunk(t) : end_stage(t);
+	if (t->stage == TRANSFER_SINGLE_PATHS && chunk_is_full(t))
+		return PASS_PULL;
 	c = &t->requested_paths.items[t->next_path_to_seed];
 	item = &t->items[t->next_path_to_seed++];
-	if (item->seeded || (!t->seeding_hard_links && belongs_to_hard_link_chunk(t, c)))
+	if (item->seeded || (t->stage == TRANSFER_SINGLE_PATHS && belongs_to_hard_link_chunk(t, c)))
 		return PASS_SEED_STAGING_DIR;
 	item->seeded = true;
 	/* A queued large file would otherwise be transferred twice. */
@@ -544,6 +600,12 @@ static void transfer_install_file(struct transfer *t, const struct fs_entry *sta
 	}
 }
 
+/* The source may have added a path to its directory since the comparison. */
+static bool is_in_installed_tree(const struct transfer *t, const char *path)
+{
+	return t->installed_trees.count && changes_find_topmost_covering(&t->installed_trees, path);
+}
+
 /* New names come first: in a log rotation, the old content must arrive before it is overwritten. */
 static void transfer_install_path(struct transfer *t, const struct change *c, bool overwrite)
 {
@@ -554,6 +616,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	int r, found;
 
 	if (overwrite != (item->basis.inode && !item->renamed_from && !directory) ||
+	    is_in_installed_tree(t, c->path) ||
 	    filter_excludes_path(in->ctx->filter, c->path, directory) ||
 	    (!directory && changes_find(&t->failed_paths, c->path)))
 		return;
@@ -574,6 +637,41 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 		transfer_install_directory(t, &live);
 	else
 		transfer_install_file(t, &staged, &live);
+}
+
+/* Creates the missing parents of a new tree, which rsync has staged with it. */
+static void install_parents(struct transfer *t, const char *path)
+{
+	for (const char *slash = strchr(path, '/'); slash; slash = strchr(slash + 1, '/')) {
+		AUTO_FREE char *parent = strndup(path, (size_t)(slash - path));
+		AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+
+		if (parent && entry_open(t->installer->top_fd, parent, &live) == -ENOENT)
+			transfer_install_directory(t, &live);
+	}
+}
+
+/* Whatever this step leaves in the staging directory is installed entry by entry in the next. */
+enum pass_step transfer_install_trees(struct sync_pass *p)
+{
+	struct transfer *t = &p->transfer;
+	const char *root = TAKE_PTR(t->tree_being_installed);
+
+	if (root && t->installer->entry_result > 0) {
+		t->result->transferred_count += (size_t)t->installer->entry_result;
+		changes_add(&t->installed_trees, CHANGE_DIRECTORY, root);
+		large_files_cancel_path(t->options->large_files, root);
+	}
+	if (t->stage != TRANSFER_NEW_TREES || t->pull_had_errors || t->pull_had_skips ||
+	    t->next_tree_index == t->chunk_paths.count) {
+		t->next_tree_index = 0;
+		return PASS_INSTALL;
+	}
+	t->tree_being_installed = t->chunk_paths.items[t->next_tree_index].path;
+	t->next_tree_index += count_tree_paths(&t->chunk_paths, t->next_tree_index);
+	install_parents(t, t->tree_being_installed);
+	install_start_new_tree(t->installer, t->tree_being_installed);
+	return PASS_INSTALL_TREES;
 }
 
 enum pass_step transfer_install(struct sync_pass *p)
