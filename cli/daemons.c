@@ -291,6 +291,8 @@ const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *nod
 	return node_status_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
+#define RSYNC_EXPOSURE_LIMIT_S 30 /* see rsync/state/exposure.h */
+
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
 /* Adds why a responding replica or target is not following a responding primary or source, if it is not. */
@@ -321,6 +323,10 @@ static void add_replication_problems(const struct resource_state *resource, cons
 		if (instance->running && !strcmp(instance->id, id) &&
 		    !node_status_by_id_or_name(status, xml_child(instance->element, "node")))
 			add_problem(problems, "no status report from %s", instance->node);
+	if (json_array_size(reports) > 1 &&
+	    json_get_number(status, "exposure") > RSYNC_EXPOSURE_LIMIT_S)
+		add_problem(problems, "changes have been only on %s for more than %d s",
+			    json_string_or_empty(primary, "node"), RSYNC_EXPOSURE_LIMIT_S);
 	JSON_EACH(report, reports) {
 		const char *node = json_string_or_empty(report, "node");
 

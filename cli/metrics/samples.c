@@ -294,6 +294,8 @@ static void add_rsync_samples(const struct daemon_sample_context *s, const json_
 		"Whether the safety checks reject the local directory until `quorate rsync accept`.");
 	add_json_sample(s, "rsync_pending_paths", local, "pending",
 			"Changed paths that have not been replicated yet.");
+	add_json_sample(s, "rsync_exposure_seconds", s->status, "exposure",
+			"Age of the oldest change that only the source has.");
 	if (source)
 		return;
 	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),

@@ -194,6 +194,9 @@ static void print_rsync_resource(const json_t *item, struct buf *text)
 	buf_addf(text, " %s", json_string_or_empty(item, "directory"));
 	print_replicas(json_object_get(item, "copies"), text);
 	print_unpromoted_nodes(item, json_object_get(item, "copies"), text);
+	if (json_get_integer(item, "exposure"))
+		buf_addf(text, "; oldest unreplicated change %lld s ago",
+			 json_get_integer(item, "exposure"));
 	JSON_EACH(omission, json_object_get(item, "omitted"))
 		buf_addf(text, "; not replicated on %s: %s", json_string_or_empty(omission, "node"),
 			 json_string_or_empty(omission, "paths"));

@@ -221,9 +221,10 @@ static json_t *summarize_rsync_resource(struct resource_row *row)
 
 	JSON_EACH(node, nodes)
 		json_append(copies, summarize_rsync_target(row, json_string_value(node)));
-	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", row->id, "directory",
+	return json_pack("{s:s, s:s, s:o, s:o, s:O?, s:o*}", "resource", row->id, "directory",
 			 row_parameter(row, "directory"), "node", serving_node(row), "copies",
-			 copies, "omitted", row_unreplicated_paths(row));
+			 copies, "exposure", json_object_get(row->daemon_status, "exposure"),
+			 "omitted", row_unreplicated_paths(row));
 }
 
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */

@@ -12,6 +12,7 @@
 rsync_disk=/var/lib/corosync
 rsync_directories=1000
 rsync_flat=50000
+rsync_import=20000
 rsync_port=1874
 rsync_mounts=$BUILD/bench.mounts
 rsync_filesystem=${FILESYSTEM:-tmpfs}
@@ -38,6 +39,7 @@ need_rsync() {
 inside_rsync() {
 	rsync_set
 	measure 'two nodes in sync' rsync_start
+	measure 'changes during an import' measure_rsync_import
 	measure 'one changed file, default settings' measure_rsync_stock
 	measure 'one changed file' measure_rsync_one
 	measure 'a comparison' measure_rsync_verify
@@ -219,6 +221,34 @@ rsync_start() {
 changes() {
 	lag one "$(seen n1 "$3")" "$(seen n2 "$3")" "$4" "$rsync_directories" |
 		awk -v key="$1" -v who="$2" '{ print key, who, $1 * 1000 }'
+}
+
+import_has_arrived() {
+	[[ $(find "$1" -type f 2>/dev/null | wc -l) == "$rsync_import" ]]
+}
+
+# import_turn WHO: changes one file after another until an import has arrived, and records the longest delay.
+import_turn() {
+	local source target import=import$round
+	source=$(seen n1 "$1") target=$(seen n2 "$1")
+	mkdir "$source/$import" || return
+	lag plant "$source/$import" $((rsync_import / 50)) 0 &
+	until import_has_arrived "$target/$import"; do
+		changes import.wall "$1" "$1" 3 || return
+	done >"$WORK/import"
+	wait $! && sort -g -k 3 "$WORK/import" | tail -n 1 && within 120 stays_idle "$1"
+}
+
+measure_rsync_import() {
+	local round who
+	for ((round = 0; round < 3; round++)); do
+		import_turn peer && import_turn us || return
+	done
+	# The later measurements need the original number of files.
+	for who in us peer; do
+		rm -r "$(seen n1 "$who")"/import? && within 120 stays_idle "$who" || return
+	done
+	on n2 "$BUILD/libexec/quorate-rsync" allow web >/dev/null
 }
 
 # Measures the default debounce, and then turns it off. lsyncd's default is a fixed delay of 15 s.

@@ -51,18 +51,24 @@ static void passed(const struct target_status *facts, bool full, void *data)
 		(void)guard_write_generation_file(here->config->directory, GENERATION, NULL);
 }
 
+static void received(void *data)
+{
+}
+
 static void tell(const struct here *here)
 {
 	struct target_status facts;
 
 	trash_enforce_limits(&here->ctx);
 	facts = target_get_status(here->target);
-	(void)printf("backlog=%s in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
-		     facts.compared && !facts.backlog_s ? "none" :
-		     facts.backlog_s > 2		? "old" :
-							  "young",
-		     facts.in_sync, facts.copy_complete, facts.failing, facts.pending_paths,
-		     (unsigned long long)facts.applied_sequence, facts.error);
+	(void)printf(
+		"received=%llu backlog=%s in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
+		(unsigned long long)facts.received_sequence,
+		facts.compared && !facts.backlog_s ? "none" :
+		facts.backlog_s > 2		   ? "old" :
+						     "young",
+		facts.in_sync, facts.copy_complete, facts.failing, facts.pending_paths,
+		(unsigned long long)facts.applied_sequence, facts.error);
 	(void)fflush(stdout);
 }
 
@@ -139,12 +145,13 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 
 static int follow(struct here *here, struct fault *fault)
 {
+	static const struct target_ops ops = {.on_status = passed, .on_files_received = received};
 	const struct target_local_state basis = {.local_generation = 0};
 	struct followed_source source = {.generation = GENERATION, .port = here->config->port};
 	int r = inet_parse("127.0.0.1", &source.address);
 
 	if (!r)
-		r = target_start(&here->ctx, passed, here, &here->target, fault);
+		r = target_start(&here->ctx, &ops, here, &here->target, fault);
 	if (!r)
 		r = loop_watch(here->ctx.loop, STDIN_FILENO, POLLIN, readable, here);
 	if (r)

@@ -29,6 +29,11 @@ void large_files_after_pass(struct large_files *large_files, bool compared)
 {
 }
 
+uint64_t large_files_size_threshold(const struct large_files *large_files)
+{
+	return LARGE_FILES_THRESHOLD;
+}
+
 size_t large_files_pending_count(const struct large_files *large_files)
 {
 	return scripted_large_files.facts.pending_count;

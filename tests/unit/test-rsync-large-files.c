@@ -71,8 +71,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 {
 	struct sync_pass *pass = &passes[passes[0].runs];
 
-	assert_false(pass->runs || options->full_pass ||
-		     !options->large_file_options.work_dir_name);
+	assert_false(pass->runs || options->full_pass || !options->slot);
 	*pass = (struct sync_pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;

@@ -86,6 +86,7 @@ static void test_node_state_message_round_trip(void **state)
 				      .pending_paths = 3,
 				      .lag_s = 4,
 				      .port = 1873,
+				      .messages_ahead = 258,
 				      .error = "no \x01 way"};
 	struct sync_message d;
 
@@ -99,6 +100,7 @@ static void test_node_state_message_round_trip(void **state)
 	assert_int_equal(d.sender_state.flags, NODE_FLAG_DELETIONS_HELD);
 	assert_int_equal(d.sender_state.pending_paths, 3);
 	assert_int_equal(d.sender_state.lag_s, 4);
+	assert_int_equal(d.sender_state.messages_ahead, 258);
 	assert_int_equal(d.sender_state.port, 1873);
 	assert_true(inet_same_address(&d.sender_state.address, &sent.address));
 	assert_string_equal(d.sender_state.error, "no   way");

@@ -199,6 +199,7 @@ static void passed(const struct target_status *facts, bool full, void *data)
 /* A complete, in-sync target that is idle until the interval expires. */
 static int world_setup(void **state)
 {
+	static const struct target_ops ops = {.on_status = passed};
 	struct world *w = calloc(1, sizeof(*w));
 	struct fault fault = FAULT_INIT;
 
@@ -208,7 +209,7 @@ static int world_setup(void **state)
 	w->ctx.config = &w->config;
 	the_pass.runs = guard_refuses = false;
 	retry = verify = NULL;
-	assert_int_equal(target_start(&w->ctx, passed, NULL, &w->target, &fault), 0);
+	assert_int_equal(target_start(&w->ctx, &ops, NULL, &w->target, &fault), 0);
 	follow(w);
 	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
@@ -284,6 +285,37 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	w->config.full_sync_interval_ms = 10;
 	target_reload(w->target);
 	assert_waits(verify, 10);
+}
+
+static void follow_scanning_source(struct world *w)
+{
+	const struct followed_source source = {.generation = GENERATION, .is_scanning = true};
+
+	target_follow(w->target, NULL, NULL);
+	target_follow(w->target, &source,
+		      &(struct target_local_state){.local_generation = GENERATION});
+	assert_waits(retry, 10000);
+}
+
+static void test_one_comparison_follows_the_scan_of_a_new_source(void **state)
+{
+	struct world *w = *state;
+
+	follow_scanning_source(w);
+	target_on_source_sequence(w->target, 0);
+	assert_false(the_pass.runs);
+	target_on_source_sequence(w->target, 1);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
+	ends_with(OUTCOME_DONE);
+	assert_false(the_pass.runs);
+	assert_true(facts(w).in_sync);
+}
+
+static void test_silent_new_source_is_compared_anyway(void **state)
+{
+	follow_scanning_source(*state);
+	fire(retry);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
 }
 
 static void test_reload_applies_new_list_max(void **state)
@@ -778,6 +810,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_target_transfers_announced_changes_in_batches),
 		WITH_WORLD(test_full_sync_runs_in_every_interval),
+		WITH_WORLD(test_one_comparison_follows_the_scan_of_a_new_source),
+		WITH_WORLD(test_silent_new_source_is_compared_anyway),
 		WITH_WORLD(test_reload_applies_new_list_max),
 		WITH_WORLD(test_reconnecting_to_same_source_starts_full_sync),
 		WITH_WORLD(test_file_renamed_during_sync_is_not_a_failure),

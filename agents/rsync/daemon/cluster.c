@@ -59,6 +59,7 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 	if (from.nodeid != c->instance->nodes.local_id &&
 	    !(message.sender_state.flags & NODE_FLAG_RESENT_FOR_OLD_PEERS)) {
 		node_table_store_state(&c->node_table, from.nodeid, from.pid, &message);
+		exposure_update(&c->exposure, &c->node_table, clock_sec(CLOCK_MONOTONIC));
 		if ((entry = node_table_find(&c->node_table, from.nodeid)))
 			c->ops->on_node_state(entry, c->callback_data);
 	}
@@ -120,6 +121,7 @@ int cluster_send_state(struct cluster *c, const struct lineage *lineage,
 
 	node_table_store_state(&c->node_table, c->instance->nodes.local_id,
 			       peers_self(c->peers).pid, &own);
+	exposure_update(&c->exposure, &c->node_table, clock_sec(CLOCK_MONOTONIC));
 	repeated.flags |= NODE_FLAG_RESENT_FOR_OLD_PEERS;
 	if (!r)
 		r = message_encode_state(lineage->position.generation, lineage->position.sequence,

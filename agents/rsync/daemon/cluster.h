@@ -9,6 +9,7 @@
 
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
+#include "rsync/state/exposure.h"
 #include "rsync/state/node_table.h"
 
 struct fault;
@@ -35,6 +36,7 @@ struct cluster {
 	void *callback_data;
 	struct peers *peers;
 	struct quorum *quorum;
+	struct exposure exposure;
 	struct node_table node_table;
 	long long membership_changed_at; /* in monotonic seconds */
 	bool all_states_received; /* since this daemon joined, every member has sent its state once */

@@ -89,6 +89,11 @@ static const char *copy_problem(const struct node_table_entry *e)
 	return !*problem && source_not_serving ? "changes are not replicated" : problem;
 }
 
+static long long daemon_exposure_s(const struct daemon *d)
+{
+	return exposure_age_s(&d->cluster.exposure, clock_sec(CLOCK_MONOTONIC));
+}
+
 static void print_unreplicated_warnings(const struct unreplicated_scan *scan, struct buf *text)
 {
 	if (scan->paths_warning.length)
@@ -110,6 +115,9 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	if (*status.obstacle && strcmp(status.obstacle, status.message) != 0)
 		buf_addf(text, "  %s\n", status.obstacle);
 	print_unreplicated_warnings(&d->instance.unreplicated_scan, text);
+	if (daemon_exposure_s(d))
+		buf_addf(text, "  the oldest change that only the source has is %lld s old\n",
+			 daemon_exposure_s(d));
 	if (d->local_source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n",
 			 source.watcher_status.watches, source.watcher_status.memory_bytes / 1024,
@@ -180,7 +188,7 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		pass = json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done, "total",
 				 (json_int_t)target.paths_total);
 	status = json_pack(
-		"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
+		"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:I, s:o}",
 		"quorate", s.quorate, "serving", s.serving, "sick", s.dir_check_failed, "rejected",
 		s.dir_check_failed, "held", s.deletions_held, "score", s.score, "watches",
 		(json_int_t)watcher.watches, "watch_bytes", (json_int_t)watcher.memory_bytes,
@@ -190,7 +198,8 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		s.is_source ? "source" : "target", "error", json_sanitized_string(s.message),
 		"pass", pass, "omitted",
 		json_sanitized_string(in->unreplicated_scan.paths_warning.data), "warning",
-		json_sanitized_string(in->unreplicated_scan.sqlite_warning.data), "nodes", nodes);
+		json_sanitized_string(in->unreplicated_scan.sqlite_warning.data), "exposure",
+		(json_int_t)daemon_exposure_s(d), "nodes", nodes);
 	json_dump_and_free(status, JSON_COMPACT, text);
 }
 

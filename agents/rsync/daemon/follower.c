@@ -155,9 +155,17 @@ void follower_run_hooks(void *data)
 	hooks_run_due(&d->instance.ctx);
 }
 
+static void follower_on_files_received(void *data)
+{
+	publish_to_peers_soon(data);
+}
+
 int follower_start(struct daemon *d, struct fault *fault)
 {
-	return target_start(&d->instance.ctx, follower_on_pass_done, d, &d->local_target, fault);
+	static const struct target_ops ops = {.on_status = follower_on_pass_done,
+					      .on_files_received = follower_on_files_received};
+
+	return target_start(&d->instance.ctx, &ops, d, &d->local_target, fault);
 }
 
 void follower_stop(struct daemon *d)
@@ -196,7 +204,8 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct followed_source source = {.generation = position->generation,
 					       .sequence = position->sequence,
 					       .address = entry->state.address,
-					       .port = entry->state.port};
+					       .port = entry->state.port,
+					       .is_scanning = !position->sequence};
 	const bool same = position_same_generation(own, position);
 	const struct target_local_state local = {
 		.local_generation = own->generation,

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -246,6 +247,13 @@ static uint32_t build_state_message_flags(const struct daemon *d, const struct r
 	       (status->is_source ? d->own_cert_match_flags : 0);
 }
 
+static uint16_t count_messages_ahead(const struct daemon *d)
+{
+	const struct target_status target = target_get_status(d->local_target);
+
+	return (uint16_t)MIN(target.received_sequence - target.applied_sequence, UINT16_MAX);
+}
+
 void publish_to_peers(void *data)
 {
 	struct daemon *d = data;
@@ -254,7 +262,8 @@ void publish_to_peers(void *data)
 	struct reported_state state = {.role = role,
 				       .flags = build_state_message_flags(d, &status),
 				       .pending_paths = (uint32_t)status.pending_paths,
-				       .lag_s = (uint32_t)status.lag_s};
+				       .lag_s = (uint32_t)status.lag_s,
+				       .messages_ahead = count_messages_ahead(d)};
 	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->local_copy.state.lineage;
 

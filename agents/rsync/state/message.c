@@ -17,7 +17,7 @@
 struct message_header {
 	uint32_t magic;
 	uint8_t kind, flags;
-	uint16_t reserved;
+	uint16_t messages_ahead; /* in a state message; earlier releases send 0 and ignore it */
 	uint64_t generation, sequence;
 	uint32_t path_count; /* number of paths that follow: each is a kind, the path and a NUL */
 } __attribute__((packed));
@@ -77,6 +77,7 @@ static int encode_wire_state(struct message_header head, const struct reported_s
 		.lag_s = htobe32(state->lag_s),
 	};
 
+	head.messages_ahead = htobe16(state->messages_ahead);
 	memcpy(body.address, state->address.bytes, sizeof(body.address));
 	buf_add(bytes, &head, sizeof(head));
 	buf_add(bytes, &body, sizeof(body));
@@ -170,6 +171,7 @@ int message_decode(const void *bytes, size_t length, struct sync_message *ret_me
 	m.paths = (const char *)bytes + sizeof(head);
 	m.paths_length = length - sizeof(head);
 	m.path_count = be32toh(head.path_count);
+	m.sender_state.messages_ahead = be16toh(head.messages_ahead);
 	m.more_follows = head.flags & MESSAGE_FLAG_MORE_FOLLOWS;
 	m.needs_full_sync = head.flags & MESSAGE_FLAG_FULL_SYNC;
 	if (m.kind == MESSAGE_CHANGES)

@@ -69,7 +69,9 @@ struct reported_state {
 	uint32_t lag_s;	     /* seconds since the node was last in sync */
 	struct inet address; /* where the node serves the directory; family 0 if it does not */
 	uint16_t port;
-	char error[128]; /* the last error, or "" */
+	uint16_t
+		messages_ahead; /* change messages beyond its position whose files it has received */
+	char error[128];	/* the last error, or "" */
 };
 
 struct sync_message {

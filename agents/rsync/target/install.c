@@ -145,13 +145,13 @@ static int staging_dir_renew(int parent, const char *name)
 }
 
 /*
- * Opens and empties the staging directory of a large-file slot or, if `slot` is NULL, the one that
+ * Opens and empties the staging directory of a slot or, if `slot` is NULL, the one that regular
  * passes use. Returns 0, or -errno with the fault set.
  */
 static int staging_dir_open(const char *directory, const char *slot, int *ret_stage,
 			    struct removal *leftovers, struct fault *fault)
 {
-	const char *name = slot ? LARGE_FILE_STAGING_DIR : PASS_STAGING_DIR;
+	const char *name = slot ? SLOT_STAGING_DIR : PASS_STAGING_DIR;
 	AUTO_CLOSE int private_dir = -1, parent = -1, partial = -1;
 	int r = private_dir_make(directory, &private_dir, fault);
 

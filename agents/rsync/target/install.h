@@ -33,8 +33,8 @@
 #include "rsync/state/removal.h"
 
 #define PASS_STAGING_DIR "tmp"
-#define LARGE_FILE_STAGING_DIR "stage" /* in the directory of a slot (.quorate/big0 or big1) */
-#define STAGING_PARTIAL_DIR "partial"  /* interrupted transfers, next to the staging directory */
+#define SLOT_STAGING_DIR "stage" /* in the directory of a slot (.quorate/big0, big1 or fresh) */
+#define STAGING_PARTIAL_DIR "partial" /* interrupted transfers, next to the staging directory */
 /* rsync's temporary directory in the staging directory; no replicated path has this name */
 #define STAGING_TEMP_DIR CONFIG_PRIVATE_DIR
 
@@ -95,7 +95,7 @@ struct installer {
 	struct fault fault;
 };
 
-/* Opens the installer; `slot` names a large-file slot, or is NULL. Returns 0, or -errno with the fault set. */
+/* Opens the installer; `slot` names the directory of a parallel pass, or is NULL. Returns 0, or -errno with the fault set. */
 int installer_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
 		   const char *slot, uint64_t generation, struct fault *fault);
 

@@ -245,8 +245,8 @@ static void large_files_start_transfer(struct large_file_transfer *slot, struct 
 	options.prewarmed_pull = NULL;
 	options.large_files = NULL;
 	options.announced_paths = &slot->paths_to_sync;
+	options.slot = slot->work_dir_name;
 	options.large_file_options = (struct pass_large_file_options){
-		.work_dir_name = slot->work_dir_name,
 		.renamed_from = file->renamed_from,
 		.file_size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,

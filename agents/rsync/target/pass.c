@@ -145,6 +145,14 @@ static int64_t pre_upgrade_synced_until_ns(const struct daemon_context *ctx,
 	return MAX(served, statx_time_ns(file->st.stx_mtime));
 }
 
+static bool receipts_need_revalidation(const struct sync_pass *p)
+{
+	return receipts_verified_generation(p->installer.receipts_fd) !=
+		       p->options.source_generation ||
+	       p->options.may_have_unique_files ||
+	       (p->ctx->receipt_context && p->ctx->receipt_context->unclean_shutdown);
+}
+
 /* Returns false if there is nothing to do. */
 static bool start_receipt_revalidation(struct sync_pass *p)
 {
@@ -155,8 +163,7 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 	static const struct receipt_context none;
 
 	p->receipt_context = p->ctx->receipt_context ? p->ctx->receipt_context : &none;
-	if (generation == p->options.source_generation && !p->options.may_have_unique_files &&
-	    !p->receipt_context->unclean_shutdown)
+	if (!receipts_need_revalidation(p))
 		return false;
 	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_file &&
 	    !p->options.may_have_unique_files)
@@ -548,8 +555,7 @@ static int pass_open_installer(struct sync_pass *p, struct fault *fault)
 					   guard_create_private_dirs(p->directory.data, fault);
 
 	if (!r)
-		r = installer_open(&p->installer, p->ctx, p->directory.data,
-				   p->options.large_file_options.work_dir_name,
+		r = installer_open(&p->installer, p->ctx, p->directory.data, p->options.slot,
 				   p->options.source_generation, fault);
 	p->installer.ignore_conflict_limit = p->options.ignore_delete_limits;
 	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
@@ -666,7 +672,7 @@ static enum pass_step pass_pull_chunk(struct sync_pass *p)
 static enum pass_step pass_confirm_deletions(struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
-	const bool in_slot = p->options.large_file_options.work_dir_name;
+	const bool in_slot = p->options.slot;
 
 	if (t->changed_paths->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk_paths.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
@@ -725,7 +731,8 @@ static bool pass_can_continue(const struct sync_pass *p)
 		return true;
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->stopping && p->step != PASS_END &&
-	       (p->step == PASS_INSTALL_TREES || p->step == PASS_INSTALL || outcome_has_usable_results(p->result.outcome));
+	       (p->step == PASS_INSTALL_TREES || p->step == PASS_INSTALL ||
+		outcome_has_usable_results(p->result.outcome));
 }
 
 /* Runs steps until one waits for a child or the slice ends. Each step returns the next one. */
@@ -851,7 +858,7 @@ static void pass_finish(void *data)
 {
 	CLEANUP(pass_kill) struct sync_pass *p = data;
 	struct pass_result *result = &p->result;
-	const char *slot_dir = p->options.large_file_options.work_dir_name;
+	const char *slot_dir = p->options.slot;
 
 	if (p->stopping)
 		record_failure(p, OUTCOME_CANCELLED, outcome_text(OUTCOME_CANCELLED));
@@ -877,7 +884,8 @@ static void pass_finish(void *data)
 	pass_report_failed_paths(p);
 	result->was_full_pass = p->options.full_pass;
 	result->deleted_count = p->installer.deleted_count;
-	result->deferred_paths = &p->cutover.deferred_paths;
+	result->deferred_paths = slot_dir ? &p->transfer.skipped_large_files :
+					    &p->cutover.deferred_paths;
 	p->done(result, p->callback_data);
 }
 
@@ -916,6 +924,8 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 		r = pass_open_installer(p, fault);
 	if (r)
 		return r;
+	/* An unchecked receipt would send a file that only this node has to the trash. */
+	p->transfer.adds_only = options->fresh_file_size_max && receipts_need_revalidation(p);
 	*ret_pass = p;
 	pass_run(TAKE_PTR(p));
 	return 0;

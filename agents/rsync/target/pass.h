@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A pass synchronizes a target with its source; one runs at a time. A batch handles the announced
+ * A pass synchronizes a target with its source. A batch handles the announced
  * paths. A full pass first compares both directories and handles the differences.
  *
  * Both then apply those paths (rsync/target/transfer.c). With mode=snapshot this happens in a
@@ -20,10 +20,9 @@ struct fault;
 struct sync_pass;
 struct pull;
 
-/* A batch of one large file, which runs in parallel with other passes and only installs that file. */
+/* A batch of one large file. */
 struct pass_large_file_options {
-	const char *work_dir_name; /* as for installer_open(); NULL for any other pass */
-	const char *renamed_from;  /* the deleted file that it was probably renamed from, or NULL */
+	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t file_size;
 	bool compare_checksum; /* compare by checksum if size and time are equal */
 	bool change_unannounced; /* no change was announced; see install_mark_conflict_if_ambiguous() */
@@ -57,7 +56,13 @@ struct pass_options {
 	long long changes_missed_since_s;
 	/* the same for the next pass, which this one sets to 0 if it covers those changes too; may be NULL */
 	long long *next_changes_missed_since_s;
+	/*
+	 * A batch in a slot (see installer_open()) runs in parallel with the regular passes, and ends before the
+	 * links and deletions. It fetches either one large file or fresh files (rsync/target/fresh_files.h).
+	 */
+	const char *slot;
 	struct pass_large_file_options large_file_options;
+	uint64_t fresh_file_size_max;	 /* 0 in any other pass; larger files are deferred */
 	struct pull **prewarmed_pull;	 /* see pull_prewarm_rsync(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned checksum_sample_round;	 /* a counter that selects the checksum sample */

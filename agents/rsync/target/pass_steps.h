@@ -120,6 +120,7 @@ struct transfer {
 	const struct changes *changed_paths; /* announced, or found by the comparison */
 
 	/* Select. */
+	bool adds_only;			/* existing paths are left alone */
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
 	struct rename_origins rename_origins;
@@ -132,9 +133,9 @@ struct transfer {
 	struct changes chunk_paths; /* the part of `requested_paths` for the next pull */
 	size_t next_path_to_seed;
 	enum transfer_stage stage;
-	size_t next_tree_index;		 /* in `chunk_paths` */
+	size_t next_tree_index;		  /* in `chunk_paths` */
 	const char *tree_being_installed; /* its root, until the result is recorded */
-	struct changes installed_trees;	 /* the roots of those that one rename has installed */
+	struct changes installed_trees;	  /* the roots of those that one rename has installed */
 	struct changes listed_by_rsync;
 	size_t new_entry_index, overwrite_index; /* positions in `listed_by_rsync` */
 	bool top_dir_itemized;

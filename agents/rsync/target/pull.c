@@ -209,8 +209,8 @@ static void pull_add_attribute_args(const struct rsync_config *config, struct bu
 static bool run_is_recursive(const struct pull *pull)
 {
 	return pull->options.kind == PULL_SCAN_DIFFERENCES ||
-	       (pull->options.recursive &&
-		(pull->current_run == PULL_RUN_SUM_SIZES || pull->current_run == PULL_RUN_BY_MTIME));
+	       (pull->options.recursive && (pull->current_run == PULL_RUN_SUM_SIZES ||
+					    pull->current_run == PULL_RUN_BY_MTIME));
 }
 
 static void pull_add_recursion_args(const struct filter *filter, struct buf *argv)
@@ -247,9 +247,8 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else if (!options->recursive) { /* for new trees, these options only cost time */
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass_options->large_file_options.work_dir_name ?
-				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
-				       "--temp-dir=" STAGING_TEMP_DIR);
+		ARGV_ADD(argv, options->pass_options->slot ? "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
+							     "--temp-dir=" STAGING_TEMP_DIR);
 		if (config->keep_partial_files)
 			ARGV_ADD(argv,
 				 "--partial-dir=" CHILD_WRITABLE_DIR_PATH "/" STAGING_PARTIAL_DIR);
@@ -289,8 +288,7 @@ static int build_argv(struct pull *pull, uint64_t bytes)
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
 		  pull->options.kind != PULL_FETCH_PATHS ? "." :
-		  pull->options.pass_options->large_file_options.work_dir_name ?
-							   LARGE_FILE_STAGING_DIR :
+		  pull->options.pass_options->slot	 ? SLOT_STAGING_DIR :
 							   PASS_STAGING_DIR);
 	return buf_error(argv);
 }
@@ -302,12 +300,11 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
 	const struct change *wanted = paths ? changes_find(paths, item->path) : NULL;
-	const struct pass_large_file_options *large =
-		&pull->options.pass_options->large_file_options;
+	const struct pass_options *pass = pull->options.pass_options;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
 			      (pull->options.kind == PULL_FETCH_PATHS &&
-			       (!large->work_dir_name || large->compare_checksum));
+			       (!pass->slot || pass->large_file_options.compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;

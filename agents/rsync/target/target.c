@@ -17,6 +17,7 @@
 #include "rsync/state/history.h"
 #include "rsync/state/message.h"
 #include "rsync/target/backlog.h"
+#include "rsync/target/fresh_files.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -27,19 +28,21 @@
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_UNCONVERGED_PASSES_MAX 4
 #define DIR_CHECK_RETRY_DELAY_MS 10000
+#define SOURCE_SCAN_WAIT_MS 10000
 #define REFILL_VERIFY_DELAY_MS 5000
 #define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
 /* A copy is usable without this many blocked paths, or without one in a hundred. */
 #define TOLERATED_BLOCKED_PATHS 10
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
-/* Only `retry_timer`, a new source or the administrator ends the last two states. */
+/* `retry_timer`, a new source or the administrator ends the last three states. */
 enum target_state {
 	TARGET_NO_SOURCE,
 	TARGET_IDLE, /* the next pass starts as soon as there is work */
 	TARGET_PASS_RUNNING,
-	TARGET_BACKOFF,		 /* the last pass failed as a whole */
-	TARGET_DIR_CHECK_FAILED, /* no pass can start in the directory (rsync/state/guard.h) */
+	TARGET_AWAITING_SOURCE_SCAN, /* also ends with the first announcement */
+	TARGET_BACKOFF,		     /* the last pass failed as a whole */
+	TARGET_DIR_CHECK_FAILED,     /* no pass can start in the directory (rsync/state/guard.h) */
 };
 
 /* How far the copy of the followed generation has come. */
@@ -74,7 +77,7 @@ struct manual_sync {
 
 struct sync_target {
 	const struct daemon_context *ctx;
-	target_status_callback *on_status;
+	const struct target_ops *ops;
 	void *callback_data;
 	struct followed_source source;
 	struct target_local_state local_state;
@@ -114,6 +117,7 @@ struct sync_target {
 
 	struct pull *prewarmed_pull;	 /* for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
+	struct fresh_files fresh_files;
 	struct loop_timer retry_timer, verify_timer, deferred_pass_timer;
 	long long out_of_sync_since_s; /* in monotonic seconds; 0: in sync */
 	/* Once this sequence number is applied, the copy has every change from before that time. */
@@ -268,7 +272,7 @@ static void target_report_status(struct sync_target *t)
 		t->completeness = TARGET_COPY_COMPLETE;
 	if (completed)
 		t->local_state.local_generation = t->source.generation;
-	t->on_status(&status, completed, t->callback_data);
+	t->ops->on_status(&status, completed, t->callback_data);
 	target_advance_manual_sync(t, &status);
 }
 
@@ -315,6 +319,7 @@ struct target_status target_get_status(const struct sync_target *t)
 
 	if (large.pending_count && large.applied_sequence < status.applied_sequence)
 		status.applied_sequence = large.applied_sequence;
+	status.received_sequence = MAX(status.applied_sequence, t->fresh_files.received_sequence);
 	if (t->pass)
 		pass_progress(t->pass, &status.paths_done, &status.paths_total);
 	(void)snprintf(status.error, sizeof(status.error), "%s",
@@ -494,6 +499,7 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	long long now;
 
 	t->pass = NULL;
+	fresh_files_after_pass(&t->fresh_files);
 	t->last_result = *result;
 	t->disk_was_full = result->outcome == OUTCOME_DISK_FULL ||
 			   (t->disk_was_full && t->path_failure_passes);
@@ -560,8 +566,17 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 	};
 }
 
+/* Returns whether the copy is known to lack nothing but the pending paths. */
+static bool lacks_only_pending_paths(const struct sync_target *t)
+{
+	return t->completeness == TARGET_COPY_COMPLETE && !(t->due_work & TARGET_DUE_FULL_PASS) &&
+	       !t->pending_paths.needs_full_sync && !t->changes_missed_since_s &&
+	       !t->path_failure_passes && !large_files_pending_count(t->large_files);
+}
+
 static void target_start_pass(struct sync_target *t, bool full)
 {
+	const bool only_verifies = full && lacks_only_pending_paths(t);
 	struct fault fault = FAULT_INIT;
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
@@ -586,8 +601,10 @@ static void target_start_pass(struct sync_target *t, bool full)
 	t->state = TARGET_PASS_RUNNING;
 	loop_timer_clear(&t->deferred_pass_timer);
 	large_files_before_pass(t->large_files, &t->pass_options, t->applied_sequence);
-	if (!pass_start(t->ctx, &t->pass_options, target_on_pass_done, t, &t->pass, &fault))
+	if (!pass_start(t->ctx, &t->pass_options, target_on_pass_done, t, &t->pass, &fault)) {
+		fresh_files_before_pass(&t->fresh_files, &t->pass_options, only_verifies);
 		return;
+	}
 	large_files_after_pass(t->large_files, false);
 	target_requeue_paths(t);
 	t->state = TARGET_DIR_CHECK_FAILED;
@@ -630,7 +647,8 @@ static void target_start_next_pass(struct sync_target *t)
 
 static void target_end_backoff(struct sync_target *t)
 {
-	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_CHECK_FAILED)
+	if (t->state != TARGET_BACKOFF && t->state != TARGET_DIR_CHECK_FAILED &&
+	    t->state != TARGET_AWAITING_SOURCE_SCAN)
 		return;
 	t->state = TARGET_IDLE;
 	loop_timer_clear(&t->retry_timer);
@@ -673,7 +691,7 @@ static void on_large_file_queue_status(bool overflowed, void *data)
 	target_retry_deferred_paths(t);
 }
 
-int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
+int target_start(const struct daemon_context *ctx, const struct target_ops *ops, void *data,
 		 struct sync_target **ret_target, struct fault *fault)
 {
 	const size_t limit = (size_t)ctx->config->max_queued_paths;
@@ -682,13 +700,14 @@ int target_start(const struct daemon_context *ctx, target_status_callback *on_pa
 	if (!t)
 		return fault_no_memory(fault);
 	*t = (struct sync_target){.ctx = ctx,
-				  .on_status = on_pass,
+				  .ops = ops,
 				  .callback_data = data,
 				  .pending_paths = CHANGES_INIT(limit),
 				  .paths_in_pass = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
 	loop_timer_init(&t->deferred_pass_timer, ctx->loop, target_retry_deferred_paths, t);
+	fresh_files_init(&t->fresh_files, ctx, ops->on_files_received, data);
 	if (ctx->config->mode != CONFIG_MODE_SNAPSHOT &&
 	    large_files_open(ctx, on_large_file_queue_status, t, &t->large_files))
 		return fault_no_memory(fault);
@@ -712,6 +731,7 @@ static void target_unfollow(struct sync_target *t)
 	loop_timer_clear(&t->deferred_pass_timer);
 	pull_kill(&t->prewarmed_pull);
 	large_files_clear(t->large_files);
+	fresh_files_clear(&t->fresh_files);
 	if (t->pass)
 		pass_stop(t->pass);
 	/* Either directory may change until a source is followed again. */
@@ -770,8 +790,34 @@ void target_follow(struct sync_target *t, const struct followed_source *source,
 	}
 	t->source = *source;
 	if (t->state == TARGET_NO_SOURCE)
-		t->state = TARGET_IDLE;
+		t->state = source->is_scanning ? TARGET_AWAITING_SOURCE_SCAN : TARGET_IDLE;
+	if (t->state == TARGET_AWAITING_SOURCE_SCAN)
+		loop_timer_set(&t->retry_timer, SOURCE_SCAN_WAIT_MS);
 	target_on_source_sequence(t, source->sequence);
+}
+
+static void target_set_latest_sequence(struct sync_target *t, uint64_t sequence)
+{
+	t->latest_sequence = sequence;
+	if (t->state == TARGET_AWAITING_SOURCE_SCAN)
+		target_end_backoff(t);
+}
+
+static void target_queue_paths(struct sync_target *t, const struct sync_message *message)
+{
+	AUTO_CHANGES struct changes paths = CHANGES_INIT(0);
+
+	message_get_changes(message, &paths);
+	changes_add_all(&t->pending_paths, &paths);
+	/* A few paths that get a pass at once have nothing to overtake. */
+	if (t->pass || t->pending_paths.count > FRESH_FILES_ROUND_PATHS_MAX)
+		fresh_files_add(&t->fresh_files, &paths, message->sequence);
+}
+
+static void target_on_changes_missed(struct sync_target *t, uint64_t sequence)
+{
+	target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
+	fresh_files_add(&t->fresh_files, NULL, sequence);
 }
 
 void target_on_source_changes(struct sync_target *t, const struct sync_message *changes)
@@ -780,11 +826,11 @@ void target_on_source_changes(struct sync_target *t, const struct sync_message *
 	    changes->sequence <= t->latest_sequence)
 		return;
 	if (changes->needs_full_sync || changes->sequence != t->latest_sequence + 1)
-		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
-	t->latest_sequence = changes->sequence;
+		target_on_changes_missed(t, changes->sequence);
+	target_set_latest_sequence(t, changes->sequence);
 	/* Pending paths are kept even for a full pass, which compares them by content. */
 	if (!changes->needs_full_sync)
-		message_get_changes(changes, &t->pending_paths);
+		target_queue_paths(t, changes);
 	/* The old and the new name of a renamed file may be in different messages. */
 	if (changes->more_follows)
 		loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
@@ -797,8 +843,8 @@ void target_on_source_sequence(struct sync_target *target, uint64_t sequence)
 	if (target->state == TARGET_NO_SOURCE)
 		return;
 	if (sequence > target->latest_sequence) {
-		target->latest_sequence = sequence;
-		target_schedule_comparison(target, TARGET_DUE_FULL_PASS);
+		target_set_latest_sequence(target, sequence);
+		target_on_changes_missed(target, sequence);
 	}
 	if (target->due_work)
 		target_start_next_pass(target);

@@ -6,6 +6,8 @@
  * directory at first, and then once per interval. A gap in the sequence numbers, a message that
  * anything may have changed, or three consecutive failures also cause a full pass.
  *
+ * Large files and fresh files are fetched beside these passes (large_files.h and fresh_files.h).
+ *
  * A pass that fails as a whole is retried after 1, 2, 4 ... 30 s, and no other one starts meanwhile.
  * Single paths that fail are retried with the same delays, while all other changes continue. A target
  * is in sync if no path is pending or failing, and a full pass of this generation has succeeded.
@@ -28,6 +30,8 @@ struct followed_source {
 	uint64_t sequence; /* sequence number of its last change message, from its state message */
 	struct inet address;
 	int port;
+	/* A new source announces a full comparison after its scan, so an earlier one would be repeated. */
+	bool is_scanning;
 };
 
 struct target_status {
@@ -42,6 +46,8 @@ struct target_status {
 	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */
 	bool outnumbers_source;	   /* see struct pass_result */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
+	uint64_t
+		received_sequence; /* of the last one whose files have arrived; its deletions may wait */
 	size_t pending_paths;	   /* a due full pass or the first one counts as one */
 	long long lag_s;	   /* age of the oldest change that it may lack; 0: in sync */
 	/* A full pass from the followed source has settled, and the age of the backlog (rsync/target/backlog.h). */
@@ -52,15 +58,20 @@ struct target_status {
 	char error[256]; /* the current error, or "" */
 };
 
-/*
- * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
- * set, the copy has reached the source's generation, so the generation file is written too. That needs
- * `copy_complete` or, for a first copy, `only_failed_paths_left` with few such paths.
- */
-typedef void target_status_callback(const struct target_status *status, bool completed, void *data);
+struct target_ops {
+	/*
+	 * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
+	 * set, the copy has reached the source's generation, so the generation file is written too. That needs
+	 * `copy_complete` or, for a first copy, `only_failed_paths_left` with few such paths.
+	 */
+	void (*on_status)(const struct target_status *status, bool completed, void *data);
+
+	/* Called when `received_sequence` advances during a pass. */
+	void (*on_files_received)(void *data);
+};
 
 /* Returns 0, or -errno with the fault set. The target pulls nothing until it follows a source. */
-int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
+int target_start(const struct daemon_context *ctx, const struct target_ops *ops, void *data,
 		 struct sync_target **ret_target, struct fault *fault);
 void target_stop(struct sync_target **target); /* kills a running pass */
 

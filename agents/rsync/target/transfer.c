@@ -84,9 +84,16 @@ void transfer_release(struct transfer *t)
  */
 uint64_t transfer_file_size_limit(const struct transfer *t)
 {
+	if (t->options->fresh_file_size_max)
+		return t->options->fresh_file_size_max;
 	return t->comparison->hard_linked_paths.count && !t->options->disk_was_full ?
 		       0 :
 		       large_files_size_threshold(t->options->large_files);
+}
+
+static bool is_large_file_pass(const struct transfer *t)
+{
+	return t->options->slot && !t->options->fresh_file_size_max;
 }
 
 /* Renames -------------------------------------------------------------------------------------- */
@@ -197,6 +204,8 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 		return;
 	}
 	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
+		return;
+	if (t->adds_only && r != -ENOENT)
 		return;
 	t->has_new_files = t->has_new_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested_paths, c->kind, c->path);
@@ -423,9 +432,8 @@ void transfer_on_rsync_item(const struct rsync_output_item *item, void *data)
 	struct transfer *t = &p->transfer;
 	const struct change *wanted = changes_find(&t->requested_paths, item->path);
 
-	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
-	if (item->kind == CHANGE_DELETED ||
-	    (t->options->large_file_options.work_dir_name && item->kind != CHANGE_FILE))
+	/* rsync deletes only in the staging directory. A large file's pass leaves the parents to others. */
+	if (item->kind == CHANGE_DELETED || (is_large_file_pass(t) && item->kind != CHANGE_FILE))
 		return;
 	t->top_dir_itemized = t->top_dir_itemized || !*item->path;
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
@@ -491,7 +499,7 @@ void transfer_record_result(struct transfer *t, enum change_kind kind, const cha
 	if (result <= 0)
 		return;
 	t->result->transferred_count++;
-	if (!existed && !t->options->full_pass && !t->options->large_file_options.work_dir_name)
+	if (!existed && !t->options->full_pass && !is_large_file_pass(t))
 		history_record_path_arrival(t->ctx->pass_history, path);
 }
 
@@ -624,8 +632,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large_files, c->path))
 		note_paths_large_file_replaces(t, &live);
-	else if ((r && t->pull_results_usable) ||
-		 (found == -ENOTDIR && t->options->large_file_options.work_dir_name))
+	else if ((r && t->pull_results_usable) || (found == -ENOTDIR && t->options->slot))
 		changes_add(t->pull_had_errors ? &t->failed_paths : &t->retry_paths, c->kind,
 			    c->path);
 	else if (r)
@@ -727,7 +734,8 @@ void transfer_queue_large_files(const struct sync_pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
-	for (size_t i = 0; !p->stopping && i < t->skipped_large_files.count; i++) {
+	for (size_t i = 0; !p->stopping && !p->options.slot && i < t->skipped_large_files.count;
+	     i++) {
 		const char *path = t->skipped_large_files.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
 		const bool by_content =
