@@ -61,13 +61,11 @@ const struct local_daemon *daemon_find(const struct local_daemons *daemons, cons
 	return found;
 }
 
-static int daemon_query(enum agent_with_daemon agent, const char *resource, long long timeout_ms,
-			struct fault *fault, json_t **ret_status)
+int daemon_send_request(enum agent_with_daemon agent, const char *resource, const char *request,
+			const struct deadline *deadline, struct buf *answer, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(timeout_ms);
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
-	AUTO_BUF struct buf answer = BUF_INIT;
-	int r = daemon_list_local(agent, &daemons);
+	const int r = daemon_list_local(agent, &daemons);
 	const struct local_daemon *daemon = daemon_find(&daemons, resource);
 
 	if (r)
@@ -75,8 +73,17 @@ static int daemon_query(enum agent_with_daemon agent, const char *resource, long
 	if (!daemon)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "the resource's daemon is not running on this node");
-	r = control_query(daemon->daemon_ctl.socket_path, daemon_agents[agent].status_request,
-			  &deadline, &answer, fault);
+	return control_query(daemon->daemon_ctl.socket_path, request, deadline, answer, fault);
+}
+
+static int daemon_query(enum agent_with_daemon agent, const char *resource, long long timeout_ms,
+			struct fault *fault, json_t **ret_status)
+{
+	const struct deadline deadline = deadline_in(timeout_ms);
+	AUTO_BUF struct buf answer = BUF_INIT;
+	int r = daemon_send_request(agent, resource, daemon_agents[agent].status_request, &deadline,
+				    &answer, fault);
+
 	if (!r)
 		r = json_parse(answer.data, answer.length, fault, ret_status);
 	if (r || json_is_object(*ret_status))

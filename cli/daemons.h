@@ -30,6 +30,10 @@ int daemon_list_local(enum agent_with_daemon agent, struct local_daemons *ret_da
 /* Returns the daemon of that resource or, failing that, of one that only adds or omits ":N"; or NULL. */
 const struct local_daemon *daemon_find(const struct local_daemons *daemons, const char *resource);
 
+/* Sends a request to the daemon of a resource, and appends the answer. Returns 0, or -errno with the fault set. */
+int daemon_send_request(enum agent_with_daemon agent, const char *resource, const char *request,
+			const struct deadline *deadline, struct buf *answer, struct fault *fault);
+
 /* Queries the daemon of a resource. Returns 0 with a new reference, or -errno with the fault set. */
 int daemon_status_read(enum agent_with_daemon agent, const char *resource, struct fault *fault,
 		       json_t **ret_status);

@@ -9,7 +9,6 @@
  */
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 
 #include "base/deadline.h"
@@ -17,6 +16,7 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
+#include "cli/switchover/catch_up.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/writers.h"
 #include "cli/takeover/obstacles.h"
@@ -26,7 +26,6 @@
 #define SUSPECT_CONSTRAINTS_MAX 12
 /* time for an rsync target to report its progress, in addition to --max-lag */
 #define RSYNC_REPORT_GRACE_MS 3000
-#define RSYNC_POLL_INTERVAL_MS 200
 
 #define candidate_reject(fault, ...) fault_set(fault, FAULT_GENERIC, -EPERM, __VA_ARGS__)
 
@@ -51,21 +50,14 @@ static int await_rsync_in_sync(const struct move *move, const char *id, const ch
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double goal = json_get_number(primary_node_status(DAEMON_RSYNC, status), "sequence");
-	double reached = json_get_number(find_report(move, status, node), "sequence");
 
-	while (reached < goal) {
-		AUTO_JSON json_t *later = NULL;
-
-		if (deadline_passed(&deadline))
-			return candidate_reject(
-				fault,
-				"%s is not in sync on %s: it has not applied the source's latest changes within --max-lag",
-				id, node);
-		(void)poll(NULL, 0, RSYNC_POLL_INTERVAL_MS);
-		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
-			reached = json_get_number(find_report(move, later, node), "sequence");
-	}
-	return 0;
+	if (json_get_number(find_report(move, status, node), "sequence") >= goal ||
+	    !rsync_await_announced_changes(move, id, node, &deadline, false, NULL))
+		return 0;
+	return candidate_reject(
+		fault,
+		"%s is not in sync on %s: it has not applied the source's latest changes within --max-lag",
+		id, node);
 }
 
 static int query_daemon(enum agent_with_daemon agent, const char *id, const char *node,

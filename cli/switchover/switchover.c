@@ -19,6 +19,7 @@
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
 #include "cli/switchover/api_access.h"
+#include "cli/switchover/catch_up.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/move.h"
 #include "cli/switchover/probe.h"
@@ -535,6 +536,40 @@ static void warn_about_long_writes(struct switchover *s)
 	}
 }
 
+/* Does the work of each rsync demotion that need not interrupt the service. Only a timeout refuses the move. */
+static int prepare_replicated_directories(struct switchover *s)
+{
+	CIB_EACH_PRIMITIVE(primitive, &s->initial.cib) {
+		const char *id = primitive->id, *to = first_serving_node(&s->predicted.state, id);
+		const struct resource_state *resource = state_find_resource(&s->initial.state, id);
+		struct fault fault = FAULT_INIT;
+		AUTO_BUF struct buf text = BUF_INIT;
+		int r;
+
+		if (!to || !node_losing_promotion(s, primitive) ||
+		    daemon_agent_of(resource->first_instance->agent) != DAEMON_RSYNC)
+			continue;
+		if (!s->json_report) {
+			(void)printf(
+				"Waiting for %s to compare %s and catch up; service continues.\n",
+				to, id);
+			(void)fflush(stdout);
+		}
+		r = rsync_prepare_successor(&s->move, id, to, &fault);
+		if (r == -ETIMEDOUT)
+			return fault_set(
+				&s->fault, FAULT_TIMEOUT, r,
+				"%s is not in sync on %s: it has not compared the directory and caught up within --timeout",
+				id, to);
+		if (!r)
+			continue;
+		buf_addf(&text, "%s has not caught up on %s, so the demotion may take longer: %s",
+			 id, to, fault.reason);
+		report_warning(s, text.data);
+	}
+	return 0;
+}
+
 /*
  * Pacemaker keeps only an instance's last failure and its last action. If that action is a demotion, the scheduler
  * no longer sees that it has recovered from the failure, and restarts the instance, possibly before the promotion.
@@ -595,7 +630,9 @@ static int plan_and_move(struct switchover *s, const struct command_line *line)
 		s->result = SWITCHOVER_PLAN_ONLY;
 		return 0;
 	}
-	r = clear_failures_before_demotion(s);
+	r = prepare_replicated_directories(s);
+	if (!r)
+		r = clear_failures_before_demotion(s);
 	if (r)
 		return r;
 	r = move_resource(s);

@@ -579,6 +579,24 @@ static void test_target_that_was_left_behind_yields_to_the_successor(void **stat
 	assert_int_equal(score_check_promotable(&w->daemon, NULL), 0);
 }
 
+/* A ban of the successor and the former source must not leave the site without a source. */
+static void test_target_that_was_left_behind_takes_over_if_the_successor_does_not(void **state)
+{
+	struct world *w = *state;
+
+	world_own(w, 6, 11);
+	w->daemon.local_copy.known_up_to_date = true;
+	report(w, THIRD, MESSAGE_ROLE_TARGET, 12, 0);
+	report(w, WORLD_OTHER, MESSAGE_ROLE_TARGET, 12, NODE_FLAG_HANDED_OVER);
+	world_now += 29;
+	report(w, WORLD_OTHER, MESSAGE_ROLE_TARGET, 12, NODE_FLAG_HANDED_OVER);
+	assert_int_equal(score_check_promotable(&w->daemon, NULL), -ESTALE);
+	world_now++;
+	assert_true(node_table_promotion_score(&w->daemon.cluster.node_table, THIRD) >
+		    node_table_promotion_score(&w->daemon.cluster.node_table, WORLD_OWN));
+	be_source(w);
+}
+
 static void test_demotion_without_quorum_enables_conflict_saving(void **state)
 {
 	struct world *w = *state;
@@ -771,6 +789,7 @@ int main(void)
 		WITH_WORLD(test_demotion_waits_for_the_successor_to_confirm_later_changes),
 		WITH_WORLD(test_demotion_waits_for_a_lagging_target_of_an_earlier_release),
 		WITH_WORLD(test_target_that_was_left_behind_yields_to_the_successor),
+		WITH_WORLD(test_target_that_was_left_behind_takes_over_if_the_successor_does_not),
 		WITH_WORLD(test_demotion_without_quorum_enables_conflict_saving),
 		WITH_WORLD(test_demotion_without_targets_enables_conflict_saving),
 		WITH_WORLD(test_demotion_cancels_promotion_that_waits_for_quorum),

@@ -3,25 +3,31 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
 #include "base/attr.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/inet.h"
 #include "base/log.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/source/rsyncd.h"
 #include "rsync/source/source.h"
+#include "rsync/source/write_tracker.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
@@ -32,6 +38,7 @@
 
 static struct {
 	bool mapped, closed, linked, full;
+	struct changes paths;
 } announced;
 
 static struct {
@@ -44,6 +51,8 @@ SIMULATED_CLOCK
 int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short, void *),
 	       void *data)
 {
+	if (watcher.ready) /* a write tracker's events stay queued until the demotion */
+		return 0;
 	watcher.ready = ready;
 	watcher.data = data;
 	return 0;
@@ -69,6 +78,8 @@ bool rsyncd_is_serving(const struct rsyncd *module)
 void rsyncd_stop(struct rsyncd **module)
 {
 	*module = NULL;
+	watcher.ready = NULL;
+	changes_clear(&announced.paths);
 }
 
 void rsyncd_hand_over(struct rsyncd **module, struct reexec_state *handover)
@@ -82,6 +93,8 @@ static bool announce(const struct changes *changes, void *data)
 	announced.closed |= changes_find(changes, "closed") != NULL;
 	announced.linked |= changes_has(changes, CHANGE_FILE, "linked");
 	announced.full |= changes->needs_full_sync;
+	if (!changes->needs_full_sync)
+		changes_add_all(&announced.paths, changes);
 	return true;
 }
 
@@ -209,6 +222,179 @@ static void test_linked_files_are_announced_with_fanotify(void **state)
 	check_linked_files(*state, true);
 }
 
+/* A source of the directory "www", which has prepared a switchover. */
+struct prepared_source {
+	char directory[SCRATCH_PATH_MAX];
+	struct rsync_config config;
+	struct lineage lineage;
+	struct filter filter;
+	struct log log;
+	struct daemon_context ctx;
+	struct source *source;
+	pid_t writer;
+	const char *mount_point;
+};
+
+static void prepared_source_release(struct prepared_source *p)
+{
+	source_stop(&p->source);
+	if (p->writer > 0 && !kill(p->writer, SIGKILL))
+		(void)waitpid(p->writer, NULL, 0);
+	if (p->mount_point)
+		(void)umount2(p->mount_point, MNT_DETACH);
+}
+
+#define AUTO_PREPARED_SOURCE CLEANUP(prepared_source_release)
+
+/* Makes "www" the working directory. */
+static void start_source(struct scratch *scratch, struct prepared_source *p)
+{
+	static const struct source_ops ops = {.announce = announce,
+					      .on_scan_found_changes = ignore};
+	static const char *const names[] = {"www/early",  "www/late",	   "www/read",
+					    "www/closed", "www/truncated", "www/dir/log",
+					    "www/shared"};
+
+	/* On a shared filesystem, other tests' writes to hard-linked files would end the tracking. */
+	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0 ||
+	    mount("tmpfs", scratch->directory, "tmpfs", 0, NULL) < 0)
+		skip(); /* needs CAP_SYS_ADMIN, as fanotify does */
+	p->mount_point = scratch->directory;
+	(void)snprintf(p->directory, sizeof(p->directory), "%s", scratch_path(scratch, "www"));
+	assert_int_equal(mkdir(p->directory, 0755), 0);
+	assert_int_equal(chdir(p->directory), 0);
+	assert_int_equal(mkdir("dir", 0755), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		scratch_write(scratch, names[i], "old");
+	assert_int_equal(link("shared", "../outside"), 0);
+	p->config = (struct rsync_config){.directory = p->directory, .max_queued_paths = 100};
+	p->lineage = lineage_from_legacy(3, 0);
+	p->ctx = (struct daemon_context){
+		.config = &p->config, .filter = &p->filter, .lineage = &p->lineage, .log = &p->log};
+	simulated_reset();
+	log_init(&p->log, "test", NULL);
+	assert_int_equal(guard_init_dir_for_generation(p->directory, 3, NULL), 0);
+	assert_int_equal(source_start(&p->ctx, &(struct inet){.family = 0}, &ops, NULL, &p->source,
+				      &FAULT_INIT),
+			 0);
+	simulated_wait(5000);
+}
+
+static void prepare(struct prepared_source *p)
+{
+	announced.full = false;
+	source_prepare_switchover(p->source);
+	simulated_wait(5000);
+	assert_true(announced.full);
+	assert_false(source_get_status(p->source).pre_demote_writes_announced);
+}
+
+/* Runs the function in a process that keeps its files open, since the tracker ignores its own process. */
+static void run_writer(struct prepared_source *p, bool (*write_files)(void))
+{
+	int status;
+
+	p->writer = fork();
+	if (!p->writer)
+		_exit(write_files() && raise(SIGSTOP));
+	assert_int_equal(waitpid(p->writer, &status, WUNTRACED), p->writer);
+	assert_true(WIFSTOPPED(status));
+}
+
+static void demote(struct prepared_source *p)
+{
+	announced.full = false;
+	changes_clear(&announced.paths);
+	source_prepare_demotion(p->source);
+	simulated_wait(5000);
+	assert_true(source_get_status(p->source).pre_demote_writes_announced);
+}
+
+static bool write_without_closing(void)
+{
+	*map_file("late") = 'n';
+	return open("read", O_RDONLY) >= 0 && !truncate("truncated", 1) &&
+	       open("dir/log", O_WRONLY) >= 0 && !rename("dir", "rotated");
+}
+
+static void test_prepared_demotion_announces_only_the_unreported_writes(void **state)
+{
+	static const char *const expected[] = {"early", "late", "truncated", "rotated/log"};
+	AUTO_PREPARED_SOURCE struct prepared_source p = {.source = NULL};
+	char *mapping;
+
+	start_source(*state, &p);
+	mapping = map_file("early");
+	prepare(&p);
+	run_writer(&p, write_without_closing);
+	watcher.ready(-1, 0, watcher.data);
+	simulated_wait(5000);
+	*mapping = 'n';
+	demote(&p);
+	assert_int_equal(munmap(mapping, 1), 0);
+	assert_false(announced.full);
+	for (size_t i = 0; i < ARRAY_SIZE(expected); i++)
+		assert_true(changes_has(&announced.paths, CHANGE_FILE, expected[i]));
+	assert_int_equal(announced.paths.count, ARRAY_SIZE(expected));
+}
+
+static bool write_through_outside_link(void)
+{
+	*map_file("../outside") = 'n';
+	return true;
+}
+
+static void test_write_through_another_name_makes_the_demotion_scan(void **state)
+{
+	AUTO_PREPARED_SOURCE struct prepared_source p = {.source = NULL};
+
+	start_source(*state, &p);
+	prepare(&p);
+	run_writer(&p, write_through_outside_link);
+	demote(&p);
+	assert_true(announced.full && changes_has(&announced.paths, CHANGE_FILE, "shared"));
+}
+
+static bool overflow_the_queue_and_write(void)
+{
+	AUTO_BUF struct buf limit = BUF_INIT;
+	long events = 16384;
+	char name[32];
+
+	if (!file_read("/proc/sys/fs/fanotify/max_queued_events", 32, &limit))
+		events = strtol(limit.data, NULL, 10);
+	for (long i = 0; i <= events; i++) {
+		(void)snprintf(name, sizeof(name), "../noise%ld", i);
+		if (symlink("x", name) < 0 || unlink(name) < 0)
+			return false;
+	}
+	*map_file("late") = 'n';
+	return true;
+}
+
+static void test_lost_events_make_the_demotion_scan(void **state)
+{
+	AUTO_PREPARED_SOURCE struct prepared_source p = {.source = NULL};
+
+	start_source(*state, &p);
+	prepare(&p);
+	run_writer(&p, overflow_the_queue_and_write);
+	demote(&p);
+	assert_true(announced.full && changes_has(&announced.paths, CHANGE_FILE, "late"));
+}
+
+static void test_expired_preparation_makes_the_demotion_scan(void **state)
+{
+	AUTO_PREPARED_SOURCE struct prepared_source p = {.source = NULL};
+
+	start_source(*state, &p);
+	prepare(&p);
+	simulated_wait(WRITE_TRACKER_LIFETIME_S * 1000LL);
+	run_writer(&p, write_without_closing);
+	demote(&p);
+	assert_true(announced.full && changes_has(&announced.paths, CHANGE_FILE, "late"));
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
 
 int main(void)
@@ -217,6 +403,10 @@ int main(void)
 		TEST(test_source_announces_files_open_for_writing_before_demotion),
 		TEST(test_linked_files_are_announced_with_inotify),
 		TEST(test_linked_files_are_announced_with_fanotify),
+		TEST(test_prepared_demotion_announces_only_the_unreported_writes),
+		TEST(test_write_through_another_name_makes_the_demotion_scan),
+		TEST(test_lost_events_make_the_demotion_scan),
+		TEST(test_expired_preparation_makes_the_demotion_scan),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

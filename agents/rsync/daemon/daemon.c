@@ -332,7 +332,7 @@ static void on_reexec_request(struct control_request *request, const char *line,
 	} else if (d->sync_request) {
 		control_send_answer(request, -EBUSY,
 				    "cannot renew while a sync request is running");
-	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
+	} else if (d->preparation.request || (d->role != ROLE_TARGET && d->role != ROLE_SOURCE)) {
 		control_send_answer(request, -EBUSY, "cannot renew during a role change");
 	} else if (d->role == ROLE_SOURCE && d->generation_pending) {
 		control_send_answer(
@@ -363,6 +363,8 @@ static void requests_dispatch(struct control_request *request, const char *line,
 		role_change_promote(d, request);
 	else if (!strcmp(line, "demote") || !strncmp(line, "demote ", 7))
 		on_demote_request(request, line, d);
+	else if (!strcmp(line, "prepare"))
+		preparation_on_request(d, request);
 	else if (!strcmp(line, "reload"))
 		on_reload_request(request, d);
 	else if (!strcmp(line, "sync") || !strcmp(line, "allow"))
@@ -444,6 +446,9 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	publish_score_soon(d);
 	role_change_advance(d);
 	follower_update_source(d);
+	if (source == now && now->state.flags & NODE_FLAG_PREPARE)
+		follower_expect_promotion(d, now->lineage.position.sequence);
+	preparation_advance(d);
 	publish_currency(d);
 	if (now->state.flags & NODE_FLAG_STATE_QUERY)
 		publish_to_peers(d);
@@ -606,6 +611,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	d->instance.hooks.on_idle = publish_to_peers;
 	d->instance.hooks.callback_data = d;
 	loop_timer_init(&d->role_change_step_timer, loop, role_change_advance, d);
+	loop_timer_init(&d->preparation.timer, loop, preparation_advance, d);
 	loop_timer_init(&d->resume_serving_timer, loop, role_change_resume_serving, d);
 	loop_timer_init(&d->ready_timeout_timer, loop, publish_startup_done, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);

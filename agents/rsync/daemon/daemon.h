@@ -53,6 +53,16 @@ struct successor {
 	long long next_query_at_ms; /* monotonic */
 };
 
+struct preparation {
+	struct control_request *request; /* pending */
+	enum {
+		PREPARATION_IDLE,
+		PREPARATION_RUNNING,
+		PREPARATION_DONE
+	} stage; /* of the local source */
+	struct loop_timer timer;
+};
+
 struct daemon {
 	struct instance instance;
 	struct local_copy local_copy;
@@ -78,6 +88,9 @@ struct daemon {
 	bool reexec_due;
 	int reexec_resume_poll_count;
 
+	/* preparation.c */
+	struct preparation preparation;
+
 	/* role_change.c */
 	enum node_role role;
 	struct source *local_source;	 /* while the node is the source and there is quorum */
@@ -96,6 +109,7 @@ struct daemon {
 		first_confirmation_at_ms; /* when a target first had all changes; monotonic; 0: not yet */
 	/* the node that has reported NODE_FLAG_HANDED_OVER, until there is a source again; or 0 */
 	uint32_t handed_over_by;
+	long long handed_over_at;				  /* in monotonic seconds */
 	struct control_request *promote_request, *demote_request; /* pending requests */
 
 	/* successor.c */
@@ -104,6 +118,7 @@ struct daemon {
 	/* follower.c */
 	struct sync_target *local_target; /* NULL while the node is the source */
 	bool follows_source;
+	uint64_t flush_at_sequence; /* that of a prepared switchover, until it is reached; or 0 */
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
 	uint64_t own_sequence_last_sample, own_sequence_prev_sample;
 	long long own_sequence_sampled_at;   /* in monotonic seconds */
@@ -140,6 +155,10 @@ int daemon_run(const char *record);
 /* accept.c */
 void accept_local_copy(struct daemon *d, struct control_request *request);
 
+/* preparation.c */
+void preparation_on_request(struct daemon *d, struct control_request *request);
+void preparation_advance(void *data);
+
 /* role_change.c */
 void answer_request(struct control_request **request, int result, const char *reason);
 void role_change_promote(struct daemon *d, struct control_request *request);
@@ -162,6 +181,7 @@ void follower_stop(struct daemon *d);
 int follower_forget_position(struct daemon *d, struct fault *fault);
 void follower_update_source(struct daemon *d);
 bool follower_is_stalled(const struct daemon *d);
+void follower_expect_promotion(struct daemon *d, uint64_t sequence);
 void follower_on_source_lost(struct daemon *d);
 void follower_on_changes(const struct sync_message *changes, void *data);
 

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/deadline.h"
 #include "cluster/node_attribute.h"
 #include "cluster/pacemaker.h"
 #include "daemon/blocking_job.h"
@@ -181,10 +182,12 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	struct state_file *state = &d->local_copy.state;
 	struct sync_position *missed = &state->unreceived_change_position;
 
-	if (node_table_find_source(&d->cluster.node_table))
+	if (node_table_find_source(&d->cluster.node_table)) {
 		d->handed_over_by = 0;
-	else if (entry->state.flags & NODE_FLAG_HANDED_OVER)
+	} else if (entry->state.flags & NODE_FLAG_HANDED_OVER && d->handed_over_by != entry->node) {
 		d->handed_over_by = entry->node;
+		d->handed_over_at = clock_sec(CLOCK_MONOTONIC);
+	}
 	if (d->stopped_copy_node == entry->node)
 		d->stopped_copy_node = 0;
 	/* Waiting is useless if that node has returned without the change. */

@@ -79,6 +79,22 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 	lineage_set_sequence(own, sequence);
 	if (position_is_after(&own->position, &copy->flushed_lineage.position))
 		local_copy_checkpoint_soon(copy, false);
+	if (d->flush_at_sequence && sequence >= d->flush_at_sequence) {
+		d->flush_at_sequence = 0;
+		local_copy_checkpoint_soon(copy, true);
+	}
+}
+
+/*
+ * A promotion flushes the filesystem while the site is down. This does most of that beforehand: now, and again when
+ * the copy has reached the sequence number.
+ */
+void follower_expect_promotion(struct daemon *d, uint64_t sequence)
+{
+	if (!d->follows_source)
+		return;
+	d->flush_at_sequence = sequence;
+	local_copy_checkpoint_soon(&d->local_copy, true);
 }
 
 /*
@@ -222,6 +238,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
+	d->flush_at_sequence = 0;
 	d->local_copy.acceptance = ACCEPTED_NEVER;
 	d->own_sequence_last_sample = d->own_sequence_prev_sample = local.sequence;
 	d->local_copy.receipt_context.files_may_be_unique_after = state->files_may_be_unique_after;

@@ -228,9 +228,11 @@ static uint32_t build_state_message_flags(const struct daemon *d, const struct r
 {
 	const struct source_status source = source_get_status(d->local_source);
 	const struct copy_facts facts = score_gather_facts(d);
+	const bool prepare = status->is_source ? d->preparation.stage == PREPARATION_DONE :
+						 d->preparation.request != NULL;
 
 	return NODE_FLAG_SUPPORTS_STATE_QUERY | NODE_FLAG_HONORS_HANDOVER |
-	       filter_digest_flags(&d->instance) |
+	       (prepare ? NODE_FLAG_PREPARE : 0) | filter_digest_flags(&d->instance) |
 	       (d->handed_over_by == d->instance.nodes.local_id ? NODE_FLAG_HANDED_OVER : 0) |
 	       (uint32_t)copy_state_decide(&facts) << NODE_FLAGS_COPY_STATE_SHIFT |
 	       (d->peer_state_query_due ? NODE_FLAG_STATE_QUERY : 0) |

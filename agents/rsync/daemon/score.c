@@ -15,6 +15,8 @@
 #define FIRST_ELECTION_TIMEOUT_S 20
 /* The daemons of nodes that start together report within this time. */
 #define STARTING_NODES_TIMEOUT_S 10
+/* After this time a target that was left behind may be promoted, since constraints may exclude the successor. */
+#define HANDOVER_TIMEOUT_S 30
 
 static const struct node_table_entry *score_find_better_copy(const struct daemon *d)
 {
@@ -69,7 +71,10 @@ static const struct node_table_entry *score_find_handover_recipient(const struct
 {
 	const struct node_table *table = &d->cluster.node_table;
 
-	for (size_t i = 0; d->handed_over_by && i < table->count; i++) {
+	if (!d->handed_over_by ||
+	    clock_sec(CLOCK_MONOTONIC) - d->handed_over_at >= HANDOVER_TIMEOUT_S)
+		return NULL;
+	for (size_t i = 0; i < table->count; i++) {
 		const struct node_table_entry *e = &table->entries[i];
 
 		if (e->node != d->handed_over_by && e->node != d->instance.nodes.local_id &&

@@ -15,6 +15,7 @@
 
 #include "base/fault.h"
 #include "base/untrusted_dir.h"
+#include "rsync/source/fanotify_events.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -527,8 +528,11 @@ static bool inotify_take_queued_dir(struct dir_watcher *watcher)
 #define FANOTIFY_MASK                                                                              \
 	(FAN_CREATE | FAN_DELETE | FAN_MOVED_FROM | FAN_MOVED_TO | FAN_CLOSE_WRITE | FAN_ATTRIB |  \
 	 FAN_ONDIR)
-/* in bytes: a name takes up to 255, a file handle 128 */
-#define FANOTIFY_EVENT_SIZE_MAX 1024
+
+struct fanotify_reader {
+	struct dir_watcher *watcher;
+	struct changes *changes;
+};
 
 static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)
 {
@@ -561,32 +565,6 @@ static void fanotify_queue_directory(struct buf *pending, const char *path, stru
 	changes_require_full_sync(changes);
 }
 
-/*
- * Builds the event's relative path. Returns false if it is outside the watched
- * directory, or if its parent directory was deleted (that deletion has its own event).
- */
-static bool fanotify_resolve_path(struct dir_watcher *watcher,
-				  const struct fanotify_event_info_fid *info, struct buf *relative)
-{
-	const struct file_handle *handle = (const struct file_handle *)info->handle;
-	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
-	AUTO_CLOSE int fd = open_by_handle_at(
-		watcher->top_dir_fd, (struct file_handle *)(uintptr_t)handle, O_PATH | O_CLOEXEC);
-	char link[64], path[PATH_MAX] = "";
-	const size_t length = strlen(watcher->directory);
-
-	if (fd < 0)
-		return false;
-	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
-	if (readlink(link, path, sizeof(path) - 1) < 0 || !path_is_within(path, watcher->directory))
-		return false;
-	buf_adds(relative, path[length] ? path + length + 1 : "");
-	/* An event on a directory itself, such as a mode change, has the name ".". */
-	if (strcmp(name, ".") != 0)
-		buf_addf(relative, "%s%s", relative->length ? "/" : "", name);
-	return relative->length && !buf_error(relative);
-}
-
 static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, const char *path,
 				   struct changes *changes)
 {
@@ -615,39 +593,30 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 		fanotify_queue_directory(&watcher->pending_dirs, path, changes);
 }
 
-static void fanotify_handle_event(struct dir_watcher *watcher, const void *bytes,
-				  struct changes *changes)
+/* If the parent directory was deleted, that has its own event. */
+static void fanotify_handle_event(const struct fanotify_event *event, void *data)
 {
-	const struct fanotify_event_metadata *event = bytes;
-	const struct fanotify_event_info_fid *info = (const void *)(event + 1);
+	const struct fanotify_reader *reader = data;
+	struct dir_watcher *watcher = reader->watcher;
 	AUTO_BUF struct buf path = BUF_INIT;
+	AUTO_CLOSE int parent = -1;
 
-	if (event->mask & FAN_Q_OVERFLOW)
-		dir_watcher_on_overflow(watcher, changes);
-	else if (event->event_len > sizeof(*event) &&
-		 info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME &&
-		 fanotify_resolve_path(watcher, info, &path))
-		fanotify_report_change(watcher, event->mask, path.data, changes);
+	if (event->mask & FAN_Q_OVERFLOW) {
+		dir_watcher_on_overflow(watcher, reader->changes);
+		return;
+	}
+	parent = fanotify_event_open_parent(event, watcher->top_dir_fd);
+	if (parent >= 0 && fanotify_event_relative_path(event, parent, watcher->directory, &path))
+		fanotify_report_change(watcher, event->mask, path.data, reader->changes);
 }
 
 static int fanotify_read_events(struct dir_watcher *watcher, struct changes *changes)
 {
-	char bytes[DIR_WATCHER_READ_BYTES];
-	/* A copy, since the kernel does not align the events in its buffer. */
-	_Alignas(uint64_t) char event[FANOTIFY_EVENT_SIZE_MAX];
-	uint32_t length;
-	const ssize_t n = read(watcher->notify_fd, bytes, sizeof(bytes));
+	struct fanotify_reader reader = {watcher, changes};
 
-	for (ssize_t at = 0; n - at >= (ssize_t)FAN_EVENT_METADATA_LEN; at += length) {
-		memcpy(&length, bytes + at, sizeof(length));
-		if (length < FAN_EVENT_METADATA_LEN || length > n - at || length > sizeof(event)) {
-			changes_require_full_sync(changes);
-			break;
-		}
-		memcpy(event, bytes + at, length);
-		fanotify_handle_event(watcher, event, changes);
-	}
-	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
+	return fanotify_events_read(watcher->notify_fd, fanotify_handle_event, &reader) ?
+		       DIR_WATCHER_MORE_WORK :
+		       0;
 }
 
 /* Starts listing the next queued directory. Returns false if none is queued. */

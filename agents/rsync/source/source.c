@@ -15,10 +15,12 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/inet.h"
+#include "base/log.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/source/rsyncd.h"
 #include "rsync/source/source_hooks.h"
+#include "rsync/source/write_tracker.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
@@ -111,6 +113,10 @@ struct source {
 	struct dir_walk open_files_scan; /* the scan before a demotion */
 	struct changes open_files;	 /* files open for writing, found by `open_files_scan` */
 	struct loop_timer open_files_scan_timer;
+	/* After a preparation, a demotion checks the files of `writes` instead of scanning. */
+	struct write_tracker *writes;
+	bool prepared, checks_tracked_files;
+	size_t checked_tracked_files;
 	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
 	long long generation_file_lost_at;
@@ -335,6 +341,7 @@ static void source_close_watcher(struct source *s)
 	source_hooks_end_scan(&s->hooks);
 	walk_release(&s->open_files_scan);
 	s->open_files_scan.error = -ESTALE;
+	write_tracker_stop(&s->writes);
 	cleanup_close(&s->tracker.top_dir_fd);
 	s->tracker.top_dir_fd = -1;
 }
@@ -600,6 +607,7 @@ static void source_read_watcher(void *data)
 	}
 	tracker_detect_replaced_files(&s->tracker, &seen);
 	source_hooks_on_changes(&s->hooks, &seen);
+	write_tracker_add(s->writes, &seen);
 	/* Report a deployment that has emptied and refilled the directory unnoticed. */
 	if (dir_watcher_get_status(s->watcher).content_replaced && !s->dir_empty_since &&
 	    !replicated_dir_is_empty(s->ctx->config->directory, s->ctx->filter)) {
@@ -626,6 +634,8 @@ static void source_recheck_unclosed_files(void *data)
 	source_read_watcher(s);
 }
 
+/* Demotion and its preparation ----------------------------------------------------------------- */
+
 /* Returns false after the last entry. */
 static bool source_check_next_for_writers(struct source *s)
 {
@@ -642,47 +652,141 @@ static bool source_check_next_for_writers(struct source *s)
 
 /*
  * Writes to a file that stays open cause no event, and writes through a mapping may not even change its
- * modification time. This scan finds such files, so that the targets compare them by content.
+ * modification time. This scan finds such files, so that the targets compare them by content. Returns whether
+ * it needs another slice.
  */
+static bool source_scan_for_writers(struct source *s)
+{
+	for (struct slice slice = slice_start(); slice_take_step(&slice);)
+		if (!source_check_next_for_writers(s))
+			return false;
+	return true;
+}
+
+/* The same for only these files. One that has changed since its last announcement counts too. */
+static bool source_check_tracked_files(struct source *s, const struct changes *files)
+{
+	AUTO_CLOSE int receipts = receipts_open(s->ctx->config->directory, false);
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+
+	for (struct slice slice = slice_start(); s->checked_tracked_files < files->count;) {
+		const char *path = files->items[s->checked_tracked_files].path;
+
+		if (!slice_take_step(&slice))
+			return true;
+		s->checked_tracked_files++;
+		if (!entry_open(s->tracker.top_dir_fd, path, &e) && entry_is_file(&e) &&
+		    (entry_is_open_for_writing(&e) || !receipts_has(receipts, &e)))
+			changes_add(&s->open_files, CHANGE_FILE, path);
+	}
+	return false;
+}
+
+/* Returns the files that make a scan and a full comparison unnecessary, or NULL. */
+static const struct changes *source_tracked_files(const struct source *s)
+{
+	const struct source_status status = source_get_status(s);
+
+	if (!s->prepared || s->in_deployment || s->changes.needs_full_sync ||
+	    status.watcher_status.watch_error)
+		return NULL;
+	return write_tracker_files(s->writes);
+}
+
+/* Returns whether it needs another slice. It ends with a scan if the tracked files turn out to be incomplete. */
+static bool source_find_open_files(struct source *s)
+{
+	const struct changes *tracked;
+
+	if (!s->checks_tracked_files) {
+		if (source_scan_for_writers(s))
+			return true;
+		if (s->watcher)
+			source_read_watcher(s);
+		return false;
+	}
+	if (write_tracker_drain(s->writes))
+		return true;
+	tracked = source_tracked_files(s);
+	if (tracked && source_check_tracked_files(s, tracked))
+		return true;
+	/* A file that was found closed has its event in the queue by now. */
+	if (tracked)
+		source_read_watcher(s);
+	s->checks_tracked_files = source_tracked_files(s);
+	return !s->checks_tracked_files || s->watcher_step_timer.is_armed;
+}
+
+static bool source_announce_open_files(struct source *s)
+{
+	if (s->checks_tracked_files)
+		return !s->open_files.count || announce_including_hard_links(s, &s->open_files);
+	return (!s->open_files.count || announce_with_receipts(s, &s->open_files)) &&
+	       announce_with_receipts(s, &full_sync_request);
+}
+
 static void source_open_files_scan_step(void *data)
 {
-	struct slice slice = slice_start();
 	struct source *s = data;
 
-	while (source_check_next_for_writers(s)) {
-		if (!slice_take_step(&slice)) {
-			loop_timer_set(&s->open_files_scan_timer, 0);
-			return;
-		}
+	if (source_find_open_files(s) && s->scanning_open_files) {
+		loop_timer_set(&s->open_files_scan_timer, 0);
+		return;
 	}
-	if (s->watcher)
-		source_read_watcher(s);
 	if (!s->scanning_open_files || !source_revalidate_directory(s)) {
 		source_end_open_files_scan(s);
 		return;
 	}
 	if (!s->changes.needs_full_sync)
 		changes_add_all(&s->open_files, &s->changes);
-	if ((s->open_files.count && !announce_with_receipts(s, &s->open_files)) ||
-	    !announce_with_receipts(s, &full_sync_request)) {
+	write_tracker_add(s->writes, &s->open_files);
+	if (!source_announce_open_files(s)) {
 		loop_timer_set(&s->open_files_scan_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
 	changes_clear(&s->changes);
-	s->pre_demote_writes_announced = !s->open_files_scan.error;
+	s->prepared = !s->open_files_scan.error;
+	s->pre_demote_writes_announced = s->prepared && s->tracker.demoting;
+	if (s->pre_demote_writes_announced && s->checks_tracked_files)
+		log_line(
+			s->ctx->log, LOG_INFO,
+			"the switchover was prepared: checked %zu recently written files instead of the whole directory",
+			s->checked_tracked_files);
 	source_end_open_files_scan(s);
 }
 
-void source_prepare_demotion(struct source *s)
+static void source_start_open_files_scan(struct source *s)
 {
 	source_end_open_files_scan(s);
 	s->pre_demote_writes_announced = false;
-	s->tracker.demoting = true;
+	s->checks_tracked_files = s->prepared;
+	s->checked_tracked_files = 0;
 	s->scanning_open_files = s->rsyncd && s->watcher;
 	if (!s->scanning_open_files)
 		return;
 	walk_start(&s->open_files_scan, s->tracker.top_dir_fd, "", s->ctx->filter);
 	loop_timer_set(&s->open_files_scan_timer, 0);
+}
+
+void source_prepare_switchover(struct source *s)
+{
+	int r;
+
+	write_tracker_stop(&s->writes);
+	s->prepared = false;
+	r = s->watcher ? write_tracker_start(s->ctx, s->tracker.top_dir_fd, &s->writes) : 0;
+	if (r)
+		log_line(
+			s->ctx->log, LOG_NOTICE,
+			"cannot track writes to %s with fanotify: %s; the demotion will scan and compare the whole directory",
+			s->ctx->config->directory, strerror(-r));
+	source_start_open_files_scan(s);
+}
+
+void source_prepare_demotion(struct source *s)
+{
+	s->tracker.demoting = true;
+	source_start_open_files_scan(s);
 }
 
 /* Starting and stopping ------------------------------------------------------------------------ */

@@ -61,7 +61,7 @@ struct source_status {
 	 */
 	bool in_deployment;
 	bool deployment_done; /* the new content is complete, and the targets are comparing it */
-	bool scanning_open_files; /* source_prepare_demotion() is scanning */
+	bool scanning_open_files; /* a demotion or its preparation is scanning */
 	bool pre_demote_writes_announced; /* all that was written before source_prepare_demotion() has been announced */
 	size_t pending_paths; /* paths that are not announced yet */
 	struct dir_watcher_status watcher_status;
@@ -85,8 +85,14 @@ void source_verify_directory(struct source *source);
 void source_reload(struct source *source);
 
 /*
- * Call before a demotion. Announces the files that are open for writing, and
- * makes the targets compare the whole directory.
+ * Call while the site still runs. Announces the files that are open for writing, makes the targets compare the whole
+ * directory, and then tracks the files that are written (rsync/source/write_tracker.h).
+ */
+void source_prepare_switchover(struct source *source);
+
+/*
+ * Call before a demotion. Announces the files that are open for writing. Unless all writes have been tracked since
+ * source_prepare_switchover(), that needs a scan, and the targets compare the whole directory.
  */
 void source_prepare_demotion(struct source *source);
 

@@ -55,8 +55,10 @@ enum message_role {
 #define NODE_FLAG_CERT_UNUSABLE 65536U /* targets would refuse this node's certificate */
 /* the node was demoted when its successor had all changes, without waiting for the other targets */
 #define NODE_FLAG_HANDED_OVER 131072U
-/* after that, this node refuses a promotion if it lacks changes; earlier releases do not */
+/* after that, this node refuses a promotion if it lacks changes. Earlier releases do not, and ignore the next flag. */
 #define NODE_FLAG_HONORS_HANDOVER 262144U
+/* a target asks for a switchover to be prepared, or the source has done so (rsync/daemon/preparation.c) */
+#define NODE_FLAG_PREPARE 524288U
 /* Twelve bits hold a digest of the rules in use; 0 without a filter_file, and from earlier releases. */
 #define NODE_FLAGS_FILTER_DIGEST_SHIFT 20
 #define NODE_FLAGS_FILTER_DIGEST_MAX 0xfffU

@@ -22,7 +22,7 @@ PROFILES = {'inotify': {}, 'fanotify': {'fanotify': 'yes'}, 'snapshot': {'mode':
             'hardlinks': {'hard_links': 'yes'}}
 PARAMETERS = {'interval': '1h', 'exclude': f'*{EXCLUDED}', 'max_delete': '1000000', 'max_delete_percent': '100'}
 ROUNDS = ['plain', 'local_writes', 'local_operations', 'protected', 'switchover', 'kill_target', 'kill_source',
-          'all_sizes']
+          'all_sizes', 'prepared_switchover']
 
 
 class Run:
@@ -87,7 +87,7 @@ class Run:
                 self.work.fill(self.source.tree / name, False)
             self.check()
 
-    def burst(self, *extras: Callable[[], None], open_files: bool = False, on_target: bool = False) -> None:
+    def burst(self, *extras: Callable[[], object], open_files: bool = False, on_target: bool = False) -> None:
         work = self.work
         size = work.random.choice(self.bursts)
         actions = [lambda: work.step(open_files, self.profile == 'hardlinks')] * size
@@ -202,8 +202,12 @@ class Run:
         remove(parent.with_name('renamed'))
         self.check()
 
-    def switchover(self) -> None:
-        self.burst(open_files=True)
+    def prepared_switchover(self) -> None:
+        """Prepares at a random point of the burst. A build that does not know the request just switches over."""
+        self.switchover(lambda: self.target.ask('prepare'))
+
+    def switchover(self, *extras: Callable[[], object]) -> None:
+        self.burst(*extras, open_files=True)
         wanted = picture(self.source.tree)
         named = [descriptor for descriptor in self.work.descriptors if os.fstat(descriptor).st_nlink]
         for path in excluded_files(self.source.tree):  # on a target they would keep their directories
