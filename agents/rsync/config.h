@@ -45,7 +45,7 @@ struct rsync_config {
 	long max_delete, max_delete_percent;
 	const char *max_delete_exempt;
 	bool require_mountpoint;
-	const char *conflict_dir; /* NULL: .quorate/conflicts */
+	const char *conflict_dir; /* NULL: see rsync/state/conflicts.h */
 	long conflict_limit;	  /* MiB; 0: unlimited */
 	long long trash_age;	  /* milliseconds; 0: no trash */
 	long trash_limit;	  /* MiB; 0: automatic */

@@ -28,7 +28,6 @@
 #include "rsync/daemon/daemon.h"
 #include "rsync/health.h"
 #include "rsync/state/changes.h"
-#include "rsync/state/conflict_backup.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -42,7 +41,6 @@
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
 struct conflicts_command {
-	const struct rsync_config *config;
 	bool from_trash;
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
@@ -249,7 +247,7 @@ static bool trash_entry_was_modified(const struct fs_entry *e)
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
-static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct fs_entry *e)
+static void cli_visit_saved_entry(struct conflicts_command *v, int store, const struct fs_entry *e)
 {
 	const char *path = strchr(e->path, '/') + 1;
 	const bool directory = entry_is_directory(e);
@@ -271,8 +269,6 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct
 		return;
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
-	if (!v->from_trash)
-		conflict_backup_forget(v->config, e);
 	r = cli_restore_entry(store, e, v->destination_fd);
 	if (r && !v->first_error)
 		v->first_error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s",
@@ -316,7 +312,6 @@ static int cli_list_or_restore(const struct rsync_config *config, struct conflic
 	r = v->restore_path ? trusted_path_open(destination, &top_fd, v->fault) : 0;
 	if (r)
 		return r;
-	v->config = config;
 	v->destination_fd = top_fd;
 	if (store >= 0)
 		list_or_restore_saved_files(v, store, v->from_trash);

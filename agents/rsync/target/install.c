@@ -14,7 +14,7 @@
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/selinux.h"
-#include "rsync/state/conflict_backup.h"
+#include "rsync/state/conflict_home.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -399,7 +399,6 @@ static bool move_older_conflict_to_trash(struct installer *in, const char *set,
 	in_set.path = newer->path;
 	if (!trash_take(in->ctx, &in->trash_fd, install_get_conflict_set(in), set_fd, &in_set))
 		return false;
-	conflict_backup_forget(in->ctx->config, &older);
 	if (conflicts_remove(in->conflicts_fd, &older))
 		return false;
 	in->conflict_store_bytes -=
@@ -426,19 +425,30 @@ static void move_older_conflicts_to_trash(struct installer *in, const struct fs_
 			 newer->path);
 }
 
+static int install_open_conflict_store(struct installer *in)
+{
+	const struct rsync_config *config = in->ctx->config;
+	int r = 0;
+
+	/* If this fails, the store is inside the directory, and the daemon reports that. */
+	if (!in->conflict_home_updated && conflicts_use_home(config))
+		(void)conflict_home_update(config->directory, true);
+	in->conflict_home_updated = true;
+	if (in->conflicts_fd < 0)
+		r = conflicts_open(config, true, &in->conflicts_fd, in->error ? NULL : &in->fault);
+	in->error = in->error ? in->error : r;
+	return r;
+}
+
 /* Returns 0, -ENOBUFS if the limit is reached, or another -errno. */
 static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 				 enum conflict_limit_multiplier factor)
 {
 	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * factor;
-	int r = in->conflicts_fd >= 0 ? 0 :
-					conflicts_open(in->ctx->config, true, &in->conflicts_fd,
-						       in->error ? NULL : &in->fault);
+	int r = install_open_conflict_store(in);
 
-	if (r) {
-		in->error = in->error ? in->error : r;
+	if (r)
 		return r;
-	}
 	if (in->conflict_store_bytes == UINT64_MAX)
 		install_start_measuring_conflicts(in);
 	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)

@@ -69,6 +69,7 @@ struct new_tree {
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
+	bool conflict_home_updated;
 	struct conflict_set_id conflict_set;
 	struct conflict_set_list
 		older_conflict_sets;   /* listed before the first conflict is saved */

@@ -20,6 +20,7 @@
 #include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "rsync/config.h"
+#include "rsync/state/conflict_home.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
@@ -253,8 +254,7 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 	/* Inside the snapshots, the stores of mode=live would be copied forever. */
 	if (!r && !private_dir_open(directory, "", &private_dir, NULL)) {
 		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
-		(void)renameat(private_dir, CONFLICTS_SUBDIR_NAME, s.store_fd,
-			       SNAPSHOT_CONFLICTS_NAME);
+		conflict_home_move_store(directory, s.store_fd, SNAPSHOT_CONFLICTS_NAME);
 	}
 	return fault_set_errno(fault, r, "cannot convert %s to a snapshot", directory);
 }
