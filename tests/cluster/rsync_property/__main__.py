@@ -209,7 +209,9 @@ class Run:
     def switchover(self, *extras: Callable[[], object]) -> None:
         self.burst(*extras, open_files=True)
         wanted = picture(self.source.tree)
-        named = [descriptor for descriptor in self.work.descriptors if os.fstat(descriptor).st_nlink]
+        # A deleted file may still have a name in an old snapshot, so its link count proves nothing.
+        inodes = {os.lstat(self.source.tree / name).st_ino for name in wanted}
+        named = [descriptor for descriptor in self.work.descriptors if os.fstat(descriptor).st_ino in inodes]
         for path in excluded_files(self.source.tree):  # on a target they would keep their directories
             os.unlink(path)
         self.swap_roles()
